@@ -5,11 +5,12 @@
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { clients, fewerServers, servers } from "./cluster.ts";
+import { leap } from "./leaps.ts";
 import { afterTheFact, type List, pairs, roughly, singly, thin } from "./lists.ts";
 import { calmer, singled } from "./noise.ts";
 import type { Candidate, Place, Search } from "./search.ts";
 import { merged, simplerFaults, simplerOperations, sooner, usualOptions, wider } from "./simpler.ts";
-import { earlier, pinCrashes, tidy, toMoments, unnumbered } from "./times.ts";
+import { earlier, pinCrashes, pinTimes, tidy, toMoments, unnumbered } from "./times.ts";
 
 /** Below this a story is short, and not worth searching other weathers for a shorter one. */
 const short = { operations: 3, faults: 2 } as const;
@@ -17,6 +18,8 @@ const short = { operations: 3, faults: 2 } as const;
 const many = 10;
 /** A beginning at which so many times the parts remain, once several at a time cannot go, is left. */
 const hopeless = 2;
+/** Leaps are tried in so many rounds, each until so many in a row were in vain. */
+const [leapRounds, vainLeaps] = [6, 80] as const;
 /** Other weathers in which the whole plan is tried, and those in which a calm network is tried for what is left of it. */
 const [firstWeathers, otherWeathers] = [16, 12] as const;
 /** Those in which anything else is: what is left, and does not fail in its own weather, seldom fails in another one. */
@@ -39,9 +42,13 @@ const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
  * over again whenever one could go. Everything before it spares what that takes.
  */
 export function minimise(search: Search): void {
-  search.sparing(plainShare + endShare, () => smaller(search));
+  const whole = search.within(1 / 3, () => descend(search));
+  // Nobody reads a story of many parts, so it is worth a longer wait.
+  if (hasMany(search)) search.allowEvents(4);
+  search.sparing(plainShare + endShare, () => smaller(search, whole));
   search.sparing(endShare, () => plainer(search));
   search.toTheEnd();
+  search.allowEvents(2);
   for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
     before = search.best;
     search.anew();
@@ -50,13 +57,35 @@ export function minimise(search: Search): void {
   }
 }
 
-/** Fewer parts. A plan from which not much could be taken is tried in other ways, always from the whole of it; the smallest remains. */
-function smaller(search: Search): void {
-  usualOptions(search);
+/** The direct way down. Returns the place from which it began to take parts away. */
+function descend(search: Search): Place {
   unnumbered(search);
   afterTheFact(search);
+  pinTimes(search);
   const { place } = search;
-  search.within(1 / 2, () => toLocalMinimum(search));
+  toLocalMinimum(search);
+  return place;
+}
+
+/** For a plan of which many parts are left: leaps from where it is, and from the whole plan again. */
+function byLeaps(search: Search, whole: Place): void {
+  for (let round = 0; round < leapRounds && hasMany(search) && !search.over; round++) {
+    const parts = partsOf(search.best);
+    search.detour(
+      () => {
+        leap(search, () => hasMany(search), vainLeaps);
+        if (partsOf(search.best) > hopeless * parts) return;
+        pinTimes(search);
+        toLocalMinimum(search);
+      },
+      round % 2 === 0 ? search.place : whole,
+    );
+  }
+}
+
+/** Fewer parts. A plan from which not much could be taken is tried in other ways, always from the whole of it; the smallest remains. */
+function smaller(search: Search, place: Place): void {
+  search.within(3 / 5, () => byLeaps(search, place));
   if (isLong(search)) {
     search.within(1 / 6, () =>
       search.detour(() => {
@@ -66,7 +95,7 @@ function smaller(search: Search): void {
     );
   }
   if (isLong(search)) search.within(1 / 12, () => search.detour(() => toLocalMinimum(search, ["operations", "faults"]), place));
-  if (partsOf(search.best) > many) search.within(1 / 4, () => afresh(search, place));
+  if (hasMany(search)) search.within(1 / 4, () => afresh(search, place));
   around(search);
   if (isLong(search)) search.within(1 / 4, () => afresh(search, place));
 }
@@ -114,6 +143,8 @@ function around(search: Search): void {
 
 /** The same parts, with less around them. */
 function plainer(search: Search): void {
+  // Not earlier: with a small batch or an early snapshot, a failure needs fewer operations.
+  usualOptions(search);
   toLocalMinimum(search);
   search.within(1 / 5, () => calmerAtLast(search));
   pinCrashes(search);
@@ -167,6 +198,10 @@ function fewerParts(search: Search, order: readonly List[]): void {
 
 function partsOf({ plan }: Candidate): number {
   return plan.operations.length + plan.faults.length;
+}
+
+function hasMany({ best }: Search): boolean {
+  return partsOf(best) > many;
 }
 
 function isLong({ best }: Search): boolean {

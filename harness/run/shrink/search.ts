@@ -99,10 +99,10 @@ export class Search {
   accepts(candidate: Candidate, most = Number.POSITIVE_INFINITY): boolean {
     // The first run is needed in any case: without it there is nothing to keep.
     if (this.found !== undefined && this.over) return false;
-    const { scenario, plan, weatherSeed } = candidate;
+    const { plan, weatherSeed } = candidate;
     // What is judged at the end is given the whole settling for what is asked last, as it was in the run that failed.
     if (this.found !== undefined && lateBy(plan) > Math.max(0, lateBy(this.candidate.plan))) return false;
-    const name = JSON.stringify([weatherSeed, scenario.servers, scenario.clients, scenario.weather, plan]);
+    const name = nameOf(candidate);
     // Neither what was refused nor what was left behind: a search never goes in circles.
     if (this.tried.has(name)) return false;
     this.tried.add(name);
@@ -128,11 +128,20 @@ export class Search {
     return true;
   }
 
+  hasTried(candidate: Candidate): boolean {
+    return this.tried.has(nameOf(candidate));
+  }
+
   /** The candidate's run with the protocol as it should be; nothing when nobody planted a bug. Not counted: there is one to each step. */
   private withoutBug(candidate: Candidate): Run | undefined {
     if (this.right === undefined) return undefined;
     const { plan, weatherSeed } = candidate;
     return runOnce(preparedFor(this.right, candidate), weatherSeed, { plan, ...this.beating() });
+  }
+
+  /** Allows so many times the events. The budget of runs stays. */
+  allowEvents(times: number): void {
+    this.mostEvents *= times;
   }
 
   /** From here on every candidate is followed to its end. */
@@ -181,8 +190,8 @@ export class Search {
   }
 
   /** Only so large a share of the whole budget is for this. */
-  within(share: number, way: () => void): void {
-    this.limited((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
+  within<T>(share: number, way: () => T): T {
+    return this.limited((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
   }
 
   /** All that is left is for this, but for so large a share of the whole budget: what comes later can rely on that. */
@@ -196,13 +205,14 @@ export class Search {
     );
   }
 
-  private limited(limit: (whole: number, used: number) => number, way: () => void): void {
+  private limited<T>(limit: (whole: number, used: number) => number, way: () => T): T {
     const { budget, mostEvents } = this;
     this.budget = limit(budget, this.runs);
     this.mostEvents = limit(mostEvents, this.events);
-    way();
+    const result = way();
     this.budget = budget;
     this.mostEvents = mostEvents;
+    return result;
   }
 
   /** What happened in the best candidate's run; nothing, when the budget is used up. */
@@ -247,6 +257,10 @@ export class Search {
   private beating(): Beating {
     return this.watch.beat === undefined ? {} : { beat: this.watch.beat };
   }
+}
+
+function nameOf({ scenario, plan, weatherSeed }: Candidate): string {
+  return JSON.stringify([weatherSeed, scenario.servers, scenario.clients, scenario.weather, plan]);
 }
 
 /** By how much the last operation comes after everything has healed. */

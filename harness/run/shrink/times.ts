@@ -12,7 +12,7 @@ export function pinCrashes(search: Search): void {
 }
 
 /**
- * A crash at the so-and-so-manieth effect of its node: written where that was, as it counts all that came before, and would fall elsewhere
+ * A crash at the nth effect of its node: written where that was, as it counts all that came before, and would fall elsewhere
  * as soon as any of that is taken away.
  */
 export function unnumbered(search: Search): void {
@@ -30,6 +30,28 @@ function pinned(search: Search, meant: (fault: PlannedFault) => boolean): void {
     const { moment: _, ...rest } = planned;
     const placed = { ...rest, params: pin(planned.params, record.cut) };
     if (!search.accepts(search.withFault({ ...placed, atUs: record.atUs }))) search.accepts(search.withFault(placed));
+  }
+}
+
+/**
+ * Writes into the plan when things happened. An operation waits for the one before it, and a fault for the nth occurrence of its moment. So each
+ * earlier part seems needed, only because the later ones would move without it.
+ */
+export function pinTimes(search: Search): void {
+  const began = new Map<string, number>();
+  for (const record of search.trace()) {
+    if (record.kind === "invoke") began.set(record.op, record.atUs);
+    else if (record.kind === "fault" && record.phase === "begin") began.set(record.id, record.atUs);
+  }
+  const operations = search.best.plan.operations.flatMap((one) =>
+    began.has(one.id) ? [{ ...one, atUs: began.get(one.id)! }] : [],
+  );
+  search.accepts(search.with({ operations: operations.sort((a, b) => a.atUs - b.atUs) }));
+  for (const { moment, ...fault } of search.best.plan.faults) {
+    const atUs = began.get(fault.id);
+    if (moment === undefined || moment.nth === 1 || atUs === undefined) continue;
+    // Before the handler of that moment, or just behind it.
+    [atUs + 1, atUs].some((us) => search.accepts(search.withFault({ ...fault, atUs: us })));
   }
 }
 

@@ -13,7 +13,7 @@
       <system-out>linearizable violated at seed 30, after 30 runs
 
 key y: process c1, &quot;read y -&gt; null&quot; in [928.000 ms, 934.000 ms]: the operations before it do not lead to that answer (the state then is 14).
-seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 203 runs
+seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 
 421.953 ms  n1     appended {index: 1, term: 1, request: null}, on RequestVoteResponse from n4 (server.ts:72)
 424.953 ms  n4     appended {index: 1, term: 1, request: null}, on AppendEntries from n1 (server.ts:72)
