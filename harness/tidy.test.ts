@@ -46,7 +46,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   run: ["app", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
   report: ["run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
   cli: ["app", "report", "run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
-  bench: ["report", "run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
+  bench: ["app", "report", "run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
 };
 
 /** The rooms inside the simulator, each with those that it may import. Files beside the rooms may import all of them. */

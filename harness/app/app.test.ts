@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { runFiles } from "../run/files.ts";
 import { catalogueFor, readCases } from "../run/load.ts";
+import { mutationsOf, survey, trial } from "../run/mutate.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
 import { inMacrotask } from "./drain.ts";
@@ -106,4 +107,57 @@ it("ends after a few runs, and names the error, where every operation fails at o
   expect([campaign?.runs, campaign?.failures[0]?.violation.check]).toEqual([3, "liveness"]);
   const reasons = new Set(campaign?.failures[0]?.run.history.map(({ reason }) => reason));
   expect([...reasons]).toContain("no such topic");
+});
+
+it("finds facts in requests and answers, which are goals and targets of faults too", async () => {
+  const facts = String.raw`facts: { writer: /^POST \S+ {"by":(?<by>-?\d+)} -> 200 {"count":(?<count>-?\d+)}/g }, roles:`;
+  writeFileSync(join(folder, "scenarios/facts.app.ts"), app.replace("roles:", facts));
+  const text = scenario
+    .replace("counter.app", "facts.app")
+    .replace("api: 1", "api: 3")
+    .replace(/- \{.*/, "- { pause: writer, at: 900ms, for: 5ms }");
+  writeFileSync(join(folder, "scenarios/facts.yaml"), `${text}reach: [writer]\n`);
+  const prepared = await load("facts.yaml");
+  const { trace, goals } = await inMacrotask(() => runTraced(prepared, 1));
+  const stated = (name: string) =>
+    trace.flatMap((record) => (record.kind === "fact" && record.name === name ? [record.data] : []));
+  expect(stated("writer")).toMatchObject(stated("POST /counter/add -> 200"));
+  expect(stated("writer")[0]).toHaveProperty("count");
+  expect(JSON.stringify(goals)).toContain("writer");
+  expect(trace.filter(({ kind }) => kind === "pause").map(({ node }) => node)).toEqual(["api1"]);
+});
+
+it("does not take an operation for undone when only its retry was refused", async () => {
+  writeFileSync(
+    join(folder, "scenarios/retry.app.ts"),
+    app.replace("if (!answer.ok)", 'await fetch("http://api:4000"); if (!answer.ok)'),
+  );
+  writeFileSync(
+    join(folder, "scenarios/retry.yaml"),
+    scenario.replace("counter.app", "retry.app").replace(/faults:\n.*\n/, "settle: 100ms\n"),
+  );
+  const prepared = await load("retry.yaml");
+  const { history } = await inMacrotask(() => runTraced(prepared, 1));
+  const refused = history.filter(({ reason }) => reason?.includes("ECONNREFUSED"));
+  expect(new Set(refused.map(({ outcome }) => outcome))).toEqual(new Set(["info"]));
+});
+
+it("is mutated at its own lines, and a lost write shows", async () => {
+  writeFileSync(join(folder, "scenarios/kills.yaml"), scenario.replace("power-cut:", "kill:"));
+  const prepared = await load("kills.yaml");
+  const { scenario: own, protocol } = prepared;
+  const found = await inMacrotask(() => survey(prepared, { kind: "survey", scenario: own, firstSeed: 1, count: 2 }));
+  const planned = mutationsOf(found, own, protocol);
+  expect(planned.map(({ id }) => id)).toEqual([
+    "no-write@src/server.ts:12",
+    "late-write@src/server.ts:12",
+    "no-reply@src/server.ts:14",
+  ]);
+  const { runs } = await inMacrotask(() => trial(prepared, { kind: "trial", scenario: own, ...planned[0]!, digests: [] }));
+  expect([found.runs[0]!.verdict, runs.at(-1)!.verdict]).toEqual(["valid", "invalid"]);
+});
+
+it("holds under every class of faults if it is correct", async () => {
+  const campaigns = await runFiles(registry, join(import.meta.dirname, "testing/controls/controls.yaml"), { runs: 4 });
+  expect(campaigns.map(({ runs, invalid, unknown }) => [runs, invalid, unknown])).toEqual(Array(8).fill([4, 0, 0]));
 });

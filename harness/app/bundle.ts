@@ -4,10 +4,11 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { builtinModules } from "node:module";
-import { dirname, relative, resolve } from "node:path";
+import { dirname, isAbsolute, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, OutputFile, Plugin } from "esbuild";
 import { parameters } from "./program.ts";
+import { importMeta, knowsItsPlace, placeSource, withDecoratorMetadata } from "./sources.ts";
 import { bundleShared, isStateless } from "./stateless.ts";
 
 const builtins: ReadonlySet<string> = new Set(builtinModules);
@@ -18,8 +19,34 @@ export interface Bundle {
   readonly text: string;
   /** What it shares with others, and expects to lie beside it. */
   readonly shared?: Bundle;
+}
+
+export interface ProgramBundle extends Bundle {
+  /** The real path of its first file. */
+  readonly entry: string;
   /** Packages that look for files beside their code, by their folders. */
   readonly searching: readonly string[];
+}
+
+export interface BundleOptions {
+  /** The folder that the program sees as /app. */
+  readonly root: string;
+  /** The folder from which packages are looked up. */
+  readonly from: string;
+  /** Packages, and files by their absolute paths, that the program loads by computed names. */
+  readonly modules?: readonly string[];
+  /** False gives every process its own copy of stateless packages too. */
+  readonly shares?: boolean;
+}
+
+/** What is learnt while a program is bundled. */
+interface Findings {
+  entry: string;
+  /** Files that are loaded once for all processes. */
+  readonly shared: Set<string>;
+  readonly searching: Set<string>;
+  /** The user's own code imports one of the shared packages. */
+  ownCodeShares?: true;
 }
 
 /** Files of the user's that cannot be bundled; the message is a sentence that begins with the place. */
@@ -30,18 +57,27 @@ export class MissingEntry extends BundleError {}
 
 /** The module that imports the program, as esbuild names it in places. */
 const start = "seedquake:start";
+/** The module that offers what a role lists under `modules`. */
+const listed = "seedquake:modules";
 
-/** `entry`: the path of the program's first file. `root`: the folder that the program sees as /app. */
-export async function bundleProgram(entry: string, root: string, from = dirname(resolve(entry))): Promise<Bundle> {
+/** The program's globals are parameters, and an assignment to one of them on `globalThis` must reach those too. */
+const banner = [
+  `module.exports = function (${parameters.join(", ")}, module, exports) {`,
+  `__seedquake.rebindWith((name, value) => { ${parameters.map((name) => `if (name === "${name}") ${name} = value;`).join(" ")} });`,
+  "return (async () => {",
+].join(" ");
+
+/** `entry`: the path of the program's first file, or the name of a package. @throws BundleError */
+export async function bundleProgram(entry: string, options: BundleOptions): Promise<ProgramBundle> {
   const { build } = await import("esbuild");
-  const shared = new Set<string>();
-  const searching = new Set<string>();
+  const found: Findings = { entry, shared: new Set(), searching: new Set() };
+  const { shared, searching } = found;
   let outputFiles: readonly OutputFile[];
   try {
     ({ outputFiles } = await build({
       stdin: {
-        contents: `import * as main from ${JSON.stringify(entry)}; __seedquake.exports(main);`,
-        resolveDir: from,
+        contents: `import "${listed}"; import * as main from ${JSON.stringify(entry)}; __seedquake.exports(main);`,
+        resolveDir: options.from,
         sourcefile: start,
       },
       bundle: true,
@@ -49,23 +85,31 @@ export async function bundleProgram(entry: string, root: string, from = dirname(
       format: "esm",
       platform: "node",
       target: "node20",
-      banner: { js: `module.exports = async function (${parameters.join(", ")}) {` },
-      footer: { js: "};" },
+      banner: { js: banner },
+      footer: { js: "})(); };" },
+      // A computed import() would load real modules, outside the simulation.
+      supported: { "dynamic-import": false },
+      // Programs read the names of their classes, which the bundler would change.
+      keepNames: true,
+      sourcesContent: false,
       sourcemap: "external",
       outfile: "program.js",
       absWorkingDir: process.cwd(),
       logLevel: "silent",
-      define: { "process.browser": "undefined" },
-      plugins: [hosting(root, shared, searching)],
+      define: { "process.browser": "undefined", "import.meta": importMeta },
+      plugins: [hosting(options, found)],
     }));
   } catch (error) {
     const [first] = (error as Partial<BuildFailure>).errors ?? [];
     if (first === undefined) throw error;
     const { location, text } = first;
     if (location?.file.endsWith(start) === true) throw new MissingEntry(`${entry}: there is no such file or package`);
-    const place = location === null ? entry : `${location.file}:${location.line}:${location.column + 1}`;
+    const place =
+      location === null || location.file.endsWith(listed) ? entry : `${location.file}:${location.line}:${location.column + 1}`;
     throw new BundleError(`${place}: this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
   }
+  // Frameworks only read the tables of these packages, but an app may add to them.
+  if (found.ownCodeShares === true) return bundleProgram(entry, { ...options, shares: false });
   const code = outputFiles.find(({ path }) => path.endsWith(".js"))!.text;
   const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as { sources: string[] };
   map.sources = map.sources.map((source) => (existsSync(source) ? pathToFileURL(resolve(source)).href : source));
@@ -74,34 +118,44 @@ export async function bundleProgram(entry: string, root: string, from = dirname(
   return {
     name: `${digest}.cjs`,
     text: `${code}\n//# sourceMappingURL=data:application/json;base64,${inline}\n`,
+    entry: found.entry,
     searching: [...searching].sort(),
-    ...(shared.size === 0
-      ? {}
-      : { shared: { name: `${digest}-shared.cjs`, text: await bundleShared([...shared].sort()), searching: [] } }),
+    ...(shared.size === 0 ? {} : { shared: { name: `${digest}-shared.cjs`, text: await bundleShared([...shared].sort()) } }),
   };
 }
 
 const definitions = fileURLToPath(new URL(`./define.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
 const again = { again: true };
 
-/** `shared` collects the files that are loaded once for all processes, `searching` the packages that look for files beside them. */
-function hosting(root: string, shared: Set<string>, searching: Set<string>): Plugin {
+function hosting({ root, from, modules = [], shares = true }: BundleOptions, findings: Findings): Plugin {
+  const { shared, searching } = findings;
   return {
     name: "seedquake-app",
     setup({ onResolve, onLoad, resolve: find }) {
       onResolve({ filter: /.*/ }, async ({ path, importer, resolveDir, kind, pluginData }) => {
         if (pluginData === again) return undefined;
         if (path === "seedquake/app") return { path: definitions };
+        if (path === listed) return { path, namespace: "listed" };
         const bare = path.replace(/^node:/, "");
         if (path.startsWith("node:") || builtins.has(bare)) return { path: bare, namespace: "builtin" };
-        if (path.endsWith(".node")) return { path: resolve(resolveDir, path), namespace: "native" };
         const found = await find(path, { resolveDir, importer, kind, pluginData: again });
+        if (found.path.endsWith(".node")) return { path: found.path, namespace: "native" };
+        if (importer.endsWith(start)) findings.entry = found.path;
+        if (importer === listed && found.errors.length > 0)
+          return {
+            errors: [
+              {
+                text: `\`modules\` names "${path}", and there is no such package; install it, or write a path that begins with ./ or ../`,
+              },
+            ],
+          };
         // An optional dependency that is not installed fails where it is required, as in Node.
         if (found.errors.length > 0 && (kind === "require-call" || kind === "dynamic-import" || kind === "require-resolve")) {
           return { path, namespace: "missing" };
         }
-        if (isStateless(found.path)) {
+        if (shares && isStateless(found.path)) {
           shared.add(found.path);
+          if (!importer.includes("node_modules")) findings.ownCodeShares = true;
           return { path: found.path, namespace: "shared" };
         }
         return found;
@@ -116,14 +170,21 @@ function hosting(root: string, shared: Set<string>, searching: Set<string>): Plu
         contents: `throw Object.assign(new Error(${JSON.stringify(`Cannot find module '${path}'`)}), { code: "MODULE_NOT_FOUND" });`,
       }));
       onLoad({ filter: /.*/, namespace: "native" }, ({ path }) => ({
-        contents: `throw new Error(${JSON.stringify(`${relative(root, path).replaceAll("\\", "/")} is a native add-on, which cannot run in a simulated process; use a package that is written in JavaScript`)});`,
+        contents: `__seedquake.refuseAddOn(${JSON.stringify(relative(root, path).replaceAll("\\", "/"))});`,
       }));
+      onLoad({ filter: /.*/, namespace: "listed" }, () => {
+        const loaders = modules.map(
+          (one) => `${JSON.stringify(isAbsolute(one) ? seenAs(one, root) : one)}: () => require(${JSON.stringify(one)})`,
+        );
+        return { contents: `__seedquake.offer({ ${loaders.join(", ")} });`, resolveDir: from };
+      });
       onLoad({ filter: /\.[cm]?[jt]sx?$/, namespace: "file" }, async ({ path }) => {
         const text = await readFile(path, "utf8");
-        if (!/\b__dirname\b|\b__filename\b|\bimport\.meta\b/.test(text)) return undefined;
         const [folder] = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(path.replaceAll("\\", "/")) ?? [];
-        if (folder !== undefined) searching.add(folder);
-        return { contents: placed(text, seenAs(path, root)), loader: loaderOf(path), resolveDir: dirname(path) };
+        if (folder !== undefined && knowsItsPlace.test(text)) searching.add(folder);
+        const placed = placeSource(text, seenAs(path, root), path === findings.entry);
+        const contents = withDecoratorMetadata(placed, path) ?? placed;
+        return contents === text ? undefined : { contents, loader: loaderOf(path), resolveDir: dirname(path) };
       });
     },
   };
@@ -140,26 +201,6 @@ export function seenAs(path: string, root: string): string {
   const near = relative(root, path).replaceAll("\\", "/");
   const inside = near.startsWith("../") ? near.replace(/^(?:\.\.\/)+/, "outside/") : near;
   return `/app/${inside}`;
-}
-
-/** The text with its own place written in, on the same lines. */
-function placed(text: string, file: string): string {
-  const folder = dirname(file);
-  const head = [
-    /\b__dirname\b/.test(text) && !/\b(?:const|let|var)\s+__dirname\b/.test(text)
-      ? `var __dirname = ${JSON.stringify(folder)};`
-      : "",
-    /\b__filename\b/.test(text) && !/\b(?:const|let|var)\s+__filename\b/.test(text)
-      ? `var __filename = ${JSON.stringify(file)};`
-      : "",
-  ].join("");
-  const body = text
-    .replace(/\bimport\.meta\.url\b/g, JSON.stringify(`file://${file}`))
-    .replace(/\bimport\.meta\.dirname\b/g, JSON.stringify(folder))
-    .replace(/\bimport\.meta\.filename\b/g, JSON.stringify(file));
-  if (body.startsWith("#!")) return body.replace(/^#![^\n]*/, head);
-  const strict = /^\s*(['"])use strict\1;?/.exec(body);
-  return strict === null ? head + body : `${strict[0]};${head}${body.slice(strict[0].length)}`;
 }
 
 /** The folder of the nearest package.json. */

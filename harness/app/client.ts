@@ -3,12 +3,14 @@
 import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
 import type { App, Operation } from "./define.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
+import { notice } from "./notices.ts";
 import type { Segment } from "./tcp.ts";
 
 /** How long a client waits after an error before it goes on, in ms. */
 const pauseMs = 50;
 
 export class ClientMachine extends Machine {
+  override readonly isClient = true;
   private readonly client: ClientContext<Segment>;
   private readonly policy: ClientPolicy;
   private open = 0;
@@ -56,10 +58,13 @@ export class ClientMachine extends Machine {
     });
     const nodes = (role?: string): readonly string[] => client.nodes(role);
     const asked = { servers: nodes(this.policy.role), client: client.id, nodes, signal: controller.signal };
+    const { writes } = this.tcp;
     const failed = (error: unknown): void => {
       const why = explain(error);
       // It waits before it asks again, as it would ask thousands of times while a server is down, and for ever if no time passes meanwhile.
-      life.after(pauseMs, () => answer(() => (surelyNotDone(error) ? client.fail(request, why) : client.giveUp(request, why))));
+      life.after(pauseMs, () =>
+        answer(() => (surelyNotDone(error, this.tcp.writes > writes) ? client.fail(request, why) : client.giveUp(request, why))),
+      );
     };
     let result: unknown;
     try {
@@ -75,6 +80,12 @@ export class ClientMachine extends Machine {
 /** The answer as JSON would carry it. */
 function plain(value: unknown): unknown {
   if (value === undefined) return null;
+  if (value instanceof Set) return plain([...value]);
+  if (value instanceof Map) return plain(Object.fromEntries(value));
+  if (value instanceof Response)
+    notice("operate returned a Response, which no model understands; return what is in its body, as in `await response.json()`");
+  if (Number.isNaN(value))
+    notice("operate returned NaN, so the app's answer was not a number; throw an error when its status is not 2xx");
   return typeof value === "object" || typeof value === "function"
     ? (JSON.parse(JSON.stringify(value) ?? "null") as unknown)
     : value;
@@ -87,10 +98,11 @@ function causes(error: unknown): unknown[] {
   return found;
 }
 
-function surelyNotDone(error: unknown): boolean {
+/** A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived. */
+function surelyNotDone(error: unknown, hasSent: boolean): boolean {
   return causes(error).some((one) => {
     const { name, code } = one as { readonly name?: unknown; readonly code?: unknown };
-    return code === "ECONNREFUSED" || name === "NotDone";
+    return (code === "ECONNREFUSED" && !hasSent) || name === "NotDone";
   });
 }
 

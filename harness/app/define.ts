@@ -42,6 +42,11 @@ export interface AppRole {
    * place that it has in the project, with the project's folder as /app.
    */
   readonly files?: readonly string[];
+  /**
+   * Packages, files and folders that the program loads by a name that it computes, as Express does with a view engine: `["ejs", "../src/routes"]`.
+   * The files are on the simulated disk too, so the program can list them.
+   */
+  readonly modules?: readonly string[];
 }
 
 /** What an operation may use beside itself. */
@@ -62,6 +67,9 @@ export interface Operation {
   readonly [field: string]: unknown;
 }
 
+/** Patterns, by the name of the fact that a matching line states. Named groups are its data. */
+export type Facts = Readonly<Record<string, RegExp>>;
+
 export interface App<Op = Operation> {
   /** One sentence, for lists and reports. */
   readonly description?: string;
@@ -71,14 +79,15 @@ export interface App<Op = Operation> {
    * Puts one operation to the app, and returns what the workload's model calls its answer. Runs in a simulated client process, in which the
    * module keeps its state from one operation to the next.
    *
-   * An error means that nobody knows whether the operation took place. That it surely did not is known of ECONNREFUSED, and of `NotDone`.
+   * An error means that nobody knows whether the operation took place. It surely did not after `NotDone`, and after ECONNREFUSED if the client had sent nothing yet.
    */
   operate(op: Op, asked: Asked): Promise<unknown> | unknown;
   /**
-   * Facts that the programs state by what they print, by their names. A line that matches is one, and its named groups are its data:
-   * `{ leader: /^leader of term (?<term>\d+)/ }`. Selectors, invariants and the moments of faults go by facts.
+   * Finds facts in the lines that programs print, and in the requests that they answer (`POST /add {"by":3} -> 200 {"count":4}`):
+   * `{ leader: /^leader of term (?<term>\d+)/ }`. Invariants and `when` use facts. A fact's name is also a goal for `reach`, and a target
+   * of faults: the server that stated it last.
    */
-  readonly facts?: Readonly<Record<string, RegExp>>;
+  readonly facts?: Facts;
   /** How long a client waits for an answer, in ms. Default: 2000. */
   readonly timeoutMs?: number;
 }

@@ -17,7 +17,7 @@ export function readDefinition(program: Program): App {
   let exported: { readonly default?: unknown } | undefined;
   let failure: { readonly error: unknown } | undefined;
   life.uncaught = () => true;
-  const release = leadGlobals();
+  const release = leadGlobals({ warns: false });
   try {
     life.act(() => {
       const { values } = makeScope(life, ["node", "main.js"], (module) => {
@@ -51,6 +51,7 @@ function nowhere(): Host {
   let draws = 0;
   const host: Host = {
     id: "nowhere",
+    isClient: true,
     resolve: () => undefined,
     address: () => "10.0.0.0",
     elapsed: () => 0,
@@ -61,6 +62,7 @@ function nowhere(): Host {
     log: () => {},
     print: () => {},
     state: () => {},
+    match: () => {},
     escaped: (error) => {
       throw error;
     },

@@ -24,7 +24,7 @@ interface Contents {
 
 const root: Entry = { id: "/", kind: "directory", mode: 0o755 };
 
-/** An error with the code of a system call; builtins/fs.ts adds the sentence that Node has for it. */
+/** An error with the code of a system call; builtins/fs-values.ts adds the sentence that Node has for it. */
 export class FileError extends Error {
   readonly code: string;
   constructor(code: string) {
@@ -38,8 +38,14 @@ export class Files {
   private readonly now: () => number;
   private readonly image: Image;
   private readonly contents = new Map<string, Contents>();
-  /** Where the program stands: relative paths begin here. */
-  readonly home: string;
+  /** When directories changed, and the times that programs have set, by id. Like all that is not synced, a power cut loses them. */
+  private readonly times = new Map<string, number>();
+  /** How many ids each path has used up. */
+  private readonly generations = new Map<string, number>();
+  /** The ids that had a name since the machine started. */
+  private named: Set<string> | undefined;
+  /** The working directory of the process. */
+  home: string;
 
   /** `now`: the wall clock, in ms. `image`: what lies on the disk from the start. */
   constructor(disk: Disk, home: string, now: () => number, image: Image) {
@@ -88,6 +94,17 @@ export class Files {
     return entry;
   }
 
+  /** The path without symbolic links. @throws FileError ENOENT */
+  realPath(path: string): string {
+    this.must(path);
+    let real = "";
+    for (const name of this.split(path)) {
+      const { to } = this.must(`${real}/${name}`, false);
+      real = to === undefined ? `${real}/${name}` : this.realPath(to.startsWith("/") ? to : `${real}/${to}`).replace(/\/$/, "");
+    }
+    return real || "/";
+  }
+
   private parent(names: readonly string[]): Entry {
     const parent = this.find(names.slice(0, -1));
     if (parent === undefined) throw new FileError("ENOENT");
@@ -95,10 +112,18 @@ export class Files {
     return parent;
   }
 
-  private rename_(directory: Entry, change: (names: Record<string, Entry>) => void): void {
+  private changeNames(directory: Entry, change: (names: Record<string, Entry>) => void): void {
     const names = { ...this.names(directory) };
     change(names);
+    this.named ??= new Set(this.idsBelow(root));
     this.disk.write(recordOf(directory), names);
+    this.times.set(directory.id, this.now());
+  }
+
+  private idsBelow(directory: Entry): string[] {
+    return Object.values(this.names(directory)).flatMap((one) =>
+      one.kind === "directory" ? [one.id, ...this.idsBelow(one)] : one.id,
+    );
   }
 
   create(path: string, kind: Entry["kind"], mode: number, to?: string): Entry {
@@ -106,14 +131,24 @@ export class Files {
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EEXIST");
     const parent = this.parent(names);
-    const whole = `/${names.join("/")}`;
-    let id = whole;
-    for (let n = 2; this.isUsed(id, kind); n++) id = `${whole} (${n})`;
-    const entry: Entry = { id, kind, mode, ...(to === undefined ? {} : { to }) };
-    this.rename_(parent, (all) => {
+    const id = this.freeId(`/${names.join("/")}`, kind);
+    const entry: Entry = { id, kind, mode, ms: this.now(), ...(to === undefined ? {} : { to }) };
+    this.changeNames(parent, (all) => {
       all[name] = entry;
     });
     return entry;
+  }
+
+  /** An empty file has nothing on the disk but its name, which may be another one by now. */
+  private freeId(path: string, kind: Entry["kind"]): string {
+    this.named ??= new Set(this.idsBelow(root));
+    for (let n = (this.generations.get(path) ?? 0) + 1; ; n++) {
+      const id = n === 1 ? path : `${path} (${n})`;
+      if (this.named.has(id) || this.isUsed(id, kind)) continue;
+      this.generations.set(path, n);
+      this.named.add(id);
+      return id;
+    }
   }
 
   /** Whether something of this name was on the disk before, and may still be. */
@@ -126,7 +161,7 @@ export class Files {
     const names = this.split(path);
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EBUSY");
-    this.rename_(this.parent(names), (all) => {
+    this.changeNames(this.parent(names), (all) => {
       delete all[name];
     });
   }
@@ -141,21 +176,25 @@ export class Files {
       if (entry.kind !== "directory") throw new FileError("EISDIR");
       if (Object.keys(this.names(there)).length > 0) throw new FileError("ENOTEMPTY");
     }
+    if (entry.kind === "directory") {
+      if (there !== undefined && there.kind !== "directory") throw new FileError("ENOTDIR");
+      if (`${this.realPath(`${to}/..`)}/`.startsWith(`${this.realPath(from)}/`)) throw new FileError("EINVAL");
+    }
     const source = this.parent(names);
     const destination = this.parent(target);
     if (source.id === destination.id) {
-      this.rename_(source, (all) => {
+      this.changeNames(source, (all) => {
         delete all[names.at(-1)!];
         all[target.at(-1)!] = entry;
       });
       return;
     }
     // Between two directories no power cut may lose the file: the new name is durable before the old one goes.
-    this.rename_(destination, (all) => {
+    this.changeNames(destination, (all) => {
       all[target.at(-1)!] = entry;
     });
     this.sync(destination);
-    this.rename_(source, (all) => {
+    this.changeNames(source, (all) => {
       delete all[names.at(-1)!];
     });
   }
@@ -166,7 +205,7 @@ export class Files {
     const name = names.at(-1);
     const entry = this.must(path, false);
     if (name === undefined) return;
-    this.rename_(this.parent(names), (all) => {
+    this.changeNames(this.parent(names), (all) => {
       all[name] = { ...entry, mode: mode & 0o7777 };
     });
   }
@@ -176,7 +215,7 @@ export class Files {
     const entry = this.must(from, false);
     const target = this.split(to);
     if (this.find(target, false) !== undefined) throw new FileError("EEXIST");
-    this.rename_(this.parent(target), (all) => {
+    this.changeNames(this.parent(target), (all) => {
       all[target.at(-1)!] = entry;
     });
   }
@@ -185,7 +224,7 @@ export class Files {
     let contents = this.contents.get(file.id);
     if (contents !== undefined) return contents;
     const first = this.image.contents.get(file.id);
-    contents = { buffer: Buffer.from(first ?? ""), size: first?.length ?? 0, changedMs: 0 };
+    contents = { buffer: Buffer.from(first ?? ""), size: first?.length ?? 0, changedMs: file.ms ?? 0 };
     for (const change of this.disk.log<Change>(file.id).entries()) {
       // A write of which a part arrived reads as if it had not: its length is lost with it.
       if (!("torn" in change)) apply(contents, change);
@@ -199,7 +238,11 @@ export class Files {
   }
 
   changedMs(file: Entry): number {
-    return file.kind === "file" ? this.load(file).changedMs : 0;
+    return this.times.get(file.id) ?? (file.kind === "file" ? this.load(file).changedMs : (file.ms ?? 0));
+  }
+
+  setChangedMs(file: Entry, ms: number): void {
+    this.times.set(file.id, ms);
   }
 
   /** A view of the bytes: copy what is to stay. */
@@ -219,6 +262,7 @@ export class Files {
   private change(file: Entry, change: Change): void {
     const contents = this.load(file);
     this.disk.log<Change>(file.id).append(change);
+    this.times.delete(file.id);
     apply(contents, change);
   }
 

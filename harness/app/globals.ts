@@ -3,9 +3,14 @@
  * `Function("return this")()`, Node's own streams) comes here, and is led to those of the process that is running.
  */
 
+import crypto from "node:crypto";
+import zlib from "node:zlib";
+import { localMethods } from "./builtins/date.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
+import { zlibStreams } from "./builtins/zlib.ts";
 import { watchEscapes } from "./escapes.ts";
+import { removeLeftovers, watchLanguage } from "./leftovers.ts";
 import { type Life, running } from "./life.ts";
 import { nameLines } from "./places.ts";
 
@@ -38,9 +43,9 @@ const usualTimings = 250;
 let depth = 0;
 let restore: () => void = () => {};
 
-/** Leads the globals to the running process until the returned function is called. */
-export function leadGlobals(): () => void {
-  if (depth++ === 0) restore = lead();
+/** Leads the globals to the running process until the returned function is called. `warns`: of state that programs leave behind. */
+export function leadGlobals({ warns } = { warns: true }): () => void {
+  if (depth++ === 0) restore = lead(warns);
   let isReleased = false;
   return () => {
     if (isReleased) return;
@@ -49,7 +54,7 @@ export function leadGlobals(): () => void {
   };
 }
 
-function lead(): () => void {
+function lead(warns: boolean): () => void {
   const stopWatching = watchEscapes(running);
   // Node keeps a record of each fetch, and makes room for more at a real moment.
   const { performance } = globalThis;
@@ -57,8 +62,9 @@ function lead(): () => void {
   const forgetLines = nameLines(() => running()?.origin);
   const replaced: Replaced[] = [];
   const put = (holder: object, name: string, value: unknown): void => {
-    replaced.push({ holder, name, before: Object.getOwnPropertyDescriptor(holder, name) });
-    Object.defineProperty(holder, name, { value, writable: true, configurable: true, enumerable: true });
+    const before = Object.getOwnPropertyDescriptor(holder, name);
+    replaced.push({ holder, name, before });
+    Object.defineProperty(holder, name, { value, writable: true, configurable: true, enumerable: before?.enumerable ?? true });
   };
   /** `find`: what the running process has in the place of it. */
   const dispatch = (holder: object, name: string, find: (globals: Life["globals"]) => unknown): void => {
@@ -82,11 +88,15 @@ function lead(): () => void {
   dispatch(globalThis.crypto, "getRandomValues", member("crypto", "getRandomValues"));
   dispatch(globalThis.crypto, "randomUUID", member("crypto", "randomUUID"));
   dispatch(process, "hrtime", member("process", "hrtime"));
+  for (const [name, create] of zlibStreams) dispatch(zlib, name, () => create);
+  // fetch draws the boundary of a form with it.
+  dispatch(crypto, "randomInt", () => (min: number, max: number) => min + Math.floor(running()!.random() * (max - min)));
   // node:path asks for it.
   dispatch(process, "cwd", member("process", "cwd"));
 
   for (const [name, call] of Object.entries(compileHere(() => running() !== undefined))) put(webAssembly, name, call);
 
+  for (const [holder, name, method] of localMethods) put(holder, name, method);
   const RealDate = globalThis.Date;
   const now = (): number => ((running()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
   put(
@@ -122,7 +132,10 @@ function lead(): () => void {
   };
   process.on("unhandledRejection", rejected);
 
+  watchLanguage();
+
   return () => {
+    removeLeftovers(warns);
     closeParsers();
     forgetLines();
     stopWatching();

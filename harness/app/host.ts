@@ -1,14 +1,18 @@
 /** An app as a protocol: what scenarios, runs, shrinking and reports see of it. */
 
+import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ClientContext, Context, Protocol } from "../protocol.ts";
 import { ClientMachine } from "./client.ts";
 import type { App, AppNode, AppRole } from "./define.ts";
 import { readDefinition } from "./describe.ts";
 import { canDrain } from "./drain.ts";
+import { selectorOf } from "./facts.ts";
 import { leadGlobals } from "./globals.ts";
 import { makeImage, type StartFiles } from "./image.ts";
 import { Machine, type MachineOptions, usualFolders } from "./machine.ts";
+import { warnOfMissed } from "./missed.ts";
+import { dropNotices, printNotices } from "./notices.ts";
 import { loadProgram, type Program } from "./program.ts";
 import { starts } from "./starts.ts";
 import type { Segment } from "./tcp.ts";
@@ -21,12 +25,18 @@ export interface HostedApp {
   /** The bundle of the app's own file, beside the module that holds this. */
   readonly client: string;
   readonly roles: readonly HostedRole[];
+  /** The names of its facts. */
+  readonly facts: readonly string[];
+  /** The project's folder, from the working directory. */
+  readonly root: string;
 }
 
 export interface HostedRole {
   readonly name: string;
   readonly nodes: number;
   readonly program: string;
+  /** Its first file, on the simulated disk. */
+  readonly entry: string;
   /** What lies on its disk from the start. */
   readonly files: StartFiles;
 }
@@ -43,6 +53,7 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
   };
   const images = new Map(hosted.roles.map(({ name, files }) => [name, makeImage(usualFolders, files)]));
   const empty = makeImage(usualFolders);
+  const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
   let definition: App | undefined;
   /** `added`: what the scenario puts into the environment. */
   const optionsFor = (ctx: Context, file: string, role?: AppRole, added: Environment = {}): MachineOptions => {
@@ -68,15 +79,27 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
     surround() {
       if (!canDrain()) throw new Error(misplaced);
       definition ??= readDefinition(programOf(hosted.client));
-      return leadGlobals();
+      dropNotices();
+      const release = leadGlobals();
+      return () => {
+        release();
+        printNotices(fileURLToPath(new URL(".", folder)));
+      };
     },
     create(ctx: Context, options) {
-      const { program } = hosted.roles.find(({ name }) => name === ctx.role)!;
-      return new Machine(ctx as Context<Segment>, optionsFor(ctx, program, definition!.roles[ctx.role], options as Environment));
+      const { program, entry } = hosted.roles.find(({ name }) => name === ctx.role)!;
+      return new Machine(ctx as Context<Segment>, {
+        ...optionsFor(ctx, program, definition!.roles[ctx.role], options as Environment),
+        entry,
+        missed: warnOfMissed(ctx.role, root, from),
+      });
     },
     createClient: (ctx: ClientContext, _options, _settings, policy) =>
       new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), policy),
     invariants: [starts],
+    goals: hosted.facts,
+    // The name of a role keeps its meaning.
+    selectors: Object.fromEntries(hosted.facts.filter((fact) => !images.has(fact)).map((fact) => [fact, selectorOf(fact)])),
     mutants: [],
   };
 }

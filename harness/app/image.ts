@@ -6,6 +6,8 @@ export interface Entry {
   readonly id: string;
   readonly kind: "file" | "directory" | "link";
   readonly mode: number;
+  /** When it was created, in ms of the wall clock; absent if it was there from the start. */
+  readonly ms?: number;
   /** Of a symbolic link. */
   readonly to?: string;
 }

@@ -1,5 +1,6 @@
 /** One process on a simulated machine, from its start to its death: what the stand-ins for Node's builtins are made of. */
 
+import { AsyncResource } from "node:async_hooks";
 import { drain } from "./drain.ts";
 import type { Files } from "./files.ts";
 import type { EventLoop, Task } from "./loop.ts";
@@ -9,6 +10,7 @@ import type { TcpStack } from "./tcp.ts";
 /** What a process may use of its machine. */
 export interface Host {
   readonly id: string;
+  readonly isClient: boolean;
   /** Where host names lead; undefined where there is no such host. */
   resolve(host: string): string | undefined;
   /** The address that programs see of a machine. */
@@ -27,6 +29,8 @@ export interface Host {
   print(line: string): void;
   /** States what happened, in the words of the program: stories tell it, and selectors and invariants stand on it. */
   state(what: string, data?: object): void;
+  /** Turns a line into the facts that the app's file finds in it. */
+  match(line: () => string): void;
   /** The process has left the simulation: the run cannot be repeated. */
   escaped(error: Error): void;
   /** The process has ended by itself. */
@@ -52,8 +56,10 @@ export class Life {
   uncaught: (error: unknown, isRejection: boolean) => boolean = () => false;
   /** The line of the user's that asked for what is being done now, where it was asked for earlier. */
   origin: string | undefined = undefined;
-  /** What must be undone when the process is dead: real resources, such as a timer of node:http. */
-  readonly atDeath: (() => void)[] = [];
+  /** Whether callbacks carry their asynchronous context. That costs time, so it begins with the first AsyncLocalStorage. */
+  hasContexts = false;
+  /** Called when the program asks for a file or a module that is not there. */
+  missed: (kind: "file" | "module", name: string) => void = () => {};
 
   constructor(host: Host, loop: EventLoop, env: Readonly<Record<string, string>>, pid: number) {
     this.host = host;
@@ -65,13 +71,25 @@ export class Life {
 
   /** Calls `run` later, in a turn of the event loop of its own. */
   after(ms: number, run: () => void): Task {
-    return this.loop.after(ms, run);
+    return this.loop.after(ms, this.inContext(run));
+  }
+
+  /** Returns a function that calls `run` in the asynchronous context of this moment. */
+  inContext<Args extends unknown[]>(run: (...args: Args) => void): (...args: Args) => void {
+    if (!this.hasContexts) return run;
+    const resource = new AsyncResource("seedquake");
+    return (...args) => resource.runInAsyncScope(run, undefined, ...args);
+  }
+
+  /** Writes to the standard output. */
+  print(text: string): void {
+    if (!this.dead) for (const line of withoutStacks(text).replace(/\n$/, "").split("\n")) this.host.print(line);
   }
 
   /** As if a thread of the pool had done it: the answer comes a little later. */
   soon(run: () => void): void {
-    const origin = lineToKeep();
-    this.loop.after(
+    const origin = lineToKeep() ?? this.origin;
+    this.after(
       0.05 + (this.host.draw() % 500) / 1000,
       origin === undefined
         ? run
@@ -134,8 +152,12 @@ export class Life {
     if (this.dead) return;
     this.dead = true;
     this.loop.clear();
-    for (const undo of this.atDeath) undo();
   }
+}
+
+/** Lines of a stack say where the project lies, and a run must be the same everywhere. They may stand in a line of JSON. */
+function withoutStacks(text: string): string {
+  return text.replace(/(?:\n|\\n)\s+at (?:[^\n"\\]|\\(?!n))*/g, "");
 }
 
 let current: Life | undefined;

@@ -2,6 +2,8 @@
 
 import type { Context, Node, NodeId } from "../protocol.ts";
 import { leaving } from "../sim/contract/guards.ts";
+import type { Facts } from "./define.ts";
+import { findFacts } from "./facts.ts";
 import { Files } from "./files.ts";
 import type { Image } from "./image.ts";
 import { exit, type Host, Life } from "./life.ts";
@@ -30,7 +32,11 @@ export interface MachineOptions {
   readonly env: () => Readonly<Record<string, string>>;
   readonly argv?: readonly string[];
   /** What a printed line states, by the fact's name: see `facts` of App. */
-  readonly facts?: Readonly<Record<string, RegExp>> | undefined;
+  readonly facts?: Facts | undefined;
+  /** The path of its entry on the simulated disk. */
+  readonly entry?: string;
+  /** Hears of files and modules that the program does not find. */
+  readonly missed?: Life["missed"];
   /** What lies on the disk from the start. */
   readonly image: Image;
   readonly timeoutMs?: number;
@@ -38,6 +44,7 @@ export interface MachineOptions {
 
 export class Machine implements Node<Segment>, Host {
   readonly id: NodeId;
+  readonly isClient: boolean = false;
   readonly files: Files;
   readonly tcp: TcpStack;
   protected readonly ctx: Context<Segment>;
@@ -84,14 +91,14 @@ export class Machine implements Node<Segment>, Host {
   }
   print(line: string): void {
     this.ctx.log(line);
-    for (const [name, pattern] of Object.entries(this.options.facts ?? {})) {
-      const found = pattern.exec(line);
-      if (found === null) continue;
-      const data = Object.entries(found.groups ?? {}).map(([key, text]) => [
-        key,
-        /^-?\d{1,15}$/.test(text) ? Number(text) : text,
-      ]);
-      this.ctx.fact(name, Object.fromEntries(data) as object);
+    this.match(() => line);
+  }
+  match(line: () => string): void {
+    const { facts } = this.options;
+    if (facts === undefined) return;
+    for (const [name, data] of findFacts(facts, line())) {
+      this.ctx.fact(name, data);
+      this.ctx.sometimes(name);
     }
   }
   escaped(error: Error): void {
@@ -211,13 +218,17 @@ export class Machine implements Node<Segment>, Host {
 
   protected boot(): void {
     this.starts++;
-    const { program, env, argv = [] } = this.options;
+    const { program, env, argv = [], entry = `${home}/main.js`, missed } = this.options;
     const loop = new EventLoop(() => this.elapsed());
-    const life = new Life(this, loop, { NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }, 100 + this.starts);
+    // Drawn, so that a pid file from before a power cut does not name the new process.
+    const pid = 100 + (this.draw() % 4_000_000);
+    const life = new Life(this, loop, { NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }, pid);
+    if (missed !== undefined) life.missed = missed;
+    this.files.home = home;
     this.life = life;
     this.exports = undefined;
     life.act(() => {
-      const { values } = makeScope(life, ["/usr/local/bin/node", `${home}/main.js`, ...argv], (module) => {
+      const { values } = makeScope(life, ["/usr/local/bin/node", entry, ...argv], (module) => {
         this.exports = module;
       });
       void Promise.resolve(program.start(values)).catch((error: unknown) => life.threw(error, false));

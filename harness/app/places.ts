@@ -1,5 +1,6 @@
 /** Finds the line of the user's own source behind what a hosted process does: "src/server.ts:41". */
 
+import { readFileSync } from "node:fs";
 import { findSourceMap } from "node:module";
 import { findSitesWith, formatLine } from "../sim/contract/sites.ts";
 
@@ -22,11 +23,17 @@ let isTraced = false;
 /** Effects name the user's lines until the returned function is called. `earlier`: the line that asked for what is done now. */
 export function nameLines(earlier: () => string | undefined): () => void {
   isTraced = false;
+  bundles.clear();
   findSitesWith(() => {
     isTraced = true;
     return lineNow() ?? earlier();
   });
   return () => findSitesWith(undefined);
+}
+
+/** Makes this run keep lines although it has no trace. */
+export function keepLines(): void {
+  isTraced = true;
 }
 
 /** The line that is running now, to be kept for what follows from it later; undefined where nobody asks. */
@@ -72,6 +79,31 @@ function sourceOf(file: string, line: number, column: number): Place | undefined
   if (entry.originalSource.endsWith("seedquake:start")) return undefined;
   const source = decodeURIComponent(entry.originalSource.replace(/^file:\/\//, ""));
   return { text: formatLine({ file: source, line: entry.originalLine + 1 }), isPackage: source.includes("/node_modules/") };
+}
+
+const bundles = new Set<string>();
+
+export function noteBundle(file: string): void {
+  bundles.add(file);
+}
+
+/** A line of this run's programs that assigns this name, found by its text: nothing is called when a plain property is set. */
+export function lineOfAssignment(key: string | symbol): string | undefined {
+  const name = (typeof key === "string" ? key : (key.description ?? "")).replace(/\W/g, "\\$&");
+  const pattern = new RegExp(
+    typeof key === "string"
+      ? `(?<![\\w$]|(?:var|let|const) )${name}(?:"\\])? (?:\\?\\?|\\|\\|)?= |, "${name}",`
+      : `\\("${name}"\\)`,
+  );
+  const places = [...bundles].flatMap((file) =>
+    readFileSync(file, "utf8")
+      .split("\n")
+      .flatMap((text, i) => {
+        const column = text.startsWith("//") ? -1 : text.search(pattern);
+        return column < 0 ? [] : (sourceOf(file, i + 1, column + 1) ?? []);
+      }),
+  );
+  return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }
 
 /** The first of the user's own lines in an error's stack. */

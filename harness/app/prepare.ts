@@ -26,20 +26,24 @@ export function definesApp(path: string): boolean {
 /** `name`: what the app is called, which is its path. @throws BundleError */
 export async function prepareApp(name: string, path: string): Promise<PreparedApp> {
   const root = rootOf(path);
-  const client = await bundleProgram(path, root);
+  const from = dirname(path);
+  const client = await bundleProgram(path, { root, from });
   const definition = await define(name, client);
   warnOfOthers(name, "the app", definition, appFields);
   for (const [role, fields] of Object.entries(definition.roles)) warnOfOthers(name, `the role ${role}`, fields, roleFields);
+  checkFields(name, definition);
   const programs = new Map([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
-  for (const [role, { entry, nodes = 1, files = [] }] of Object.entries(definition.roles)) {
+  for (const [role, { entry, nodes = 1, files = [], modules = [] }] of Object.entries(definition.roles)) {
     if (typeof entry !== "string") {
       throw new BundleError(
         `${name}: the role ${role} has no \`entry\`; write the program's first file, such as "../src/server.ts"`,
       );
     }
     const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
-    const program = await bundleProgram(file, root, dirname(path)).catch((error: unknown) => {
+    const [ownModules, packages] = [modules.filter((one) => one.startsWith(".")), modules.filter((one) => !one.startsWith("."))];
+    const sources = ownModules.flatMap((one) => listFiles(resolve(from, one), "modules")).filter((one) => isModule.test(one));
+    const program = await bundleProgram(file, { root, from, modules: [...packages, ...sources] }).catch((error: unknown) => {
       throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
     });
     programs.set(program.name, program);
@@ -47,10 +51,14 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       name: role,
       nodes,
       program: program.name,
+      entry: seenAs(program.entry, root),
       files: [
-        ...program.searching.flatMap((folder) => readFiles(folder, root, isBesideCode)),
-        ...files.flatMap((one) => readFiles(resolve(dirname(path), one), root)),
-      ],
+        program.entry,
+        ...[join(root, "package.json")].filter((one) => existsSync(one)),
+        ...program.searching.flatMap((folder) => listFiles(folder, "entry").filter((one) => isBesideCode(one, folder))),
+        ...sources,
+        ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
+      ].map((one) => [seenAs(one, root), readFileSync(one, "latin1")]),
     });
   }
   if (roles.length === 0) throw new BundleError(`${name}: expected a role or more under \`roles\`, found none`);
@@ -60,13 +68,33 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     timeoutMs: definition.timeoutMs ?? defaultClientMs,
     client: client.name,
     roles,
+    facts: Object.keys(definition.facts ?? {}),
+    root: relative(process.cwd(), root),
   };
   const module = `import { hostApp } from "seedquake:app";\nexport const protocol = hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
   return { module, programs: [...programs.values()].flatMap((one) => (one.shared === undefined ? [one] : [one, one.shared])) };
 }
 
 const appFields = ["description", "roles", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
-const roleFields = ["entry", "env", "args", "nodes", "files"] as const satisfies (keyof AppRole)[];
+const roleFields = ["entry", "env", "args", "nodes", "files", "modules"] as const satisfies (keyof AppRole)[];
+
+/** @throws BundleError */
+function checkFields(name: string, { roles, facts = {} }: App): void {
+  for (const [fact, pattern] of Object.entries(facts)) {
+    if (pattern instanceof RegExp) continue;
+    throw new BundleError(
+      `${name}: expected a regular expression for the fact "${fact}", found a ${typeof pattern}; write it as in /^leader of term (?<term>\\d+)/`,
+    );
+  }
+  for (const [role, { args, files, modules }] of Object.entries(roles)) {
+    for (const [field, list = []] of Object.entries({ args, files, modules })) {
+      if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;
+      throw new BundleError(
+        `${name}: expected a list of strings as \`${field}\` of the role ${role}, found ${JSON.stringify(list)}; write ${JSON.stringify([list].flat().map(String))}`,
+      );
+    }
+  }
+}
 
 /** No error: an app's file may keep something of its own there. */
 function warnOfOthers(name: string, whose: string, fields: object, known: readonly string[]): void {
@@ -86,28 +114,25 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
   return `the entry of the role ${role} is "${entry}", and there is no such file or package; ${hint}`;
 }
 
-/** A file, or all files of a folder, as a program finds them. @throws BundleError */
-function readFiles(
-  path: string,
-  root: string,
-  accepts: (path: string, bytes: number) => boolean = () => true,
-): [path: string, contents: string][] {
+const isModule = /(?<!\.d|\.test|\.spec)\.(?:[cm]?[jt]sx?|json)$/;
+
+/** A file, or all files of a folder without the packages in it. `field`: where the role names it. @throws BundleError */
+function listFiles(path: string, field: string): string[] {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined)
-    throw new BundleError(`${path}: expected a file or folder, as \`files\` names it, found nothing there`);
-  if (found.isDirectory())
-    return readdirSync(path)
-      .sort()
-      .flatMap((name) => readFiles(join(path, name), root, accepts));
-  if (!accepts(path, found.size)) return [];
-  return [[seenAs(path, root), readFileSync(path, "latin1")]];
+    throw new BundleError(`${path}: expected a file or folder, as \`${field}\` names it, found nothing there`);
+  if (!found.isDirectory()) return [path];
+  const names = readdirSync(path).filter((name) => name !== "node_modules");
+  return names.sort().flatMap((name) => listFiles(join(path, name), field));
 }
 
-/** What a package may read at run time: templates, styles, tables; neither code nor what is written for people. */
-function isBesideCode(path: string, bytes: number): boolean {
-  const isOther =
-    /\/node_modules\/.*\/node_modules\/|\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$|\/(?:tests?|docs?|examples?|\.[^/]+)\//i;
-  return bytes <= mostAsideBytes && !isOther.test(path.replaceAll("\\", "/"));
+/** What a package may read at run time: templates, tables, WebAssembly; neither JavaScript nor what is written for people. */
+function isBesideCode(path: string, folder: string): boolean {
+  const isOther = /\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$|\/(?:tests?|docs?|examples?|\.[^/]+)\//i;
+  return (
+    !isOther.test(path.slice(folder.length).replaceAll("\\", "/")) &&
+    (path.endsWith(".wasm") || statSync(path).size <= mostAsideBytes)
+  );
 }
 const mostAsideBytes = 200_000;
 

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
+import { noteBundle } from "./places.ts";
 
 /** The parameters of a program's function: free names in its code. */
 export const parameters = [
@@ -18,6 +19,9 @@ export const parameters = [
   "clearImmediate",
   "Date",
   "Math",
+  "Intl",
+  "Reflect",
+  "navigator",
   "performance",
   "crypto",
   "fetch",
@@ -50,6 +54,7 @@ export function loadProgram(file: string): Program {
   return {
     file,
     start(values) {
+      noteBundle(file);
       main ??= require(file) as Main;
       shared ??= existsSync(beside) ? (require(beside) as object) : {};
       const [ours, ...globals] = values;

@@ -1,54 +1,22 @@
-/** Everything that a hosted program finds around it: its globals, and what `require` and `import` give it of Node. */
+/** The globals of a hosted program. */
 
-import { builtinModules, createRequire, isBuiltin } from "node:module";
-import perfHooks from "node:perf_hooks";
-import v8 from "node:v8";
-import { makeCrypto } from "./builtins/crypto.ts";
-import { makeDate } from "./builtins/date.ts";
-import { makeDns } from "./builtins/dns.ts";
+import { isBuiltin } from "node:module";
+import nodeTimers from "node:timers";
+import { makeDate, makeIntl } from "./builtins/date.ts";
 import { makeFetch } from "./builtins/fetch.ts";
-import { makeFs } from "./builtins/fs.ts";
-import { type HttpModule, makeHttp } from "./builtins/http.ts";
 import { like } from "./builtins/like.ts";
-import { makeNet, type NetModule } from "./builtins/net.ts";
-import { makeOs } from "./builtins/os.ts";
 import { makePerformance } from "./builtins/performance.ts";
 import { makeProcess } from "./builtins/process.ts";
-import { makeRefused } from "./builtins/refused.ts";
+import { refuseAddOn } from "./builtins/refused.ts";
 import { makeTimers } from "./builtins/timers.ts";
-import { makeZlib } from "./builtins/zlib.ts";
+import { makeWebSocket } from "./builtins/websocket.ts";
 import { publish } from "./globals.ts";
 import type { Life } from "./life.ts";
+import { makeModules } from "./modules.ts";
 import { parameters } from "./program.ts";
 
-const nodeRequire = createRequire(import.meta.url);
-
-/** Node's own: they touch neither time, chance, network nor disk. */
-const passed: ReadonlySet<string> = new Set([
-  "assert",
-  "assert/strict",
-  "async_hooks",
-  "buffer",
-  "constants",
-  "diagnostics_channel",
-  "events",
-  "path",
-  "path/posix",
-  "path/win32",
-  "punycode",
-  "querystring",
-  "stream",
-  "stream/consumers",
-  "stream/promises",
-  "stream/web",
-  "string_decoder",
-  "sys",
-  "tty",
-  "url",
-  "util",
-  "util/types",
-  "vm",
-]);
+/** Gives one of the program's free names another value. */
+type Rebind = (name: PropertyKey, value: unknown) => void;
 
 export interface Scope {
   /** In the order of `parameters`. */
@@ -77,71 +45,13 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
   const OwnDate = makeDate(life);
   const { process, console } = makeProcess(life, argv);
   const { performance, module: perfModule } = makePerformance(life);
-  const math = Object.create(Object.prototype, {
-    ...Object.getOwnPropertyDescriptors(Math),
-    random: { value: () => life.random(), writable: true, configurable: true },
-  }) as object;
-
-  const made = new Map<string, unknown>();
-  const once = <T>(name: string, make: () => T): T => {
-    if (!made.has(name)) made.set(name, make());
-    return made.get(name) as T;
-  };
-  const crypto = () => once("(crypto)", () => makeCrypto(life));
-  const net = (): NetModule => once("(net)", () => makeNet(life));
-  const http = (): HttpModule => once("(http)", () => makeHttp(life, net()));
-  const fs = () => once("(fs)", () => makeFs(life));
-  const dns = () => once("(dns)", () => makeDns(life));
-  const simulated: Readonly<Record<string, () => unknown>> = {
-    net: () => net().module,
-    http: () => http().module,
-    fs: () => fs().module,
-    "fs/promises": () => fs().promises,
-    crypto: () => crypto().module,
-    zlib: () => makeZlib(life),
-    os: () => makeOs(life),
-    dns: () => dns().module,
-    "dns/promises": () => dns().promises,
-    timers: () => like(nodeRequire("node:timers") as object, { ...timers, promises: timerPromises }),
+  const { builtin, require, offer, http, webCrypto } = makeModules(life, {
+    timers: () => like(nodeTimers, { ...timers, promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,
     console: () => console,
-    perf_hooks: () => like(perfHooks, perfModule as Record<string, unknown>),
-    module: () => ({
-      ...makeRefused("module"),
-      builtinModules,
-      isBuiltin,
-      createRequire: () => require,
-    }),
-    v8: () => {
-      const { serialize, deserialize, Serializer, Deserializer, DefaultSerializer, DefaultDeserializer } = v8;
-      const statistics = () => ({ heap_size_limit: 2e9, total_heap_size: 2e7, used_heap_size: 1e7 });
-      const own = { serialize, deserialize, Serializer, Deserializer, DefaultSerializer, DefaultDeserializer };
-      return { ...makeRefused("v8"), ...own, getHeapStatistics: statistics, setFlagsFromString() {} };
-    },
-    readline: () => nodeRequire("node:readline"),
-    "readline/promises": () => nodeRequire("node:readline/promises"),
-  };
-  const builtin = (name: string): unknown =>
-    once(name, () => {
-      if (passed.has(name)) return nodeRequire(`node:${name}`);
-      return simulated[name]?.() ?? makeRefused(name);
-    });
-  const require = (name: string): unknown => {
-    const bare = name.replace(/^node:/, "");
-    if (passed.has(bare) || bare in simulated) return builtin(bare);
-    try {
-      return builtin(bare);
-    } catch {
-      throw Object.assign(
-        new Error(
-          `Cannot find module '${name}': an app is bundled before it runs, so what it requires must be written out as text, and native add-ons cannot be simulated`,
-        ),
-        { code: "MODULE_NOT_FOUND" },
-      );
-    }
-  };
-  Object.assign(require, { resolve: (name: string) => name, cache: {}, main: undefined });
+    perf_hooks: () => perfModule,
+  });
   Object.assign(process, {
     getBuiltinModule: (name: string) => (isBuiltin(name) ? builtin(name.replace(/^node:/, "")) : undefined),
   });
@@ -151,36 +61,42 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
     timers.setTimeout(() => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError")), ms);
     return controller.signal;
   };
-  const signals = Object.create(AbortSignal, {
-    timeout: { value: timeoutSignal },
-    any: { value: (list: AbortSignal[]) => AbortSignal.any(list) },
-    abort: { value: (reason?: unknown) => AbortSignal.abort(reason) },
-    [Symbol.hasInstance]: { value: (value: unknown) => value instanceof AbortSignal },
-  }) as object;
+  const signals = new Proxy(AbortSignal, { get: (real, name) => (name === "timeout" ? timeoutSignal : Reflect.get(real, name)) });
 
   const globals: Record<string, unknown> = {
     process,
     console,
     ...timers,
     Date: OwnDate,
-    Math: math,
+    Math: like(Math, { random: () => life.random() }),
+    Intl: makeIntl(life),
+    // reflect-metadata keeps its state there.
+    Reflect: like(Reflect, {}),
     performance,
-    get crypto() {
-      return crypto().web;
-    },
+    crypto: webCrypto(),
     fetch: makeFetch(http),
     AbortSignal: signals,
     WeakRef: StrongRef,
     FinalizationRegistry: SilentRegistry,
-    WebSocket: undefined,
+    WebSocket: makeWebSocket(builtin),
+    navigator: undefined,
     EventSource: undefined,
     BroadcastChannel: undefined,
     MessageChannel: messageChannel(timers.setImmediate),
   };
   life.globals = globals;
-  const world = ownGlobal(life, globals);
+  let rebind: Rebind = () => {};
+  const world = ownGlobal(life, globals, (name, value) => rebind(name, value));
   const special: Readonly<Record<string, unknown>> = {
-    __seedquake: { builtin, exports: (module: object) => life.dead || exports(module) },
+    __seedquake: {
+      builtin,
+      offer,
+      refuseAddOn,
+      exports: (module: object) => life.dead || exports(module),
+      rebindWith(given: Rebind) {
+        rebind = given;
+      },
+    },
     globalThis: world,
     global: world,
     require,
@@ -189,23 +105,19 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
 }
 
 /** The program's `globalThis`: what it puts there is a free name to it, and to it alone. */
-function ownGlobal(life: Life, globals: Readonly<Record<string, unknown>>): object {
-  const target = Object.create(globalThis) as object;
-  for (const name of Object.keys(globals)) {
-    Object.defineProperty(target, name, {
-      get: () => globals[name],
-      set: (value: unknown) => Object.defineProperty(target, name, { value, writable: true, configurable: true }),
-      configurable: true,
-    });
-  }
+function ownGlobal(life: Life, globals: Readonly<Record<string, unknown>>, rebind: Rebind): object {
+  const target = { ...globals };
+  // Under symbols the real one has Node's own state, such as the dispatcher that leads to the real network.
+  const isInherited = (name: PropertyKey): boolean => typeof name === "string" && !Object.hasOwn(target, name);
   const world: object = new Proxy(target, {
-    set(own, name, value: unknown) {
-      publish(life, name, value);
-      return Reflect.defineProperty(own, name, { value, writable: true, enumerable: true, configurable: true });
-    },
+    get: (own, name) => Reflect.get(isInherited(name) || name === Symbol.toStringTag ? globalThis : own, name) as unknown,
+    has: (own, name) => (isInherited(name) ? Reflect.get(globalThis, name) !== undefined : name in own),
     defineProperty(own, name, descriptor) {
-      publish(life, name, descriptor.value);
-      return Reflect.defineProperty(own, name, { ...descriptor, configurable: true });
+      if (typeof name === "string" && "value" in descriptor) {
+        publish(life, name, descriptor.value);
+        rebind(name, descriptor.value);
+      }
+      return Reflect.defineProperty(own, name, descriptor);
     },
   });
   for (const name of ["globalThis", "global"]) Object.defineProperty(target, name, { value: world, configurable: true });

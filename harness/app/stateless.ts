@@ -3,14 +3,21 @@
 import { readFileSync } from "node:fs";
 
 /** Large tables and much preparation: without them an Express server starts in a third of the time. */
-const packages: ReadonlySet<string> = new Set(["iconv-lite", "mime-db", "mime-types", "object-inspect", "qs", "statuses"]);
+export const statelessPackages: ReadonlySet<string> = new Set([
+  "iconv-lite",
+  "mime-db",
+  "mime-types",
+  "object-inspect",
+  "qs",
+  "statuses",
+]);
 
 const own = /^(.*\/node_modules\/((?:@[^/]+\/)?[^/]+))\//;
 
 /** Whether this file may be shared. Only CommonJS: an import sees the same exports, whoever asks. */
 export function isStateless(path: string): boolean {
   const [, folder, name] = own.exec(path.replaceAll("\\", "/")) ?? [];
-  if (folder === undefined || name === undefined || !packages.has(name)) return false;
+  if (folder === undefined || name === undefined || !statelessPackages.has(name)) return false;
   const { type } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8")) as { readonly type?: string };
   return type !== "module";
 }

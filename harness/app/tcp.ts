@@ -51,6 +51,8 @@ const ackDelayMs = 40;
 /** What a socket may have sent and not yet seen acknowledged, before its writer has to wait. */
 const bufferBytes = 256 * 1024;
 const mostBytes = 64 * 1024;
+/** What fits into one Ethernet packet. More may reach the program in pieces. */
+const packetBytes = 1_448;
 
 interface Sent {
   readonly segment: Segment;
@@ -79,6 +81,8 @@ export class Connection {
   private retryMs = firstRetryMs;
   private waitingSinceMs = 0;
   private ackTask: Task | undefined;
+  private probe: Task | undefined;
+  private heardMs = 0;
   private hasEnded = false;
   private peerEnded = false;
 
@@ -93,6 +97,7 @@ export class Connection {
   /** False when the writer should wait for `drained`. */
   write(bytes: Buffer): boolean {
     if (this.state === "closed" || this.hasEnded) return true;
+    this.stack.writes++;
     for (let at = 0; at < bytes.length; at += mostBytes) {
       const part = bytes.subarray(at, at + mostBytes);
       this.transmit(
@@ -110,6 +115,21 @@ export class Connection {
     return this.unacknowledgedBytes < bufferBytes;
   }
 
+  /** TCP keep-alive: after so many ms of silence an empty segment finds out whether the peer is still there. Undefined turns it off. */
+  keepAlive(afterMs: number | undefined): void {
+    this.probe?.cancel();
+    if (afterMs === undefined || this.state === "closed") return;
+    const check = (): void => {
+      if (this.hasEnded) return;
+      const left = this.heardMs + afterMs - this.stack.now();
+      const isDue = left < 1;
+      if (isDue && this.unacknowledged.length === 0)
+        this.transmit({ kind: "data", type: "keep-alive", c: this.number, n: this.nextOut++, bytes: "", ack: this.nextIn }, 0);
+      this.probe = this.stack.loop.after(isDue ? afterMs : left, check);
+    };
+    this.probe = this.stack.loop.after(afterMs, check);
+  }
+
   /** Nothing more will be written. */
   finish(): void {
     if (this.state === "closed" || this.hasEnded) return;
@@ -119,6 +139,7 @@ export class Connection {
 
   /** The program has closed its socket: the rest is sent, and what still arrives is answered with a reset. */
   close(): void {
+    if (this.state === "connecting") this.forget();
     this.end = undefined;
     this.finish();
     this.maybeForget();
@@ -139,6 +160,7 @@ export class Connection {
   }
 
   receive(segment: Segment): void {
+    this.heardMs = this.stack.now();
     // Data may overtake the answer to `connect`.
     if (this.state === "connecting" && segment.kind !== "reset" && segment.kind !== "connect") this.accepted();
     switch (segment.kind) {
@@ -163,7 +185,7 @@ export class Connection {
   }
 
   private arrived(segment: Segment & { readonly n: number }): void {
-    if (this.end === undefined && segment.kind === "data" && segment.n >= this.nextIn) {
+    if (this.end === undefined && segment.kind === "data" && segment.bytes !== "" && segment.n >= this.nextIn) {
       this.reset();
       return;
     }
@@ -175,15 +197,23 @@ export class Connection {
     for (let next = this.early.get(this.nextIn); next !== undefined; next = this.early.get(this.nextIn)) {
       this.early.delete(this.nextIn++);
       if (next.kind === "data") {
-        parts.push(Buffer.from(next.bytes, "latin1"));
+        if (next.bytes !== "") parts.push(Buffer.from(next.bytes, "latin1"));
         this.isUpgraded ||= next.type === "101";
       } else ends = true;
     }
-    if (parts.length > 0) this.end?.data(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
+    if (parts.length > 0) this.handOver(parts.length === 1 ? parts[0]! : Buffer.concat(parts));
     if (!ends) return;
     this.peerEnded = true;
     this.end?.ended();
     this.maybeForget();
+  }
+
+  /** A program that takes each `data` event for one message breaks here as it does on a real network. */
+  private handOver(bytes: Buffer): void {
+    const packets = Math.ceil(bytes.length / packetBytes);
+    const cut = packets > 1 ? (this.stack.draw() % packets) * packetBytes : 0;
+    if (cut > 0) this.end?.data(bytes.subarray(0, cut));
+    this.end?.data(cut > 0 ? bytes.subarray(cut) : bytes);
   }
 
   private acknowledgeSoon(): void {
@@ -252,7 +282,10 @@ export class Connection {
   }
 
   private maybeForget(): void {
-    if (this.end === undefined && this.hasEnded && this.unacknowledged.length === 0 && this.peerEnded) this.forget();
+    if (this.end !== undefined || !this.hasEnded || this.unacknowledged.length > 0 || !this.peerEnded) return;
+    // Without the last acknowledgement the peer would send its end again, and get a reset.
+    if (this.ackTask !== undefined) this.stack.send(this.peer, { kind: "ack", type: "ack", c: this.number, ack: this.nextIn });
+    this.forget();
   }
 
   private stopRetrying(): void {
@@ -264,6 +297,7 @@ export class Connection {
     this.state = "closed";
     this.end = undefined;
     this.stopRetrying();
+    this.probe?.cancel();
     this.ackTask?.cancel();
     this.ackTask = undefined;
     this.unacknowledged.length = 0;
@@ -281,6 +315,8 @@ export class TcpStack {
   readonly loop: EventLoop;
   readonly now: () => number;
   readonly timeoutMs: number;
+  /** How often programs have written to a connection. */
+  writes = 0;
   private readonly network: Network;
   private readonly listeners = new Map<number | string, Accepting>();
   private readonly connections = new Map<string, Connection>();
@@ -291,6 +327,10 @@ export class TcpStack {
     this.loop = loop;
     this.now = now;
     this.timeoutMs = timeoutMs;
+  }
+
+  draw(): number {
+    return this.network.draw();
   }
 
   freePort(): number {

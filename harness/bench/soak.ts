@@ -1,14 +1,15 @@
 /**
  * npm run soak: 10,000 seeds of every correct scenario that says how much must be answered; no violation, no unknown run, enough
- * answered. The others show one thing each, and are soaked when they are named. `--slice` is a fixed part for CI.
+ * answered. Correct apps run 500 seeds. The others show one thing each, and are soaked when they are named. `--slice` is a fixed part for CI.
  */
 
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { catalogueFrom, findScenarioFiles, readCases } from "../run/load.ts";
+import { catalogueFor, findScenarioFiles, readCases } from "../run/load.ts";
 import { Pool } from "../run/pool.ts";
 import { runCampaign } from "../run/run-campaign.ts";
-import { fullName } from "../scenario/index.ts";
+import { isApp, protocolOf } from "../scenario/catalogue.ts";
+import { fullName, type Scenario } from "../scenario/index.ts";
 
 const registry = new URL("../../protocols/index.js", import.meta.url).href;
 const { values, positionals } = parseArgs({
@@ -20,22 +21,27 @@ const { values, positionals } = parseArgs({
   },
 });
 const seeds = values.slice ? 100 : Number(values.seeds);
-const answeredAtLeast = 0.7;
+/** An app runs one seed for so many of a protocol: 500 for 10,000. */
+const appCost = 20;
 
-const catalogue = await catalogueFrom(registry);
-const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios"]);
+const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios", "harness/app/testing/controls"]);
+const catalogue = await catalogueFor(registry, files);
+const hostsApp = (scenario: Scenario): boolean => isApp(protocolOf(scenario, catalogue));
 const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)
-  .filter(({ require }) => positionals.length > 0 || require.answeredPpm > 0);
-const pool = new Pool({ workers: availableParallelism(), registry });
+  .filter((scenario) => positionals.length > 0 || hostsApp(scenario) || scenario.require.answeredPpm > 0);
+const pool = new Pool({ workers: availableParallelism(), registry, own: catalogue.own });
 let failed = 0;
 console.log(`${seeds} seeds of each of ${scenarios.length} correct scenarios, from seed ${values.base}`);
 for (const scenario of scenarios) {
-  const campaign = await runCampaign(pool, scenario, catalogue, { baseSeed: Number(values.base), runs: seeds });
+  const campaign = await runCampaign(pool, scenario, catalogue, {
+    baseSeed: Number(values.base),
+    runs: hostsApp(scenario) ? Math.ceil(seeds / appCost) : seeds,
+  });
   const { asked, ok, fail } = campaign.operations;
   const answered = (ok + fail) / asked;
-  const good = campaign.invalid === 0 && campaign.unknown === 0 && answered >= answeredAtLeast;
+  const good = campaign.invalid === 0 && campaign.unknown === 0 && answered >= (hostsApp(scenario) ? 0.5 : 0.7);
   if (!good) failed++;
   const goals = Object.entries(campaign.goals);
   console.log(

@@ -48,7 +48,7 @@ describe("replay --until", () => {
       });
     });
     const { stack } = await firstStop(port);
-    expect(stack.join(" < ")).toMatch(/\bhandleMessage\b.* < deliver\b/);
+    expect(stack.join(" < ")).toMatch(/\bhandleMessage\b.* < deliver\b|\bfireTimer < timerDue\b/);
     const status = await new Promise((resolve) => child.on("exit", resolve));
     expect([status, out]).toEqual([0, expect.stringContaining("the same run")]);
   });

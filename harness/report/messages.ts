@@ -28,10 +28,25 @@ export function messageName(channel: Channel, message: unknown): string {
 /** The rest of a protocol's message: its fields but `type`. Of requests and answers the clients' columns tell. */
 export function messageDetail(channel: Channel, message: unknown): string {
   if (channel !== "message" || typeof message !== "object" || message === null || Array.isArray(message)) return "";
-  return fields(field(message, "kind") === "data" ? (sentAs(field(message, "bytes")) ?? message) : message)
-    .filter(([key]) => key !== "type")
+  const says = isSegment(message) ? String(field(message, "says") ?? "") : undefined;
+  const content = says === undefined ? message : sentAs(says);
+  if (content === undefined) return visible(says!);
+  return fields(content)
+    .filter(([key, value]) => key !== "type" || value !== field(message, "type"))
     .map(([key, value]) => `${visible(key)} ${inWords(value)}`)
     .join(", ");
+}
+
+/** Whether this is a TCP segment of a hosted app: see harness/app/tcp.ts. */
+export function isSegment(message: unknown): boolean {
+  return (
+    typeof field(message, "c") === "number" && /^(?:connect|accept|data|end|ack|reset)$/.test(String(field(message, "kind")))
+  );
+}
+
+/** Whether TCP sends this for itself, and no program ever sees it. */
+export function isBookkeeping(message: unknown): boolean {
+  return isSegment(message) && (field(message, "kind") === "ack" || field(message, "bytes") === "");
 }
 
 /** What a program sent over a connection, if it is a JSON object: the rest of the segment is the connection's own. */

@@ -1,6 +1,7 @@
 /** The score of a scenario: which of the bugs that could be planted in its protocol's outside acts it catches. Pure. */
 
 import type { Protocol } from "../protocol.ts";
+import { isApp } from "../scenario/catalogue.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { filesOfPaths, type Mutation, mutationId, operators, Survey, type Way } from "../sim/index.ts";
 import { emptyTotals } from "./campaign-totals.ts";
@@ -104,6 +105,8 @@ export function mutationsOf({ ways }: Pick<Surveyed, "ways">, scenario: Scenario
       }
     }
   }
+  // The acts of an app are calls, which name no record.
+  if (isApp(protocol)) return planned.sort(inOrder);
   return [...planned, ...older(acts), ...twice(ways, scenario, protocol)].sort(inOrder);
 }
 

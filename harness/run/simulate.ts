@@ -1,5 +1,8 @@
 /** Simulates one run of a scenario: start, faults, heal, settle, verdict. Pure and synchronous: the same seed gives the same run. */
 
+import { watchActs } from "../app/acts.ts";
+import { withTranscript } from "../app/transcript.ts";
+import { isApp } from "../scenario/catalogue.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import {
   type Budgets,
@@ -48,8 +51,8 @@ export function runOnce(prepared: Prepared, seed: number, options: RunOptions = 
 
 /** Runs a seed with a planted bug, and reports whether the run reached it. */
 export function runMutated(prepared: Prepared, seed: number, mutation: Mutation, options: RunOptions = {}): MutatedRun {
-  const { run, cluster } = simulate(prepared, seed, { ...options, mutation }, false);
-  return { run, seen: cluster.mutationSeen! };
+  const { run, seen } = simulate(prepared, seed, { ...options, mutation }, false);
+  return { run, seen: seen! };
 }
 
 export interface MutatedRun {
@@ -60,7 +63,8 @@ export interface MutatedRun {
 /** Runs a seed and keeps its trace, history and states. Its digest equals that of `runOnce`. */
 export function runTraced(prepared: Prepared, seed: number, options: RunOptions = {}): TracedRun {
   const { run, cluster, plan } = simulate(prepared, seed, options, true);
-  const { trace, samples, nodeStates: states } = cluster;
+  const { samples, nodeStates: states } = cluster;
+  const trace = isApp(prepared.protocol) ? withTranscript(cluster.trace) : cluster.trace;
   return { ...run, plan, history: cluster.operations.map(recordedOperation), trace, samples, states };
 }
 
@@ -68,6 +72,7 @@ interface Simulated {
   readonly run: Run;
   readonly cluster: Cluster;
   readonly plan: Plan;
+  readonly seen: MutationSeen | undefined;
 }
 
 function simulate(prepared: Prepared, seed: number, options: RunOptions, trace: boolean): Simulated {
@@ -75,6 +80,7 @@ function simulate(prepared: Prepared, seed: number, options: RunOptions, trace: 
   const cluster = createCluster(prepared, seed, plan, options, trace);
   const release = prepared.protocol.surround?.() ?? setGuards();
   try {
+    const seenInApp = isApp(prepared.protocol) ? watchActs(options.survey, options.mutation ?? prepared.mutation) : undefined;
     cluster.boot();
     for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
     const endFaults = scheduleFaults(prepared, cluster, plan);
@@ -87,7 +93,7 @@ function simulate(prepared: Prepared, seed: number, options: RunOptions, trace: 
       settled = settle(prepared, cluster);
       cluster.end(settled.unanswered.length > 0 || cluster.destroyedBeyond(toleranceDuring(prepared, plan)) !== undefined);
     }
-    return { run: judgeRun(prepared, seed, plan, cluster, settled), cluster, plan };
+    return { run: judgeRun(prepared, seed, plan, cluster, settled), cluster, plan, seen: seenInApp?.() ?? cluster.mutationSeen };
   } finally {
     cluster.close();
     release();
@@ -134,8 +140,8 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
     ...(options.budgets === undefined ? {} : { budgets: options.budgets }),
     ...(beat === undefined ? {} : { beat }),
     ...(options.scout === undefined ? {} : { scout: options.scout }),
-    ...(options.survey === undefined ? {} : { survey: options.survey }),
-    ...(mutation === undefined ? {} : { mutation }),
+    ...(options.survey === undefined || isApp(protocol) ? {} : { survey: options.survey }),
+    ...(mutation === undefined || isApp(protocol) ? {} : { mutation }),
   });
   return cluster;
 }

@@ -438,8 +438,12 @@ export class Cluster implements World {
 
   disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void {
     if (this.hasStreams) this.transport.disconnect(id, this.find(first), this.find(second), heard);
-    else
-      this.lifecycle.tell(this.find(first), { order: `${heard === "both" ? "reset" : "drop"} ${second}`, by: id, ifActs: true });
+    else if (heard !== "both") this.lifecycle.tell(this.find(first), { order: `drop ${second}`, by: id, ifActs: true });
+    else {
+      // Both ends at once, so that what is on its way is lost in both directions.
+      this.lifecycle.tell(this.find(first), { order: `reset ${second}`, by: id, ifActs: true });
+      this.lifecycle.tell(this.find(second), { order: `reset ${first}`, by: id, ifActs: true });
+    }
   }
 
   isUp(node: NodeId): boolean {

@@ -6,32 +6,17 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ticketModels, ticketsAnswered, writeTicketModels } from "../check/testing/ticket-model.ts";
+import { installNode } from "./install-node.ts";
 
 const versions = ["20", "22", "24"] as const;
 const root = join(import.meta.dirname, "..", "..", "..");
 const cli = join(root, "dist", "harness", "cli.js");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-nodes-"));
 process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-
-/** The path of Node's binary in this version. */
-function nodeOf(version: string): string {
-  const place = join(process.env["SEEDQUAKE_NODES"] ?? folder, version);
-  const binary = join(place, "node_modules", "node", "bin", process.platform === "win32" ? "node.exe" : "node");
-  if (existsSync(binary)) return binary;
-  mkdirSync(place, { recursive: true });
-  writeFileSync(join(place, "package.json"), "{}");
-  const { status } = spawnSync(`npm install --no-audit --no-fund --silent node@${version}`, {
-    cwd: place,
-    shell: true,
-    stdio: "inherit",
-  });
-  if (status !== 0 || !existsSync(binary)) throw new Error(`npm did not install node@${version}`);
-  return binary;
-}
 
 /** Runs a program; its output without how long things took. */
 function outputOf(node: string, cwd: string, args: readonly string[]): string {
@@ -64,7 +49,7 @@ const complain = (sentence: string): void => {
   failures++;
   console.error(sentence);
 };
-const nodes = versions.map((version) => ({ version, binary: nodeOf(version) }));
+const nodes = versions.map((version) => ({ version, binary: installNode(version, folder) }));
 for (const { cwd, args, expected } of commands) {
   const command = `seedquake ${args.join(" ")}`;
   const outputs = nodes.map(({ binary }) => outputOf(binary, cwd, [cli, ...args]));

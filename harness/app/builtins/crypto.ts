@@ -1,13 +1,16 @@
 /** node:crypto with the chance of the machine. What Node would give to its thread pool is done at once, and answered a little later. */
 
 import crypto, { webcrypto } from "node:crypto";
+import { permit } from "../escapes.ts";
 import type { Life } from "../life.ts";
 import { like } from "./like.ts";
+import { refuseRandomness } from "./refused.ts";
+import { makeSubtle } from "./subtle.ts";
 
 type Done = (error: Error | null, value?: unknown) => void;
 type Sync = (...args: unknown[]) => unknown;
 
-export function makeCrypto(life: Life): { readonly module: object; readonly web: object } {
+export function makeCrypto(life: Life): { module(): object; readonly web: object } {
   const bytesOf = (view: ArrayBufferView | ArrayBuffer): Uint8Array =>
     ArrayBuffer.isView(view) ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength) : new Uint8Array(view);
   const fill = <T extends ArrayBufferView | ArrayBuffer>(view: T, offset = 0, size?: number): T => {
@@ -44,32 +47,14 @@ export function makeCrypto(life: Life): { readonly module: object; readonly web:
       const done = args.pop() as Done;
       let value: unknown;
       try {
-        value = work(...args);
+        value = permit(() => work(...args));
       } catch (error) {
         life.soon(() => done(error as Error));
         return;
       }
       life.soon(() => done(null, value));
     };
-  const refuse = (name: string): never => {
-    throw new Error(
-      `crypto.subtle.${name} runs in Node's thread pool, whose work no run can repeat; use the synchronous functions of node:crypto (createHash, createHmac, sign, createCipheriv)`,
-    );
-  };
-  const subtle = new Proxy(webcrypto.subtle, {
-    get: (target, name) => {
-      if (name === "digest") {
-        return (algorithm: string | { readonly name: string }, data: ArrayBufferView | ArrayBuffer) =>
-          new Promise((resolve) => {
-            const hash = (typeof algorithm === "string" ? algorithm : algorithm.name).replace("-", "").toLowerCase();
-            const digest = crypto.createHash(hash).update(bytesOf(data)).digest();
-            life.soon(() => resolve(digest.buffer.slice(digest.byteOffset, digest.byteOffset + digest.byteLength)));
-          });
-      }
-      const value = Reflect.get(target, name) as unknown;
-      return typeof value === "function" ? () => refuse(String(name)) : value;
-    },
-  });
+  const subtle = makeSubtle(life);
   const web = new Proxy(webcrypto, {
     get: (target, name) => {
       if (name === "getRandomValues") return (view: ArrayBufferView) => fill(view);
@@ -78,33 +63,50 @@ export function makeCrypto(life: Life): { readonly module: object; readonly web:
       return Reflect.get(target, name) as unknown;
     },
   });
-  const module = like(crypto, {
-    randomBytes,
-    pseudoRandomBytes: randomBytes,
-    rng: randomBytes,
-    prng: randomBytes,
-    randomUUID,
-    randomInt,
-    randomFill,
-    randomFillSync: fill,
-    getRandomValues: fill,
-    webcrypto: web,
-    subtle,
-    pbkdf2: here(crypto.pbkdf2Sync as Sync),
-    scrypt: here(crypto.scryptSync as Sync),
-    hkdf: here(crypto.hkdfSync as Sync),
-    ...Object.fromEntries(
-      ["generateKeyPair", "generateKeyPairSync", "generateKey", "generateKeySync", "generatePrime", "generatePrimeSync"].map(
-        (name) => [
-          name,
-          () => {
-            throw new Error(
-              `crypto.${name} takes chance that no run can repeat; give the app a key that was made before, in a file or in its environment`,
-            );
-          },
-        ],
+  const module = () =>
+    like(crypto, {
+      randomBytes,
+      pseudoRandomBytes: randomBytes,
+      rng: randomBytes,
+      prng: randomBytes,
+      randomUUID,
+      randomInt,
+      randomFill,
+      randomFillSync: fill,
+      getRandomValues: fill,
+      webcrypto: web,
+      subtle,
+      pbkdf2: here(crypto.pbkdf2Sync as Sync),
+      scrypt: here(crypto.scryptSync as Sync),
+      hkdf: here(crypto.hkdfSync as Sync),
+      // Node announces a job for its thread pool even where it does the work at once.
+      ...each(
+        ["pbkdf2Sync", "scryptSync", "hkdfSync", "checkPrimeSync"],
+        (work) =>
+          (...args) =>
+            permit(() => work(...args)),
       ),
-    ),
-  });
+      ...each(
+        ["sign", "verify"],
+        (work) =>
+          (...args) =>
+            typeof args.at(-1) === "function" ? here(work)(...args) : permit(() => work(...args)),
+      ),
+      ...each(
+        ["generateKeyPair", "generateKeyPairSync", "generateKey", "generateKeySync", "generatePrime", "generatePrimeSync"],
+        (_, name) => () => refuseRandomness(`crypto.${name}`),
+      ),
+      ...each(
+        ["createECDH", "createDiffieHellman", "getDiffieHellman"],
+        (create) =>
+          (...args) =>
+            Object.assign(create(...args) as object, { generateKeys: () => refuseRandomness("generateKeys") }),
+      ),
+    });
   return { module, web };
+}
+
+/** Replacements for some of Node's functions, by their names. */
+function each(names: readonly string[], replace: (real: Sync, name: string) => Sync): Record<string, Sync> {
+  return Object.fromEntries(names.map((name) => [name, replace(Reflect.get(crypto, name) as Sync, name)]));
 }

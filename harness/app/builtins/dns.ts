@@ -1,9 +1,11 @@
 /** node:dns: the hosts of the simulated network. */
 
 import dns from "node:dns";
+import { callbackify, promisify } from "node:util";
 import type { Life } from "../life.ts";
 import { like } from "./like.ts";
 import { unknownHost } from "./net.ts";
+import { refuse } from "./refused.ts";
 
 interface Options {
   readonly all?: boolean;
@@ -43,14 +45,11 @@ export function makeDns(life: Life): { readonly module: Record<string, unknown>;
         }
       }),
     );
-  const refuse = (name: string) => () => {
-    throw new Error(`dns.${name} is not simulated; names are those of the app's processes, and dns.lookup finds them`);
-  };
   const refused = (real: object): Record<string, unknown> =>
     Object.fromEntries(
       Object.keys(real)
         .filter((name) => /^(?:resolve|reverse|lookupService|Resolver)/.test(name))
-        .map((name) => [name, refuse(name)]),
+        .map((name) => [name, () => refuse(`dns.${name} is not simulated; use dns.lookup, which finds the hosts of the app`)]),
     );
   const promises = like(dns.promises, {
     ...refused(dns.promises),
@@ -59,5 +58,7 @@ export function makeDns(life: Life): { readonly module: Record<string, unknown>;
     resolve4: (name: string) => later(() => [find(name)]),
     resolve: (name: string) => later(() => [find(name)]),
   });
-  return { module: like(dns, { ...refused(dns), lookup, promises }), promises };
+  Object.defineProperty(lookup, promisify.custom, { value: promises["lookup"] });
+  const resolve = callbackify((name: string) => later(() => [find(name)]));
+  return { module: like(dns, { ...refused(dns), lookup, resolve, resolve4: resolve, promises }), promises };
 }

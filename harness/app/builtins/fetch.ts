@@ -2,6 +2,7 @@
 
 import { Readable } from "node:stream";
 import type { HttpModule } from "./http.ts";
+import { refuse } from "./refused.ts";
 
 const realFetch = globalThis.fetch;
 
@@ -57,7 +58,9 @@ export function makeFetch(http: () => HttpModule): typeof fetch {
     dispatch(options: Request, handler: Handler): boolean {
       const url = new URL(options.path, options.origin);
       if (url.protocol !== "http:") {
-        throw new Error(`fetch of ${url.origin} is not simulated: inside a simulated network, servers speak plain http`);
+        refuse(
+          `fetch of ${url.origin} needs TLS, which is not simulated; use plain http, with a role that stands in for that server`,
+        );
       }
       const request = http().request({
         host: url.hostname,
@@ -127,7 +130,10 @@ export function makeFetch(http: () => HttpModule): typeof fetch {
       const { body } = options;
       if (body == null) request.end();
       else if (typeof body === "string" || body instanceof Uint8Array) request.end(body);
-      else Readable.from(body as AsyncIterable<Uint8Array>).pipe(request);
+      else
+        Readable.from(body as AsyncIterable<Uint8Array>)
+          .on("error", (error) => controller.abort(error))
+          .pipe(request);
       return true;
     },
   };

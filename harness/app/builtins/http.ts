@@ -4,6 +4,7 @@ import http from "node:http";
 import type { Duplex } from "node:stream";
 import { clearInterval } from "node:timers";
 import { urlToHttpOptions } from "node:url";
+import { isMutated } from "../acts.ts";
 import { permit } from "../escapes.ts";
 import type { Life } from "../life.ts";
 import { callable, like } from "./like.ts";
@@ -29,6 +30,13 @@ function stopRealTimer(server: object): void {
 }
 
 const mostSaid = 200;
+/** So many bytes of a body are searched for facts. */
+const mostMatched = 4_096;
+
+function beginningOf(body: unknown): string {
+  if (typeof body === "string") return body.slice(0, mostMatched);
+  return body instanceof Uint8Array ? Buffer.from(body.subarray(0, mostMatched)).toString() : "";
+}
 
 /** A small JSON object, as the story tells it; undefined for anything else. */
 function objectIn(body: string): object | undefined {
@@ -56,7 +64,7 @@ export function makeHttp(life: Life, net: NetModule): HttpModule {
       // Its own property, as frameworks put other prototypes below it.
       const { push } = this;
       const listening = function (this: IncomingMessage, chunk: unknown, encoding?: BufferEncoding): boolean {
-        if (chunk !== null && this.said.length <= mostSaid) this.said += String(chunk);
+        if (this.said.length < mostMatched) this.said += beginningOf(chunk);
         return push.call(this, chunk, encoding);
       };
       Object.defineProperty(this, "push", { value: listening, writable: true, configurable: true });
@@ -76,9 +84,12 @@ export function makeHttp(life: Life, net: NetModule): HttpModule {
       return super.writeHead(...(args as [number]));
     }
     override end(...args: Parameters_): this {
-      const { method, url = "", said } = this.req as IncomingMessage;
-      if (!this.writableEnded && !life.dead)
-        life.host.state(`${method} ${url.replace(/\?.*/, "")} -> ${this.statusCode}`, objectIn(said));
+      if (isMutated(life, "reply")) return this;
+      const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
+      if (!this.writableEnded && !life.dead) {
+        life.host.state(`${method} ${originalUrl.replace(/\?.*/, "")} -> ${this.statusCode}`, objectIn(said));
+        life.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
+      }
       return super.end(...(args as [unknown, BufferEncoding]));
     }
   }
@@ -92,7 +103,7 @@ export function makeHttp(life: Life, net: NetModule): HttpModule {
       // What Node does when a server listens begins with such a timer.
       for (const track of this.listeners("listening") as Listener[]) {
         this.removeListener("listening", track);
-        this.on("listening", () => {
+        this.on("listening", function (this: Server) {
           permit(() => track.call(this));
           stopRealTimer(this);
         });

@@ -1,17 +1,36 @@
 /** Copies of Node's modules in which a few things are ours. */
 
+/** The plain exports of a module, which are copied at once, and the others. Every start of a process needs them. */
+const templates = new WeakMap<
+  object,
+  { readonly plain: object; readonly others: readonly [string | symbol, PropertyDescriptor][] }
+>();
+
 /** A module with some of its exports replaced; what is not enumerable (zlib.Z_SYNC_FLUSH) stays. */
 export function like(real: object, replaced: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  const parts: PropertyDescriptorMap = { ...Object.getOwnPropertyDescriptors(real) };
-  for (const [name, value] of Object.entries(replaced)) {
-    parts[name] = { value, enumerable: true, configurable: true, writable: true };
+  if (!templates.has(real)) {
+    const parts = Reflect.ownKeys(real).map((key): [string | symbol, PropertyDescriptor] => [
+      key,
+      Object.getOwnPropertyDescriptor(real, key)!,
+    ]);
+    const isPlain = (part: PropertyDescriptor): boolean => part.enumerable === true && "value" in part;
+    templates.set(real, {
+      plain: Object.fromEntries(parts.flatMap(([key, part]) => (isPlain(part) ? [[key, part.value]] : []))),
+      others: parts.filter(([, part]) => !isPlain(part)),
+    });
   }
-  return Object.defineProperties({}, parts) as Record<string, unknown>;
+  const { plain, others } = templates.get(real)!;
+  const copy = { ...plain, ...replaced };
+  for (const [key, part] of others) if (!Object.hasOwn(replaced, key)) Object.defineProperty(copy, key, part);
+  return copy;
 }
 
-/** A class that can be called without `new`, as Node's own can. */
+/** A class that can be called without `new`, as Node's own can: alone, or as `Server.call(this)` by one that inherits from it. */
 export function callable<T extends abstract new (...args: never[]) => unknown>(type: T): T {
   return new Proxy(type, {
-    apply: (target, _self, args: unknown[]) => Reflect.construct(target as unknown as new () => object, args) as object,
+    apply(target, self: unknown, args: unknown[]) {
+      const made = Reflect.construct(target as unknown as new () => object, args) as object;
+      return self instanceof target ? Object.defineProperties(self, Object.getOwnPropertyDescriptors(made)) : made;
+    },
   });
 }

@@ -69,14 +69,20 @@ describe("a socket", () => {
       cluster.at(550 * ms, () => cluster.disconnect("reset", "server", "client", "both"));
       cluster.at(700 * ms, () => cluster.disconnect("reset", "server", "client", "both"));
     });
-    expect(printed("client")).toEqual(["2 connect", "551 read ECONNRESET", "551 close after 5 answers"]);
+    expect(printed("client")).toEqual([
+      "2 connect",
+      "550 the connection with server breaks",
+      "550 read ECONNRESET",
+      "550 close after 5 answers",
+    ]);
     expect(lines("server")).toEqual([
       "listens on port 7",
       "the connection with client breaks",
       "ECONNRESET",
       "closed by an error",
     ]);
-    expect(cluster.effectCounts.get("reset")).toBe(1);
+    // One for each end.
+    expect(cluster.effectCounts.get("reset")).toBe(2);
   });
 
   it("learns with its next write that the other end has dropped it", async () => {
@@ -91,6 +97,32 @@ describe("a socket", () => {
       cluster.at(550 * ms, () => cluster.crash("cut", "server"));
     });
     expect(printed("client")[1]).toMatch(/^5[56]\d\d read ETIMEDOUT$/);
+  });
+
+  it.each([
+    [true, ["ETIMEDOUT"]],
+    [false, []],
+  ])("notices a silent peer without writing only by keep-alive (%s)", async (keepAlive, heard) => {
+    const client: Main = ({ require, console }) =>
+      require<typeof net>("node:net")
+        .connect(port, "server")
+        .setKeepAlive(keepAlive, 1_000)
+        .on("error", (error: NodeJS.ErrnoException) => console.log(error.code));
+    const { lines } = await host({ server: echo, client }, 20_000, (cluster) => {
+      cluster.runUntil(8_000 * ms);
+      cut(cluster);
+    });
+    expect(lines("client")).toEqual(heard);
+  });
+
+  it("may get a write that is larger than a packet in pieces", async () => {
+    const client: Main = ({ require, console }) =>
+      require<typeof net>("node:net")
+        .connect(port, "server")
+        .on("data", (data) => console.log(data.length))
+        .write("x".repeat(20_000));
+    const sizes = (await host({ server: echo, client }, 100)).lines("client").map(Number);
+    expect([sizes.length > 1, sizes.reduce((a, b) => a + b)]).toEqual([true, 20_000]);
   });
 
   it("delivers late what a short partition has held up", async () => {

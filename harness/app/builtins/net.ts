@@ -3,10 +3,12 @@
 import net from "node:net";
 import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
+import { isMutated } from "../acts.ts";
 import type { Life } from "../life.ts";
 import type { Connection } from "../tcp.ts";
 import { callable, like } from "./like.ts";
 import { noteClosed, noteOpened } from "./parsers.ts";
+import { refuse } from "./refused.ts";
 
 const numbers = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
 
@@ -40,6 +42,8 @@ interface Options {
   readonly signal?: AbortSignal;
   readonly highWaterMark?: number;
   readonly noDelay?: boolean;
+  readonly keepAlive?: boolean;
+  readonly keepAliveInitialDelay?: number;
   readonly pauseOnConnect?: boolean;
   readonly exclusive?: boolean;
   readonly lookup?: unknown;
@@ -58,6 +62,9 @@ interface ServerParts {
   maxConnections?: number;
   allowHalfOpen?: boolean;
   pauseOnConnect?: boolean;
+  keepAlive?: boolean;
+  /** In seconds. */
+  keepAliveInitialDelay?: number;
   emit(event: string, ...args: unknown[]): boolean;
   once(event: string, listener: Listener): unknown;
 }
@@ -89,8 +96,7 @@ export function makeNet(life: Life): NetModule {
     private waiting: (() => void)[] = [];
     private full: Done | undefined = undefined;
     private idle: { cancel(): void } | undefined = undefined;
-    private hasFinished = false;
-    private peerEnded = false;
+    private keepAliveMs: number | undefined = undefined;
 
     constructor(options: Options = {}) {
       const mark = options.highWaterMark;
@@ -102,6 +108,7 @@ export function makeNet(life: Life): NetModule {
         ...(mark === undefined ? {} : { readableHighWaterMark: mark, writableHighWaterMark: mark }),
         ...(options.signal === undefined ? {} : { signal: options.signal }),
       });
+      this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
       noteOpened(this);
     }
 
@@ -127,11 +134,11 @@ export function makeNet(life: Life): NetModule {
     connect(...args: unknown[]): this {
       const [options, listener] = Array.isArray(args[0]) ? (args[0] as [Options, Listener | null]) : readArguments(args);
       if (listener !== null) this.once("connect", listener);
-      const name = options.host ?? "localhost";
+      const name = options.host || "localhost";
       const port = Number(options.port);
-      if (options.path != null) {
-        throw new Error(`a socket to the path ${options.path} is not simulated; connect to a port of localhost`);
-      }
+      if (options.path) refuse(`a socket to the path ${options.path} is not simulated; connect to a port of localhost`);
+      if (life.dead) return this;
+      if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
       this.connecting = true;
       if (options.timeout !== undefined) this.setTimeout(options.timeout);
       const peer = host.resolve(name);
@@ -147,15 +154,18 @@ export function makeNet(life: Life): NetModule {
       const address = name === "localhost" ? "127.0.0.1" : host.address(peer);
       this.remotePort = port;
       const connection = tcp.connect(peer, port, {
-        connected: () => {
+        connected: life.inContext(() => {
           if (this.destroyed) return;
           this.connecting = false;
           this.named(peer, address, port, connection.localPort);
           this.touch();
+          connection.keepAlive(this.keepAliveMs);
+          // As Node does: a stream that is used again delivers nothing until it was asked once.
+          if (!this.isPaused()) this.read(0);
           this.emit("connect");
           this.emit("ready");
           for (const go of this.waiting.splice(0)) go();
-        },
+        }),
         ...this.receiver(address, port),
       });
       this.connection = connection;
@@ -181,13 +191,12 @@ export function makeNet(life: Life): NetModule {
 
     private receiver(address: string, port: number) {
       return {
-        data: (bytes: Buffer) => {
+        data: life.inContext((bytes: Buffer) => {
           this.bytesRead += bytes.length;
           this.touch();
           this.push(bytes);
-        },
+        }),
         ended: () => {
-          this.peerEnded = true;
           this.push(null);
           // As Node does: an end is noticed although nobody reads.
           if (this.readableLength === 0) this.read(0);
@@ -231,7 +240,9 @@ export function makeNet(life: Life): NetModule {
       const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
       this.touch();
       this.written += bytes.length;
-      if (this.connection.write(bytes)) done();
+      // An answer of node:http is an act of its own.
+      const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
+      if ((!isAnswer && isMutated(life, "send")) || this.connection.write(bytes)) done();
       else this.full = done;
     }
 
@@ -240,7 +251,6 @@ export function makeNet(life: Life): NetModule {
         this.waiting.push(() => this._final(done));
         return;
       }
-      this.hasFinished = true;
       if (!life.dead) this.connection?.finish();
       done();
     }
@@ -251,10 +261,8 @@ export function makeNet(life: Life): NetModule {
       const { connection, full } = this;
       this.connection = undefined;
       this.full = undefined;
-      if (connection !== undefined && !life.dead) {
-        if (error !== null && !(this.hasFinished && this.peerEnded)) connection.reset();
-        else connection.close();
-      }
+      this.waiting = [];
+      if (!life.dead) connection?.close();
       full?.(error);
       done(error);
       process.nextTick(() => {
@@ -269,7 +277,7 @@ export function makeNet(life: Life): NetModule {
     }
 
     private touch(): void {
-      if (this.idle !== undefined) this.watch();
+      if (this.timeout !== undefined && this.timeout > 0) this.watch();
     }
 
     private watch(): void {
@@ -284,7 +292,7 @@ export function makeNet(life: Life): NetModule {
       this.timeout = ms;
       this.idle?.cancel();
       this.idle = undefined;
-      if (ms > 0) this.watch();
+      if (ms > 0 && !this.destroyed) this.watch();
       if (listener !== undefined) {
         if (ms > 0) this.once("timeout", listener);
         else this.removeListener("timeout", listener);
@@ -295,7 +303,10 @@ export function makeNet(life: Life): NetModule {
     setNoDelay(): this {
       return this;
     }
-    setKeepAlive(): this {
+    setKeepAlive(enable = false, delayMs = 0): this {
+      // Linux counts it in seconds, and takes two hours where it is 0.
+      this.keepAliveMs = enable ? Math.floor(delayMs / 1_000) * 1_000 || 7_200_000 : undefined;
+      if (!this.connecting && !life.dead) this.connection?.keepAlive(this.keepAliveMs);
       return this;
     }
     ref(): this {
@@ -323,9 +334,8 @@ export function makeNet(life: Life): NetModule {
     const server = this as ServerParts & { _pipeName?: string };
     const [options, listener] = readArguments(args);
     if (listener !== null) server.once("listening", listener);
-    if (options.path != null) {
-      throw new Error(`a server at the path ${options.path} is not simulated; let it listen on a port`);
-    }
+    if (options.path) refuse(`a server at the path ${options.path} is not simulated; let it listen on a port`);
+    if (life.dead) return server;
     const port = Number(options.port) || tcp.freePort();
     const accept = (connection: Connection): void => {
       if (server.maxConnections !== undefined && server._connections >= server.maxConnections) {
@@ -333,6 +343,7 @@ export function makeNet(life: Life): NetModule {
         return;
       }
       const socket = new Socket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(connection);
+      socket.setKeepAlive(server.keepAlive, (server.keepAliveInitialDelay ?? 0) * 1_000);
       socket.server = server;
       socket._server = server;
       server._connections++;

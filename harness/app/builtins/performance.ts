@@ -4,6 +4,15 @@ import perfHooks from "node:perf_hooks";
 import type { Life } from "../life.ts";
 import { like } from "./like.ts";
 
+/** What Node observes, such as garbage collection, happens at real moments. */
+class SilentObserver {
+  observe(): void {}
+  disconnect(): void {}
+  takeRecords(): never[] {
+    return [];
+  }
+}
+
 export function makePerformance(life: Life): { readonly performance: object; readonly module: object } {
   const now = (): number => life.host.elapsed() - life.startedMs;
   const marks = new Map<string, number>();
@@ -31,6 +40,11 @@ export function makePerformance(life: Life): { readonly performance: object; rea
     },
     clearMarks: { value: () => marks.clear() },
     clearMeasures: { value: () => {} },
+    eventLoopUtilization: { value: () => ({ idle: now(), active: 0, utilization: 0 }) },
+    markResourceTiming: { value: () => {} },
+    getEntries: { value: () => [] },
+    getEntriesByName: { value: () => [] },
+    getEntriesByType: { value: () => [] },
     toJSON: { value: () => ({ timeOrigin: life.host.now() }) },
   }) as object;
   const histogram = {
@@ -43,5 +57,8 @@ export function makePerformance(life: Life): { readonly performance: object; rea
     mean: 0,
     stddev: 0,
   };
-  return { performance, module: like(perfHooks, { performance, monitorEventLoopDelay: () => histogram }) };
+  return {
+    performance,
+    module: like(perfHooks, { performance, PerformanceObserver: SilentObserver, monitorEventLoopDelay: () => histogram }),
+  };
 }

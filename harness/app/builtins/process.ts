@@ -4,6 +4,8 @@ import { EventEmitter } from "node:events";
 import { Readable, Writable } from "node:stream";
 import { format, inspect, parseEnv } from "node:util";
 import { exit, type Life } from "../life.ts";
+import { fileError } from "./fs-values.ts";
+import { refuse, refuseAddOn } from "./refused.ts";
 
 /** What the program may do with its events; each returns the process and not the emitter. */
 const emitting = [
@@ -24,11 +26,6 @@ const emitting = [
   "getMaxListeners",
 ] as const;
 
-/** Lines of a stack say where the project lies, and a run must be the same everywhere. They may stand in a line of JSON. */
-function withoutStacks(text: string): string {
-  return text.replace(/(?:\n|\\n)\s+at (?:[^\n"\\]|\\(?!n))*/g, "");
-}
-
 export function makeProcess(life: Life, argv: readonly string[]): { readonly process: object; readonly console: object } {
   const { host } = life;
   const bus = new EventEmitter();
@@ -45,9 +42,7 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
     const ns = Math.round(now() * 1e6) - (before === undefined ? 0 : before[0] * 1e9 + before[1]);
     return [Math.floor(ns / 1e9), ns % 1e9];
   };
-  const say = (text: string): void => {
-    if (!life.dead) for (const line of withoutStacks(text).replace(/\n$/, "").split("\n")) host.print(line);
-  };
+  const say = (text: string): void => life.print(text);
   const output = (fd: number): Writable =>
     Object.assign(
       new Writable({
@@ -67,9 +62,8 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
     throw exit;
   };
   const memory = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 1e6, arrayBuffers: 1e5 };
-  const refuse = (name: string) => () => {
-    throw new Error(`process.${name} would reach out of the simulated process; an app runs without it`);
-  };
+  const refused = (name: string) => () =>
+    refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`);
   const own: Record<string, unknown> = {
     env: { ...life.env },
     argv: [...argv],
@@ -85,16 +79,21 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.round(now() * 1e6)) }),
     uptime: () => (host.elapsed() - life.startedMs) / 1000,
     cwd: () => host.files.home,
-    chdir: refuse("chdir"),
+    chdir: (path: string) => {
+      const { files } = host;
+      if (files.find(files.split(path))?.kind !== "directory") throw fileError("ENOENT", "chdir", path);
+      if (!life.dead) files.home = files.realPath(path);
+    },
     stdout: output(1),
     stderr: output(2),
-    stdin: Object.assign(Readable.from([]), { isTTY: false, fd: 0 }),
+    stdin: Object.assign(new Readable({ read() {} }), { isTTY: false, fd: 0 }),
     exit: (code?: number) => leave(Number(code ?? own["exitCode"] ?? 0)),
     reallyExit: leave,
     abort: () => leave(134),
     kill: (pid: number, signal: string | number = "SIGTERM") => {
+      // It is alone on its machine.
+      if (Number(pid) !== life.pid) throw fileError("ESRCH", "kill");
       if (signal === 0) return true;
-      if (pid !== life.pid) refuse("kill")();
       return bus.emit(String(signal), signal) || leave(143);
     },
     memoryUsage: Object.assign(() => memory, { rss: () => memory.rss }),
@@ -121,11 +120,18 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
       if (listener !== null) bus.on("uncaughtException", listener);
     },
     report: undefined,
-    setuid: refuse("setuid"),
-    setgid: refuse("setgid"),
-    _linkedBinding: refuse("_linkedBinding"),
-    dlopen: refuse("dlopen"),
-    binding: refuse("binding"),
+    setuid: refused("setuid"),
+    setgid: refused("setgid"),
+    _linkedBinding: refused("_linkedBinding"),
+    dlopen: (_module: unknown, file: string) => refuseAddOn(file),
+    execve: refused("execve"),
+    _getActiveHandles: () => [],
+    _getActiveRequests: () => [],
+    mainModule: undefined,
+    // Old packages try it, and do without it.
+    binding: (name: string) => {
+      throw new Error(`process.binding("${name}") is not simulated`);
+    },
     chroot: undefined,
     nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => process.nextTick(run, ...args),
   };

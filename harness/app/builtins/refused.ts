@@ -1,6 +1,7 @@
 /** What cannot run inside a simulated process: every call fails, by name and with what to do instead. */
 
 import { createRequire } from "node:module";
+import { notice } from "../notices.ts";
 
 const require = createRequire(import.meta.url);
 
@@ -24,6 +25,24 @@ export class RefusedError extends Error {
   readonly code = "ERR_SEEDQUAKE_REFUSED";
 }
 
+/** Also warns of it, as the program may catch the error and answer with a mere status 500. */
+export function refuse(sentence: string): never {
+  notice(sentence);
+  throw new RefusedError(sentence);
+}
+
+export function refuseAddOn(file: string): never {
+  refuse(
+    `${file} is a native add-on, which cannot run in a simulated process; use a package that is written in JavaScript or WebAssembly`,
+  );
+}
+
+export function refuseRandomness(call: string): never {
+  refuse(
+    `${call} needs real randomness, which no seed repeats; use a fixed key, and a deterministic algorithm such as HMAC, RS256 or Ed25519`,
+  );
+}
+
 /** A module of which everything can be imported, and nothing called. Constants stay. */
 export function makeRefused(name: string): Record<string, unknown> {
   let real: Record<string, unknown> = {};
@@ -34,11 +53,12 @@ export function makeRefused(name: string): Record<string, unknown> {
     throw Object.assign(new Error(`Cannot find module 'node:${name}'`), { code: "MODULE_NOT_FOUND" });
   }
   const use = instead[name] === undefined ? "" : `; ${instead[name]}`;
-  const refuse = (member: string): (() => never) =>
-    function refused(): never {
-      throw new RefusedError(`node:${name} cannot run in a simulated process, and ${member} was called${use}`);
+  const refused = (member: string): (() => never) =>
+    // Not an arrow function, as classes extend it.
+    function call(): never {
+      refuse(`node:${name} cannot run in a simulated process, and ${member} was called${use}`);
     };
   return Object.fromEntries(
-    Object.keys(real).map((member) => [member, typeof real[member] === "function" ? refuse(member) : real[member]]),
+    Object.keys(real).map((member) => [member, typeof real[member] === "function" ? refused(member) : real[member]]),
   );
 }

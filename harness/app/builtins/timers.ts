@@ -1,10 +1,13 @@
 /** Timers on the stopwatch of the machine: node:timers, node:timers/promises, and the globals. */
 
 import { promisify } from "node:util";
+import { isMutated } from "../acts.ts";
 import type { Life } from "../life.ts";
 import type { Task } from "../loop.ts";
 
 const longest = 2 ** 31 - 1;
+/** So many immediates in a row take no time; each further one takes 1 ms. */
+const freeImmediates = 5_000;
 
 /** As Node counts: whole ms, at least 1, and 1 for what is no such number. */
 function delay(ms: unknown): number {
@@ -12,6 +15,8 @@ function delay(ms: unknown): number {
   return whole >= 1 && whole <= longest ? whole : 1;
 }
 
+/** Timers by their numbers, and the last number given. */
+type Numbers = Map<number, Timeout> & { last: number };
 type Callback = (...args: unknown[]) => void;
 
 /** What setTimeout and setInterval return. */
@@ -20,23 +25,23 @@ export class Timeout {
   private readonly ms: number;
   private readonly run: () => void;
   private readonly repeats: boolean;
-  private readonly numbers: Map<number, Timeout>;
+  private readonly numbers: Numbers;
   private task: Task | undefined;
   private isClosed = false;
   private hasReference = true;
   private number: number | undefined;
 
-  constructor(life: Life, numbers: Map<number, Timeout>, ms: number, run: () => void, repeats: boolean) {
+  constructor(life: Life, numbers: Numbers, ms: number, run: () => void, repeats: boolean) {
     this.life = life;
     this.numbers = numbers;
     this.ms = ms;
-    this.run = run;
+    this.run = life.inContext(run);
     this.repeats = repeats;
     this.set();
   }
 
   private set(): void {
-    this.task = this.life.after(this.ms, () => {
+    this.task = this.life.loop.after(this.ms, () => {
       this.task = undefined;
       if (this.repeats) this.set();
       else this.forget();
@@ -78,8 +83,8 @@ export class Timeout {
   /** Some programs keep a timer as a number. */
   [Symbol.toPrimitive](): number {
     if (this.number === undefined) {
-      this.number = this.numbers.size + 1;
-      while (this.numbers.has(this.number)) this.number++;
+      // Never used again: a program may clear a timer that has fired long ago.
+      this.number = ++this.numbers.last;
       this.numbers.set(this.number, this);
     }
     return this.number;
@@ -104,12 +109,23 @@ interface WaitOptions {
 }
 
 export function makeTimers(life: Life): { readonly timers: Timers; readonly promises: object } {
-  const numbers = new Map<number, Timeout>();
+  const numbers = Object.assign(new Map<number, Timeout>(), { last: 0 });
   const make = (run: Callback, ms: number, args: unknown[], repeats: boolean): Timeout => {
     if (typeof run !== "function") {
       throw Object.assign(new TypeError('The "callback" argument must be of type function.'), { code: "ERR_INVALID_ARG_TYPE" });
     }
-    return new Timeout(life, numbers, ms, args.length === 0 ? run : () => run(...args), repeats);
+    const timer = new Timeout(life, numbers, ms, args.length === 0 ? run : () => run(...args), repeats);
+    return ms > 0 && isMutated(life, "timer") ? timer.close() : timer;
+  };
+  let lastImmediateMs = Number.NEGATIVE_INFINITY;
+  let inARow = 0;
+  /** Time passes only when everybody waits, so a loop that polls with setImmediate would stop it for ever. */
+  const immediateMs = (): number => {
+    const now = life.host.elapsed();
+    inARow = now - lastImmediateMs < 0.01 ? inARow + 1 : 0;
+    const ms = inARow > freeImmediates ? 1 : 0;
+    lastImmediateMs = now + ms;
+    return ms;
   };
   const clear = (timer: unknown): void => {
     const found = timer instanceof Timeout ? timer : timer == null ? undefined : numbers.get(Number(timer));
@@ -118,7 +134,7 @@ export function makeTimers(life: Life): { readonly timers: Timers; readonly prom
   const timers: Timers = {
     setTimeout: (run, ms, ...args) => make(run, delay(ms), args, false),
     setInterval: (run, ms, ...args) => make(run, delay(ms), args, true),
-    setImmediate: (run, ...args) => make(run, 0, args, false),
+    setImmediate: (run, ...args) => make(run, immediateMs(), args, false),
     clearTimeout: clear,
     clearInterval: clear,
     clearImmediate: clear,

@@ -52,32 +52,40 @@ function prototypeOf(name: string, make: () => unknown): Handle {
   return found;
 }
 
+const real = zlib as unknown as Record<string, ((...args: unknown[]) => unknown) | undefined>;
+
+function inThisThread(name: string, make: (...args: unknown[]) => unknown): (...args: unknown[]) => unknown {
+  return (...args: unknown[]) => {
+    const prototype = prototypeOf(name, make);
+    const { init } = prototype;
+    let done: (() => void) | undefined;
+    prototype.init = function (this: Handle, ...given: unknown[]) {
+      done = given.find((one) => typeof one === "function") as () => void;
+      return init.apply(this, given);
+    };
+    let stream: { readonly _handle: Handle };
+    try {
+      stream = permit(() => make(...args)) as typeof stream;
+    } finally {
+      prototype.init = init;
+    }
+    stream._handle.write = function (this: Handle, ...piece: unknown[]) {
+      this.writeSync(...piece);
+      process.nextTick(() => done!.call(this));
+    };
+    return stream;
+  };
+}
+
+/** The functions that create streams, by name. Node's own `fetch` and `CompressionStream` need them too. */
+export const zlibStreams = new Map(
+  streams.flatMap((name) => (real[name] === undefined ? [] : [[name, inThisThread(name, real[name])] as const])),
+);
+
 export function makeZlib(life: Life): Record<string, unknown> {
   const replaced: Record<string, unknown> = {};
-  const real = zlib as unknown as Record<string, ((...args: unknown[]) => unknown) | undefined>;
-  for (const name of streams) {
-    const make = real[name];
-    if (make === undefined) continue;
-    replaced[name] = (...args: unknown[]) => {
-      const prototype = prototypeOf(name, make);
-      const { init } = prototype;
-      let done: (() => void) | undefined;
-      prototype.init = function (this: Handle, ...given: unknown[]) {
-        done = given.find((one) => typeof one === "function") as () => void;
-        return init.apply(this, given);
-      };
-      let stream: { readonly _handle: Handle };
-      try {
-        stream = permit(() => make(...args)) as typeof stream;
-      } finally {
-        prototype.init = init;
-      }
-      stream._handle.write = function (this: Handle, ...piece: unknown[]) {
-        this.writeSync(...piece);
-        process.nextTick(() => done!.call(this));
-      };
-      return stream;
-    };
+  for (const [name, make] of zlibStreams) {
+    replaced[name] = make;
     // new zlib.Gzip(), and zlib.Gzip() as some packages write it.
     const type = name.slice("create".length);
     replaced[type] = new Proxy(real[type] as unknown as new () => object, {

@@ -1,9 +1,9 @@
 /** One event of a cause: what happened, and what it changed. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { messageDetail } from "../messages.ts";
+import { isBookkeeping, isSegment, messageDetail } from "../messages.ts";
 import { rank, type StoryLine } from "../story-lines.ts";
-import { roughly, visible, wordsOf } from "../text.ts";
+import { ms, roughly, visible, wordsOf } from "../text.ts";
 import { changeInWords, isTelling, type StateChange } from "./state-changes.ts";
 
 /** A line of the source, and what happened there. */
@@ -105,12 +105,15 @@ const longestDetail = 40;
 
 function handled(record: TraceRecord): string | undefined {
   if (record.kind === "timer") return record.name === "" ? "goes on" : `acts on its ${visible(record.name)} timer`;
-  if (record.kind !== "deliver") return undefined;
-  const { type, kind } = Object(record.message) as { readonly type?: unknown; readonly kind?: unknown };
+  if (record.kind !== "deliver" || isBookkeeping(record.message)) return undefined;
+  const { type, kind, firstSentUs } = Object(record.message) as Readonly<Record<string, unknown>>;
   const name = record.channel === "message" ? type : `${record.channel} ${String(kind ?? "")}`.trim();
   const detail = messageDetail(record.channel, record.message);
-  const said = detail === "" || detail.length > longestDetail ? "" : ` {${detail}}`;
-  return `receives ${typeof name === "string" ? visible(name) : "a message"}${said} from ${record.from}`;
+  // The messages of an app mostly have one name, and differ only in what they say.
+  const shown = isSegment(record.message) ? detail.replace(/(?<=^.{80}).+/u, "...") : detail.length > longestDetail ? "" : detail;
+  const said = shown === "" ? "" : ` {${shown}}`;
+  const again = typeof firstSentUs === "number" ? `, who had sent the same at ${ms(firstSentUs)} ms` : "";
+  return `receives ${typeof name === "string" ? visible(name) : "a message"}${said} from ${record.from}${again}`;
 }
 
 type Crash = Extract<TraceRecord, { kind: "crash" }>;

@@ -3,7 +3,7 @@
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram, Lane } from "../html/model.ts";
 import { unpack } from "../html/pack.ts";
-import { messageName } from "../messages.ts";
+import { isBookkeeping, messageName } from "../messages.ts";
 
 /** What became of a message. Late: it took far longer than most; dropped: it came to the other end, and nobody took it. */
 export type Look = "delivered" | "late" | "held" | "doubled" | "lost" | "cut" | "dropped" | "flying";
@@ -101,7 +101,7 @@ function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string,
   const lateUs = (took[took.length >> 1] ?? 0) * lateFactor;
   const messages: Message[] = [];
   for (const send of records) {
-    if (send.kind !== "send") continue;
+    if (send.kind !== "send" || isBookkeeping(send.message)) continue;
     const came = (arrivals.get(send.n) ?? []).map((record): Arrival => {
       const taken = record.kind === "deliver";
       const late = record.atUs - send.atUs > Math.max(lateUs, 1000);

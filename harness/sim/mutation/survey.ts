@@ -55,7 +55,7 @@ export class Survey {
     }
   }
 
-  private note(way: Way): void {
+  note(way: Way): void {
     const key = `${way.word}|${way.name}|${way.beforeTelling}|${way.path.join("+")}`;
     if (!this.ways.has(key)) this.ways.set(key, way);
   }

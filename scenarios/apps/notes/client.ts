@@ -1,8 +1,7 @@
 /** A client that stays connected. What is unanswered when its connection breaks is sent again over the next one. */
 
-import { connect, type Socket } from "node:net";
 import type { App } from "seedquake/app";
-import { listen, type Message, say } from "./lines.ts";
+import type { Message } from "./serve.ts";
 
 interface Question {
   readonly message: Message;
@@ -10,19 +9,21 @@ interface Question {
 }
 
 const open = new Map<string, Question>();
-let socket: Socket | undefined;
+let socket: WebSocket | undefined;
 let count = 0;
 
 function reconnect(host: string): void {
-  const next = connect(7000, host, () => {
-    for (const { message } of open.values()) say(next, message);
-  });
+  const next = new WebSocket(`ws://${host}:7000`);
   socket = next;
-  listen(next, (message) => {
+  next.onopen = () => {
+    for (const { message } of open.values()) next.send(JSON.stringify(message));
+  };
+  next.onmessage = ({ data }) => {
+    const message: Message = JSON.parse(data);
     open.get(message.id)?.answer(message);
     open.delete(message.id);
-  });
-  next.on("close", () => setTimeout(reconnect, 20, host));
+  };
+  next.onclose = () => setTimeout(reconnect, 20, host);
 }
 
 export const operate: App["operate"] = async (op, { servers, client }) => {
@@ -30,7 +31,7 @@ export const operate: App["operate"] = async (op, { servers, client }) => {
   const message = { type: op.f, id: `${client}-${++count}`, note: op["value"] };
   const answer = await new Promise<Message>((resolve) => {
     open.set(message.id, { message, answer: resolve });
-    if (socket?.readyState === "open") say(socket, message);
+    if (socket?.readyState === WebSocket.OPEN) socket.send(JSON.stringify(message));
   });
   return answer.notes;
 };

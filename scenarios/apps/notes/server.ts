@@ -1,13 +1,10 @@
 /** Keeps a list of notes. It takes every note for a new one, also that which a client sends again. */
 
-import { createServer } from "node:net";
-import { listen, say } from "./lines.ts";
+import { serve } from "./serve.ts";
 
 const notes: unknown[] = [];
 
-createServer((socket) => {
-  listen(socket, ({ type, id, note }) => {
-    if (type === "append") notes.push(note);
-    say(socket, type === "append" ? { type: "added", id } : { type: "notes", id, notes });
-  });
-}).listen(7000);
+serve(({ type, id, note }) => {
+  if (type === "append") notes.push(note);
+  return type === "append" ? { type: "added", id } : { type: "notes", id, notes };
+});

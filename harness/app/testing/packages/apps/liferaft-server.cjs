@@ -36,6 +36,10 @@ raft.log.put = function (entry) {
   return put.call(this, entry);
 };
 raft.on("error", () => {});
+// liferaft is from the time when Node went on after a rejection, and leaves this one unhandled when packets overtake each other.
+process.on("unhandledRejection", (error) => {
+  if (error.name !== "NotFoundError") throw error;
+});
 for (const peer of PEERS.split(",")) if (peer !== NAME) raft.join(`${peer}:8081`);
 
 http

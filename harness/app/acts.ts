@@ -1,0 +1,45 @@
+/**
+ * Mutation testing of apps. One call of a program causes many effects in the simulator, or none yet. So mutations apply to the program's own acts:
+ * a write, a sync, a message, an answer or a timer, each known by the line that asked for it.
+ */
+
+import { type Act, actOfOperator, isMeant, type Mutation } from "../sim/mutation/mutation.ts";
+import type { MutationSeen } from "../sim/mutation/mutator.ts";
+import type { Survey } from "../sim/mutation/survey.ts";
+import { afterRun } from "./leftovers.ts";
+import type { Life } from "./life.ts";
+import { keepLines, lineNow } from "./places.ts";
+
+/** A late write or sync takes effect so long after the program was told that it is done. */
+const lateMs = 50;
+
+let watcher: { readonly survey: Survey | undefined; readonly mutation: Mutation | undefined; executed: number } | undefined;
+
+/** Records the acts of the run that begins, or plants a mutation in them. Returns what tells how often the mutation applied. */
+export function watchActs(survey: Survey | undefined, mutation: Mutation | undefined): () => MutationSeen {
+  const own = { survey, mutation, executed: 0 };
+  if (survey !== undefined || mutation !== undefined) {
+    watcher = own;
+    keepLines();
+    afterRun(() => {
+      watcher = undefined;
+    });
+  }
+  return () => ({ executed: own.executed, mattered: own.executed, tested: 0 });
+}
+
+/** Whether the mutation takes this act away from its caller. A late one is done by `later`. */
+export function isMutated(life: Life, word: Act["word"], later?: () => void): boolean {
+  if (watcher === undefined || life.dead || life.host.isClient) return false;
+  const line = lineNow() ?? life.origin;
+  if (line === undefined) return false;
+  const { survey, mutation } = watcher;
+  const act = { word, name: "" };
+  survey?.note({ ...act, path: [line], beforeTelling: later !== undefined });
+  if (mutation === undefined || actOfOperator[mutation.operator] !== word || !isMeant(mutation, act, () => [line])) return false;
+  watcher.executed++;
+  const isLate = later !== undefined && mutation.operator.startsWith("late-");
+  life.host.log(`mutation: this ${word} ${isLate ? `takes effect ${lateMs} ms late` : "is left out"}`);
+  if (isLate) life.after(lateMs, later);
+  return true;
+}

@@ -1,0 +1,50 @@
+/** The global WebSocket: the client of the package ws, loaded into the simulated process. So it is there, and the same, on every version of Node. */
+
+import type { EventEmitter } from "node:events";
+import { readFileSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, join } from "node:path";
+import { compileFunction } from "node:vm";
+
+type Client = new (...args: unknown[]) => EventEmitter & { binaryType: string; readonly readyState: number };
+
+const compiled = new Map<string, ReturnType<typeof compileFunction>>();
+
+function compile(name: string): ReturnType<typeof compileFunction> {
+  if (!compiled.has(name)) {
+    const filename = join(dirname(createRequire(import.meta.url).resolve("ws")), "lib", `${name}.js`);
+    compiled.set(name, compileFunction(readFileSync(filename, "utf8"), ["module", "require", "process"], { filename }));
+  }
+  return compiled.get(name)!;
+}
+
+function loadClient(builtin: (name: string) => unknown): Client {
+  const modules = new Map<string, { exports: unknown }>();
+  const own = { env: { WS_NO_BUFFER_UTIL: "1", WS_NO_UTF_8_VALIDATE: "1" }, nextTick: process.nextTick };
+  const require = (name: string): unknown => {
+    if (isBuiltin(name)) return builtin(name);
+    if (!modules.has(name)) {
+      modules.set(name, { exports: {} });
+      compile(name)(modules.get(name), require, own);
+    }
+    return modules.get(name)!.exports;
+  };
+  return class WebSocket extends (require("./websocket") as Client) {
+    constructor(...args: unknown[]) {
+      super(...args);
+      this.binaryType = "blob";
+      // By the standard, an error that nobody listens for is not thrown.
+      this.on("error", () => {});
+    }
+  };
+}
+
+/** Loads the package when the class is first used, as most programs never do. */
+export function makeWebSocket(builtin: (name: string) => unknown): unknown {
+  let loaded: Client | undefined;
+  const client = (): Client => (loaded ??= loadClient(builtin));
+  return new Proxy(function WebSocket() {}, {
+    get: (_, name) => Reflect.get(client(), name) as unknown,
+    construct: (_, args, type) => Reflect.construct(client(), args, type) as object,
+  });
+}

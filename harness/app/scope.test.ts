@@ -1,0 +1,146 @@
+/** What a program finds around it behaves as in Node, and is the same on every machine. */
+
+import type hooks from "node:async_hooks";
+import type nodeCrypto from "node:crypto";
+import { once } from "node:events";
+import type fs from "node:fs";
+import type http from "node:http";
+import type https from "node:https";
+import type net from "node:net";
+import { text } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { codeOf, expectAsInNode, hostedResult, type Probe } from "./testing/twin.ts";
+
+const packed = gzipSync("hello");
+const loopback = "127.0.0.1";
+
+async function listen(server: net.Server): Promise<number> {
+  await once(server.listen(0, loopback), "listening");
+  return (server.address() as net.AddressInfo).port;
+}
+
+const probes: Readonly<Record<string, Probe>> = {
+  "AsyncLocalStorage follows timers and callbacks"({ require, setTimeout }, at) {
+    const storage = new (require<typeof hooks>("node:async_hooks").AsyncLocalStorage)();
+    const follow = (name: string) =>
+      new Promise((resolve) =>
+        storage.run(name, () => setTimeout(() => require<typeof fs>("node:fs").stat(at, () => resolve(storage.getStore())), 1)),
+      );
+    return Promise.all(["a", "b"].map(follow)).finally(() => storage.disable());
+  },
+  async "time passes while a loop polls with setImmediate"({ setTimeout, setImmediate }) {
+    let isDone = false;
+    setTimeout(() => (isDone = true), 5);
+    while (!isDone) await new Promise((resolve) => setImmediate(resolve));
+    return isDone;
+  },
+  "the process of a stale pid file does not exist": ({ process }) =>
+    Promise.all([process.pid, 2 ** 30].map((pid) => codeOf(() => process.kill(pid, 0)))),
+  async "a socket connects again after it has closed"({ require }) {
+    const { createServer, Socket } = require<typeof net>("node:net");
+    const server = createServer((socket) => socket.once("data", (data) => socket.end(data)));
+    const port = await listen(server);
+    const heard: string[] = [];
+    const socket = new Socket().on("data", (data) => heard.push(String(data)));
+    for (const word of ["one", "two"])
+      await once(
+        socket.connect(port, loopback, () => socket.write(word)),
+        "close",
+      );
+    server.close();
+    return heard;
+  },
+  async "a socket that is destroyed with an error just closes for its peer"({ require }) {
+    const { createServer, connect } = require<typeof net>("node:net");
+    const server = createServer((socket) => socket.on("error", () => {}).destroy(new Error("enough")));
+    const port = await listen(server);
+    return codeOf(() => text(connect(port, loopback))).finally(() => server.close());
+  },
+  async "a socket times out again after new traffic"({ require }) {
+    const { createServer, connect } = require<typeof net>("node:net");
+    const server = createServer((socket) => socket.resume());
+    const socket = connect(await listen(server), loopback);
+    await once(socket, "connect");
+    await once(socket.setTimeout(5), "timeout");
+    socket.write("ping");
+    await once(socket, "timeout");
+    socket.end();
+    server.close();
+    return "twice";
+  },
+  async "a server inherits in the old way, and has its own class of requests"({ require, fetch }) {
+    const { Server, IncomingMessage } = require<typeof http>("node:http");
+    const server = Object.create(Server.prototype) as http.Server;
+    Reflect.apply(Server, server, [{ IncomingMessage: class extends IncomingMessage {} }]);
+    server.on("request", (_, response) => response.end("hello"));
+    const answer = await (await fetch(`http://${loopback}:${await listen(server)}`)).text();
+    server.close().closeAllConnections();
+    return answer;
+  },
+  async "fetch unpacks a compressed answer"({ require, fetch }) {
+    const server = require<typeof http>("node:http").createServer((_, response) =>
+      response.setHeader("content-encoding", "gzip").end(packed),
+    );
+    const answer = await (await fetch(`http://${loopback}:${await listen(server)}`)).text();
+    server.close().closeAllConnections();
+    return answer;
+  },
+  "an agent for https may be made and never used": ({ require }) =>
+    new (require<typeof https>("node:https").Agent)({ maxSockets: 3 }).maxSockets,
+  async "Web Crypto signs, verifies, encrypts and rejects"({ crypto: { subtle } }) {
+    const data = Buffer.from("token");
+    const key = await subtle.importKey("raw", data, { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
+    const signature = await subtle.sign("HMAC", key, data);
+    const secret = await subtle.generateKey({ name: "AES-GCM", length: 128 }, false, ["encrypt", "decrypt"]);
+    const how = { name: "AES-GCM", iv: Buffer.alloc(12) };
+    return [
+      Buffer.from(signature).toString("hex"),
+      key.algorithm.name,
+      await subtle.verify("HMAC", key, signature, data),
+      String(Buffer.from(await subtle.decrypt(how, secret, await subtle.encrypt(how, secret, data)))),
+      await subtle.exportKey("raw", key).catch((error: Error) => error.name),
+    ];
+  },
+  "AbortSignal is a class": ({ AbortSignal }) => [typeof AbortSignal, AbortSignal.abort() instanceof AbortSignal],
+};
+
+describe("as in Node", () => {
+  it.each(Object.entries(probes))("%s", (_, probe) => expectAsInNode(probe));
+});
+
+describe("on every machine", () => {
+  afterEach(() => void vi.unstubAllEnvs());
+
+  it("local time is UTC", async () => {
+    const probe: Probe = ({ Date: OwnDate, globalThis: own }) => {
+      const date = new OwnDate(2026, 5, 1, 12);
+      date.setHours(13);
+      const format = new (own["Intl"] as typeof Intl).DateTimeFormat();
+      return [date, date.getHours(), `${date}`, new OwnDate("2026-06-01T12:00"), OwnDate.parse("June 1, 2026"), format.format()];
+    };
+    vi.stubEnv("TZ", "Asia/Tokyo");
+    expect(new Date(0).getHours()).toBe(9);
+    expect(JSON.parse(await hostedResult(probe))).toEqual([
+      "2026-06-01T13:00:00.000Z",
+      13,
+      "Mon Jun 01 2026 13:00:00 GMT+0000 (Coordinated Universal Time)",
+      "2026-06-01T12:00:00.000Z",
+      Date.UTC(2026, 5, 1),
+      "1/12/2026",
+    ]);
+    expect(new Date(0).getHours()).toBe(9);
+  });
+
+  it("a generated key follows from the seed", async () => {
+    const probe: Probe = async ({ crypto: { subtle } }) =>
+      subtle.exportKey("jwk", await subtle.generateKey({ name: "HMAC", hash: "SHA-256" }, true, ["sign"]));
+    expect(await hostedResult(probe, 1)).toBe(await hostedResult(probe, 1));
+    expect(await hostedResult(probe, 1)).not.toBe(await hostedResult(probe, 2));
+  });
+
+  it("a key exchange, which would draw real randomness, is refused", async () => {
+    const probe: Probe = ({ require }) => require<typeof nodeCrypto>("node:crypto").createECDH("prime256v1").generateKeys();
+    expect(await hostedResult(probe)).toContain("generateKeys needs real randomness");
+  });
+});

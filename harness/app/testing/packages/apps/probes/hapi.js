@@ -1,0 +1,7 @@
+import hapi from "@hapi/hapi";
+import { finish } from "./probe.js";
+
+const server = hapi.server({ port: 0, host: "127.0.0.1" });
+server.route({ method: "POST", path: "/", handler: (request) => request.payload });
+await server.start();
+finish(await (await fetch(server.info.uri, { method: "POST", body: "x".repeat(5_000) })).text());
