@@ -267,7 +267,7 @@ export function never(message: never): never {
   throw new Error(`no handler for ${text}`);
 }
 
-/** What monitors and selectors know of the cluster. */
+/** What monitors and selectors know of the cluster. All invariants of one run get the same object. */
 export interface ClusterView {
   /** All servers that are members at the start, without clients. */
   readonly nodes: readonly NodeId[];
@@ -507,6 +507,11 @@ export interface Protocol {
    * client and catch up. Some runs leave so many away after the heal. Default: none.
    */
   survivesWithout?(servers: Readonly<Record<string, number>>): Readonly<Record<string, number>>;
+  /**
+   * Its promises hold whatever `ctx.now()` shows, as it measures time with `ctx.elapsed()`. Some runs of scenarios with crashes and drifting
+   * clocks then make wall clocks jump.
+   */
+  readonly ignoresWallClock?: boolean;
   /**
    * Of a hosted app: puts in place what its processes need around them during a run, instead of the traps for ambient time and chance;
    * returns what takes it away.

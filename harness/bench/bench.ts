@@ -35,10 +35,11 @@ settle: 3s
 check: [linearizable, invariants]
 `;
 
-/** Without faults, and as busy as its clients make it. */
+/** Without faults, and as busy as its clients make it. The options are the defaults, written out so that no others are drawn. */
 const busy = `
 description: five Raft nodes, busy
 protocol: raft
+options: { pre-vote: false, check-quorum: true, sticky-leader: false, reads: index, snapshot-every: 0, membership: joint }
 nodes: 5
 clients: 4
 workload:

@@ -137,7 +137,8 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
   if (suite.interrupted || suite.campaigns.some(({ verdict }) => verdict !== "as expected")) return [];
   const all = confidence(suite, measured, scores);
   if (all.length === 0) return [];
-  if (all.length <= mostLines) return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one)}`)];
+  if (all.length <= mostLines)
+    return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one)}`), ...ruledOut(suite)];
   const lacking = all.filter((one) => one.measured === undefined).length;
   const sum = (of: (one: Confidence) => number): number => all.reduce((total, one) => total + of(one), 0);
   const known = all.flatMap((one) => one.measured ?? []);
@@ -161,6 +162,20 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
     ...(lacking === 0 ? [] : [`mutation score not measured for ${count(lacking, "protocol")} (\`seedquake mutants\`)`]),
   ];
   return [`what was tested: ${count(all.length, "protocol")}, ${parts.join("; ")}`];
+}
+
+/** What runs without a violation rule out, in plain words; nothing where that cannot be said. */
+export function thoroughnessSentence({ thoroughness }: Campaign): string | undefined {
+  if (thoroughness === undefined) return undefined;
+  const { oneIn, certaintyPercent } = thoroughness;
+  return `a bug that shows in at least 1 of ${count(oneIn, "run")} would have been found with ${certaintyPercent}% certainty`;
+}
+
+/** Said of the correct scenario with the fewest runs, so that it holds for all. */
+function ruledOut({ campaigns }: Suite): string[] {
+  const [weakest] = campaigns.filter(isRight).sort((a, b) => (a.thoroughness?.oneIn ?? 0) - (b.thoroughness?.oneIn ?? 0));
+  const sentence = weakest && thoroughnessSentence(weakest);
+  return sentence === undefined ? [] : [`  ${sentence}`];
 }
 
 function line({ protocol, runs, virtualUs, distinct, faults, goals, planted, measured, scored = [] }: Confidence): string {

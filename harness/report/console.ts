@@ -4,7 +4,7 @@ import type { Campaign, Failure, Suite } from "../run/campaign.ts";
 import type { TracedRun } from "../run/run.ts";
 import { fullName, type Scenario } from "../scenario/scenario.ts";
 import { causeFor, causeLines, headlineFor } from "./cause/index.ts";
-import { confidenceLines } from "./confidence.ts";
+import { confidenceLines, thoroughnessSentence } from "./confidence.ts";
 import { campaignCosts } from "./costs.ts";
 import { needsInShort, noReturnSentence } from "./lost.ts";
 import { missingLines } from "./missing.ts";
@@ -24,7 +24,6 @@ import {
   runsUntil,
   type Standing,
   standing,
-  thoroughnessSentence,
 } from "./sentences.ts";
 import { sizes } from "./sizes.ts";
 import { count, percent, visible } from "./text.ts";

@@ -86,10 +86,3 @@ export function effective({ effects }: Campaign): { readonly planned: number; re
     effective: items.reduce((sum, item) => sum + item.effective, 0),
   };
 }
-
-/** What runs without a violation rule out, in plain words; nothing where that cannot be said. */
-export function thoroughnessSentence({ thoroughness }: Campaign): string | undefined {
-  if (thoroughness === undefined) return undefined;
-  const { oneIn, certaintyPercent } = thoroughness;
-  return `a bug that makes 1 of ${count(oneIn, "run")} fail, or more, would have been found with ${certaintyPercent}% certainty`;
-}

@@ -46,19 +46,22 @@ function isAnswered({ outcome }: Timed): boolean {
 
 /** Counts only while something is open, from one answer to the next. */
 function unavailable(operations: readonly Timed[], endUs: number): number {
-  const changes = operations.flatMap((operation): [number, "open" | "answer" | "over"][] => [
-    [operation.invokedAtUs, "open"],
-    [Math.min(operation.returnedAtUs, endUs), isAnswered(operation) ? "answer" : "over"],
-  ]);
-  const order = { answer: 0, over: 1, open: 2 };
-  changes.sort(([a, one], [b, other]) => a - b || order[one] - order[other]);
+  // Time and kind are one number, as numbers are sorted many times faster than pairs.
+  const [answer, over, opening] = [0, 1, 2];
+  const changes = new Float64Array(2 * operations.length);
+  for (const [i, operation] of operations.entries()) {
+    changes[2 * i] = 4 * operation.invokedAtUs + opening;
+    changes[2 * i + 1] = 4 * Math.min(operation.returnedAtUs, endUs) + (isAnswered(operation) ? answer : over);
+  }
   let [open, since, sum, longest] = [0, 0, 0, 0];
-  for (const [atUs, what] of changes) {
+  for (const change of changes.sort()) {
+    const atUs = Math.floor(change / 4);
+    const what = change - 4 * atUs;
     if (open > 0) sum += atUs - since;
     since = atUs;
-    open += what === "open" ? 1 : -1;
+    open += what === opening ? 1 : -1;
     longest = Math.max(longest, sum);
-    if (what === "answer") sum = 0;
+    if (what === answer) sum = 0;
   }
   return longest;
 }

@@ -44,6 +44,7 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
     source: planSource(scenario, catalogue),
     traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
     survivesWithout: clusterOf(scenario, catalogue).survivesWithout ?? {},
+    ignoresWallClock: protocol.ignoresWallClock === true,
     orders: protocol.orders ?? {},
     profile: () => {
       // Taken without the planted bug, so that runs with and without it have the same plans and can be compared.

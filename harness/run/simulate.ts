@@ -2,6 +2,7 @@
 
 import { watchActs } from "../app/acts.ts";
 import { withTranscript } from "../app/transcript.ts";
+import type { ClusterView } from "../protocol.ts";
 import { isApp } from "../scenario/catalogue.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import {
@@ -115,6 +116,7 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
           options.beat?.(event, node, atUs);
           step(event, cluster);
         };
+  let sharedView: ClusterView | undefined;
   const cluster: Cluster = new Cluster({
     roots: roots(rootSeed(scenario, seed)),
     servers: scenario.servers,
@@ -129,7 +131,10 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
     }),
     invariants: prepared.invariants.map((invariant) => ({
       ...invariant,
-      monitor: (view, fail) => invariant.monitor({ ...view, options: protocolOptions }, fail),
+      monitor: (view, fail) => {
+        sharedView ??= { ...view, options: protocolOptions };
+        return invariant.monitor(sharedView, fail);
+      },
     })),
     selectors: protocol.selectors ?? {},
     goals: protocol.goals ?? [],

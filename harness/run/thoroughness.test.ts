@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { thoroughnessSentence } from "../report/sentences.ts";
+import { thoroughnessSentence } from "../report/confidence.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
 import { runInProcess } from "./in-process.ts";
@@ -33,9 +33,7 @@ describe("what quiet runs rule out", () => {
   it("is part of a campaign without a violation, and of no other", () => {
     const quiet = runInProcess(load(), catalogue, { runs: 9 });
     expect(quiet.thoroughness).toEqual({ oneIn: 3, certaintyPercent: 95 });
-    expect(thoroughnessSentence(quiet)).toBe(
-      "a bug that makes 1 of 3 runs fail, or more, would have been found with 95% certainty",
-    );
+    expect(thoroughnessSentence(quiet)).toBe("a bug that shows in at least 1 of 3 runs would have been found with 95% certainty");
     const wrong = runInProcess(load("limits: { messages: 1 }\n"), catalogue, { runs: 9 });
     expect([wrong.verdict, wrong.thoroughness, thoroughnessSentence(wrong)]).toEqual(["violation", undefined, undefined]);
   });

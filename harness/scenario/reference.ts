@@ -196,9 +196,12 @@ const protocolsIntro = `
 [protocols/README.md](../protocols/README.md) lists the options, selectors, goals, invariants and mutants of each protocol. \`seedquake list\` prints the mutants.`;
 
 const searching = `
-A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line. A strategy never goes beyond
-the scenario: faults with a fixed time or moment keep it, faults with \`every\` keep their targets and durations, and delays stay within the network's range.
-There is one exception: in some runs \`mixture\` makes one outage longer than its \`for\`, up to 30 seconds, so that it outlasts the servers' timers.
+A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
+Faults with a fixed time or moment keep it, faults with \`every\` keep their targets and durations, and delays stay within the network's range.
+
+Only \`mixture\` goes further. In some runs it makes one outage longer than its \`for\`, up to 30 seconds, so that it outlasts the servers' timers.
+It also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
+
 Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
 
 | strategy | what it does |

@@ -41,6 +41,7 @@ export const chubby: Protocol = {
     patience: { default: "20s", doc: "How long a client tries to get a lock before the operation fails." },
   },
   orders: { "transfer-leadership": raftOrders["transfer-leadership"] },
+  ignoresWallClock: true,
   /** As in Raft, except for damaged disks: the resource has a disk too, and there is only one resource. */
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),

@@ -106,7 +106,7 @@ export const mutants: readonly Mutant[] = [
     create: create(WallClock),
     needs: {
       scenario: "mutants/failure-detector-clock-jump.yaml",
-      why: "the right detector never reads its wall clock, so a jump of it has no effect in the general scenario",
+      why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   },
   {

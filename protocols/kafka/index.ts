@@ -23,6 +23,7 @@ export const kafka: Protocol = {
   workloads: ["topic"],
   client: { target: "leader", tryMs: 200, timeoutMs: 3_000, retry: false },
   options,
+  ignoresWallClock: true,
   /** The last in-sync replica may be the only one with a committed record. */
   tolerates: () => ({ wiped: 0 }),
   create: (ctx, options) => server(ctx, options),

@@ -37,6 +37,7 @@ export const lockConsensus: Protocol = {
     patience: { default: "30s", doc: "How long a client keeps asking before the operation fails." },
   },
   orders: { "transfer-leadership": raftOrders["transfer-leadership"] },
+  ignoresWallClock: true,
   /** As in Raft, except for damaged disks: the resource has a disk too, and there is only one resource. */
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),

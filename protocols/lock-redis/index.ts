@@ -36,11 +36,12 @@ const goals = [
 const resource = { name: "resource", default: 1, min: 0, max: 1 };
 
 /** Common to the three deployments. */
-const common: Pick<Protocol, "transport" | "workloads" | "client" | "tolerates" | "selectors"> = {
+const common: Pick<Protocol, "transport" | "workloads" | "client" | "tolerates" | "ignoresWallClock" | "selectors"> = {
   transport: "datagram",
   workloads: ["lock"],
   /** The protocol has its own client, which ignores these settings. */
   client: { target: "any", tryMs: 100, timeoutMs: 20_000, retry: false, role: "redis" },
+  ignoresWallClock: true,
   tolerates: () => ({ wiped: 0 }),
   selectors: { holder },
 };

@@ -29,6 +29,7 @@ export const lockTicket: Protocol = {
     "back-off": { default: "20ms..80ms", doc: "How long a client waits for a new attempt if its ticket was called too late." },
     patience: { default: "30s", doc: "How long a client keeps asking before the operation fails." },
   },
+  ignoresWallClock: true,
   tolerates: () => ({ wiped: 0 }),
   ...nodesOf(right),
   invariants,

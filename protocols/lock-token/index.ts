@@ -40,6 +40,7 @@ export const lockToken: Protocol = {
     "back-off": { default: "20ms..80ms", doc: "How long a client waits for a new attempt if the token arrived too late." },
     patience: { default: "30s", doc: "How long a client keeps asking before the operation fails." },
   },
+  ignoresWallClock: true,
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
   ...nodesOf(right),

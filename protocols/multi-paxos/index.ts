@@ -40,6 +40,7 @@ export const multiPaxos: Protocol = {
       doc: "By how many per cent a lease is shorter than the time for which acceptors refuse other leaders. This covers a slow clock at the leader.",
     },
   },
+  ignoresWallClock: true,
   /**
    * An acceptor that forgets its promise or an accepted pvalue can help to decide a different command. A server that detects a
    * damaged disk stops, and fewer than half may stay down.

@@ -65,6 +65,7 @@ export const raft: Protocol = {
   client: { target: "leader", tryMs: 300, timeoutMs: 1500, retry: true },
   options: raftOptions,
   orders,
+  ignoresWallClock: true,
   /**
    * A server that forgets its vote can vote twice, and one that forgets its log can help to elect a leader that lacks committed
    * entries. A server that detects a damaged disk stops, and fewer than half may stay down.

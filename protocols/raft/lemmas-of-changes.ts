@@ -1,9 +1,9 @@
 /** The lemmas behind changes of members (§6, thesis §4): majorities of successive configurations overlap. */
 
-import type { FactSource, Invariant, NodeId, Sending } from "../../harness/protocol.ts";
+import type { ClusterView, FactSource, Invariant, Monitor, NodeId, Sending } from "../../harness/protocol.ts";
 import { allMembers, type Configuration, formatMembers, parseMembers } from "./configuration.ts";
 import type { Fact } from "./logs-of-facts.ts";
-import { Members } from "./members-of-facts.ts";
+import { withMembers } from "./members-of-facts.ts";
 
 const missingFrom = (servers: readonly NodeId[], others: readonly NodeId[]): number =>
   servers.filter((server) => !others.includes(server)).length;
@@ -20,33 +20,29 @@ function overlap(before: Configuration, after: Configuration): boolean {
 
 /** Calls `judge` for each configuration that a leader appends, with the one before it and whether the leader has committed in its term. */
 function changes(
-  nodes: readonly NodeId[],
+  cluster: ClusterView,
   judge: (change: { node: NodeId; before: Configuration; after: Configuration; committed: boolean }) => void,
-) {
-  const members = new Members(nodes);
-  const follow = members.follow();
+): Monitor {
   const leaders = new Map<NodeId, { readonly term: number; committed: boolean }>();
   const stop = (node: NodeId): void => void leaders.delete(node);
-  return {
+  return withMembers(cluster, (members) => ({
     facts: {
-      ...follow,
       leader: ({ term }: { term: number }, { node }: FactSource) => void leaders.set(node, { term, committed: false }),
       "stepped-down": (_: object, { node }: FactSource) => stop(node),
       committed({ term }: { term: number }, { node }: FactSource) {
         const leader = leaders.get(node);
         if (leader?.term === term) leader.committed = true;
       },
-      appended(entry: Fact, source: FactSource) {
-        const { node } = source;
+      appended(entry: Fact, { node }: FactSource) {
+        if (!members.haveChanged) return;
         const after = parseMembers(entry.request);
         const leader = leaders.get(node);
         if (after !== undefined && leader?.term === entry.term)
-          judge({ node, before: members.of(node), after, committed: leader.committed });
-        follow.appended(entry, source);
+          judge({ node, before: members.of(node, entry.index - 1), after, committed: leader.committed });
       },
     },
     onCrash: stop,
-  };
+  }));
 }
 
 export const configurationsOverlap: Invariant = {
@@ -54,8 +50,8 @@ export const configurationsOverlap: Invariant = {
   lemma: true,
   states:
     "Members change through joint consensus or one server at a time, so that each majority has a server in common with each majority of the configuration before (§6, thesis §4.1).",
-  monitor: ({ nodes }, fail) =>
-    changes(nodes, ({ node, before, after }) => {
+  monitor: (cluster, fail) =>
+    changes(cluster, ({ node, before, after }) => {
       if (!overlap(before, after))
         fail(`${node} changed the members from ${formatMembers(before)} to ${formatMembers(after)} in one step.`, "no-overlap", {
           node,
@@ -70,8 +66,8 @@ export const committedBeforeChange: Invariant = {
   lemma: true,
   states:
     "A leader adds or removes a single server only after it has committed an entry of its own term (Ongaro, raft-dev, 2015).",
-  monitor: ({ nodes }, fail) =>
-    changes(nodes, ({ node, before, after, committed }) => {
+  monitor: (cluster, fail) =>
+    changes(cluster, ({ node, before, after, committed }) => {
       if (committed || before.next !== undefined || after.next !== undefined) return;
       fail(
         `${node} changed the members from ${formatMembers(before)} to ${formatMembers(after)}, before it had committed anything in its term.`,
@@ -85,19 +81,19 @@ export const membersAreAsked: Invariant = {
   name: "members are asked",
   lemma: true,
   states: "A candidate asks the members of the latest configuration in its log for their votes, and no other server (§6).",
-  monitor({ nodes }, fail) {
-    const members = new Members(nodes);
-    const check = (_message: object, { from, to }: Sending): void => {
-      const configuration = members.of(from);
-      if (!allMembers(configuration).includes(to))
-        fail(
-          `${from} asked ${to} for its vote, but the members in its log are ${formatMembers(configuration)}.`,
-          "asked-no-member",
-          { node: from, other: to, members: formatMembers(configuration) },
-        );
-    };
-    return { facts: members.follow(), messages: { RequestVote: check, PreVote: check } };
-  },
+  monitor: (cluster, fail) =>
+    withMembers(cluster, (members) => {
+      const check = (_message: object, { from, to }: Sending): void => {
+        const configuration = members.of(from);
+        if (!allMembers(configuration).includes(to))
+          fail(
+            `${from} asked ${to} for its vote, but the members in its log are ${formatMembers(configuration)}.`,
+            "asked-no-member",
+            { node: from, other: to, members: formatMembers(configuration) },
+          );
+      };
+      return { messages: { RequestVote: check, PreVote: check } };
+    }),
 };
 
 export const lemmasOfChanges: readonly Invariant[] = [configurationsOverlap, committedBeforeChange, membersAreAsked];

@@ -14,6 +14,7 @@ import {
 } from "./lemmas.ts";
 import { committedBeforeChange, configurationsOverlap, membersAreAsked } from "./lemmas-of-changes.ts";
 import { leasesArePromised, promiseToTheLeader, readsAreConfirmed } from "./lemmas-of-reads.ts";
+import { acknowledgedIsHeld, appliedIsCommitted, onlyLeadersReplicate } from "./lemmas-of-replication.ts";
 
 const nodes = ["n1", "n2", "n3"];
 
@@ -72,9 +73,9 @@ describe("votes for up-to-date logs", () => {
   const story = (): Raft => new Raft(upToDateCandidates, { nodes }).append("n2", 1, 1).append("n2", 2, 1);
 
   it("compares the last terms first, then the lengths", () => {
-    expect(story().candidate("n1", 3, { index: 1, term: 2 }).vote("n2", "n1", 3).violations).toEqual([]);
-    expect(story().candidate("n1", 3, { index: 2, term: 1 }).vote("n2", "n1", 3).violations).toEqual([]);
-    expect(story().candidate("n1", 3, { index: 1, term: 1 }).vote("n2", "n1", 3).violations).toHaveLength(1);
+    expect(story().recover("n1", 2).candidate("n1", 3, { index: 1, term: 2 }).vote("n2", "n1", 3).violations).toEqual([]);
+    expect(story().recover("n1", 1, 1).candidate("n1", 3, { index: 2, term: 1 }).vote("n2", "n1", 3).violations).toEqual([]);
+    expect(story().recover("n1", 1).candidate("n1", 3, { index: 1, term: 1 }).vote("n2", "n1", 3).violations).toHaveLength(1);
   });
 });
 
@@ -208,7 +209,7 @@ describe("changes of members", () => {
     const story = new Raft(lemma, { nodes }).lead("n1", 1).append("n1", 1, 1);
     if (before !== undefined)
       story.commit("n1", 1, 1).append("n1", 2, 1, `members ${before}`).fact("n1", "configured", { index: 2 });
-    return story.append("n1", 3, 1, `members ${members}`).violations;
+    return story.append("n1", before === undefined ? 2 : 3, 1, `members ${members}`).violations;
   };
 
   it("overlap: one server at a time, or through joint consensus", () => {
@@ -264,5 +265,42 @@ describe("reads", () => {
       answered(readsAreConfirmed, "index").answer("c1", { f: "read" }, 1, invokedAtMs).violations;
     expect(read(990)).toEqual([]);
     expect(read(1_010)).toEqual(["c1's read c1#1 returned, but since it began no leader had heard from a majority."]);
+  });
+});
+
+describe("what replication claims", () => {
+  const heartbeat = (term: number, leaderCommit = 0) => ({ type: "AppendEntries", term, leaderCommit });
+  const acknowledgement = (index: number) => ({ type: "AppendEntriesResponse", term: 2, success: true, index });
+
+  it("lets a deposed leader go on in its own term, and not in its successor's", () => {
+    const story = new Raft(onlyLeadersReplicate, { nodes }).lead("n1", 1).lead("n2", 2);
+    expect(story.send("n1", "n3", heartbeat(1)).violations).toEqual([]);
+    expect(story.send("n1", "n3", heartbeat(2)).violations).toHaveLength(1);
+  });
+
+  it("refuses the acknowledgement of an entry that an older leader wrote at that index", () => {
+    const story = new Raft(acknowledgedIsHeld, { nodes }).recover("n1", 1).recover("n2", 1, 1).lead("n1", 2).append("n1", 2, 2);
+    expect(story.send("n2", "n1", acknowledgement(1)).violations).toEqual([]);
+    expect(story.send("n2", "n1", acknowledgement(2)).violations).toHaveLength(1);
+  });
+
+  it("refuses to apply or announce more than is committed", () => {
+    const story = () =>
+      new Raft(appliedIsCommitted, { nodes }).commit("n1", 1, 1).send("n1", "n2", heartbeat(1, 1)).apply("n2", 1);
+    expect(story().violations).toEqual([]);
+    expect(story().apply("n2", 2).violations).toHaveLength(1);
+    expect(story().send("n1", "n2", heartbeat(1, 2)).violations).toHaveLength(1);
+  });
+
+  it("lets a log be cut down to its committed entries, and no further", () => {
+    const story = new Raft(committedIsKept, { nodes }).recover("n1", 1, 1).commit("n1", 1, 1);
+    expect(story.fact("n1", "truncated", { length: 1 }).violations).toEqual([]);
+    expect(story.fact("n1", "truncated", { length: 0 }).violations).toHaveLength(1);
+  });
+
+  it("refuses a candidate that overstates its log", () => {
+    const story = new Raft(upToDateCandidates, { nodes }).recover("n1", 1);
+    expect(story.candidate("n1", 2, { index: 1, term: 1 }).violations).toEqual([]);
+    expect(story.candidate("n1", 3, { index: 1, term: 2 }).violations).not.toEqual([]);
   });
 });

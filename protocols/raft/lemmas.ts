@@ -7,8 +7,9 @@ import type { FactSource, Invariant, NodeId, Request, Sending } from "../../harn
 import { electorates } from "./configuration.ts";
 import { lemmasOfChanges } from "./lemmas-of-changes.ts";
 import { lemmasOfReads } from "./lemmas-of-reads.ts";
+import { lemmasOfReplication } from "./lemmas-of-replication.ts";
 import { type Fact, type Installed, Logs, name, type Recovered } from "./logs-of-facts.ts";
-import { Members } from "./members-of-facts.ts";
+import { withMembers } from "./members-of-facts.ts";
 import type { AppendEntries, InstallSnapshot, RequestVote, RequestVoteResponse } from "./messages.ts";
 
 /** A candidate's RequestVote is its vote for itself. */
@@ -51,7 +52,17 @@ export const upToDateCandidates: Invariant = {
     return {
       ...logs.follow(),
       messages: {
-        RequestVote: (request: RequestVote, { from }: Sending) => void requests.set(from, request),
+        RequestVote(request: RequestVote, { from: node }: Sending) {
+          requests.set(node, request);
+          const { lastLogIndex, lastLogTerm } = request;
+          const { lastIndex, lastTerm } = logs.of(node);
+          if (lastLogTerm > lastTerm || (lastLogTerm === lastTerm && lastLogIndex > lastIndex))
+            fail(
+              `${node} asked for votes with entry ${lastLogIndex} of term ${lastLogTerm}, but its log ends with entry ${lastIndex} of term ${lastTerm}.`,
+              "overstated-log",
+              { node, lastIndex, lastTerm, lastLogIndex, lastLogTerm },
+            );
+        },
         RequestVoteResponse({ term, granted }: RequestVoteResponse, { from: node, to: candidate }: Sending) {
           const request = requests.get(candidate);
           if (!granted || request?.term !== term) return;
@@ -74,25 +85,24 @@ export const electedByMajority: Invariant = {
   lemma: true,
   states:
     "A leader has the votes of a majority of its cluster; in joint consensus, of the old and of the new members (§5.2, §6).",
-  monitor({ nodes }, fail) {
-    const members = new Members(nodes);
-    const votes = new Set<string>();
-    return {
-      facts: {
-        ...members.follow(),
-        leader({ term }: { term: number }, { node }: FactSource) {
-          const count = members.lacking(node, (server) => server === node || votes.has(`${server} ${node} ${term}`));
-          if (count !== undefined)
-            fail(`${node} became leader of term ${term} with the votes of ${count}.`, "no-majority", { node, term, count });
+  monitor: (cluster, fail) =>
+    withMembers(cluster, (members) => {
+      const votes = new Set<string>();
+      return {
+        facts: {
+          leader({ term }: { term: number }, { node }: FactSource) {
+            const count = members.lacking(node, (server) => server === node || votes.has(`${server} ${node} ${term}`));
+            if (count !== undefined)
+              fail(`${node} became leader of term ${term} with the votes of ${count}.`, "no-majority", { node, term, count });
+          },
         },
-      },
-      messages: {
-        RequestVoteResponse({ term, granted }: RequestVoteResponse, { from, to }: Sending) {
-          if (granted) votes.add(`${from} ${to} ${term}`);
+        messages: {
+          RequestVoteResponse({ term, granted }: RequestVoteResponse, { from, to }: Sending) {
+            if (granted) votes.add(`${from} ${to} ${term}`);
+          },
         },
-      },
-    };
-  },
+      };
+    }),
 };
 
 export const committedByMajority: Invariant = {
@@ -100,39 +110,39 @@ export const committedByMajority: Invariant = {
   lemma: true,
   states:
     "A leader commits an entry of its own term, and all before it, when a majority of its cluster has stored that entry (§5.3, §5.4.2).",
-  monitor({ nodes }, fail) {
-    const members = new Members(nodes);
-    const { logs } = members;
-    return {
-      facts: {
-        ...members.follow(),
-        committed({ index, term }: { index: number; term: number }, { node }: FactSource) {
-          const entry = logs.of(node).at(index);
-          if (entry === undefined) return;
-          if (entry.term !== term)
-            fail(
-              `${node}, leader of term ${term}, committed entry ${index} by counting its copies, but it is an entry of term ${entry.term}.`,
-              "older-term",
-              { node, term, index, entryTerm: entry.term },
-            );
-          const count = members.lacking(node, (server) => logs.of(server).holds(entry));
-          if (count !== undefined)
-            fail(`${node} committed entry ${index} in term ${term}, which ${count} had stored.`, "no-majority", {
-              node,
-              index,
-              term,
-              count,
-            });
+  monitor: (cluster, fail) =>
+    withMembers(cluster, (members) => {
+      const { logs } = members;
+      return {
+        facts: {
+          committed({ index, term }: { index: number; term: number }, { node }: FactSource) {
+            const entry = logs.of(node).at(index);
+            if (entry === undefined) return;
+            if (entry.term !== term)
+              fail(
+                `${node}, leader of term ${term}, committed entry ${index} by counting its copies, but it is an entry of term ${entry.term}.`,
+                "older-term",
+                { node, term, index, entryTerm: entry.term },
+              );
+            const count = members.lacking(node, (server) => logs.of(server).holds(entry));
+            if (count !== undefined)
+              fail(`${node} committed entry ${index} in term ${term}, which ${count} had stored.`, "no-majority", {
+                node,
+                index,
+                term,
+                count,
+              });
+          },
         },
-      },
-    };
-  },
+      };
+    }),
 };
 
 export const committedIsKept: Invariant = {
   name: "committed entries are kept",
   lemma: true,
-  states: "A server that has stored an entry which is committed still has it after a restart (Figure 2, persistent state).",
+  states:
+    "A server that has stored an entry which is committed never truncates it, and still has it after a restart (Figure 2, §5.4).",
   monitor(_cluster, fail) {
     const logs = new Logs(true);
     const { facts } = logs.follow();
@@ -156,21 +166,35 @@ export const committedIsKept: Invariant = {
         { node, index: lost.index, term: lost.term },
       );
     };
+    const checkCut = (node: NodeId, length: number): void => {
+      const lost = committed[length];
+      if (lost !== undefined && logs.of(node).holds(lost))
+        fail(`${node} removed entry ${lost.index}, ${name(lost)}, from its log, although it is committed.`, "removed", {
+          node,
+          index: lost.index,
+          term: lost.term,
+        });
+    };
     /** A restarted server that acts before it has stated what it recovered has found an empty log. */
     const act = (source: FactSource): void => {
-      if (restarted.has(source.node)) recover({ entries: [] }, source);
+      if (restarted.size > 0 && restarted.has(source.node)) recover({ entries: [] }, source);
     };
     const send = (_message: object, { from, atMs }: Sending): void => act({ node: from, atMs });
     return {
       facts: {
         ...facts,
         recovered: recover,
+        truncated(cut: { length: number }, source: FactSource) {
+          checkCut(source.node, cut.length);
+          facts.truncated(cut, source);
+        },
         appended(entry: Fact, source: FactSource) {
           act(source);
           facts.appended(entry, source);
         },
         installed(installed: Installed, source: FactSource) {
           act(source);
+          checkCut(source.node, installed.length);
           facts.installed(installed, source);
         },
         committed({ index }: { index: number }, { node }: FactSource) {
@@ -189,7 +213,8 @@ export const snapshotsHoldSessions: Invariant = {
   name: "snapshots hold sessions",
   lemma: true,
   states: "A snapshot that a leader sends holds the session of every client whose requests it covers (thesis §6.3).",
-  monitor(_cluster, fail) {
+  monitor({ options }, fail) {
+    if (options?.["snapshot-every"] === 0) return {};
     const requests = new Map<string, Request>();
     /** By index - 1: the ids of the applied requests. */
     const applied: (string | undefined)[] = [];
@@ -229,52 +254,49 @@ export const caughtUp: Invariant = {
   name: "caught up",
   lemma: true,
   states: "By the end, every member that is up and connected has applied all entries that were committed before the heal (§5.3).",
-  monitor({ nodes }, fail) {
-    const members = new Members(nodes);
-    const follow = members.follow();
-    const applied = new Map<NodeId, number>();
-    const excused = new Set<NodeId>();
-    let away: ReadonlySet<NodeId> = new Set();
-    let committed = 0;
-    let healed = false;
-    const behind = (): NodeId | undefined => {
-      const groups = electorates(members.committed);
-      const expected = groups[0]!.filter((server) => groups.every((servers) => servers.includes(server)));
-      return expected.find((server) => !excused.has(server) && !away.has(server) && (applied.get(server) ?? 0) < committed);
-    };
-    return {
-      facts: {
-        ...follow,
-        applied(entry: Fact, { node }: FactSource) {
-          follow.applied(entry);
-          applied.set(node, entry.index);
-          if (!healed) committed = Math.max(committed, entry.index);
+  monitor: (cluster, fail) =>
+    withMembers(cluster, (members) => {
+      const applied = new Map<NodeId, number>();
+      const excused = new Set<NodeId>();
+      let away: ReadonlySet<NodeId> = new Set();
+      let committed = 0;
+      let healed = false;
+      const behind = (): NodeId | undefined => {
+        const groups = electorates(members.committed);
+        const expected = groups[0]!.filter((server) => groups.every((servers) => servers.includes(server)));
+        return expected.find((server) => !excused.has(server) && !away.has(server) && (applied.get(server) ?? 0) < committed);
+      };
+      return {
+        facts: {
+          applied(entry: Fact, { node }: FactSource) {
+            applied.set(node, entry.index);
+            if (!healed) committed = Math.max(committed, entry.index);
+          },
+          installed: ({ index }: Installed, { node }: FactSource) => void applied.set(node, index),
+          recovered: ({ snapshot }: Recovered, { node }: FactSource) => void applied.set(node, snapshot?.index ?? 0),
         },
-        installed: ({ index }: Installed, { node }: FactSource) => void applied.set(node, index),
-        recovered: ({ snapshot }: Recovered, { node }: FactSource) => void applied.set(node, snapshot?.index ?? 0),
-      },
-      onCrash(node) {
-        excused.add(node);
-        applied.delete(node);
-      },
-      onRestart: (node) => void excused.delete(node),
-      onHeal(_atMs, gone) {
-        healed = true;
-        away = gone;
-      },
-      awaits: () => behind() !== undefined,
-      end() {
-        const node = behind();
-        if (node === undefined) return;
-        const index = applied.get(node) ?? 0;
-        fail(`${node} has applied ${index} entries by the end, but ${committed} were committed before the heal.`, "behind", {
-          node,
-          index,
-          committed,
-        });
-      },
-    };
-  },
+        onCrash(node) {
+          excused.add(node);
+          applied.delete(node);
+        },
+        onRestart: (node) => void excused.delete(node),
+        onHeal(_atMs, gone) {
+          healed = true;
+          away = gone;
+        },
+        awaits: () => behind() !== undefined,
+        end() {
+          const node = behind();
+          if (node === undefined) return;
+          const index = applied.get(node) ?? 0;
+          fail(`${node} has applied ${index} entries by the end, but ${committed} were committed before the heal.`, "behind", {
+            node,
+            index,
+            committed,
+          });
+        },
+      };
+    }),
 };
 
 export const lemmas: readonly Invariant[] = [
@@ -284,6 +306,7 @@ export const lemmas: readonly Invariant[] = [
   committedByMajority,
   committedIsKept,
   snapshotsHoldSessions,
+  ...lemmasOfReplication,
   ...lemmasOfChanges,
   ...lemmasOfReads,
   caughtUp,

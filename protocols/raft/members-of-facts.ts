@@ -1,6 +1,6 @@
 /** The members of the cluster as each server knows them, as invariants learn them from facts. */
 
-import type { FactSource, NodeId } from "../../harness/protocol.ts";
+import type { ClusterView, FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { type Configuration, electorates, parseMembers } from "./configuration.ts";
 import { type Fact, Logs, type Recovered } from "./logs-of-facts.ts";
 import { majority } from "./quorum.ts";
@@ -28,10 +28,11 @@ export class Members {
     return this.applied.at(-1)?.configuration ?? this.initial;
   }
 
-  of(node: NodeId): Configuration {
+  /** `upTo`: only entries up to this index count. */
+  of(node: NodeId, upTo = Number.POSITIVE_INFINITY): Configuration {
     if (!this.changed) return this.initial;
     const log = this.logs.of(node);
-    for (let index = log.lastIndex; index >= log.first; index -= 1) {
+    for (let index = Math.min(upTo, log.lastIndex); index >= log.first; index -= 1) {
       const configuration = parseMembers(log.at(index)?.request);
       if (configuration !== undefined) return configuration;
     }
@@ -41,7 +42,8 @@ export class Members {
   /** "2 of 5 servers", for the first electorate of `node` without a majority; undefined if all have one. */
   lacking(node: NodeId, counts: (server: NodeId) => boolean): string | undefined {
     for (const servers of electorates(this.of(node))) {
-      const count = servers.filter(counts).length;
+      let count = 0;
+      for (let i = 0; i < servers.length; i++) if (counts(servers[i]!)) count += 1;
       if (count < majority(servers.length)) return `${count} of ${servers.length} servers`;
     }
     return undefined;
@@ -72,4 +74,30 @@ export class Members {
       },
     };
   }
+}
+
+const ofRun = new WeakMap<ClusterView, Members>();
+
+/**
+ * A monitor that knows members and logs. All monitors of a run share them, as following every entry of every log is most of their work. The first
+ * monitor does that, so they are up to date whenever any monitor hears a fact.
+ */
+export function withMembers(cluster: ClusterView, create: (members: Members) => Monitor): Monitor {
+  const known = ofRun.get(cluster);
+  if (known !== undefined) return create(known);
+  const members = new Members(cluster.nodes);
+  ofRun.set(cluster, members);
+  const monitor = create(members);
+  const facts = { ...monitor.facts };
+  for (const [name, follow] of Object.entries(members.follow())) {
+    const own = facts[name];
+    facts[name] =
+      own === undefined
+        ? follow
+        : (data, source) => {
+            follow(data, source);
+            own(data, source);
+          };
+  }
+  return { ...monitor, facts };
 }

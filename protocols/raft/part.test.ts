@@ -43,7 +43,7 @@ describe("two Raft groups in one cluster", () => {
   });
 
   it.each([
-    ["no-prev-check", /^(left|right): log matching/],
+    ["no-prev-check", /^(left|right): acknowledged entries are held/],
     ["local-reads", /^linearizable/],
   ])("are caught when they are made of a wrong Raft: %s", (name, check) => {
     const wrong = mutants.find((mutant) => mutant.name === name)!;

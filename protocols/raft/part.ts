@@ -150,7 +150,8 @@ export function invariantOf(part: string, invariant: Invariant, members?: readon
     monitor: (cluster, fail) =>
       listeningTo(
         part,
-        invariant.monitor(members === undefined ? cluster : { ...cluster, nodes: members }, (sentence, code, data) =>
+        // A view of its own, as monitors with the same view share what they know.
+        invariant.monitor({ ...cluster, nodes: members ?? cluster.nodes }, (sentence, code, data) =>
           fail(`${part}: ${sentence}`, code, { ...data, part }),
         ),
       ),

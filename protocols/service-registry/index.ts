@@ -44,6 +44,7 @@ export const serviceRegistry: Protocol = {
     drain: { doc: "An instance finishes its open requests and gets no new ones." },
     serve: { doc: "A drained instance is put back into service." },
   },
+  ignoresWallClock: true,
   /** Nothing is stored on disk. */
   tolerates: (servers) => ({ wiped: servers }),
   survivesWithout: ({ registry = 0, instance = 0 }) => ({ registry: registry - 1, instance: instance - 1 }),

@@ -113,7 +113,7 @@ export const mutants: readonly Mutant[] = [
     ),
     needs: {
       scenario: "mutants/service-registry-clock-jump.yaml",
-      why: "the clock must jump, and the correct registry never reads it",
+      why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   },
   mutant(

@@ -31,6 +31,7 @@ export const zookeeper: Protocol = {
     try: { default: "150ms", doc: "How long a client waits before it repeats a message." },
     fencing: { default: true, doc: "The resource rejects writes with a smaller zxid than the greatest it has seen." },
   },
+  ignoresWallClock: true,
   /** A server that forgets a promised epoch or an acknowledged transaction can help to elect a leader that lacks committed ones. */
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),

@@ -229,6 +229,8 @@ export interface SuiteRow {
   /** Whether that is what was to come out. */
   readonly good: boolean;
   readonly reason: string;
+  /** How rare a bug must be to have stayed hidden, as a sentence. */
+  readonly thoroughness?: string | undefined;
   readonly expects: string;
   readonly runs: number;
   readonly valid: number;

@@ -64,6 +64,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
     verdict,
     good,
     reason,
+    thoroughness,
     runs,
     invalid,
     unknown,
@@ -110,6 +111,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           <span aria-hidden="true">{signs[verdict] ?? ""}</span> {verdict}
         </span>
         <p class="faint">expects {expects}</p>
+        {thoroughness !== undefined && <p class="faint">{thoroughness}</p>}
         {!good && failures.length === 0 && <p>{reason}</p>}
         {limits.map(({ name: figure, was, most, exceeded }) => (
           <p key={figure} class={exceeded ? "limit never" : "limit faint"}>

@@ -30,6 +30,7 @@ function news(those: readonly Step[], these: readonly Step[]): number {
       source: planSource(prepared.scenario, catalogue),
       traits: () => ({}),
       survivesWithout: {},
+      ignoresWallClock: false,
       orders: {},
       profile: () => {
         throw new Error("nobody asks for a profile");

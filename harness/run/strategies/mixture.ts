@@ -8,6 +8,7 @@ import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
 import type { Strategy } from "./strategy.ts";
 import { briefly, type Crowd, crowds } from "./swarm.ts";
+import { underJumpingClocks } from "./wall-clocks.ts";
 
 /** Faults as long as the scenario draws them find what short ones hide, and let less work get done: so not every run has them. */
 const long: Crowd = { leftOut: 0, asDrawn: 30, short: false };
@@ -24,8 +25,10 @@ export const mixture: Strategy = (site) => {
     if (weather < 15) made = chains(made, chance, seed);
     else if (weather < 25) made = races(made, chance, seed);
     if (chance.odds(15)) made = outlasting(site, made, chance);
-    if (chance.odds(20)) made = underOrders(site, made, chance);
+    if (chance.odds(40)) made = underOrders(site, made, chance);
     if (chance.odds(30)) made = leavingSomeAway(site, made, chance);
-    return chance.odds(50) ? made : underOtherOptions(site, made, chance);
+    // Most runs: what is always on is tested under other options too, and a bug of two features needs both.
+    if (!chance.odds(25)) made = underOtherOptions(site, made, chance);
+    return chance.odds(40) ? underJumpingClocks(site, made, chance) : made;
   };
 };

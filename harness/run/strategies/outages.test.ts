@@ -31,6 +31,12 @@ describe("the usual strategy", () => {
     }
   });
 
+  it("makes wall clocks jump only for a protocol that states that it ignores them", () => {
+    const jumps = ({ faults: planned }: Plan): boolean => planned.some(({ fault }) => fault === "clock-jump");
+    const silent = prepare(harsh.scenario, { ...catalogue, protocols: [{ ...harsh.protocol, ignoresWallClock: false }] });
+    expect([plans.some(({ plan }) => jumps(plan)), plans.some(({ seed }) => jumps(silent.plan(seed)))]).toEqual([true, false]);
+  });
+
   it("leaves up to two of five Raft servers away for good, dead or cut off, and the others answer everybody", () => {
     const away = plans.filter(({ plan }) => plan.faults.some(({ fault }) => fault === "gone"));
     expect(away.length).toBeGreaterThan(8);

@@ -92,7 +92,8 @@ describe.each(strategyNames)("%s", (name) => {
           // The longest hold; and nothing is lost where the network loses nothing.
           expect(Number(fault.params["extraUs"] ?? fault.params["lateUs"] ?? 0)).toBeLessThanOrEqual(200_000);
           expect(fault.fault).not.toBe("loss");
-        } else if (!fault.id.startsWith("deviation")) expect(word[itemOf(fault.id)]).toBe(fault.fault);
+        } else if (fault.id.startsWith("wall-clock.")) expect(fault.fault).toBe("clock-jump");
+        else if (!fault.id.startsWith("deviation")) expect(word[itemOf(fault.id)]).toBe(fault.fault);
         expect(fault.atUs).toBeGreaterThanOrEqual(0);
         expect(fault.atUs).toBeLessThanOrEqual(plan.healAtUs);
         if (itemOf(fault.id) === "crash-1") expect(fault.params["nodes"]).toEqual(["n1"]);

@@ -22,6 +22,7 @@ export interface Site {
   traits(fault: string): Traits;
   /** By role: how many servers may stay away for good. */
   readonly survivesWithout: Readonly<Record<string, number>>;
+  readonly ignoresWallClock: boolean;
   /** The protocol's, by their names. */
   readonly orders: Readonly<Record<string, Order>>;
   /** What handlers and effects there are; made at the first call, from a few dry runs of the right protocol. */

@@ -61,7 +61,8 @@ function walk(value: unknown, depth: number): number {
 }
 
 function walkObject(value: object, depth: number): number {
-  const frozen = Object.isFrozen(value);
+  // The outermost object is nearly always new, and asking costs as much as hashing a few fields.
+  const frozen = (depth > 0 || Array.isArray(value)) && Object.isFrozen(value);
   if (frozen) {
     const known = seen.get(value);
     if (known !== undefined) {
@@ -92,9 +93,10 @@ function walkObject(value: object, depth: number): number {
       let contents: number;
       // The most frequent types first: small integers, texts and null.
       if (typeof field === "number" && (field | 0) === field) contents = mix(0x51, field);
+      else if (key === "type" && typeof field === "string") contents = hashName(field);
       else if (field === null) contents = 0x2545f491;
       else contents = typeof field === "object" ? inside(field, depth, key) : leaf(field, key);
-      hash = (hash + scattered(hashText(key), contents)) | 0;
+      hash = (hash + scattered(hashName(key), contents)) | 0;
     }
     hash = mix(0x56, hash);
   }
@@ -103,6 +105,19 @@ function walkObject(value: object, depth: number): number {
     seen.set(value, (hash >>> 0) + (reached - depth) * 4294967296);
   } else Object.freeze(value);
   if (before > reached) reached = before;
+  return hash;
+}
+
+/** Names of fields come again and again, and are found faster than hashed. Emptied when it is full, as a name may be a user's key. */
+const names = new Map<string, number>();
+
+function hashName(name: string): number {
+  let hash = names.get(name);
+  if (hash === undefined) {
+    if (names.size >= 4_096) names.clear();
+    hash = hashText(name) | 0;
+    names.set(name, hash);
+  }
   return hash;
 }
 

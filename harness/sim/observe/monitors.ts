@@ -149,9 +149,10 @@ export class Monitors {
     const observers = this.observers.get(type);
     if (observers === undefined) return;
     this.observedMessages.add(type);
+    const sending = { from, to, atMs };
     for (const { listener, hear } of observers) {
       try {
-        hear(message as never, { from, to, atMs });
+        hear(message as never, sending);
       } catch (error) {
         this.threw(listener, `a message of ${from}`, error);
       }
@@ -160,22 +161,28 @@ export class Monitors {
 
   fact(name: string, data: unknown, source: () => FactSource): void {
     this.statedFacts.add(name);
-    this.hear(this.hearers.get(name), data, source, `the fact "${name}"`);
+    this.hear(this.hearers.get(name), data, source, "fact", name);
   }
 
   goal(name: string, source: () => FactSource): void {
     this.reachedGoals.add(name);
-    this.hear(this.reached.get(name), undefined, source, `the goal "${name}"`);
+    this.hear(this.reached.get(name), undefined, source, "goal", name);
   }
 
-  private hear(hearers: readonly Hearer<FactSource>[] | undefined, data: unknown, source: () => FactSource, what: string): void {
+  private hear(
+    hearers: readonly Hearer<FactSource>[] | undefined,
+    data: unknown,
+    source: () => FactSource,
+    kind: string,
+    name: string,
+  ): void {
     if (hearers === undefined) return;
     const from = source();
     for (const { listener, hear } of hearers) {
       try {
         hear(data as never, from);
       } catch (error) {
-        this.threw(listener, `${what} of ${from.node}`, error);
+        this.threw(listener, `the ${kind} "${name}" of ${from.node}`, error);
       }
     }
   }

@@ -83,7 +83,7 @@ export const mutants: readonly Mutant[] = [
     ),
     needs: {
       scenario: "redlock-clock-jump.yaml",
-      why: "the correct server does not read the wall clock, so in the general scenario a jump would have no effect",
+      why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   },
   mutant(

@@ -134,7 +134,7 @@ export const mutants: readonly Mutant[] = [
     ),
     needs: {
       scenario: "mutants/lock-redis-replicated-clocks.yaml",
-      why: "the correct server does not read the wall clock, so in the general scenario an offset would have no effect",
+      why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   },
 ];

@@ -121,7 +121,7 @@ export const readsMutants: readonly Mutant[] = [
     LeaseOnTheWallClock,
     {
       scenario: "mutants/raft-lease-on-the-wall-clock.yaml",
-      why: "a wall clock must be set back, which does not affect the correct protocol",
+      why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   ),
   wrong(

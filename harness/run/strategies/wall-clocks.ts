@@ -1,0 +1,30 @@
+/**
+ * Adds jumps of wall clocks, where the protocol states that it does not depend on them. A scenario cannot ask for these: on correct code they have
+ * no effect, and a fault without an effect makes its campaign inconclusive.
+ */
+
+import type { PlannedFault } from "../../faults/fault.ts";
+import type { Plan } from "../../scenario/scenario.ts";
+import type { Chance } from "./chance.ts";
+import { isCrash, repeated } from "./deviations.ts";
+import { withFaults } from "./groups.ts";
+import type { Site } from "./strategy.ts";
+
+const everyUs = { min: 200_000, max: 2_000_000 };
+/** Leases of any length have some that matter. */
+const jumpsUs = [100_000, 1_000_000, 10_000_000, 3_600_000_000];
+
+/** The plan with jumps; none unless the scenario has both repeated crashes and clocks that drift. */
+export function underJumpingClocks(site: Site, plan: Plan, chance: Chance): Plan {
+  const { scenario, traits, ignoresWallClock } = site;
+  const drifts = scenario.faults.some(({ fault }) => traits(fault).timerErrorPpm !== undefined);
+  if (!ignoresWallClock || !drifts || repeated(site, isCrash).length === 0) return plan;
+  const nodes = [...scenario.servers.map(({ id }) => id), ...scenario.clients];
+  const jumps: PlannedFault[] = [];
+  for (let atUs = chance.between(0, everyUs.max); atUs < plan.healAtUs; atUs += chance.between(everyUs.min, everyUs.max)) {
+    const sign = chance.pick([-1, 1]);
+    const each = chance.some(nodes, chance.between(1, nodes.length)).map((node) => [node, sign * chance.pick(jumpsUs)]);
+    jumps.push({ id: `wall-clock.${jumps.length + 1}`, fault: "clock-jump", atUs, params: { each: Object.fromEntries(each) } });
+  }
+  return withFaults(plan, [...plan.faults, ...jumps]);
+}
