@@ -1,7 +1,9 @@
 /** npm run bench: events and runs a second, each as a ratio to a baseline measured in the same process; and where the time goes. */
 
-import { execFileSync } from "node:child_process";
-import { cpus } from "node:os";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpus, tmpdir } from "node:os";
+import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { fileURLToPath } from "node:url";
 import { checkLinearizable } from "../check/index.ts";
@@ -228,7 +230,33 @@ async function main(): Promise<void> {
     share(whole - plans - checking, whole),
   );
 
+  startUp();
   workers();
+}
+
+function startUp(): void {
+  console.log("\nstart-up: a whole process, by the clock");
+  const cli = fileURLToPath(new URL("../cli.js", import.meta.url));
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
+  writeFileSync(join(folder, "right.yaml"), judged);
+  writeFileSync(join(folder, "wrong.yaml"), judged.replace("nodes:", "ndoes:"));
+  const fastestMs = (status: number, ...args: string[]): number =>
+    -best(7, () => {
+      const start = performance.now();
+      if (spawnSync(process.execPath, args, { cwd: folder }).status !== status)
+        throw new Error(`${args.join(" ")} did not end with status ${status}`);
+      return start - performance.now();
+    });
+  const bare = fastestMs(0, "--eval", "0");
+  const commands = {
+    "node alone (the baseline)": bare,
+    "--help": fastestMs(0, cli, "--help"),
+    "a mistake in a scenario file": fastestMs(2, cli, "run", "wrong.yaml"),
+    "one run, with its reports": fastestMs(0, cli, "run", "right.yaml", "--runs", "1", "--workers", "1"),
+  };
+  for (const [what, ms] of Object.entries(commands))
+    row(`  ${what}`, `${Math.round(ms)} ms`, `${(ms / bare).toFixed(1)} times the baseline`);
+  rmSync(folder, { recursive: true });
 }
 
 function timed(times: number, action: (i: number) => unknown): number {
