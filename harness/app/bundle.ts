@@ -9,7 +9,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, OutputFile, Plugin } from "esbuild";
 import { parameters } from "./program.ts";
 import { importMeta, knowsItsPlace, placeSource, withDecoratorMetadata } from "./sources.ts";
-import { bundleShared, isStateless } from "./stateless.ts";
+import { bundleShared, isStateless, statelessPackages } from "./stateless.ts";
 
 const builtins: ReadonlySet<string> = new Set(builtinModules);
 
@@ -37,6 +37,8 @@ export interface BundleOptions {
   readonly modules?: readonly string[];
   /** False gives every process its own copy of stateless packages too. */
   readonly shares?: boolean;
+  /** Names that an earlier attempt could not resolve. */
+  readonly unresolved?: readonly string[];
 }
 
 /** What is learnt while a program is bundled. */
@@ -100,7 +102,10 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
       plugins: [hosting(options, found)],
     }));
   } catch (error) {
-    const [first] = (error as Partial<BuildFailure>).errors ?? [];
+    const { errors = [] } = error as Partial<BuildFailure>;
+    const unresolved = errors.flatMap(({ text }) => /^Could not resolve "(.*)"$/.exec(text)?.[1] ?? []);
+    if (unresolved.length > 0 && options.unresolved === undefined) return bundleProgram(entry, { ...options, unresolved });
+    const [first] = errors;
     if (first === undefined) throw error;
     const { location, text } = first;
     if (location?.file.endsWith(start) === true) throw new MissingEntry(`${entry}: there is no such file or package`);
@@ -127,7 +132,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 const definitions = fileURLToPath(new URL(`./define.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
 const again = { again: true };
 
-function hosting({ root, from, modules = [], shares = true }: BundleOptions, findings: Findings): Plugin {
+function hosting({ root, from, modules = [], shares = true, unresolved = [] }: BundleOptions, findings: Findings): Plugin {
   const { shared, searching } = findings;
   return {
     name: "seedquake-app",
@@ -138,6 +143,9 @@ function hosting({ root, from, modules = [], shares = true }: BundleOptions, fin
         if (path === listed) return { path, namespace: "listed" };
         const bare = path.replace(/^node:/, "");
         if (path.startsWith("node:") || builtins.has(bare)) return { path: bare, namespace: "builtin" };
+        // Asking the bundler takes many times as long as leaving it alone.
+        const isOurs = importer.endsWith(start) || importer === listed;
+        if (!isOurs && !path.endsWith(".node") && !statelessPackages.has(path) && !unresolved.includes(path)) return undefined;
         const found = await find(path, { resolveDir, importer, kind, pluginData: again });
         if (found.path.endsWith(".node")) return { path: found.path, namespace: "native" };
         if (importer.endsWith(start)) findings.entry = found.path;

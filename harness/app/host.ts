@@ -1,5 +1,6 @@
 /** An app as a protocol: what scenarios, runs, shrinking and reports see of it. */
 
+import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ClientContext, Context, Protocol } from "../protocol.ts";
@@ -37,8 +38,8 @@ export interface HostedRole {
   readonly program: string;
   /** Its first file, on the simulated disk. */
   readonly entry: string;
-  /** What lies on its disk from the start. */
-  readonly files: StartFiles;
+  /** The file that lists what lies on its disk from the start. */
+  readonly files: string;
 }
 
 type Environment = Readonly<Record<string, string>>;
@@ -51,7 +52,12 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
     programs.set(file, program);
     return program;
   };
-  const images = new Map(hosted.roles.map(({ name, files }) => [name, makeImage(usualFolders, files)]));
+  const images = new Map(
+    hosted.roles.map(({ name, files }) => [
+      name,
+      makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
+    ]),
+  );
   const empty = makeImage(usualFolders);
   const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
   let definition: App | undefined;

@@ -12,7 +12,7 @@ export interface Entry {
   readonly to?: string;
 }
 
-/** Paths and contents, each character a byte. */
+/** Paths and contents in base64. */
 export type StartFiles = readonly (readonly [path: string, contents: string])[];
 
 export interface Image {
@@ -38,7 +38,7 @@ export function makeImage(folders: readonly string[], files: StartFiles = []): I
   for (const [path, text] of files) {
     const at = path.lastIndexOf("/");
     folderAt(path.slice(0, at) || "/")[path.slice(at + 1)] = { id: path, kind: "file", mode: 0o644 };
-    contents.set(path, Buffer.from(text, "latin1"));
+    contents.set(path, Buffer.from(text, "base64"));
   }
   return { names, contents };
 }

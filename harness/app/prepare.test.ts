@@ -42,13 +42,13 @@ it("names the field that is missing", async () => {
   await expect(prepareApp("counter", app(roles))).rejects.toThrow("counter: the app has no function `operate`");
   await expect(prepareApp("counter", app(`roles: { api: {} }, ${operate}`))).rejects.toThrow("the role api has no `entry`");
   await expect(prepareApp("counter", app(operate))).rejects.toThrow("counter: the app has no `roles`");
-  await expect(prepareApp("counter", app(`${roles}, ${operate}`))).resolves.toMatchObject({ programs: [{}, {}] });
+  await expect(prepareApp("counter", app(`${roles}, ${operate}`))).resolves.toMatchObject({ programs: [{}, {}, {}] });
 });
 
 it("warns of fields that have no effect, and goes on", async () => {
   const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
   const fields = `timeout: 500, roles: { api: { entry: "../src/server.ts", port: 3000 } }, ${operate}`;
-  await expect(prepareApp("counter", app(fields))).resolves.toMatchObject({ programs: [{}, {}] });
+  await expect(prepareApp("counter", app(fields))).resolves.toMatchObject({ programs: [{}, {}, {}] });
   const warnings = warn.mock.calls.map(([text]) => text);
   warn.mockRestore();
   expect(warnings).toEqual([

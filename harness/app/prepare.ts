@@ -1,5 +1,6 @@
 /** From an app's file to a module that exports it as a protocol, with its programs beside it. */
 
+import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
@@ -9,6 +10,7 @@ import type { App, AppRole } from "./define.ts";
 import { readDefinition } from "./describe.ts";
 import { inMacrotask } from "./drain.ts";
 import { defaultClientMs, type HostedApp } from "./host.ts";
+import type { StartFiles } from "./image.ts";
 import { loadProgram } from "./program.ts";
 
 export interface PreparedApp {
@@ -32,7 +34,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
   warnOfOthers(name, "the app", definition, appFields);
   for (const [role, fields] of Object.entries(definition.roles)) warnOfOthers(name, `the role ${role}`, fields, roleFields);
   checkFields(name, definition);
-  const programs = new Map([[client.name, client]]);
+  const programs = new Map<string, Bundle>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
   for (const [role, { entry, nodes = 1, files = [], modules = [] }] of Object.entries(definition.roles)) {
     if (typeof entry !== "string") {
@@ -47,18 +49,23 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
     });
     programs.set(program.name, program);
-    roles.push({
-      name: role,
-      nodes,
-      program: program.name,
-      entry: seenAs(program.entry, root),
-      files: [
+    const disk = packFiles(
+      [
         program.entry,
         ...[join(root, "package.json")].filter((one) => existsSync(one)),
         ...program.searching.flatMap((folder) => listFiles(folder, "entry").filter((one) => isBesideCode(one, folder))),
         ...sources,
         ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
-      ].map((one) => [seenAs(one, root), readFileSync(one, "latin1")]),
+      ],
+      root,
+    );
+    programs.set(disk.name, disk);
+    roles.push({
+      name: role,
+      nodes,
+      program: program.name,
+      entry: seenAs(program.entry, root),
+      files: disk.name,
     });
   }
   if (roles.length === 0) throw new BundleError(`${name}: expected a role or more under \`roles\`, found none`);
@@ -112,6 +119,13 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
   const right = existsSync(meant) ? `write "${near.startsWith("../") ? near : `./${near}`}", the path from this file` : undefined;
   const hint = right ?? 'write its path from this file, such as "../src/server.ts", or install the package';
   return `the entry of the role ${role} is "${entry}", and there is no such file or package; ${hint}`;
+}
+
+/** A file of its own, as WebAssembly makes it too large for a module. */
+function packFiles(paths: readonly string[], root: string): Bundle {
+  const files: StartFiles = paths.map((path) => [seenAs(path, root), readFileSync(path, "base64")]);
+  const text = JSON.stringify(files);
+  return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.json`, text };
 }
 
 const isModule = /(?<!\.d|\.test|\.spec)\.(?:[cm]?[jt]sx?|json)$/;

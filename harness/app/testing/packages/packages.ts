@@ -108,7 +108,11 @@ describe("as in Node", () => {
 
   it.each(probes)("%s", async (name) => {
     const cwd = mkdtempSync(join(project, "real-"));
-    const { stdout, stderr } = spawnSync(process.execPath, [join(project, "probes", name)], { cwd, encoding: "utf8" });
+    const { stdout, stderr } = spawnSync(process.execPath, [join(project, "probes", name)], {
+      cwd,
+      encoding: "utf8",
+      env: { NODE_ENV: "production" },
+    });
     const [result] = /^result .*/m.exec(stdout) ?? [];
     expect(result, stderr).toBeDefined();
     expect(await printedBy(project, { entry: `./probes/${name}`, ...needs[name] })).toContain(result);

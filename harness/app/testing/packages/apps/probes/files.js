@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import fs from "fs-extra";
 import { glob } from "glob";
-import { JSONFilePreset } from "lowdb/node";
+import { JSONFilePreset } from "lowdb7/node";
 import lockfile from "proper-lockfile";
 import writeAtomic from "write-file-atomic";
 import { finish } from "./probe.js";
