@@ -74,7 +74,11 @@ interface Failed {
 
 async function judge(pool: Pool, scenario: Scenario, catalogue: Catalogue, options: ScenarioTests): Promise<Failed | undefined> {
   const { seed: baseSeed = 1, runs, out = "reports" } = options;
-  const campaign = await runCampaign(pool, scenario, catalogue, { baseSeed, ...(runs === undefined ? {} : { runs }) });
+  const campaign = await runCampaign(pool, scenario, catalogue, {
+    baseSeed,
+    shrink: "unexpected",
+    ...(runs === undefined ? {} : { runs }),
+  });
   if (campaign.verdict === "as expected") return undefined;
   const how = { ...setting(catalogue, out, [campaign]), paint: noPaint };
   const lines = [`${fullName(scenario)}: ${campaign.verdict}`, campaign.reason];

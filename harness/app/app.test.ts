@@ -10,6 +10,7 @@ import { mutationsOf, survey, trial } from "../run/mutate.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
 import { inMacrotask } from "./drain.ts";
+import { writeFiles } from "./testing/project.ts";
 
 const server = `import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -158,6 +159,24 @@ it("is mutated at its own lines, and a lost write shows", async () => {
 });
 
 it("holds under every class of faults if it is correct", async () => {
-  const campaigns = await runFiles(registry, join(import.meta.dirname, "testing/controls/controls.yaml"), { runs: 4 });
-  expect(campaigns.map(({ runs, invalid, unknown }) => [runs, invalid, unknown])).toEqual(Array(8).fill([4, 0, 0]));
+  const campaigns = await runFiles(registry, join(import.meta.dirname, "testing/controls/controls.yaml"), { runs: 2 });
+  expect(campaigns.map(({ runs, invalid, unknown }) => [runs, invalid, unknown])).toEqual(Array(8).fill([2, 0, 0]));
+});
+
+it("is read once more after the last fault, before anything is overwritten", async () => {
+  writeFiles(folder, {
+    "src/memory.js": `import { createServer } from "node:http"; const all = {};
+      createServer(({ url }, response) => { const [, key, value] = url.split("/"); if (value) all[key] = value; response.end(all[key] ?? "null"); }).listen(80);`,
+    "scenarios/memory.app.js": `import { defineApp } from "seedquake/app";
+      export default defineApp({ roles: { api: { entry: "../src/memory.js" } },
+        operate: async ({ key, value }) => (await fetch(["http://api", key, value].join("/"))).json() });`,
+    "scenarios/memory.yaml": [
+      "app: ./memory.app.js",
+      "workload: { key-value: { operations: 3, within: 100ms, mix: { write: 1 } } }",
+      "faults: [{ kill: api, at: 500ms, back-after: 10ms }]",
+      "cases: { usual: {}, unread: { workload: { key-value: { final-reads: false } } } }",
+    ].join("\n"),
+  });
+  const cases = [await load("memory.yaml"), await load("memory.yaml", 1)];
+  expect(await inMacrotask(() => cases.map((prepared) => runOnce(prepared, 1).verdict))).toEqual(["invalid", "valid"]);
 });

@@ -15,6 +15,7 @@ writeFiles(project, {
   "settings.json": "{}",
   "src/library.cjs": "exports.isMain = [require.main === module, !module.parent];",
   "src/plugins/one.js": 'export default class Plugin { static self = Plugin; }; export const word = "one";',
+  "src/words/two.json": '"two"',
   "src/fast.node": "",
 });
 
@@ -31,6 +32,8 @@ const programs: Readonly<Record<string, string>> = {
       const relative = ["./plugins", name].join("/");
       console.log((await import(new URL(name, folder))).default.name, (await import(relative)).word);
     }`,
+  "leaves-out-the-extension.cjs": 'for (const name of ["two"]) console.log(require("./words/" + name));',
+  "parses-its-arguments.cjs": 'console.log(require("node:util").parseArgs({ strict: false }).values.port);',
   "replaces-globals.js": `globalThis.fetch = () => "own"; globalThis.WebSocket = 5;
     Object.defineProperty(globalThis, Symbol.for("state"), { value: 1, configurable: false });
     console.log(fetch(), WebSocket, globalThis[Symbol.for("state")], "later" in globalThis);`,
@@ -39,8 +42,10 @@ const programs: Readonly<Record<string, string>> = {
 
 it.each(Object.entries(programs))("%s prints what it prints in Node", async (name, text) => {
   writeFiles(project, { [`src/${name}`]: text });
-  const { stdout } = spawnSync(process.execPath, [join(project, "src", name)], { encoding: "utf8", env: {} });
-  expect(await printedBy(project, { entry: `./src/${name}`, modules: ["./src/plugins"] })).toEqual([stdout.trim()]);
+  const { stdout } = spawnSync(process.execPath, [join(project, "src", name), "--port=1"], { encoding: "utf8", env: {} });
+  expect(await printedBy(project, { entry: `./src/${name}`, args: ["--port=1"], modules: ["./src/plugins"] })).toEqual([
+    stdout.trim(),
+  ]);
 });
 
 it("says what is wrong with the modules of a role", async () => {

@@ -62,6 +62,11 @@ const start = "seedquake:start";
 /** The module that offers what a role lists under `modules`. */
 const listed = "seedquake:modules";
 
+/** For `require("./actions/" + name)` esbuild bundles all files that could be meant, but finds them only by their full names. */
+const globLookUp = /(?<=^var __glob = .*\n +var \w+ = )(\w+)\[(\w+)\];/m;
+const withExtensions =
+  '["", ".js", ".json", ".ts", "/index.js", "/index.ts"].map((end) => $1[$2 + end]).find(Boolean) ?? $1[$2.replace(/js$$/, "ts")];';
+
 /** The program's globals are parameters, and an assignment to one of them on `globalThis` must reach those too. */
 const banner = [
   `module.exports = function (${parameters.join(", ")}, module, exports) {`,
@@ -115,7 +120,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   }
   // Frameworks only read the tables of these packages, but an app may add to them.
   if (found.ownCodeShares === true) return bundleProgram(entry, { ...options, shares: false });
-  const code = outputFiles.find(({ path }) => path.endsWith(".js"))!.text;
+  const code = outputFiles.find(({ path }) => path.endsWith(".js"))!.text.replace(globLookUp, withExtensions);
   const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as { sources: string[] };
   map.sources = map.sources.map((source) => (existsSync(source) ? pathToFileURL(resolve(source)).href : source));
   const digest = createHash("sha256").update(code).digest("hex").slice(0, 16);

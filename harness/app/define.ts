@@ -21,7 +21,7 @@ export interface AppNode {
   /** Its name, which is its host name as well: "api", or "api1", "api2" ... where there are several. */
   readonly id: string;
   readonly role: string;
-  /** The names of all servers of its role. */
+  /** The names of all servers of its role, including itself. */
   readonly peers: readonly string[];
   /** The names of all servers of a role; without one, of all servers. */
   nodes(role?: string): readonly string[];

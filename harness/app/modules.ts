@@ -5,6 +5,7 @@ import channels from "node:diagnostics_channel";
 import { builtinModules, createRequire, isBuiltin } from "node:module";
 import { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
+import util from "node:util";
 import v8 from "node:v8";
 import { makeCrypto } from "./builtins/crypto.ts";
 import { makeDns } from "./builtins/dns.ts";
@@ -22,7 +23,7 @@ const nodeRequire = createRequire(import.meta.url);
 
 /** Node's own: they touch neither time, chance, network nor disk. */
 const passed =
-  /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util|vm)(?:\/|$)/;
+  /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util\/types|vm)(?:\/|$)/;
 
 type Loaders = Readonly<Record<string, () => unknown>>;
 
@@ -54,6 +55,11 @@ export function makeModules(life: Life, ofGlobals: Loaders): Modules {
     http: () => http().module,
     https: () => makeHttps(http()),
     tls: makeTls,
+    util: () =>
+      like(util, {
+        parseArgs: (config?: util.ParseArgsConfig) =>
+          util.parseArgs({ ...config, args: config?.args ?? (life.globals["process"] as NodeJS.Process).argv.slice(2) }),
+      }),
     fs: () => fs().module,
     "fs/promises": () => fs().promises,
     crypto: () => crypto().module(),

@@ -86,6 +86,14 @@ const probes: Readonly<Record<string, Probe>> = {
     server.close().closeAllConnections();
     return answer;
   },
+  async "fetch tells a server that hangs up, and a signal closes that server"({ require, fetch }) {
+    const server = require<typeof http>("node:http").createServer(({ socket }) => socket.destroy());
+    const stop = new AbortController();
+    await once(server.listen({ port: 0, host: loopback, signal: stop.signal }), "listening");
+    const code = await fetch(`http://${loopback}:${(server.address() as net.AddressInfo).port}`).catch(({ cause }) => cause.code);
+    stop.abort();
+    return [code, server.listening];
+  },
   "an agent for https may be made and never used": ({ require }) =>
     new (require<typeof https>("node:https").Agent)({ maxSockets: 3 }).maxSockets,
   async "Web Crypto signs, verifies, encrypts and rejects"({ crypto: { subtle } }) {

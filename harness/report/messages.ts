@@ -49,6 +49,11 @@ export function isBookkeeping(message: unknown): boolean {
   return isSegment(message) && (field(message, "kind") === "ack" || field(message, "bytes") === "");
 }
 
+/** Whether this only opens a connection. */
+export function isHandshake(message: unknown): boolean {
+  return isSegment(message) && /^(?:connect|accept)$/.test(String(field(message, "kind")));
+}
+
 /** What a program sent over a connection, if it is a JSON object: the rest of the segment is the connection's own. */
 function sentAs(bytes: unknown): object | undefined {
   if (typeof bytes !== "string" || !bytes.startsWith("{")) return undefined;

@@ -1,6 +1,7 @@
 /** The end of a run: after the heal every client must get answers again, within the time that the scenario gives. */
 
 import type { NodeId } from "../protocol.ts";
+import { isApp } from "../scenario/catalogue.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
 import type { Prepared } from "./prepared.ts";
@@ -32,13 +33,18 @@ export function settle(prepared: Prepared, cluster: Cluster): Settled {
   const healUs = cluster.nowUs;
   const { settings } = scenario.workload;
   const waiting = new Map<NodeId, { round: number; at: number; ops: readonly Op[] }>();
+  const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? isApp(prepared.protocol);
+  const probesOf = (client: NodeId, round: number): readonly Op[] => [
+    ...(readsFirst ? (workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? []) : []),
+    ...workload.probes(settings, client, round),
+  ];
   let tookUs = 0;
   const sendProbe = (client: NodeId): void => {
     const state = waiting.get(client)!;
     cluster.offer(cluster.nowUs, client, `probe-${client}-${state.round}-${state.at}`, state.ops[state.at]);
   };
   for (const client of scenario.clients) {
-    const ops = workload.probes(settings, client, 0);
+    const ops = probesOf(client, 0);
     if (ops.length === 0) continue;
     waiting.set(client, { round: 0, at: 0, ops });
   }
@@ -56,7 +62,7 @@ export function settle(prepared: Prepared, cluster: Cluster): Settled {
       }
     } else {
       state.round++;
-      state.ops = workload.probes(settings, client, state.round);
+      state.ops = probesOf(client, state.round);
     }
     sendProbe(client);
   };

@@ -24,6 +24,12 @@ export const keyValue: Workload<Settings> = {
   }),
   draw: (settings, clients) => drawPlan(settings, clients, keyNames(settings.keys)),
   probes: (settings, client, round) => probeOps(client, round, keyNames(settings.keys)),
+  finalReads({ keys }, nth) {
+    const names = keyNames(keys);
+    // Few, as they must fit into the time that a run has to settle.
+    const count = Math.min(keys, 8);
+    return Array.from({ length: count }, (_, i) => ({ f: "read", key: names[(nth * count + i) % keys]! }));
+  },
   model,
 };
 

@@ -36,6 +36,12 @@ export const settings = {
     .enum(["unique", "small"], { error: "expected unique or small" })
     .default("unique")
     .describe("unique: every value is written once, so that a read tells which write it saw (default); small: 0 to 4"),
+  "final-reads": z
+    .boolean({ error: "expected true or false" })
+    .optional()
+    .describe(
+      "when all faults have ended, each client reads up to 8 keys before it writes again, so that a write lost in the last fault shows (default: true for apps, false for protocols)",
+    ),
 };
 
 export interface Settings {

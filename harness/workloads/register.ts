@@ -12,5 +12,6 @@ export const register: Workload<Settings> = {
   schema: z.strictObject(settings),
   draw: (settings, clients) => drawPlan(settings, clients, []),
   probes: (_settings, client, round) => probeOps(client, round, []),
+  finalReads: () => [{ f: "read" }],
   model: casRegister,
 };

@@ -48,6 +48,11 @@ export interface Workload<Settings = unknown> {
    * counts from 0 and makes written values unique.
    */
   probes(settings: Settings, client: NodeId, round: number): readonly Op[];
+  /**
+   * Reads that come before the probes, where those would overwrite the evidence of a lost write. `nth`: the client's number, from 0. They are
+   * made for apps, and where the workload's setting `final-reads` is true.
+   */
+  finalReads?(settings: Settings, nth: number): readonly Op[];
   /** Judges histories of (op, result); absent when only monitors judge. */
   readonly model?: Model<unknown, Op, unknown>;
   /** Simpler operations to try when shrinking (a cas becomes a write), simplest first. */

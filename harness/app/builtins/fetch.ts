@@ -53,6 +53,12 @@ function headersOf(headers: Request["headers"]): Record<string, string | string[
   return all;
 }
 
+/** Where the server just closes, node:http reports ECONNRESET without a system call, and fetch has a code of its own. */
+function asInFetch(error: NodeJS.ErrnoException): Error {
+  if (error.code !== "ECONNRESET" || error.syscall !== undefined) return error;
+  return Object.assign(new Error("other side closed"), { name: "SocketError", code: "UND_ERR_SOCKET" });
+}
+
 export function makeFetch(http: () => HttpModule): typeof fetch {
   const dispatcher = {
     dispatch(options: Request, handler: Handler): boolean {
@@ -108,7 +114,7 @@ export function makeFetch(http: () => HttpModule): typeof fetch {
       };
       if (handler.onRequestStart !== undefined) handler.onRequestStart(controller, {});
       else handler.onConnect?.((reason) => controller.abort(reason));
-      request.on("error", fail);
+      request.on("error", (error) => fail(asInFetch(error)));
       request.on("response", (answer) => {
         response = answer;
         const raw = answer.rawHeaders.map((text) => Buffer.from(text, "latin1"));
@@ -125,7 +131,7 @@ export function makeFetch(http: () => HttpModule): typeof fetch {
         answer.on("end", () =>
           over(() => (handler.onResponseEnd === undefined ? handler.onComplete?.([]) : handler.onResponseEnd(controller, {}))),
         );
-        answer.on("error", fail);
+        answer.on("error", (error) => fail(asInFetch(error)));
       });
       const { body } = options;
       if (body == null) request.end();

@@ -5,6 +5,7 @@ import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { isMutated } from "../acts.ts";
 import type { Life } from "../life.ts";
+import { notice } from "../notices.ts";
 import type { Connection } from "../tcp.ts";
 import { callable, like } from "./like.ts";
 import { noteClosed, noteOpened } from "./parsers.ts";
@@ -46,6 +47,7 @@ interface Options {
   readonly keepAliveInitialDelay?: number;
   readonly pauseOnConnect?: boolean;
   readonly exclusive?: boolean;
+  readonly onread?: unknown;
   readonly lookup?: unknown;
 }
 type Listener = (...args: unknown[]) => void;
@@ -99,6 +101,7 @@ export function makeNet(life: Life): NetModule {
     private keepAliveMs: number | undefined = undefined;
 
     constructor(options: Options = {}) {
+      if (options.onread !== undefined) refuse('the option onread of a socket is not simulated; listen for "data" instead');
       const mark = options.highWaterMark;
       super({
         allowHalfOpen: options.allowHalfOpen ?? false,
@@ -143,6 +146,7 @@ export function makeNet(life: Life): NetModule {
       if (options.timeout !== undefined) this.setTimeout(options.timeout);
       const peer = host.resolve(name);
       if (peer === undefined) {
+        notice(`there is no host "${name}" in the simulated network; use the name of a node, or add a role of that name`);
         life.soon(() => {
           const error = unknownHost(name);
           this.emit("lookup", error, undefined, undefined, name);
@@ -339,7 +343,8 @@ export function makeNet(life: Life): NetModule {
     const port = Number(options.port) || tcp.freePort();
     const accept = (connection: Connection): void => {
       if (server.maxConnections !== undefined && server._connections >= server.maxConnections) {
-        connection.reset();
+        connection.close();
+        server.emit("drop", { remoteAddress: host.address(connection.peer), remotePort: connection.port, localPort: port });
         return;
       }
       const socket = new Socket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(connection);
@@ -353,6 +358,7 @@ export function makeNet(life: Life): NetModule {
       process.nextTick(() => server.emit("error", socketError("EADDRINUSE", "listen", options.host ?? "::", port)));
       return server;
     }
+    options.signal?.addEventListener("abort", () => (this as net.Server).close(), { once: true });
     host.log(`listens on port ${port}`);
     server._handle = {
       close(done?: () => void) {

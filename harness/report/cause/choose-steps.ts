@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { isHandshake } from "../messages.ts";
 import { operationWords } from "../operations.ts";
 import type { Words } from "../reporter.ts";
 import { type Causes, rank, type StoryLine, storyLine } from "../story-lines.ts";
@@ -107,7 +108,10 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "disk":
       return 0.7;
     case "fault":
-      return record.phase === "begin" && !/^(?:crash|pause)\b/.test(record.what) ? 0.75 : 0;
+      // These have a record of their own, at their node.
+      if (record.phase !== "begin" || /^(?:crash|pause|power-cut)\b/.test(record.what)) return 0;
+      // A bias only picks among the delays that the network has anyway.
+      return record.what.startsWith("bias") ? 0.3 : 0.75;
     case "invoke":
       // What was answered is told by its answer.
       return answered.has(record.op) ? 0 : own;
@@ -117,6 +121,7 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "deliver":
     case "timer":
     case "order":
+      if (record.kind === "deliver" && isHandshake(record.message)) return 0;
       return changes.length > 0 && !changes.some((change) => isTelling(change)) ? own * 0.7 : own;
     default:
       return 0;

@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isBookkeeping, messageName } from "../messages.ts";
+import { isBookkeeping, isHandshake, messageName } from "../messages.ts";
 import { count, fields, inWords, visible } from "../text.ts";
 
 export interface Repeat {
@@ -26,7 +26,12 @@ export function repeats({ trace }: TracedRun, clients: readonly string[], most: 
   const heal = trace.findIndex(({ kind }) => kind === "heal");
   const groups = new Map<string, { readonly first: Send; readonly to: Set<string>; last: Send; times: number }>();
   for (const record of trace.slice(Math.max(0, heal))) {
-    if (record.kind !== "send" || isBookkeeping(record.message)) continue;
+    if (
+      record.kind !== "send" ||
+      isBookkeeping(record.message) ||
+      (isHandshake(record.message) && Object(record.message).kind === "accept")
+    )
+      continue;
     const key = `${record.node} ${wordsOf(record)}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, { first: record, to: new Set([record.to]), last: record, times: 1 });
