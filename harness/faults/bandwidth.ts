@@ -20,7 +20,7 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
   doc: "Some links carry a limited number of messages per second. Others queue, so the delay grows with the load.",
   effect: "a message had to queue behind others, or found the queue full",
   traits: { delaysMessages: true },
-  whose: "whose links are narrow",
+  whose: "whose links are rate-limited",
   options: {
     rate: perSecond.describe(`how many messages per second each link carries, or a range (default ${usual})`).optional(),
     queue: z

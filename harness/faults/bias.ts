@@ -20,7 +20,7 @@ export const bias = linkFault<"bias", Options, { readonly toward: Toward }>({
     toward: z
       .enum(["late", "early", "either"], { error: "expected late, early or either" })
       .describe(
-        "late: they take as long as the slowest sixteenth of all messages (default); early: as short as the fastest half; either: each message one of the two",
+        "late: they take as long as the slowest sixteenth of all messages (default); early: they are among the fastest half; either: each message is late or early",
       )
       .optional(),
   },

@@ -17,7 +17,7 @@ const rotOf = ({ record, ...item }: Options): Rot => ({ ...(record !== undefined
 export const bitRot = nodeFault<"bit-rot", Options, Rot>({
   word: "bit-rot",
   doc: "One durable record or log entry no longer matches its checksum. The node notices when it reads it, usually after a restart. A write replaces it, and a truncate removes it.",
-  effect: "what was damaged was read",
+  effect: "the damaged data was read",
   lasts: "moment",
   traits: { destroysState: true },
   whose: "whose disk is damaged",

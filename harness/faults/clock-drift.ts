@@ -8,7 +8,7 @@ import { type Skew, skewFault } from "./skew.ts";
 export const clockDrift = skewFault({
   word: "clock-drift",
   doc: "Both clocks of a node, and so its timers, run too fast or too slowly.",
-  effect: "a clock was read, or a timer was set, that ran at the wrong rate",
+  effect: "a drifting clock was read, or a timer was set on it",
   lasts: "for",
   traits: {
     timerErrorPpm(params) {

@@ -43,7 +43,7 @@ type Freeze = { readonly each: Readonly<Record<NodeId, Clocks>> } | { readonly s
 export const clockFreeze: Fault<Item, Freeze> = {
   word: "clock-freeze",
   doc: "A clock stops and later continues from there: the wall clock, the stopwatch on which timers run, or both.",
-  effect: "a clock was read that stood still, or a timer waited for it",
+  effect: "a frozen clock was read, or a timer waited for it",
   lasts: "for",
   traits: { timerErrorPpm: () => Number.POSITIVE_INFINITY },
   schema,

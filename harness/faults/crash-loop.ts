@@ -25,14 +25,14 @@ export const crashLoop = nodeFault<"crash-loop", Options, Loop>({
   doc: "A process dies shortly after each start. Its supervisor restarts it after growing delays.",
   effect: "a node that was up went down",
   traits: { stopsNode: "repeatedly" },
-  whose: "who falls again and again",
+  whose: "who crashes repeatedly",
   examples: ["any", "leader", "c1"],
   options: {
     times: counts.describe(`how many times it crashes, or a range (default ${usual.times})`).optional(),
     up: durations.describe(`how long it runs between two crashes, or a range (default ${usual.up})`).optional(),
     "back-off": durations
       .describe(
-        `how long it is down: the first time the lesser of the two, then twice as long each time, up to the greater (default ${usual.backOff}); a single duration: always so long`,
+        `how long it is down: starts at the lower bound of the range and doubles each time, up to the upper bound (default ${usual.backOff}); a single duration gives a constant delay`,
       )
       .optional(),
   },

@@ -22,7 +22,7 @@ const options = {
   disk: z
     .enum(["keep", "wipe"], { error: "expected keep or wipe" })
     .describe(
-      "keep (default): synced data survives, and each later write survives or is lost by chance; an append may be torn, a record is never half-written; wipe: the disk is empty afterwards",
+      "keep (default): synced data survives, and each later write survives or is lost at random; an append may be torn, a record is never half-written; wipe: the disk is empty afterwards",
     )
     .optional(),
   spread: durations
@@ -54,7 +54,7 @@ const options = {
         .min(0)
         .describe("how many of its effects are applied before the crash"),
     })
-    .describe("the exact place of the crash: in the next call of this handler, after so many effects. Counterexamples contain it")
+    .describe("the exact place of the crash: in the next call of this handler, after the given number of effects. Counterexamples contain it")
     .meta({ examples: [{ handler: "message AppendEntries", after: 1 }] })
     .optional(),
 };

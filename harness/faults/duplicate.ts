@@ -22,7 +22,7 @@ type Duplicate = { readonly ppm: number; readonly copies?: number; readonly late
 export const duplicate = linkFault<"duplicate", Options, Duplicate>({
   word: "duplicate",
   doc: "Some messages arrive twice or more. Each copy has its own delay, and may arrive after the receiver has restarted.",
-  effect: "a message was doubled; of several copies, or late ones: a copy was handled",
+  effect: "a message was duplicated (with several or late copies: a copy was handled)",
   whose: "whose messages are doubled",
   options: {
     share: shares.describe(`the share of messages, a percentage or a range (default ${usual})`).optional(),

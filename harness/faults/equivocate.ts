@@ -19,8 +19,8 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
   word: "equivocate",
   byzantine: "equivocate",
   doc: "A server sends different messages to different servers: some of them receive it with a field changed, all in the same way.",
-  effect: "a message that was changed was handled, and somebody else was told the other thing",
-  whose: "who says two things",
+  effect: "a changed message was handled, and another server was sent a different version",
+  whose: "who sends conflicting messages",
   options: {
     to: z
       .union([z.string(), z.array(z.string()).min(1)], { error: "expected a server such as n2, or a list of servers" })

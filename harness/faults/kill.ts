@@ -5,7 +5,7 @@ import { reworded } from "./reworded.ts";
 import { target, targetDoc } from "./target.ts";
 
 const doc =
-  "A process of an app dies, as by SIGKILL, and is started again later. Its files are whole, its connections are reset, and who connects meanwhile is refused.";
+  "A process of an app dies, as by SIGKILL, and is started again later. Its files stay intact, its connections are reset, and new connections are refused while it is down.";
 const effect = "a process that was running died";
 
 export const kill = reworded(crashFault({ word: "crash", doc, effect, whose: "who dies", only: "process" }), {

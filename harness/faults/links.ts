@@ -46,7 +46,7 @@ const clientLinks = z
   .describe("keep: links between servers and clients are not affected; include (default): they are");
 
 export const linksDoc =
-  "a link (n1 -> n2, or all of roles, as in worker -> coordinator), a list of links, or all links of a target: ";
+  "a link (n1 -> n2, or all links between two roles, as in worker -> coordinator), a list of links, or all links of a target: ";
 
 /** The options beside the fault word. */
 export const linkOptions = { direction: direction.optional(), clients: clientLinks.optional() };

@@ -13,7 +13,7 @@ const beyondOption = {
   beyond: z
     .boolean({ error: "expected true or false" })
     .describe(
-      "true: also if the protocol does not claim to tolerate this fault, and the report says so; false (default): the item is refused then",
+      "what happens if the protocol does not claim to tolerate this fault. true: it is injected anyway, and the report says so; false (default): the item is rejected",
     )
     .optional(),
 };
@@ -23,7 +23,7 @@ export const fieldOption = {
   field: z
     .string({ error: "expected the name of a field, such as value" })
     .describe(
-      "which field of a message is changed, by its name, wherever in the message it stands (default: a drawn one, but never its type)",
+      "the name of the message field to change, at any depth (default: a random field, but never the type)",
     )
     .meta({ examples: ["value", "term"] })
     .optional(),

@@ -31,7 +31,7 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   readonly word: W;
   /** Who is aimed at, in words for the reference: "who stops". */
   readonly whose: string;
-  /** What is said behind the list of targets: "several in a drawn order, a list in its own". */
+  /** What is said behind the list of targets: "several in random order, a list in the order written". */
   readonly whoseOrder?: string;
   /** Instead of the usual schema of targets. */
   readonly target?: z.ZodType<Target>;

@@ -24,7 +24,7 @@ export const oldDisk = nodeFault<"old-disk", Options, OldDisk>({
   forFrom: "effect",
   lengthOption: "back-after",
   traits: { stopsNode: "once", destroysState: true },
-  whose: "who comes back as it was",
+  whose: "who restarts with an old disk",
   examples: ["any", "leader"],
   options: {
     age: durations.describe(`how old the copy is (default ${usual})`).optional(),

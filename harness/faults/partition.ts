@@ -17,7 +17,7 @@ const schema = z.strictObject({
     })
     .describe(
       `who is cut off from all others: ${targetDoc}; or a shape: halves (in the order of names), random-halves, ring (every node reaches a majority, ` +
-        "and no two the same), bridge (one node reaches both halves), partial (random links, each in one direction), zones (each on a side of its own); or links that are cut in one direction (n1 -> n2, or all of roles, as in worker -> coordinator); or groups, as in [[n1, n2], [n3]]: a node in none of them keeps its links",
+        "and no two the same), bridge (one node reaches both halves), partial (random links, each in one direction), zones (each on a side of its own); or links that are cut in one direction (n1 -> n2, or all links between two roles, as in worker -> coordinator); or groups, as in [[n1, n2], [n3]]: a node in none of them keeps its links",
     )
     .meta({ examples: ["leader", "minority", "random-halves", "ring", "bridge", "partial", "n1 -> n2", [["n1", "n2"], ["n3"]]] }),
   direction: direction.optional(),

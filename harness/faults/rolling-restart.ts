@@ -24,7 +24,7 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   effect: "a node that was up went down",
   traits: { stopsNode: "repeatedly" },
   whose: "who is restarted",
-  whoseOrder: "several in a drawn order, a list in its own",
+  whoseOrder: "several in random order, a list in the order written",
   examples: ["all", "majority", ["n3", "n1", "n2"]],
   options: {
     down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),

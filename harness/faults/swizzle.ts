@@ -25,7 +25,7 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
   effect: "a message had to wait",
   traits: { delaysMessages: true },
   whose: "who is clogged",
-  whoseOrder: "several are clogged in a drawn order, a list in its own",
+  whoseOrder: "several are clogged in random order, a list in the order written",
   examples: ["minority", "majority", "all", ["n2", "n1"]],
   options: {
     release: z

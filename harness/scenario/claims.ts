@@ -20,7 +20,7 @@ export const claim = doc(
       "a client that sleeps past its lease does not know it",
     ),
   }),
-  "A claim that this file tests. What its cases expect is the verdict on it.",
+  "A claim that this file tests. The expected results of its cases say whether the claim holds.",
   {
     says: "Raft's local reads are linearizable",
     source: "folklore",

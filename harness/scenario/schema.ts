@@ -106,7 +106,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ),
     app: doc(
       z.string(),
-      "The app under test, in the place of a protocol: the path of the file that defines it, from this one.",
+      "The app under test, instead of a protocol: the path of the file that defines it, relative to this file.",
       "./counter.app.ts",
     ).optional(),
     mutant: doc(
@@ -187,7 +187,7 @@ export const envelope = {
   name: doc(faultName, "Its name in reports (default: the fault's name with a number).", "lonely-leader").optional(),
   at: doc(
     durations,
-    "It happens once, at this time or at a time drawn from this range (default: what lasts begins at the start, and what is soon over, such as a crash, happens at any time).",
+    "It happens once, at this time or at a time drawn from this range (default: a lasting fault begins at the start; a brief one, such as a crash, happens at a random time).",
     "1s..3s",
   ).optional(),
   every: doc(
@@ -201,7 +201,7 @@ export const envelope = {
   }).optional(),
   before: doc(
     everyMoment,
-    "It happens just before a named moment. With every effect, each run uses the next effect of the target.",
+    "It happens just before a named moment. With the value `every effect`, each run uses the next effect of the target.",
     { send: "commit", nth: 2 },
     "every effect",
   ).optional(),

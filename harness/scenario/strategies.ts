@@ -12,7 +12,7 @@ export const strategies = {
   pos: "gives every message its own priority, so that racing messages arrive in any order that the network allows",
   coverage: "keeps plans whose runs reached something new, and changes them slightly to make the next ones",
   "crash-points":
-    "crashes a node at every effect of a run in turn, and tries effects that follow a premature answer more often, with its receivers cut off; after the restart, requests that it answered or refused are sent again",
+    "crashes a node at every effect of a run in turn; effects after a premature answer are tried more often, with the answer's receivers cut off; after the restart, requests that it answered or refused are sent again",
   exhaustive:
     "for tiny scenarios: runs all schedules that differ from a first one in one crash or late message, then in two, and so on",
 } as const;

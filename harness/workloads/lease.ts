@@ -85,7 +85,7 @@ const words = ["acquire", "extend", "release", "holder"] as const;
 
 export const lease: Workload<Settings> = {
   name: "lease",
-  doc: "Clients acquire, extend and release one lock that runs out by itself, and ask whose it is. Each command stands in the history, with its fencing token.",
+  doc: "Clients acquire, extend and release one lock that expires, and ask who holds it. Each command is recorded in the history, with its fencing token.",
   schema: z.strictObject({
     ...timed,
     lease: duration.default("1s").describe("for how long a client asks for the lock (default 1s)"),

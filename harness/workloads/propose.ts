@@ -47,7 +47,7 @@ export const propose: Workload<Settings> = {
       .describe("binary: 0 or 1 (default); unique: no two proposals are the same"),
     spread: duration
       .default("10ms")
-      .describe("within what time of each other the proposals for one decision come, when their clients are free (default 10ms)"),
+      .describe("the time window in which the proposals for one decision are made, if their clients are free (default 10ms)"),
   }),
   withinUs,
 
