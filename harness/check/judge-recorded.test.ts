@@ -143,18 +143,18 @@ describe("recorded times", () => {
   it("are said to count when the lines stand in another order; an index counts more", () => {
     const all = events(inTurn);
     expect(remarks(read(asJsonLines(all), "register"), "")).toEqual([
-      "The order is that of the recorded times; the lines stand in another one.",
+      "The order is that of the recorded times; the lines are in a different order.",
     ]);
     const indexed = all.map((event, index) => ({ ...event, index }));
     expect(verdict(asJsonLines(indexed), "register")).toBe("invalid");
     expect(remarks(read(asJsonLines(indexed), "register"), "")).toEqual([
-      "The order is that of the index; the recorded times stand in another one.",
+      "The order is that of the index; the recorded times give a different order.",
     ]);
     const shuffled = [...indexed].reverse();
     expect(verdict(asJsonLines(shuffled), "register")).toBe("invalid");
     expect(remarks(read(asJsonLines(shuffled), "register"), "")).toEqual([
-      "The order is that of the index; the lines stand in another one.",
-      "The order is that of the index; the recorded times stand in another one.",
+      "The order is that of the index; the lines are in a different order.",
+      "The order is that of the index; the recorded times give a different order.",
     ]);
     expect(verdict(asJsonLines(all), "register", undefined, { order: "lines" })).toBe("invalid");
   });
@@ -162,7 +162,7 @@ describe("recorded times", () => {
   it("that some events lack leave it to the lines, which is said where the other times contradict these", () => {
     const text = asJsonLines(events("0>write:1@100 0<1@200 0>write:2@500 0<2@600 1>read@300 1<1"));
     expect(remarks(read(text, "register"), "")).toEqual([
-      "The order is that of the lines, because 1 event has no time; the other times stand in another order.",
+      "The order is that of the lines, because 1 event has no time; the other times give a different order.",
     ]);
     expect(() => read(text, "register", { order: "time" })).toThrow(
       "expected a time for each event, as --order time says, found none",

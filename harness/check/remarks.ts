@@ -59,12 +59,12 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
       ([f, no]) => `The answers ${no === 0 ? "0 and 1" : 'null and "OK"'} to "${f}" were read as no and yes.`,
     ),
     ...(order.differs
-      ? [`The order is that of the ${order.by === "index" ? "index" : "recorded times"}; the lines stand in another one.`]
+      ? [`The order is that of the ${order.by === "index" ? "index" : "recorded times"}; the lines are in a different order.`]
       : []),
-    ...(order.timesDiffer === true ? ["The order is that of the index; the recorded times stand in another one."] : []),
+    ...(order.timesDiffer === true ? ["The order is that of the index; the recorded times give a different order."] : []),
     ...(order.untimed !== undefined
       ? [
-          `The order is that of the lines, because ${countOf(order.untimed, "event")} ${order.untimed === 1 ? "has" : "have"} no time; the other times stand in another order.`,
+          `The order is that of the lines, because ${countOf(order.untimed, "event")} ${order.untimed === 1 ? "has" : "have"} no time; the other times give a different order.`,
         ]
       : []),
   ];

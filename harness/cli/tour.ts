@@ -33,7 +33,7 @@ export const stops: readonly Stop[] = [
     status: exit.asExpected,
   },
   {
-    title: "A planted bug is found, and told as a short story",
+    title: "A planted bug is found, and explained in a few steps",
     says: "This variant of Raft keeps its vote in memory only. A crash makes a server vote twice, so one term gets two leaders. The run that showed it is reduced to the few events that matter, and one command repeats it.",
     args: ["run", "scenarios/mutants/raft-vote-not-persisted.yaml", "--seed", "100"],
     status: exit.asExpected,
@@ -46,7 +46,7 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "Node programs run unchanged in the simulator",
-    says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note stands there twice. A worker that was asleep does a job that another one has done. The corrected program of each passes.",
+    says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note is stored twice. A worker that was asleep does a job that another one has done. The corrected program of each passes.",
     args: ["run", "scenarios/apps"],
     status: exit.asExpected,
   },

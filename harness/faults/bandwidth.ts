@@ -45,6 +45,6 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
 function bounded({ queue }: Options, { transport }: { readonly transport?: "datagram" | "stream" }): Problem | undefined {
   if (queue === undefined || transport !== "stream") return undefined;
   const message =
-    'this protocol stands on streams, which lose nothing in a queue; take "queue" out, and what is sent waits as long as it must';
+    'this protocol uses streams, which lose nothing in a queue; take "queue" out, and what is sent waits as long as it must';
   return { path: ["queue"], message };
 }

@@ -54,7 +54,9 @@ const options = {
         .min(0)
         .describe("how many of its effects are applied before the crash"),
     })
-    .describe("the exact place of the crash: in the next call of this handler, after the given number of effects. Counterexamples contain it")
+    .describe(
+      "the exact place of the crash: in the next call of this handler, after the given number of effects. Counterexamples contain it",
+    )
     .meta({ examples: [{ handler: "message AppendEntries", after: 1 }] })
     .optional(),
 };

@@ -137,7 +137,7 @@ describe("lost-sync", () => {
     expect(happens({ "lost-sync": "n1", beyond: true }, crash)).toMatchObject({
       effects: 1,
       found: ["0 0", "5 5"],
-      destroyed: "1 server set back to an older state (n1), where it bears 0",
+      destroyed: "1 server set back to an older state (n1), where it tolerates 0",
     });
   });
 
@@ -164,7 +164,11 @@ describe("torn-write", () => {
     expect(happens({ "torn-write": "n1" }, cut, { bears: { wiped: 0 } })).toMatchObject({ effects: 0, destroyed: undefined });
     const torn = happens({ "torn-write": "n1", beyond: true }, cut, { bears: { wiped: 0 } });
     // Torn once, and found at the restart.
-    expect(torn).toMatchObject({ effects: 2, found: ["0 0"], destroyed: "1 server with a damaged disk (n1), where it bears 0" });
+    expect(torn).toMatchObject({
+      effects: 2,
+      found: ["0 0"],
+      destroyed: "1 server with a damaged disk (n1), where it tolerates 0",
+    });
   });
 
   test("is nothing in a crash that finds everything synced", () => {
@@ -190,7 +194,7 @@ describe("old-disk", () => {
     expect(happens({ "old-disk": "n1", age: "20ms", beyond: true })).toMatchObject({
       effects: 1,
       found: ["0 0", "3 3"],
-      destroyed: "1 server set back to an older state (n1), where it bears 0",
+      destroyed: "1 server set back to an older state (n1), where it tolerates 0",
     });
   });
 
@@ -228,7 +232,7 @@ test("what a protocol bears none of is refused, unless it goes beyond", () => {
   };
   for (const item of [{ "lost-sync": "n1" }, { "old-disk": "n1" }, { "bit-rot": "n1" }, { crash: "n1", disk: "wipe" }]) {
     expect(problems(item)).toEqual([
-      expect.stringMatching(/^this protocol states that it bears no server .* write "beyond: true"/),
+      expect.stringMatching(/^this protocol states that it tolerates no server .* write "beyond: true"/),
     ]);
     expect(problems({ ...item, beyond: true })).toEqual([]);
     expect(problems(item, { wiped: 1 })).toEqual([]);

@@ -1,4 +1,4 @@
-/** Faults that destroy durable state keep to what the protocol states that it bears, unless the item says `beyond: true`. */
+/** Faults that destroy durable state keep to what the protocol states that it tolerates, unless the item says `beyond: true`. */
 
 import { z } from "zod";
 import type { Tolerance } from "../protocol.ts";
@@ -37,7 +37,7 @@ export function checkBorne(
   return [
     {
       path,
-      message: `this protocol states that it bears no server ${whom[how]}, so this would never happen; write "beyond: true" beside it, or take it out`,
+      message: `this protocol states that it tolerates no server ${whom[how]}, so this would never happen; write "beyond: true" beside it, or take it out`,
     },
   ];
 }

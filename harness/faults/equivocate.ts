@@ -58,6 +58,8 @@ function list(to: string | readonly string[]): readonly string[] {
 function badHearers(to: readonly string[], cluster: Cluster): readonly Problem[] {
   const client = to.find((id) => cluster.clients.includes(id));
   const bad =
-    client === undefined ? badName(to, cluster) : `${client} is a client, and servers are told something else; name a server`;
+    client === undefined
+      ? badName(to, cluster)
+      : `${client} is a client, and only servers receive changed messages; name a server`;
   return bad === undefined ? [] : [{ path: ["to"], message: bad }];
 }

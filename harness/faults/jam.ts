@@ -31,8 +31,7 @@ export const jam = linkFault<"jam", Options, Jam>({
     transport === "stream"
       ? {
           path: ["jam"],
-          message:
-            "this protocol stands on streams, which lose nothing in a queue: jam means nothing to it; write hold, or bandwidth",
+          message: "this protocol uses streams, which lose nothing in a queue: jam does not apply;  write hold, or bandwidth",
         }
       : undefined,
   check: (item) => checkCount(item.keeps, "keeps"),

@@ -82,7 +82,7 @@ describe.each([
     expect(heard("n2", "n1", 105, 155)).toEqual(truth);
   });
 
-  test("is refused where the protocol does not claim to bear it, unless the item says beyond", () => {
+  test("is refused where the protocol does not claim to tolerate it, unless the item says beyond", () => {
     const word = Object.keys(item)[0]!;
     const fault = faults.find((one) => one.word === word)!;
     const complaints = (more: object, byzantine?: readonly ("equivocate" | "replay" | "corrupt")[]): string =>
@@ -94,7 +94,7 @@ describe.each([
     expect(complaints({}, [word as "replay"])).toBe("");
     expect(complaints({ beyond: true }, [])).toBe("");
     expect(complaints({}, [])).toBe(
-      `this protocol does not claim to bear ${word} (it bears no lies at all); take the item out, or write "beyond: true" to see what becomes of it then`,
+      `this protocol does not claim to tolerate ${word} (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway`,
     );
   });
 });

@@ -22,9 +22,7 @@ const beyondOption = {
 export const fieldOption = {
   field: z
     .string({ error: "expected the name of a field, such as value" })
-    .describe(
-      "the name of the message field to change, at any depth (default: a random field, but never the type)",
-    )
+    .describe("the name of the message field to change, at any depth (default: a random field, but never the type)")
     .meta({ examples: ["value", "term"] })
     .optional(),
 };
@@ -87,6 +85,6 @@ function notTolerated(
 ): readonly Problem[] {
   if (beyond === true || tolerated === undefined || tolerated.includes(byzantine)) return [];
   const claims = tolerated.length === 0 ? "no lies at all" : `only ${tolerated.join(" and ")}`;
-  const message = `this protocol does not claim to bear ${word} (it bears ${claims}); take the item out, or write "beyond: true" to see what becomes of it then`;
+  const message = `this protocol does not claim to tolerate ${word} (it tolerates ${claims}); take the item out, or write "beyond: true" to inject it anyway`;
   return [{ path: [word], message }];
 }

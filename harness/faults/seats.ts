@@ -44,7 +44,7 @@ export function checkSeats(item: SeatItem, cluster: Cluster): readonly Problem[]
   problems.push(...checkClients(asList(item.against), "against", cluster));
   const both = asList(item.with).find((client) => asList(item.against).includes(client));
   if (both !== undefined)
-    problems.push({ path: ["against"], message: `${both} cannot stand on both sides; take it away here or under "with"` });
+    problems.push({ path: ["against"], message: `${both} cannot be on both sides; remove it here or under "with"` });
   if (item.clients === "split" && cluster.clients.length === 0)
     problems.push({ path: ["clients"], message: "there is no client in this cluster to split" });
   return problems;

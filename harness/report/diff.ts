@@ -117,7 +117,7 @@ function recordLine(record: TraceRecord, operations: OperationWords): string {
   const { atUs, node, site } = record;
   const what =
     record.kind === "return"
-      ? `is told: ${operations.asked(record.op)} ${operations.outcome(record)}`
+      ? `gets the result: ${operations.asked(record.op)} ${operations.outcome(record)}`
       : (cellOf(record, operations)?.text ?? lineOf(record));
   return cut(`${ms(atUs)} ms  ${`${node} `.trimStart()}${what}${site === undefined ? "" : `  (${visible(site)})`}`, longestLine);
 }

@@ -17,11 +17,11 @@ function doing({ operator, name, places, through }: Outcome): readonly [subject:
     case "no-sync":
       return [`the sync ${at}`, "can be removed"];
     case "late-sync":
-      return [`the sync ${at}`, "can come after what is told next"];
+      return [`the sync ${at}`, "can be delayed until after the sends that follow it"];
     case "no-write":
       return [`the write${of} ${at}`, "can be removed"];
     case "late-write":
-      return [`the write${of} ${at}`, "can come after what is told next"];
+      return [`the write${of} ${at}`, "can be delayed until after the sends that follow it"];
     case "no-send":
       return [`the send${of} ${at}`, "can be removed"];
     case "no-reply":
@@ -61,8 +61,8 @@ function mutationSentence(outcome: Outcome): string {
 /** What is known of why. */
 function hint({ differed, played, operator, mattered }: Outcome): string {
   if (differed > 0) return `${differed} of ${count(played, "run")} went differently, and every check held`;
-  if (operator.startsWith("late-")) return `no crash fell between, in ${count(mattered, "run")} that came by it`;
-  return `no run went differently, of ${mattered} in which it left something undone`;
+  if (operator.startsWith("late-")) return `no crash happened during the delay, in ${count(mattered, "run")} that reached it`;
+  return `it took effect in ${count(mattered, "run")}, but no run went differently`;
 }
 
 /** "the scenario catches 41 of 52 mutations, 78.8%; 6 are equivalent". */
@@ -91,7 +91,7 @@ function survivorsOf({ mutations }: Score): readonly Outcome[] {
 }
 
 const reservation =
-  "An equivalent mutation changed nothing wherever it was executed. One that changes runs and does no harm cannot be told from a gap: each survivor is to be looked at.";
+  "An equivalent mutation changed nothing wherever it was executed. Review each survivor: it may be a harmless change or a gap in the checks.";
 
 /** For the terminal. */
 export function scoreLines(score: Score): string[] {
@@ -108,7 +108,7 @@ export function scoreLines(score: Score): string[] {
     ...section("equivalent", those("equivalent").map(mutationSentence)),
     ...section(
       "never in play",
-      those("unreached").map((one) => `${mutationSentence(one)}: no run gave it anything to do`),
+      those("unreached").map((one) => `${mutationSentence(one)}: no run triggered it`),
     ),
     ...section("never executed", neverExecuted),
     "",

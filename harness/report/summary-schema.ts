@@ -126,12 +126,12 @@ const campaign = z.looseObject({
   thoroughness: z
     .looseObject({ oneIn: count, certaintyPercent: count })
     .describe(
-      "A bug that fails one in so many runs, or more, would have shown with this certainty; absent: nothing like it can be said",
+      "A bug that fails at least once in this number of runs would have been found with this certainty; absent if no such bound can be given",
     )
     .optional(),
   exceeded: z
     .looseObject({ runs: count, seed: count, sentence: z.string() })
-    .describe("More durable state was destroyed than the protocol bears: in how many runs, and how in the first")
+    .describe("More durable state was destroyed than the protocol tolerates: the number of such runs, and details of the first")
     .optional(),
   digest: z.string().describe("Of all runs: equal digests, equal campaigns"),
   failures: z.array(failure),

@@ -199,7 +199,7 @@ function exceededFaultModel({ scenario, protocol, faults }: Prepared, totals: Ca
     .map(({ id }) => id);
   if (beyond.length === 0) return "";
   const what = beyond.length === 1 ? `the fault ${beyond[0]} was` : `the faults ${beyond.join(", ")} were`;
-  return `; the fault model was exceeded: ${what} beyond what ${protocol.name} claims to bear`;
+  return `; the fault model was exceeded: ${what} beyond what ${protocol.name} claims to tolerate`;
 }
 
 /** Exit status of a set of campaigns: the first of 1, 3, 0 that applies. */

@@ -40,7 +40,7 @@ describe("durable state that is destroyed", () => {
     const items = ["bit-rot: [n1, n2], record: ballot, at: 1s, beyond: true", "crash: all, at: 1500ms, back-after: 10ms"];
     const run = runOnce(prepared(3, ...items), 1);
     const exceeded =
-      "more durable state was destroyed than raft states that it bears: of 3 members, 2 servers with a damaged disk (n1, n2), where it bears 1";
+      "more durable state was destroyed than raft states that it tolerates: of 3 members, 2 servers with a damaged disk (n1, n2), where it tolerates 1";
     expect([run.verdict, run.exceeded]).toEqual(["unknown", exceeded]);
     expect(run.unknown).toMatch(
       /^c1 .* were not answered within 3s after .*; but more durable state .* bears 1: nothing can be said about liveness$/,

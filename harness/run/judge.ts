@@ -92,7 +92,7 @@ function exceededTolerance(prepared: Prepared, plan: Plan, cluster: Cluster): st
   const destroyed = cluster.destroyedBeyond(toleranceDuring(prepared, plan));
   if (destroyed === undefined) return undefined;
   const count = memberCount(prepared.scenario);
-  return `more durable state was destroyed than ${prepared.protocol.name} states that it bears: of ${count} member${count === 1 ? "" : "s"}, ${destroyed}`;
+  return `more durable state was destroyed than ${prepared.protocol.name} states that it tolerates: of ${count} member${count === 1 ? "" : "s"}, ${destroyed}`;
 }
 
 /** When each fault first had an effect; faults that belong to ordinary weather do not count. */

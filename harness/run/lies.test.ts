@@ -1,4 +1,4 @@
-/** Servers that lie: what a protocol claims to bear it has to bear, what it does not is refused, or told to be beyond it. */
+/** Servers that lie: what a protocol claims to tolerate it has to bear, what it does not is refused, or told to be beyond it. */
 
 import { describe, expect, test } from "vitest";
 import { faults } from "../faults/index.ts";
@@ -46,15 +46,16 @@ describe("a protocol whose messages carry checksums", () => {
     expect(campaign.reason).toMatch(/^linearizable is violated, as expected: found at seed \d+, after \d+ runs?$/);
   });
 
-  test("does not claim to bear other lies: they are refused, or told to be beyond it", () => {
+  test("does not claim to tolerate other lies: they are refused, or told to be beyond it", () => {
     expect(() => scenario("replay: any")).toThrow(ScenarioError);
     expect(() => scenario("replay: any")).toThrow(
-      'this protocol does not claim to bear replay (it bears only corrupt); take the item out, or write "beyond: true" to see what becomes of it then.',
+      'this protocol does not claim to tolerate replay (it tolerates only corrupt); take the item out, or write "beyond: true" to inject it anyway.',
     );
     const campaign = play("replay: all, share: 50%, later: 10ms, beyond: true");
     expect(campaign).toMatchObject({
       verdict: "as expected",
-      reason: "10 runs without a violation; the fault model was exceeded: the fault liar was beyond what summed claims to bear",
+      reason:
+        "10 runs without a violation; the fault model was exceeded: the fault liar was beyond what summed claims to tolerate",
     });
   });
 });

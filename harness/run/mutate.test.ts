@@ -90,7 +90,7 @@ describe("the score of a scenario", () => {
       /^the send of ack at harness\/run\/testing\/notebook.ts:\d+ can be removed and nothing notices$/,
     );
     expect(survivorSentence(of(/^late-sync.*\+/))).toMatch(
-      /^the sync at harness\/run\/testing\/notebook.ts:\d+ \(through notebook.ts:\d+\) can come after what is told next and nothing/,
+      /^the sync at harness\/run\/testing\/notebook.ts:\d+ \(through notebook.ts:\d+\) can be delayed until after the sends that follow it and nothing/,
     );
     expect(scoreMarkdown(score)).toContain("npx seedquake replay scenarios/notebook.yaml --seed");
   });

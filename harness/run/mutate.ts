@@ -254,7 +254,7 @@ export interface Outcome {
   readonly through?: string;
   /**
    * "caught": a run was not valid, or the campaign was not what the scenario expects. "survived". "equivalent": wherever it was executed it
-   * changed nothing, or nobody ever read what it changed. "unreached": no run gave it anything to do.
+   * changed nothing, or nobody ever read what it changed. "unreached": no run triggered it.
    */
   readonly outcome: "caught" | "survived" | "equivalent" | "unreached";
   /** What caught it; the seed is absent when it took all runs to tell. */

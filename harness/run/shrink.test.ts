@@ -177,7 +177,7 @@ describe("shrinking", () => {
   });
 
   it("keeps within what the protocol bears: a failure there does not become one beyond it", () => {
-    const exceeded = "more durable state was destroyed than raft states that it bears";
+    const exceeded = "more durable state was destroyed than raft states that it tolerates";
     const wiping = prepare(loadScenario(wiped, "wiped.yaml", catalogue), catalogue);
     const lost = runOnce(wiping, 1);
     expect([lost.verdict, lost.exceeded]).toEqual(["invalid", expect.stringContaining(exceeded)]);

@@ -533,13 +533,13 @@ test("every fault", () => {
     bandwidth
       3:34: faults[0].rate: expected messages a second such as 50/s, or a range such as 20/s..200/s, found the number 20.
       3:34: faults[0].rate: at 0/s nothing would ever get through; expected 1/s or more, or the fault hold.
-      3:35: faults[0].queue: this protocol stands on streams, which lose nothing in a queue; take "queue" out, and what is sent waits as long as it must.
+      3:35: faults[0].queue: this protocol uses streams, which lose nothing in a queue; take "queue" out, and what is sent waits as long as it must.
     bias
       3:18: faults[0].bias: a link from "n1" to itself is never cut; name two nodes.
       3:31: faults[0].toward: expected late, early or either, found the text "slow".
       3:41: faults[0].direction: "direction" goes with a target, not with written links; take it away.
     bit-rot
-      3:21: faults[0].bit-rot: this protocol states that it bears no server whose disk is damaged, so this would never happen; write "beyond: true" beside it, or take it out.
+      3:21: faults[0].bit-rot: this protocol states that it tolerates no server whose disk is damaged, so this would never happen; write "beyond: true" beside it, or take it out.
       3:34: faults[0].record: expected the name of a record or log, such as ballot, found the number 5.
       3:25: faults[0].for: bit-rot happens at a single moment and has no duration; remove the key.
     clock-drift
@@ -559,7 +559,7 @@ test("every fault", () => {
       3:26: faults[0].clock-offset: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3.
       3:30: faults[0].to: unknown key; clock-offset has the option "by" instead.
     corrupt
-      3:21: faults[0].corrupt: this protocol does not claim to bear corrupt (it bears no lies at all); take the item out, or write "beyond: true" to see what becomes of it then.
+      3:21: faults[0].corrupt: this protocol does not claim to tolerate corrupt (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway.
       3:21: faults[0].corrupt: c1 is a client, and what clients ask is the workload's; name a server.
       3:33: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
     crash
@@ -571,16 +571,16 @@ test("every fault", () => {
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
       3:39: faults[0].back-off: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
     disconnect
-      3:24: faults[0].disconnect: this protocol stands on datagrams, which have no connections: disconnect means nothing to it; cut or hold links instead, with partition or hold.
+      3:24: faults[0].disconnect: this protocol uses datagrams, which have no connections: disconnect does not apply;  cut or hold links instead, with partition or hold.
       3:24: faults[0].disconnect: "n1" has no connection to itself; name two servers.
       3:36: faults[0].heard: expected both, one or none, found the text "all".
     duplicate
-      3:23: faults[0].duplicate: this protocol stands on streams, on which every message arrives once: duplicate means nothing to it; take it out.
+      3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply;  take it out.
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
       3:44: faults[0].direction: "direction" goes with a target, not with written links; take it away.
     equivocate
-      3:24: faults[0].equivocate: this protocol does not claim to bear equivocate (it bears no lies at all); take the item out, or write "beyond: true" to see what becomes of it then.
-      3:32: faults[0].to: c1 is a client, and servers are told something else; name a server.
+      3:24: faults[0].equivocate: this protocol does not claim to tolerate equivocate (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway.
+      3:32: faults[0].to: c1 is a client, and only servers receive changed messages; name a server.
       3:32: faults[0].to: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3.
     full-disk
       3:23: faults[0].full-disk: "ledaer" is no node, role or selector of this cluster; did you mean "leader"?
@@ -591,7 +591,7 @@ test("every fault", () => {
       3:18: faults[0].gone: c1 is a client, and servers are meant; name a server.
       3:23: faults[0].for: gone happens at a single moment and has no duration; remove the key.
     half-open
-      3:23: faults[0].half-open: this protocol stands on datagrams, which have no connections: half-open means nothing to it; cut or hold links instead, with partition or hold.
+      3:23: faults[0].half-open: this protocol uses datagrams, which have no connections: half-open does not apply;  cut or hold links instead, with partition or hold.
       3:23: faults[0].half-open: c1 is a client, and connections are between servers; name a server.
       3:31: faults[0].for: half-open happens at a single moment and has no duration; remove the key.
     hold
@@ -599,7 +599,7 @@ test("every fault", () => {
       3:18: faults[0].hold: "n3" is not a link; write all of them as n1 -> n2.
       3:32: faults[0].clients: expected keep or include, found the text "split".
     jam
-      3:17: faults[0].jam: this protocol stands on streams, which lose nothing in a queue: jam means nothing to it; write hold, or bandwidth.
+      3:17: faults[0].jam: this protocol uses streams, which lose nothing in a queue: jam does not apply;  write hold, or bandwidth.
       3:29: faults[0].keeps: expected a whole number of at least 1, or a range such as 2..5, found the text "none".
       3:29: faults[0].drops: expected oldest, newest or any, found the text "all".
     kill
@@ -611,11 +611,11 @@ test("every fault", () => {
       3:18: faults[0].loss: there is no node "sever" in this cluster; did you mean "server"?
       3:23: faults[0].shar: unknown key; did you mean "share"?
     lost-sync
-      3:23: faults[0].lost-sync: this protocol states that it bears no server that forgets what was durable, so this would never happen; write "beyond: true" beside it, or take it out.
+      3:23: faults[0].lost-sync: this protocol states that it tolerates no server that forgets what was durable, so this would never happen; write "beyond: true" beside it, or take it out.
       3:36: faults[0].beyond: expected true or false, found the text "yes".
       3:23: faults[0].lost-sync: "n9" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
     old-disk
-      3:22: faults[0].old-disk: this protocol states that it bears no server that forgets what was durable, so this would never happen; write "beyond: true" beside it, or take it out.
+      3:22: faults[0].old-disk: this protocol states that it tolerates no server that forgets what was durable, so this would never happen; write "beyond: true" beside it, or take it out.
       3:35: faults[0].age: the range 2s..1s is upside down; did you mean 1s..2s?
       3:46: faults[0].for: "back-after" already sets the duration; remove one of the two.
     operate
@@ -639,11 +639,11 @@ test("every fault", () => {
       3:24: faults[0].read-error: the node "n1" stands here twice; name it once.
       3:28: faults[0].record: unknown key; read-error has no such option; remove it.
     reorder
-      3:21: faults[0].reorder: this protocol stands on streams, which keep their order: reorder means nothing to it; take it out.
+      3:21: faults[0].reorder: this protocol uses streams, which keep their order: reorder does not apply;  take it out.
       3:33: faults[0].burst: the range 6..2 is upside down; did you mean 2..6?
       3:21: faults[0].reorder: a link from "n1" to itself is never cut; name two nodes.
     replay
-      3:20: faults[0].replay: this protocol does not claim to bear replay (it bears no lies at all); take the item out, or write "beyond: true" to see what becomes of it then.
+      3:20: faults[0].replay: this protocol does not claim to tolerate replay (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway.
       3:35: faults[0].later: the range 2s..1s is upside down; did you mean 1s..2s?
       3:36: faults[0].beyond: expected true or false, found the text "maybe".
     resubmit

@@ -373,7 +373,7 @@ export class Cluster implements World {
     return this.loop.queue.size;
   }
 
-  /** Which servers lost durable state beyond a tolerance: "1 server with a wiped disk (n2), where it bears 0". */
+  /** Which servers lost durable state beyond a tolerance: "1 server with a wiped disk (n2), where it tolerates 0". */
   destroyedBeyond(bears: Tolerance): string | undefined {
     return this.diskFaults.exceeding(bears);
   }

@@ -38,7 +38,9 @@ export const lock: Workload<Settings> = {
   schema: z.strictObject({
     ...timed,
     lease: duration.default("5s").describe("for how long a client asks for the lock (default 5s)"),
-    hold: durations.default("1ms..10ms").describe("how long a client intends to hold the lock: a duration, or a range (default 1ms..10ms)"),
+    hold: durations
+      .default("1ms..10ms")
+      .describe("how long a client intends to hold the lock: a duration, or a range (default 1ms..10ms)"),
     extend: z
       .boolean()
       .optional()

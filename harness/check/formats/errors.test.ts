@@ -59,13 +59,13 @@ it.each<readonly [text: string, model: string, format: FormatName | "auto", sent
     event({ type: "ok" }),
     "register",
     "auto",
-    "1: expected an open invoke of process 0 before this ok of a read, found none; an event is missing, or stands twice",
+    "1: expected an open invoke of process 0 before this ok of a read, found none; an event is missing or duplicated",
   ],
   [
     call + event({ type: "ok", value: 1 }) + event({ type: "ok", value: 1 }),
     "register",
     "auto",
-    "3: expected an open invoke of process 0 before this ok of a read, found none; an event is missing, or stands twice",
+    "3: expected an open invoke of process 0 before this ok of a read, found none; an event is missing or duplicated",
   ],
   [
     call + event({ type: "ok", f: "write", value: 1 }),

@@ -30,7 +30,7 @@ export interface RecordedFault extends NemesisEvent {
 /** A history as it was read, with what a verdict on it does not cover. */
 export interface RecordedHistory extends Recording {
   readonly faults: readonly RecordedFault[];
-  /** What the real-time order was taken from, and whether the lines stand in another one. */
+  /** What the real-time order was taken from, and whether the lines are in a different order. */
   readonly order: Calls["order"];
   /** Names of fields that have no meaning here, with the number of events that have them. */
   readonly unusedFields: ReadonlyMap<string, number>;

@@ -138,7 +138,7 @@ function neverInvoked({ line, process, type, f }: HistoryEvent): FormatError {
   return new FormatError(
     line,
     `an open invoke of process ${process} before this ${type} of ${article(f)}`,
-    "none; an event is missing, or stands twice",
+    "none; an event is missing or duplicated",
     "history-order",
   );
 }

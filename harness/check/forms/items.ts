@@ -30,7 +30,7 @@ export function readItems(operations: readonly Operation[], put: string, ordered
     if (f === put) {
       kind[i] = PUT;
       a[i] = numbers.of(value);
-      if (value === null) return "a value is null, which also stands for nothing";
+      if (value === null) return "a value is null, which also means empty";
       if (x === undefined) continue;
       if (typeof value !== "number" || Number.isNaN(value)) return "values are no numbers";
       x[i] = value;

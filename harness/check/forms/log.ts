@@ -179,7 +179,7 @@ function decide(columns: Columns): Finding {
       const evidence = kind[after] === READ ? after : saidBy[place[a[after]!]!]!;
       return invalid(
         [one, after, evidence],
-        (say) => `${say(one)} shows nothing, but ${say(after)} had completed before, and stands at that offset or later`,
+        (say) => `${say(one)} shows nothing, but ${say(after)} had completed before, and is at that offset or later`,
         true,
       );
     }
@@ -215,7 +215,7 @@ function crowded({ size, kind, a, x, inv, ret, from }: Columns, one: number, pla
   const some = others.slice(0, begun - needed + 1);
   return invalid(
     [one, ...some, ...some.map((i) => (kind[i] === PLACED ? -1 : saidBy[place[a[i]!]!]!))],
-    (say) => `${say(one)}, but of the appends that had begun when it returned, too many stand after it`,
+    (say) => `${say(one)}, but of the appends that had begun when it returned, too many come after it`,
     true,
   );
 }

@@ -71,7 +71,7 @@ function decide(columns: Columns): Finding {
   for (let i = 0; i < size; i++) if (kind[i] === READ) reads++;
   if (reads === 0) return elements(columns);
   const whole = readWhole(columns);
-  if (whole === undefined) return uncovered("whole reads stand beside removals or answers about single elements");
+  if (whole === undefined) return uncovered("reads of the whole set are mixed with removals or answers about single elements");
   return chained(whole, ADD, READ);
 }
 

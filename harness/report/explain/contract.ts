@@ -145,7 +145,7 @@ export const contract: Group = {
         'the monitor of "unique numbers" returned only given, so it would observe nothing; expected at least one of facts, messages, goals',
       means:
         "`monitor` returns an object whose functions are called during a run: for facts, messages and goals by their names, and for events such as onReturn and onCrash. This object has none of them, so the invariant would hold in every run, whatever happens.",
-      causes: ["functions for facts that do not stand under `facts`", "a misspelt key", "a monitor without a return"],
+      causes: ["functions for facts that are not under `facts`", "a misspelt key", "a monitor without a return"],
       todo: ["Return for example { facts: { given(data) { ... } } }."],
     },
   ],

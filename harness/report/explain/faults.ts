@@ -35,7 +35,7 @@ export const faults: Group = {
       title: "a partition that separates nobody",
       patterns: [
         /this puts every server on one side/,
-        /cannot stand on both sides/,
+        /cannot (?:be|stand) on both sides/,
         /needs two (?:sides|groups), and/,
         /a single group is cut off from nobody/,
         /goes with a target; write the client into its group/,
@@ -77,9 +77,12 @@ export const faults: Group = {
     {
       code: "beyond-claims",
       title: "the protocol does not claim to tolerate this fault",
-      patterns: [/this protocol states that it bears no server/, /this protocol does not claim to bear/],
+      patterns: [
+        /this protocol states that it (?:tolerates|bears) no server/,
+        /this protocol does not claim to (?:tolerate|bear)/,
+      ],
       example:
-        'scenarios/mine.yaml:7:5: faults[0]: this protocol states that it bears no server wiped, so this would never happen; write "beyond: true" beside it, or take it out',
+        'scenarios/mine.yaml:7:5: faults[0]: this protocol states that it tolerates no server wiped, so this would never happen; write "beyond: true" beside it, or take it out',
       means:
         "Faults that destroy durable state, or make a server lie, stay within what the protocol claims to tolerate, so that every violation is a real one. This protocol tolerates none of them, so the fault would never happen. With `beyond: true` it happens: safety is still checked, and the protocol may stop.",
       todo: [
@@ -100,7 +103,10 @@ export const faults: Group = {
     {
       code: "resubmit",
       title: "this protocol does not allow a request to come twice",
-      patterns: [/so resubmit means nothing to it/, /does not say that it applies a request once that comes twice/],
+      patterns: [
+        /so resubmit (?:does not apply|means nothing to it)/,
+        /does not say that it applies a request once that comes twice/,
+      ],
       example:
         "scenarios/mine.yaml:7:5: faults[0]: this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does",
       means:

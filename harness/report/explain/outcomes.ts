@@ -218,7 +218,7 @@ export const outcomes: Group = {
       code: "fault-model-exceeded",
       title: "a node lied in a way that the protocol does not claim to tolerate",
       patterns: [/the fault model was exceeded:/],
-      example: "the fault model was exceeded: the fault equivocate-1 was beyond what raft claims to bear",
+      example: "the fault model was exceeded: the fault equivocate-1 was beyond what raft claims to tolerate",
       means:
         "Faults such as equivocate, replay and corrupt make a node send wrong messages. Most protocols only claim to survive crashes. A violation under such a fault is reported, but it is no bug of the protocol. Protocols that tolerate lies list them in `bears`.",
       todo: [

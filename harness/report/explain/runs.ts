@@ -14,7 +14,7 @@ export const runs: Group = {
       patterns: [/the run did not end within .+ events/, /more than .+ messages and timers were under way at once/],
       example: "the run did not end within 2000000 events; the last one was at n2",
       means:
-        "A run may have only so many events. The limit is a number and not a time, so that a run ends at the same event on every machine. This run reached it, because nodes kept sending or setting timers. Its verdict is unknown.",
+        "The number of events in a run is limited. The limit is a number and not a time, so that a run ends at the same event on every machine. This run reached it, because nodes kept sending or setting timers. Its verdict is unknown.",
       causes: [
         "two nodes that answer each other's answers",
         "a timer of 0 ms that sets itself again",
@@ -43,7 +43,7 @@ export const runs: Group = {
       code: "beyond-what-it-bears",
       title: "faults destroyed more durable state than the protocol tolerates",
       patterns: [/more durable state was destroyed than/, /nothing can be said about liveness/],
-      example: "more durable state was destroyed than raft states that it bears: of 3 members, 2 wiped",
+      example: "more durable state was destroyed than raft states that it tolerates: of 3 members, 2 wiped",
       means:
         "Every protocol says how many members may lose their disks before it may stop (`tolerates`). This run destroyed more, so the protocol may stop, and liveness is unknown. Safety is still checked: the protocol may fall silent, but must not give wrong answers.",
       todo: [

@@ -61,7 +61,7 @@ export const scenario: Group = {
     },
     {
       code: "unknown-key",
-      title: "a key is unknown, or stands in the wrong place",
+      title: "a key is unknown, or in the wrong place",
       patterns: [
         /there is no such key here;|: unknown key; /,
         /a suite names scenarios; write this one/,
@@ -270,9 +270,9 @@ export const scenario: Group = {
     {
       code: "transport",
       title: "the fault or key does not fit the protocol's transport",
-      patterns: [/this protocol stands on (?:streams|datagrams)/],
+      patterns: [/this protocol (?:uses|stands on) (?:streams|datagrams)/],
       example:
-        "scenarios/mine.yaml:8:5: this protocol stands on streams, which keep their order: reorder means nothing to it; take it out",
+        "scenarios/mine.yaml:8:5: this protocol uses streams, which keep their order: reorder does not apply;  take it out",
       means:
         "A protocol uses datagrams or streams. Datagrams can be lost, duplicated and reordered, and have no connections. Streams keep the order and lose nothing until the connection breaks. A fault that the transport makes impossible would never have an effect.",
       todo: [

@@ -211,7 +211,7 @@ describe("the page of a suite", () => {
       ...campaign!,
       scenario: { ...campaign!.scenario, limits },
       figures: { "failover.p95": 2_400_000, messages: 12.34 },
-      exceeded: { runs: 3, seed: 77, sentence: "more durable state was destroyed than abd states that it bears" },
+      exceeded: { runs: 3, seed: 77, sentence: "more durable state was destroyed than abd states that it tolerates" },
     };
     const [row] = suitePage({ ...suite, campaigns: [dear] }, setting).scenarios;
     expect(row!.limits).toEqual([
@@ -222,7 +222,7 @@ describe("the page of a suite", () => {
     const wrong = { ...dear, scenario: { ...dear.scenario, expect: { kind: "violation", check: "any", within: 5 } } } as const;
     expect(suitePage({ ...suite, campaigns: [wrong] }, setting).scenarios[0]!.limits).toEqual([]);
     expect(row!.beyond).toBe(
-      `in 3 of ${dear.runs} runs more durable state was destroyed than abd states that it bears (seed 77)`,
+      `in 3 of ${dear.runs} runs more durable state was destroyed than abd states that it tolerates (seed 77)`,
     );
     expect(suitePage(suite, setting).scenarios.map(({ limits: none, beyond }) => [none, beyond])).toEqual([
       [[], undefined],

@@ -145,7 +145,7 @@ export function sentence(record: TraceRecord, view: View, operations: Operations
     case "return": {
       const operation = operations.get(record.op);
       if (operation === undefined) return `${node}: ${record.op} returns ${record.outcome}`;
-      return `${node} is told: ${operation.text}`;
+      return `${node} gets the result: ${operation.text}`;
     }
     case "violation":
       return `${record.check} is violated: ${record.sentence}`;

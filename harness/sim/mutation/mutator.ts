@@ -118,7 +118,7 @@ export class Mutator implements MutationHooks {
       if (this.word === "sync" && !this.covers(at)) continue;
       this.counts.mattered++;
       this.windows.set(this.node!, { messages: this.deps.messages() });
-      this.log(this.node!, `here a ${this.word} comes after what is told next`);
+      this.log(this.node!, `here a ${this.word} is delayed until after the sends that follow it`);
       effects.delay(this.alongWith(at, last), last);
     }
     late.length = 0;

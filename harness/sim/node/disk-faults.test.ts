@@ -224,7 +224,7 @@ describe("a sync that lies", () => {
     expect(starts(cluster)).toEqual(["0 0", "1 1"]);
     expect([effects(cluster), cluster.destroyedBeyond({ wiped: 0 })]).toEqual([
       1,
-      "1 server set back to an older state (n1), where it bears 0",
+      "1 server set back to an older state (n1), where it tolerates 0",
     ]);
   });
 
@@ -267,7 +267,7 @@ describe("a crash that tears the last write", () => {
   it("takes a named record with it, the old one as well: its checksum shows it", () => {
     const cluster = torn("record", true);
     expect(records(cluster, "crash").map(({ why }) => why)).toEqual([undefined, '"value" does not fit its checksum']);
-    expect(cluster.destroyedBeyond({ wiped: 0 })).toBe("1 server with a damaged disk (n1), where it bears 0");
+    expect(cluster.destroyedBeyond({ wiped: 0 })).toBe("1 server with a damaged disk (n1), where it tolerates 0");
   });
 
   it("leaves a named record whole, the old or the new one, where that is more than is borne", () => {
@@ -275,7 +275,7 @@ describe("a crash that tears the last write", () => {
     expect(records(cluster, "crash")).toHaveLength(1);
     expect(effects(cluster)).toBe(0);
     expect(records(cluster, "disk")).toMatchObject([
-      { by: "f", says: "is spared: the protocol states that it bears no server with a damaged disk" },
+      { by: "f", says: "is spared: the protocol states that it tolerates no server with a damaged disk" },
     ]);
   });
 });
@@ -392,7 +392,7 @@ describe("what a protocol bears", () => {
     const cluster = boot(nodes, { bears: { wiped: 0 } });
     at(cluster, 15, () => ["n1", "n2"].forEach((node) => void cluster.rot("f", node, true, "count")));
     cluster.runUntil(ms(50));
-    expect(cluster.destroyedBeyond({ wiped: 0 })).toBe("2 servers with a damaged disk (n1, n2), where it bears 0");
+    expect(cluster.destroyedBeyond({ wiped: 0 })).toBe("2 servers with a damaged disk (n1, n2), where it tolerates 0");
   });
 });
 

@@ -221,19 +221,19 @@ export class DiskFaults {
     const most = Math.max(...destructions.map((one) => bears[one]));
     const size = new Set(this.destroyed[how]).add(node.id).size;
     if (size <= bears[how] && all.size <= most) return true;
-    const says = `is spared: the protocol states that it bears ${counted(bears[how])} ${hows[how]}`;
+    const says = `is spared: the protocol states that it tolerates ${counted(bears[how])} ${hows[how]}`;
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });
     return false;
   }
 
-  /** Which servers lost state beyond this tolerance: "1 server with a wiped disk (n2), where it bears 0". Undefined when none did. */
+  /** Which servers lost state beyond this tolerance: "1 server with a wiped disk (n2), where it tolerates 0". Undefined when none did. */
   exceeding(tolerance: Tolerance): string | undefined {
     const bears = completeTolerance(tolerance);
     const found = destructions.flatMap((how) => {
       const nodes = [...this.destroyed[how]];
       if (nodes.length <= bears[how]) return [];
       return [
-        `${nodes.length === 1 ? "1 server" : `${nodes.length} servers`} ${hows[how]} (${nodes.join(", ")}), where it bears ${bears[how]}`,
+        `${nodes.length === 1 ? "1 server" : `${nodes.length} servers`} ${hows[how]} (${nodes.join(", ")}), where it tolerates ${bears[how]}`,
       ];
     });
     return found.length === 0 ? undefined : found.join("; ");
