@@ -5,8 +5,8 @@ import { fullName } from "../scenario/scenario.ts";
 import { quoted, replayCommand } from "./names.ts";
 import { count, cut, json, percent, visible } from "./text.ts";
 
-/** What it is about, and what can be done to it. */
-function doing({ operator, name, places, through }: Outcome): readonly [subject: string, can: string] {
+/** The two halves of a mutation's sentence: the mutated effect, and the change to it. */
+function describeMutation({ operator, name, places, through }: Outcome): readonly [subject: string, can: string] {
   const first = places[0]!;
   const helper = through === undefined ? "" : ` (through ${near(through, first)})`;
   const at = `at ${[first, ...places.slice(1).map((place) => near(place, first))].join(", ")}${helper}`;
@@ -55,10 +55,10 @@ export function survivorSentence(outcome: Outcome): string {
 }
 
 function mutationSentence(outcome: Outcome): string {
-  return doing(outcome).join(" ");
+  return describeMutation(outcome).join(" ");
 }
 
-/** What is known of why. */
+/** Why the mutation may have survived. */
 function hint({ differed, played, operator, mattered }: Outcome): string {
   if (differed > 0) return `${differed} of ${count(played, "run")} went differently, and every check held`;
   if (operator.startsWith("late-")) return `no crash happened during the delay, in ${count(mattered, "run")} that reached it`;
@@ -79,10 +79,10 @@ export function scoreSentence({ planned, mutations }: Score): string {
   return parts.join("; ");
 }
 
-/** What must outlive a crash: a gap in these loses what somebody was promised, so they are read first. */
+/** Operators that affect durability. They are listed first, because such bugs lose acknowledged data. */
 const durable: ReadonlySet<Outcome["operator"]> = new Set(["no-sync", "late-sync", "no-write", "late-write", "older"]);
 
-/** What nothing noticed: what is durable first, then the rest, each by place. */
+/** The surviving mutations: those that affect durability first, then by source line. */
 function survivorsOf({ mutations }: Score): readonly Outcome[] {
   const rank = ({ operator }: Outcome): number => (durable.has(operator) ? 0 : 1);
   return mutations
@@ -154,7 +154,7 @@ export function scoreMarkdown(score: Score): string {
 /** Every score.json begins with it. */
 export const scoreVersion = 1;
 
-/** `key` says of what it is the score, so that an interrupted one goes on only where nothing has changed. */
+/** `key` identifies the inputs, so that an interrupted command resumes only if they are unchanged. */
 export function scoreJson(score: Score, key: string, timing: { readonly wallMs: number; readonly workers: number }): string {
   const { mutations, planned, ...own } = score;
   const complete = mutations.length === planned;

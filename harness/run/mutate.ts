@@ -1,4 +1,4 @@
-/** The score of a scenario: which of the bugs that could be planted in its protocol's outside acts it catches. Pure. */
+/** Mutation testing: plants bugs in a protocol's effects, and scores a scenario by how many it catches. Pure. */
 
 import type { Protocol } from "../protocol.ts";
 import { isApp } from "../scenario/catalogue.ts";
@@ -10,7 +10,7 @@ import type { Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
 import { type Beating, runMutated, runOnce } from "./simulate.ts";
 
-// What there is to mutate
+// Finding mutations
 
 export interface SurveyTask {
   readonly kind: "survey";
@@ -22,16 +22,16 @@ export interface SurveyTask {
 export interface Surveyed {
   readonly runs: readonly Run[];
   readonly ways: readonly FoundWay[];
-  /** Where the files lie on this machine, by what they are called in the ways. */
+  /** Maps the file names in `ways` to paths on this machine. */
   readonly files: readonly (readonly [name: string, path: string])[];
 }
 
 export interface FoundWay extends Way {
-  /** In whose runs it was gone. */
+  /** The seeds whose runs executed this call path. */
   readonly seeds: readonly number[];
 }
 
-/** Runs seeds as they are, and takes stock of what their nodes do. */
+/** Runs seeds without a mutation, and records the call paths of the nodes' effects. */
 export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask, options: Beating = {}): Surveyed {
   const runs: Run[] = [];
   const seeds = new Map<string, { way: Way; seeds: number[] }>();
@@ -58,11 +58,11 @@ export function joined(parts: readonly Surveyed[]): Surveyed {
   return { runs: parts.flatMap((part) => part.runs), ways: [...ways.values()], files: [...files] };
 }
 
-/** One mutation, and the runs of the campaign that come by its place: in all others it changes nothing. */
+/** One mutation, and the seeds whose runs reach it. It cannot change the other runs. */
 export interface Planned {
   readonly id: string;
   readonly mutation: Mutation;
-  /** The lines that it is about. */
+  /** The source lines that it affects. */
   readonly places: readonly string[];
   readonly seeds: readonly number[];
 }
@@ -76,14 +76,15 @@ const removals = {
   cancel: "no-cancel",
 } as const;
 
-/** More names than this at one line are made up as it runs ("votes t17"): they count as one. */
+/** If a line uses more names than this, they are taken to be generated ("votes t17") and count as one. */
 const mostNames = 8;
-/** A helper with more callers than this is no place where one of them could have been forgotten. */
+/** A helper with more callers than this is mutated as a whole, not once per caller. */
 const mostCallers = 6;
 
 /**
- * What can be planted: every operator at every line that does such a thing. Messages of several types from one line are told apart;
- * and a line that writes or syncs for several callers stands for each of them, at the first step outwards at which they part.
+ * Lists the mutations: every operator at every line to which it applies. A line that sends several message types gets one per
+ * type. A line that writes or syncs for several callers gets one per caller, at the innermost stack frame where their paths
+ * differ.
  */
 export function mutationsOf({ ways }: Pick<Surveyed, "ways">, scenario: Scenario, protocol: Protocol): readonly Planned[] {
   const acts = ways.filter(({ word }) => word !== "handled");
@@ -105,9 +106,9 @@ export function mutationsOf({ ways }: Pick<Surveyed, "ways">, scenario: Scenario
       }
     }
   }
-  // The acts of an app are calls, which name no record.
+  // An app's effects are calls, which have no record name.
   if (isApp(protocol)) return planned.sort(inOrder);
-  return [...planned, ...older(acts), ...twice(ways, scenario, protocol)].sort(inOrder);
+  return [...planned, ...planStaleRecords(acts), ...planDuplicates(ways, scenario, protocol)].sort(inOrder);
 }
 
 function plan(mutation: Mutation, places: readonly string[], ways: readonly FoundWay[]): Planned {
@@ -125,8 +126,8 @@ function callersOf(ways: readonly FoundWay[]): ReadonlyMap<string | undefined, r
   }
 }
 
-/** Records by their names, wherever they are written. */
-function older(acts: readonly FoundWay[]): readonly Planned[] {
+/** One "older" mutation per record name, covering all lines that write it. */
+function planStaleRecords(acts: readonly FoundWay[]): readonly Planned[] {
   const writes = acts.filter(({ word }) => word === "write");
   const byName = groups(writes, ({ name }) => name);
   const all = byName.size > mostNames ? new Map([["*", writes]]) : byName;
@@ -139,8 +140,8 @@ function older(acts: readonly FoundWay[]): readonly Planned[] {
   );
 }
 
-/** Only what comes once by contract: on a link of datagrams a message may be doubled as it is, and who retries sends twice. */
-function twice(ways: readonly FoundWay[], { policy }: Scenario, { transport }: Protocol): readonly Planned[] {
+/** Duplicates only inputs that are guaranteed to arrive once. Datagrams and retried requests can already arrive twice. */
+function planDuplicates(ways: readonly FoundWay[], { policy }: Scenario, { transport }: Protocol): readonly Planned[] {
   const once = ways.filter(
     ({ word, name }) => word === "handled" && (name === "request" ? !policy.retry : transport === "stream"),
   );
@@ -183,12 +184,12 @@ function split(place: string): [file: string, line: number] {
   return [place.slice(0, at), Number(place.slice(at + 1))];
 }
 
-// What no run came by
+// Lines that no run reached
 
 const callOnCtx = /\b(?:ctx|context)\s*\.\s*(?:send|broadcast|reply|fail|redirect|giveUp|setTimer|cancelTimer)\s*\(/;
 const callOnDisk = /\bdisk\s*\.\s*(?:write|sync)\s*\(|\blog\b\s*(?:<[^()]*>)?(?:\([^()]*\))?\s*\.\s*(?:append|truncate)\s*\(/i;
 
-/** Lines of a source file that look like an outside act, by what ctx and the disk are usually called. */
+/** The source lines that appear to have an effect, judging by the usual variable names for the context and the disk. */
 export function actLines(source: string): readonly number[] {
   return source.split("\n").flatMap((line, i) => {
     const code = line.replace(/^\s*(?:\*|\/\*).*$/, "").replace(/\/\/.*$/, "");
@@ -196,14 +197,14 @@ export function actLines(source: string): readonly number[] {
   });
 }
 
-/** Which of these lines, by file, no way led through. */
+/** The given lines that are on no recorded call path. */
 export function neverExecuted(ways: readonly Way[], lines: ReadonlyMap<string, readonly number[]>): readonly string[] {
   const gone = new Set(ways.flatMap(({ path }) => path));
   const all = [...lines].flatMap(([file, own]) => own.map((line) => `${file}:${line}`));
   return all.filter((place) => !gone.has(place)).sort(byPlace);
 }
 
-// What becomes of one
+// Testing one mutation
 
 export interface TrialTask {
   readonly kind: "trial";
@@ -217,13 +218,13 @@ export interface TrialTask {
 export interface Trial {
   /** The runs made, the last of which is not valid when the mutation was found. */
   readonly runs: readonly Run[];
-  /** Runs in which it was executed; in which anything was otherwise for it; which went differently. */
+  /** The number of runs in which the mutation was executed, changed an effect, and changed the course of the run. */
   readonly executed: number;
   readonly mattered: number;
   readonly differed: number;
-  /** Whether what was otherwise could have come out: a node came back from a crash with it. */
+  /** Whether the change could have been observed: a node restarted with the changed state. */
   readonly tested: boolean;
-  /** Instead of all that: a handler never returned. */
+  /** True if a handler never returned. The other fields are then placeholders. */
   readonly endless?: boolean;
 }
 
@@ -250,16 +251,16 @@ export interface Outcome {
   readonly operator: Mutation["operator"];
   readonly name: string;
   readonly places: readonly string[];
-  /** Where a helper did it for the place above. */
+  /** The line in a helper that performs the effect for the caller in `places`. */
   readonly through?: string;
   /**
    * "caught": a run was not valid, or the campaign was not what the scenario expects. "survived". "equivalent": wherever it was executed it
    * changed nothing, or nobody ever read what it changed. "unreached": no run triggered it.
    */
   readonly outcome: "caught" | "survived" | "equivalent" | "unreached";
-  /** What caught it; the seed is absent when it took all runs to tell. */
+  /** The check that caught it. The seed is absent if only the campaign as a whole failed. */
   readonly by?: { readonly check: string; readonly sentence: string; readonly seed?: number };
-  /** Runs that came by its place, of which so many were played; the following are of those. */
+  /** The number of runs that reach the mutation. `played` of them were repeated with it; the counts below refer to those. */
   readonly runs: number;
   readonly played: number;
   readonly executed: number;
@@ -279,7 +280,7 @@ export function outcomeOf(planned: Planned, trial: Trial, prepared: Prepared, un
     name: mutation.name,
     places,
     ...(mutation.via === undefined ? {} : { through: mutation.site! }),
-    outcome: by !== undefined ? "caught" : (quiet(trial) ?? "survived"),
+    outcome: by !== undefined ? "caught" : (classifyUnchanged(trial) ?? "survived"),
     ...(by === undefined ? {} : { by }),
     runs: seeds.length,
     played: trial.runs.length,
@@ -290,10 +291,10 @@ export function outcomeOf(planned: Planned, trial: Trial, prepared: Prepared, un
 }
 
 /**
- * No run went differently. That alone says little: where nobody crashes, no sync is missed. It is as good as the original only where it had
- * nothing to change, or where a node has come back with what it changed and did nothing else for it.
+ * Classifies a mutation that changed no run. That alone does not make it equivalent: a missing sync only shows after a crash. It
+ * is equivalent only if it had nothing to change, or if a node restarted with the changed state and behaved the same.
  */
-function quiet({ executed, mattered, differed, tested }: Trial): "equivalent" | "unreached" | undefined {
+function classifyUnchanged({ executed, mattered, differed, tested }: Trial): "equivalent" | "unreached" | undefined {
   if (differed > 0) return undefined;
   if (executed === 0) return "unreached";
   return mattered === 0 || tested ? "equivalent" : undefined;
@@ -309,7 +310,7 @@ function caughtBy(trial: Trial, prepared: Prepared, unchanged: readonly Run[]): 
   return { check: verdict === "violation" ? "limits" : "require", sentence: reason };
 }
 
-/** What a campaign of these runs comes to, some of them exchanged for others of the same seeds. */
+/** The campaign verdict for `runs`, where each run in `instead` replaces the one with the same seed. */
 export function verdictOf(
   prepared: Prepared,
   runs: readonly Run[],

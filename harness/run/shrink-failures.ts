@@ -15,13 +15,13 @@ import { shrinkBudget, sizes } from "./shrink.ts";
 import type { FailureTask, Found } from "./task-runner.ts";
 import { violationShape } from "./violation-shape.ts";
 
-/** Which failing seeds are shrunk: the lowest of each shape, the same without violations that the scenario expects, every one, none. */
+/** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
 export type Shrinking = "first" | "unexpected" | "all" | "none";
 
 export interface ShrinkOptions {
   /** Default: "first". */
   readonly shrink?: Shrinking;
-  /** How many futures are played from each side of a failure's point of no return, instead of the usual number. */
+  /** Overrides the number of continuations that are run on each side of a failure's point of no return. */
   readonly futures?: number;
   /** How many runs shrinking one violation may take, instead of the usual number. */
   readonly shrinkRuns?: number;
@@ -34,7 +34,7 @@ export interface ShrinkOptions {
   }) => void;
 }
 
-/** How often the size so far is told, in ms. */
+/** The interval between progress reports. */
 const tellEveryMs = 250;
 
 export async function shrinkFailures(

@@ -12,7 +12,7 @@ import { prepare } from "./prepare.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
 import { rootSeed } from "./seeds.ts";
-import { least } from "./shrink/numbers.ts";
+import { shrinkNumber } from "./shrink/numbers.ts";
 import { type Candidate, Search } from "./shrink/search.ts";
 import { sameKind, shrink, shrinkBudget } from "./shrink.ts";
 import { runOnce } from "./simulate.ts";
@@ -234,7 +234,7 @@ describe("a search for a smaller failure", () => {
     const fewer = (): Candidate => search.with({ operations: search.best.plan.operations.slice(-1), faults: [] });
     // Another candidate, under the same name.
     expect([search.once("almost all", fewer()), search.runs]).toEqual([false, runs]);
-    search.anew();
+    search.forgetRejected();
     expect([search.once("almost all", fewer()), search.runs]).toEqual([false, runs + 1]);
   });
 
@@ -252,7 +252,7 @@ describe("a search for a smaller failure", () => {
         runs++;
       }
     };
-    search.sparing(0.97, spend);
+    search.reserveBudget(0.97, spend);
     expect([runs, search.runs, search.over]).toEqual([29, 30, false]);
   });
 
@@ -279,7 +279,7 @@ describe("a number", () => {
 
   it.each([1_000, 1_700_000, 2_345_000, 2_999_000])("is moved close to where %d us would be too little, by halves", (edge) => {
     const { search, asked } = trying(edge);
-    least(search, 3_000_000, 1_000, make);
+    shrinkNumber(search, 3_000_000, 1_000, make);
     const best = Math.min(3_000_000, ...asked.filter((value) => value >= edge));
     expect(best - edge).toBeLessThanOrEqual(best / 5);
     expect(asked.length).toBeLessThanOrEqual(8);
@@ -288,7 +288,7 @@ describe("a number", () => {
 
   it("that is small is moved to the very edge", () => {
     const { search, asked } = trying(3);
-    least(search, 7, 1, make, 1);
+    shrinkNumber(search, 7, 1, make, 1);
     expect(Math.min(...asked.filter((value) => value >= 3))).toBe(3);
   });
 });

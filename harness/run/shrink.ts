@@ -1,11 +1,11 @@
 /**
- * Makes a failing run small: removes and simplifies parts of its plan, its cluster and its weather for as long as the same kind
- * of violation remains. Ends 1-minimal (no operation and no fault can be taken away) unless its budget, counted in runs, ends first; a
- * share of that is kept for this end.
+ * Shrinks a failing run: simplifies its plan, cluster and network conditions while the same kind of violation remains. The result
+ * is 1-minimal (no single operation or fault can be removed) unless the budget runs out. The budget is counted in runs, and part
+ * of it is reserved for the final minimality check.
  *
- * Every part of a plan has an id and an absolute time, and chance is keyed by names and moments, so what is left stays in place
- * when a part goes. Numbers are moved along fast-check's own shrink streams. What it ends with is an explicit scenario like any other:
- * a search that was cut short goes on from there when that scenario is shrunk.
+ * Removing one part leaves the others in place, because each has an id and an absolute time, and randomness is keyed by name and
+ * time. Numbers shrink along fast-check's shrink streams. The result is an ordinary explicit scenario, so shrinking it again
+ * continues a search that was cut short.
  */
 
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
@@ -24,15 +24,15 @@ export interface Shrunk {
   readonly scenario: Scenario;
   readonly run: Run;
   readonly runs: number;
-  /** False when the budget ended it, or somebody interrupted it. */
+  /** False if the budget ran out or the search was interrupted. */
   readonly minimal: boolean;
-  /** Whether the budget ended the search before its last step, the proof of that: another search from here may find a smaller one. */
+  /** Whether any phase ran out of budget. Shrinking the result again may then make it smaller. */
   readonly cutShort: boolean;
   readonly before: Sizes;
   readonly after: Sizes;
 }
 
-/** Runs that making a violation small may take. One that the scenario expects is known already: it is worth less. */
+/** The maximum number of runs for shrinking one violation. An expected violation gets fewer, because it is already known. */
 export function shrinkBudget(expected: boolean): number {
   return expected ? 1_500 : 4_000;
 }

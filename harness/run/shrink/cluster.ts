@@ -1,4 +1,4 @@
-/** A smaller cluster: clients with what they ask, then servers, alone and two at a time. */
+/** Shrinks the cluster: removes clients with their operations, and servers singly or in pairs. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -6,11 +6,11 @@ import type { Weather } from "../../sim/index.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Candidate, Search } from "./search.ts";
 
-/** Of no more than these every one is tried. */
+/** Up to this number of servers in a role, every choice of servers to remove is tried. */
 const fewServers = 3;
 
-/** Each client with its operations; or its operations asked by another one. */
-export function clients(search: Search): void {
+/** Tries to remove each client. Its operations are dropped or, failing that, moved to another client. */
+export function removeClients(search: Search): void {
   for (const client of [...search.best.scenario.clients].reverse()) {
     const { clients: all } = search.best.scenario;
     if (all.length === 1) return;
@@ -25,8 +25,8 @@ export function clients(search: Search): void {
   }
 }
 
-/** Two servers less, or one: an odd cluster often fails only as an odd one. */
-export function servers(search: Search): void {
+/** Removes servers in pairs, then singly: many failures need an odd cluster size. */
+export function removeServers(search: Search): void {
   for (const count of [2, 1]) {
     for (let removed = true; removed; ) {
       const ids = search.best.scenario.servers.map(({ id }) => id).reverse();
@@ -39,7 +39,9 @@ export function servers(search: Search): void {
   }
 }
 
-/** As `servers`, each role on its own; where there are many, only the last ones: another weather makes them all alike. */
+/**
+ * Like `removeServers`, for each role. In a large role only the last servers are tried: across seeds they are interchangeable.
+ */
 export function fewerServers(search: Search, tries: (candidate: Candidate) => boolean): void {
   for (const { name } of search.prepared.protocol.roles) {
     for (const count of [2, 1]) {

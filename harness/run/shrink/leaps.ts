@@ -1,22 +1,22 @@
 /**
- * Large random steps, for long plans. In a long run every part shifts the timing of all later ones, so taking one away is like drawing a new run:
- * it fails with some probability, whether the part mattered or not. Then a step that takes away much costs no more tries than one that takes
- * away little, and one that makes the run shorter makes all later tries cheaper.
+ * Leaps: large random cuts for long plans. In a long run each part shifts the timing of all later ones. Removing one is therefore
+ * like drawing a new run, which fails with some probability whether or not the part mattered. So a large cut needs no more
+ * attempts than a small one, and a shorter run makes all later attempts cheaper.
  */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { Chance } from "../strategies/chance.ts";
 import { withoutClient, withoutServers } from "./cluster.ts";
-import { afterTheFact } from "./lists.ts";
+import { removeIrrelevantParts } from "./lists.ts";
 import type { Candidate, Search } from "./search.ts";
 
 type Leap = (search: Search, chance: Chance) => Candidate | undefined;
 
-/** Leaps until `isWorth` says no, the budget ends, or `patience` leaps in a row were in vain. */
+/** Tries leaps until `isWorth` returns false, the budget runs out, or `patience` leaps in a row are rejected. */
 export function leap(search: Search, isWorth: () => boolean, patience: number): void {
   const chance = new Chance("leaps", search.runs, search.best.weatherSeed);
   const scores = leaps.map(() => ({ tries: 2, hits: 1 }));
-  for (let vain = 0; vain < patience && isWorth() && !search.over; vain++) {
+  for (let rejected = 0; rejected < patience && isWorth() && !search.over; rejected++) {
     // Those that have worked for this failure are drawn more often.
     const which = chance.pick(scores.flatMap(({ tries, hits }, i) => Array<number>(Math.ceil((40 * hits) / tries)).fill(i)));
     const candidate = leaps[which]!(search, chance);
@@ -25,15 +25,15 @@ export function leap(search: Search, isWorth: () => boolean, patience: number): 
     const { best } = search;
     search.detour(() => {
       const weatherSeed = search.hasTried(candidate) ? chance.next() : candidate.weatherSeed;
-      if (search.accepts({ ...candidate, weatherSeed })) afterTheFact(search);
+      if (search.accepts({ ...candidate, weatherSeed })) removeIrrelevantParts(search);
     });
     if (search.best === best) continue;
     scores[which]!.hits++;
-    vain = 0;
+    rejected = 0;
   }
 }
 
-/** Without a stretch of time and what begins in it. All that comes later comes so much earlier. */
+/** Cuts a time interval out of the plan. Later parts move earlier by its length. */
 function withoutStretch(search: Search, fromUs: number, toUs: number): Candidate {
   const { operations, faults, healAtUs } = search.best.plan;
   const moved = (us: number): number => (us >= toUs ? us - (toUs - fromUs) : Math.min(us, fromUs));
@@ -52,7 +52,7 @@ function withoutStretch(search: Search, fromUs: number, toUs: number): Candidate
   });
 }
 
-/** So many percent of the way to the violation, in whole ms. */
+/** This percentage of the time until the violation or the heal, whichever is first, rounded down to whole milliseconds. */
 function timeAt({ run, best }: Search, percent: number): number {
   return Math.floor((Math.min(run.violation!.atUs, best.plan.healAtUs) * percent) / 100_000) * 1_000;
 }

@@ -1,4 +1,4 @@
-/** Taking operations and faults away: all at once, halves, quarters ... single ones, and at last two at a time. */
+/** Removes operations and faults: all at once, in ever smaller chunks, singly, and finally in pairs. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
@@ -8,30 +8,32 @@ export type List = "faults" | "operations";
 type Part = PlannedFault | PlannedOperation;
 type Tries = (candidate: Candidate, act: string) => boolean;
 
-/** More parts are not taken away in pairs: there would be too many. */
+/** The maximum number of parts for pairwise removal. Beyond it there are too many pairs. */
 const mostPaired = 6;
 
-/** What begins after the violation had no part in it (a violation of liveness is noticed at the very end), nor had a fault without an effect. */
-export function afterTheFact(search: Search): void {
+/**
+ * Removes faults without an effect, and parts that begin after the violation. A liveness violation is at the very end of the run.
+ */
+export function removeIrrelevantParts(search: Search): void {
   const at = search.run.violation!.atUs;
   const { operations, faults, healAtUs } = search.best.plan;
   const { effects } = search.run;
-  const idle = faults.filter(({ id }) => (effects[id] ?? 0) > 0);
-  if (idle.length < faults.length) search.accepts(search.with({ faults: idle }));
+  const effective = faults.filter(({ id }) => (effects[id] ?? 0) > 0);
+  if (effective.length < faults.length) search.accepts(search.with({ faults: effective }));
   const left = search.best.plan.faults;
   const early = { operations: operations.filter((op) => op.atUs <= at), faults: left.filter((fault) => fault.atUs <= at) };
   if (early.operations.length === operations.length && early.faults.length === left.length && healAtUs <= at + 1) return;
   if (!search.accepts(search.with({ ...early, healAtUs: Math.min(healAtUs, at + 1) }))) search.accepts(search.with(early));
 }
 
-/** Delta debugging: nothing of it, one half, the other ...; then less and less is taken away, until no single part can go. */
-export function thin(search: Search, which: List, tries: Tries = (candidate, act) => search.once(act, candidate)): void {
-  roughly(search, which, tries);
-  singly(search, which, tries);
+/** Delta debugging: removes ever smaller chunks until no single part can be removed. */
+export function reduceList(search: Search, which: List, tries: Tries = (candidate, act) => search.once(act, candidate)): void {
+  removeChunks(search, which, tries);
+  removeSingleParts(search, which, tries);
 }
 
-/** As `thin`, as far as several parts go at once. */
-export function roughly(search: Search, which: List, tries: Tries = (candidate, act) => search.once(act, candidate)): void {
+/** The first phase of `reduceList`: removes several parts at a time. */
+export function removeChunks(search: Search, which: List, tries: Tries = (candidate, act) => search.once(act, candidate)): void {
   const items = (): readonly Part[] => search.best.plan[which];
   const takes = (gone: readonly Part[]): boolean => without(search, which, gone, tries);
   if (items().length === 0 || takes(items())) return;
@@ -43,12 +45,16 @@ export function roughly(search: Search, which: List, tries: Tries = (candidate, 
   for (let size = Math.max(1, items().length >> 2); size > 1; size = Math.ceil(size / 2)) sweep(search, which, size, tries);
 }
 
-/** One part after the other, until none can go. */
-export function singly(search: Search, which: List, tries: Tries = (candidate, act) => search.once(act, candidate)): void {
+/** Removes one part at a time until none can be removed. */
+export function removeSingleParts(
+  search: Search,
+  which: List,
+  tries: Tries = (candidate, act) => search.once(act, candidate),
+): void {
   while (sweep(search, which, 1, tries));
 }
 
-/** So many parts at once, from the last ones on; whether any could go. */
+/** Tries to remove each chunk of `size` parts, last chunk first. Returns whether any was removed. */
 function sweep(search: Search, which: List, size: number, tries: Tries): boolean {
   let removed = false;
   const items = (): readonly Part[] => search.best.plan[which];
@@ -65,8 +71,8 @@ function without(search: Search, which: List, gone: readonly Part[], tries: Trie
   return tries(search.with({ [which]: left }), `without ${gone.map(({ id }) => id).join(", ")}`);
 }
 
-/** Parts that are of use only to each other: any two at once. */
-export function pairs(search: Search): void {
+/** Tries to remove every pair of parts, because some can only be removed together. */
+export function removePairs(search: Search): void {
   for (let again = true; again; ) {
     const { faults, operations } = search.best.plan;
     const ids = [...faults, ...operations].map(({ id }) => id);

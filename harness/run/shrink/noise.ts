@@ -7,14 +7,17 @@ import type { Params, PlannedFault } from "../../faults/fault.ts";
 import { formatLink } from "../../faults/links.ts";
 import type { Latency } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { thin } from "./lists.ts";
+import { reduceList } from "./lists.ts";
 import type { Candidate, Search } from "./search.ts";
 
-/** So many messages of their own are tried in the place of noise. */
+/** The maximum number of single-message faults that replace network noise. */
 const mostSingled = 40;
 
-/** Each kind of noise on its own. Delays become equal: as usual, the shortest, or between. */
-export function calmer(
+/**
+ * Tries to remove each kind of noise. Latency becomes constant: the typical value, the minimum, or half or twice the typical
+ * value.
+ */
+export function removeNoise(
   search: Search,
   tries: (candidate: Candidate, act: string) => boolean = (candidate, act) => search.once(act, candidate),
 ): void {
@@ -48,30 +51,33 @@ function usual(latency: Exclude<Latency, { kind: "constant" }>): number {
 }
 
 /**
- * What no calm network shows may hang on a few messages: every one is as fast as the next, and those that were late or lost are held
- * back or cut one by one, each by an item of its own. Of these only what matters is left; it must make the story smaller.
+ * Replaces network noise with explicit faults, because a failure may depend on only a few messages. Latency becomes constant, and
+ * each late or lost message gets its own fault. These faults are then shrunk, and the result is kept only if it is smaller.
  */
-export function singled(search: Search, tries: (candidate: Candidate) => boolean): void {
+export function replaceNoiseWithFaults(search: Search, tries: (candidate: Candidate) => boolean): void {
   const { weather } = search.best.scenario;
   if (weather.latency.kind === "constant" && weather.lossPpm === 0) return;
   const trace = search.trace();
   const { latency } = weather;
   for (const us of latency.kind === "constant" ? [latency.us] : constants(latency)) {
-    const single = oddOnes(trace, us, search.run.violation!.atUs);
+    const single = buildMessageFaults(trace, us, search.run.violation!.atUs);
     if (single.length === 0) continue;
     search.detour(() => {
       const faults = [...search.best.plan.faults, ...single].sort((a, b) => a.atUs - b.atUs);
       const calm = { ...weather, links: undefined, lossPpm: 0, latency: { kind: "constant", us } } as const;
       const { links: _links, ...own } = calm;
-      if (tries(search.with({ faults }, { weather: own }))) thin(search, "faults", tries);
+      if (tries(search.with({ faults }, { weather: own }))) reduceList(search, "faults", tries);
     });
   }
 }
 
 type Sent = Extract<TraceRecord, { kind: "send" }>;
 
-/** A `hold` for every message that took much longer than `us`, and a `loss` for every one that was lost, by the weather. */
-function oddOnes(trace: readonly TraceRecord[], us: number, untilUs: number): readonly PlannedFault[] {
+/**
+ * A `hold` for each message that took much longer than `us`, and a `loss` for each lost one. Skips messages that a fault
+ * affected.
+ */
+function buildMessageFaults(trace: readonly TraceRecord[], us: number, untilUs: number): readonly PlannedFault[] {
   const arrivals = new Map<number, number>();
   for (const { kind, cause, atUs } of trace) if (kind === "deliver" && !arrivals.has(cause)) arrivals.set(cause, atUs);
   const odd = trace

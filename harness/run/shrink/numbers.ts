@@ -3,11 +3,11 @@
 import * as fc from "fast-check";
 import type { Candidate, Search } from "./search.ts";
 
-/** A number that would become less by no larger a share of it is small enough. */
+/** Shrinking stops when a step would cover less than this share of the distance to the minimum. */
 const finest = 1 / 10;
 
-/** Moves a number towards `min` for as long as it fails, in whole `step`s: between what fails and what does not, by halves. */
-export function least(
+/** Bisects a number towards `min`, in multiples of `step`, while the run still fails. */
+export function shrinkNumber(
   search: Search,
   value: number,
   min: number,
@@ -31,7 +31,7 @@ export function least(
   }
 }
 
-/** Round times read better: whole seconds, else tenths, else whole milliseconds. A story does not grow by it. */
+/** Rounds a time for readability: to 1 s, 100 ms, 10 ms or 1 ms. The run must not gain events. */
 export function round(search: Search, us: number, make: (us: number) => Candidate): void {
   const { events } = search.run;
   for (const step of [1_000_000, 100_000, 10_000, 1_000]) {

@@ -1,4 +1,4 @@
-/** What shrinking looks at: the best candidate so far, and whether another one still fails in the same way, counted in runs and events. */
+/** The state of shrinking: keeps the best candidate, tests new ones, and enforces the budgets of runs and events. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Catalogue } from "../../scenario/index.ts";
@@ -10,25 +10,25 @@ import { type Prepared, withoutPlantedBug } from "../prepared.ts";
 import type { Run, Violation } from "../run.ts";
 import { type Beating, runOnce, runTraced } from "../simulate.ts";
 
-/** What is being made small. */
+/** The input of one run, which shrinking tries to reduce. */
 export interface Candidate {
   readonly scenario: Scenario;
   readonly plan: Plan;
-  /** Of the network's weather, the nodes' chance and the disks' losses. */
+  /** Seeds network delays and losses, the nodes' random numbers, and the loss of unsynced writes. */
   readonly weatherSeed: number;
 }
 
-/** What goes on outside while a search runs. */
+/** Callbacks to observe or interrupt a search. */
 export interface Watch extends Beating {
   /** Asked before each run; true ends the search with the best so far. */
   readonly interrupted?: () => boolean;
-  /** Told after each run: how many there were, and what the smallest plan so far holds. */
+  /** Called after each run with the number of runs and the size of the smallest plan so far. */
   readonly progress?: (runs: number, operations: number, faults: number) => void;
 }
 
-/** A budget of runs is one of so many events for each of them too, so that a search over long runs ends as well. */
+/** The event budget is the run budget times this number. It bounds searches whose runs are long. */
 const eventsPerRun = 1_000;
-/** A candidate whose run is so much longer than the best one's has lost its way, and is not followed to its end. */
+/** A candidate's run is aborted when it exceeds the best run's event count multiplied by `times`, plus `events`. */
 const longer = { times: 1.25, events: 1_500 } as const;
 
 /** Two violations of the same kind: the same family and the same check. */
@@ -41,7 +41,7 @@ export function preparedFor(prepared: Prepared, { scenario, plan, weatherSeed }:
   return { ...prepared, scenario: { ...scenario, explicit: { seed: weatherSeed, plan } }, plan: () => plan };
 }
 
-/** Where a search has come to. */
+/** A checkpoint of the search: a candidate and its failing run. */
 export interface Place {
   readonly candidate: Candidate;
   readonly found: Run;
@@ -60,12 +60,14 @@ export class Search {
   private mostEvents: number;
   private readonly watch: Watch;
   private readonly tried = new Set<string>();
-  /** What was tried in vain since the last `anew`, by what it does rather than by what comes of it. */
-  private readonly vain = new Set<string>();
+  /** Changes rejected since the last `forgetRejected`, keyed by the change and not by the resulting candidate. */
+  private readonly rejected = new Set<string>();
   private patient = false;
-  /** Whether one of the ways that had to leave something for those after it ended on its budget: more of it may find a smaller one. */
+  /** Whether a phase under `reserveBudget` ran out of budget. A larger budget may find a smaller result. */
   cutShort = false;
-  /** The protocol without the bug that was planted in it, where one was, and the protocol holds in the run that failed. */
+  /**
+   * The protocol without its planted bug. Undefined if none was planted, or if the original run is not valid without it either.
+   */
   private right: Prepared | undefined;
 
   constructor(prepared: Prepared, catalogue: Catalogue, first: Candidate, failed: Run, budget: number, watch: Watch) {
@@ -89,7 +91,10 @@ export class Search {
     return this.found!;
   }
 
-  /** Whether the budget is used up, or somebody wants what there is. The failure itself is always run again, else there is nothing to give. */
+  /**
+   * Whether the budget is used up or the search was interrupted. False until the failure is reproduced, so there is always a
+   * result.
+   */
   get over(): boolean {
     if (this.found === undefined) return false;
     return this.runs >= this.budget || this.events >= this.mostEvents || this.watch.interrupted?.() === true;
@@ -100,10 +105,10 @@ export class Search {
     // The first run is needed in any case: without it there is nothing to keep.
     if (this.found !== undefined && this.over) return false;
     const { plan, weatherSeed } = candidate;
-    // What is judged at the end is given the whole settling for what is asked last, as it was in the run that failed.
+    // The last operation must not move further past the heal: final checks need as much settle time as in the original run.
     if (this.found !== undefined && lateBy(plan) > Math.max(0, lateBy(this.candidate.plan))) return false;
     const name = nameOf(candidate);
-    // Neither what was refused nor what was left behind: a search never goes in circles.
+    // Skip every candidate that was tried before, accepted or not, so that the search cannot cycle.
     if (this.tried.has(name)) return false;
     this.tried.add(name);
     this.runs++;
@@ -116,9 +121,9 @@ export class Search {
     const { operations, faults } = this.candidate.plan;
     this.watch.progress?.(this.runs, operations.length, faults.length);
     if (!sameKind(run.violation, this.first.violation) || run.events > most) return false;
-    // A failure within what the protocol bears does not become one beyond it.
+    // A failure within the protocol's fault tolerance must stay within it.
     if (run.exceeded !== undefined && this.first.exceeded === undefined) return false;
-    // Nor does the planted bug's failure become one that has nothing to do with it.
+    // A failure caused by a planted bug must still depend on that bug.
     const without = this.withoutBug(candidate);
     if (this.found !== undefined) {
       if (sameKind(without?.violation, run.violation)) return false;
@@ -132,48 +137,48 @@ export class Search {
     return this.tried.has(nameOf(candidate));
   }
 
-  /** The candidate's run with the protocol as it should be; nothing when nobody planted a bug. Not counted: there is one to each step. */
+  /** Runs the candidate without the planted bug, if there is one. Not charged to the budget: it happens once per shrink step. */
   private withoutBug(candidate: Candidate): Run | undefined {
     if (this.right === undefined) return undefined;
     const { plan, weatherSeed } = candidate;
     return runOnce(preparedFor(this.right, candidate), weatherSeed, { plan, ...this.beating() });
   }
 
-  /** Allows so many times the events. The budget of runs stays. */
+  /** Multiplies the event budget. The run budget does not change. */
   allowEvents(times: number): void {
     this.mostEvents *= times;
   }
 
-  /** From here on every candidate is followed to its end. */
-  toTheEnd(): void {
+  /** Stops aborting long runs early, and allows earlier candidates to be tried again. */
+  allowLongRuns(): void {
     this.patient = true;
     this.tried.clear();
   }
 
   /**
-   * As `accepts`, but not when this act was in vain before: a part that was needed is needed still, as a rule, after another one has gone.
-   * `anew` forgets that.
+   * Like `accepts`, but skips a change that was rejected before: a needed part usually stays needed after another is removed.
+   * `forgetRejected` resets this.
    */
   once(act: string, candidate: Candidate): boolean {
-    if (this.vain.has(act)) return false;
+    if (this.rejected.has(act)) return false;
     if (this.accepts(candidate)) return true;
-    this.vain.add(act);
+    this.rejected.add(act);
     return false;
   }
 
-  /** Whether this was not asked since the last `anew`. */
+  /** True on the first call for this change since the last `forgetRejected`. */
   firstTime(act: string): boolean {
-    const known = this.vain.has(act);
-    this.vain.add(act);
+    const known = this.rejected.has(act);
+    this.rejected.add(act);
     return !known;
   }
 
-  /** Every act is worth a try again. */
-  anew(): void {
-    this.vain.clear();
+  /** Allows rejected changes to be tried again. */
+  forgetRejected(): void {
+    this.rejected.clear();
   }
 
-  /** Goes a way that may lead up before it leads down, perhaps from an earlier place: keeps what came of it only when that is smaller. */
+  /** Runs steps that may enlarge the candidate, optionally from an earlier checkpoint. Keeps the result only if it is smaller. */
   detour(way: () => void, from: Place = this.place): void {
     const [place, before] = [this.place, size(this)];
     this.place = from;
@@ -189,13 +194,13 @@ export class Search {
     this.found = found;
   }
 
-  /** Only so large a share of the whole budget is for this. */
+  /** Runs `way` with at most this share of the budget. */
   within<T>(share: number, way: () => T): T {
     return this.limited((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
   }
 
-  /** All that is left is for this, but for so large a share of the whole budget: what comes later can rely on that. */
-  sparing(share: number, way: () => void): void {
+  /** Runs `way` with the remaining budget, but reserves this share of the total for later phases. */
+  reserveBudget(share: number, way: () => void): void {
     this.limited(
       (whole) => Math.floor(whole * (1 - share)),
       () => {
@@ -215,7 +220,7 @@ export class Search {
     return result;
   }
 
-  /** What happened in the best candidate's run; nothing, when the budget is used up. */
+  /** The trace of the best candidate's run. Empty if the budget is used up. */
   trace(): readonly TraceRecord[] {
     if (this.over) return [];
     this.runs++;
@@ -268,10 +273,10 @@ function lateBy({ operations, healAtUs }: Plan): number {
   return (operations.at(-1)?.atUs ?? 0) - healAtUs;
 }
 
-/** Noise weighs most: nobody can see which of the messages it was that mattered. */
+/** Network noise weighs most, because it hides which messages mattered. */
 const weight = { planned: 2, node: 1, noise: 3 } as const;
 
-/** How big a story is: its parts first, then what happens in it. */
+/** The size of the best candidate: its weighted parts, with the number of events as a tie-breaker. */
 export function size({ best, run }: Search): number {
   const { scenario, plan } = best;
   const { weather } = scenario;

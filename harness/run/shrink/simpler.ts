@@ -1,13 +1,13 @@
-/** Simpler parts: faults with fewer targets or smaller numbers, one long fault in the place of several, operations that ask for less. */
+/** Simplifies parts: gives faults fewer targets or smaller numbers, merges faults, and simplifies operations. */
 
 import type { Json, PlannedFault } from "../../faults/fault.ts";
 import { clusterOf } from "../../scenario/index.ts";
 import type { Op } from "../../workloads/workload.ts";
-import { least } from "./numbers.ts";
+import { shrinkNumber } from "./numbers.ts";
 import type { Search } from "./search.ts";
 
-/** The protocol's options as the scenario has them: all at once, or one by one. */
-export function usualOptions(search: Search): void {
+/** Resets the protocol's options to the scenario's values: all at once, or one by one. */
+export function resetOptions(search: Search): void {
   const { options, ...usual } = search.best.plan;
   if (options === undefined || search.accepts({ ...search.best, plan: usual })) return;
   for (const [name, value] of Object.entries(search.best.scenario.options)) {
@@ -29,12 +29,12 @@ export function simplerFaults(search: Search): void {
     }
     const { forUs } = search.fault(id)!;
     if (forUs !== undefined && search.firstTime(`less of ${id}`))
-      least(search, forUs, 1_000, (us) => search.withFault({ ...search.fault(id)!, forUs: us }));
+      shrinkNumber(search, forUs, 1_000, (us) => search.withFault({ ...search.fault(id)!, forUs: us }));
   }
 }
 
-/** Faults of one word become one that lasts from the first one's begin to the last one's end. */
-export function merged(search: Search): void {
+/** Merges faults of the same type into one that spans them all. */
+export function mergeFaults(search: Search): void {
   for (let again = true; again; ) {
     again = false;
     const { faults } = search.best.plan;
@@ -56,8 +56,8 @@ function mergeable(first: PlannedFault, second: PlannedFault): boolean {
   return first.fault === second.fault && first.atUs <= second.atUs && timed(first) && timed(second);
 }
 
-/** Faults that last until the heal, and from the beginning: what does not hang on a moment survives more changes around it. */
-export function wider(search: Search): void {
+/** Extends faults to start earlier and last until the heal. A failure that needs no exact timing survives more changes. */
+export function widenFaults(search: Search): void {
   for (const { id } of search.best.plan.faults) {
     const { forUs, moment, atUs } = search.fault(id)!;
     if (forUs === undefined || moment !== undefined) continue;
@@ -68,11 +68,13 @@ export function wider(search: Search): void {
   }
 }
 
-/** Of those that a fault may wait for, the first few are tried. */
+/** Only occurrences of a moment below this number are tried. */
 const laterThanSoon = 4;
 
-/** A fault that waits for the second of its kind may wait for the first one, when nobody asks for what leads to that. */
-export function sooner(search: Search): void {
+/**
+ * Moves a fault to an earlier occurrence of its moment, and removes an operation that may have caused an occurrence before it.
+ */
+export function triggerFaultsEarlier(search: Search): void {
   for (const { id } of search.best.plan.faults) {
     const { moment } = search.fault(id)!;
     if (moment === undefined) continue;
@@ -81,7 +83,7 @@ export function sooner(search: Search): void {
       const found = search.best.plan.operations.some((gone) => {
         const operations = search.best.plan.operations.filter((operation) => operation !== gone);
         const { plan } = search.withFault(fault);
-        // What the second was asked for ends later than what the first one was asked for: the heal may have to come sooner.
+        // With one operation less the work ends earlier, so the heal may have to be earlier too.
         const lastUs = operations.at(-1)?.atUs ?? 0;
         return [plan.healAtUs, Math.ceil((plan.healAtUs + lastUs) / 2)].some((healAtUs) =>
           search.accepts(search.with({ ...plan, operations, healAtUs })),
@@ -100,7 +102,7 @@ export function simplerOperations(search: Search): void {
   plainNames(search);
 }
 
-/** The texts and numbers that operations speak of (keys, values): fewer different ones, and numbers from 1 on. */
+/** Simplifies the keys and values of operations: uses fewer distinct strings, and renumbers integers from 1. */
 function plainNames(search: Search): void {
   const names = [...new Set(search.best.plan.operations.flatMap(({ op }) => Object.keys(op)))].filter((name) => name !== "f");
   for (const name of names) {

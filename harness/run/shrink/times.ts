@@ -1,25 +1,22 @@
-/** Times: nothing waits longer than it must, crashes fall where they fell, and numbers are round. */
+/** Shrinks times: removes idle time, pins crashes to their exact place, and rounds numbers. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
-import { least, round } from "./numbers.ts";
+import { round, shrinkNumber } from "./numbers.ts";
 import type { Candidate, Search } from "./search.ts";
 
-/** A crash between two effects falls where chance put it: from here on it is written where that was. */
+/** Writes the randomly chosen place of each crash between two effects into the plan. */
 export function pinCrashes(search: Search): void {
   // One that waits for a named moment is exact already.
-  pinned(search, ({ moment }) => moment === undefined);
+  pinMatchingCrashes(search, ({ moment }) => moment === undefined);
 }
 
-/**
- * A crash at the nth effect of its node: written where that was, as it counts all that came before, and would fall elsewhere
- * as soon as any of that is taken away.
- */
-export function unnumbered(search: Search): void {
-  pinned(search, ({ moment }) => moment?.what === "effect");
+/** Pins crashes at a node's nth effect to their place in a handler. Otherwise removing any earlier effect would move them. */
+export function pinNumberedCrashes(search: Search): void {
+  pinMatchingCrashes(search, ({ moment }) => moment?.what === "effect");
 }
 
-function pinned(search: Search, meant: (fault: PlannedFault) => boolean): void {
+function pinMatchingCrashes(search: Search, meant: (fault: PlannedFault) => boolean): void {
   const pinOf = ({ fault }: PlannedFault) => search.prepared.faults.get(fault)!.pin;
   if (!search.best.plan.faults.some((fault) => meant(fault) && pinOf(fault) !== undefined)) return;
   for (const record of search.trace()) {
@@ -55,8 +52,8 @@ export function pinTimes(search: Search): void {
   }
 }
 
-/** Takes out time in which nothing is planned, as long as less happens then: all that comes later comes earlier. */
-export function earlier(search: Search): void {
+/** Shortens gaps in the plan by moving later parts earlier, if that reduces the number of events. */
+export function removeIdleTime(search: Search): void {
   for (let i = momentsOf(search.best.plan).length - 1; i >= 0; i--) {
     for (const share of [1, 2, 4]) {
       const moments = momentsOf(search.best.plan);
@@ -69,11 +66,11 @@ export function earlier(search: Search): void {
   }
 }
 
-/** What a crash takes from the disk is drawn by its millisecond. So many of them are as many draws. */
+/** How many consecutive milliseconds to try for a crash. The writes that it loses are drawn per millisecond. */
 const draws = 4;
 
-/** Faults at an earlier moment, one at which something happened, as long as less happens then: by halves, as far as that leads. */
-export function toMoments(search: Search): void {
+/** Moves each fault to the time of an earlier event, by binary search, if that reduces the number of events. */
+export function moveFaultsEarlier(search: Search): void {
   for (const { id, fault, moment } of search.best.plan.faults) {
     if (moment !== undefined) continue;
     const count = search.prepared.faults.get(fault)!.pin === undefined ? 1 : draws;
@@ -83,7 +80,7 @@ export function toMoments(search: Search): void {
     while (low < high) {
       const middle = (low + high) >> 1;
       const { events } = search.run;
-      // Just behind it: what happens at the same time has happened by then.
+      // Start just after the event, so that all events with the same time come first.
       const near = Array.from({ length: count }, (_, i) => ({ ...search.fault(id)!, atUs: moments[middle]! + 1 + i * 1_000 }));
       if (near.some((fault) => search.accepts(search.withFault(fault), events - 1))) high = middle;
       else low = middle + 1;
@@ -91,8 +88,8 @@ export function toMoments(search: Search): void {
   }
 }
 
-/** Nothing is asked after a heal that comes only when all is over. */
-function noHeal(search: Search): void {
+/** Moves the heal past the violation, so that the run ends before the requests that follow a heal. */
+function postponeHeal(search: Search): void {
   const { events, violation } = search.run;
   const healAtUs = violation!.atUs + 1_000;
   if (healAtUs > search.best.plan.healAtUs) search.accepts(search.with({ healAtUs }), events - 1);
@@ -103,7 +100,7 @@ function momentsOf({ operations, faults, healAtUs }: Plan): number[] {
   return [...new Set([...operations.map(({ atUs }) => atUs), ...begins, healAtUs])].sort((a, b) => a - b);
 }
 
-/** What is planned at or after `fromUs`, `byUs` earlier; a fault that lasts beyond that is so much shorter. */
+/** Moves everything at or after `fromUs` earlier by `byUs`. A fault that spans `fromUs` is shortened by the same amount. */
 function shifted({ operations, faults, healAtUs }: Plan, fromUs: number, byUs: number): Plan {
   const moved = (us: number): number => (us >= fromUs ? us - byUs : us);
   return {
@@ -118,19 +115,19 @@ function shifted({ operations, faults, healAtUs }: Plan, fromUs: number, byUs: n
   };
 }
 
-/** Nothing lasts longer than it must, and times are round. */
-export function tidy(search: Search): void {
+/** Minimises the heal time and the occurrence numbers of moments, and rounds all times. */
+export function tidyTimes(search: Search): void {
   const { events } = search.run;
   const healed = (healAtUs: number): Candidate => search.with({ healAtUs });
-  for (const step of [1_000_000, 10_000]) least(search, search.best.plan.healAtUs, step, healed, step, events);
+  for (const step of [1_000_000, 10_000]) shrinkNumber(search, search.best.plan.healAtUs, step, healed, step, events);
   for (const { id } of search.best.plan.faults) {
     const { moment, atUs, forUs } = search.fault(id)!;
     if (moment === undefined) round(search, atUs, (us) => search.withFault({ ...search.fault(id)!, atUs: us }));
-    else least(search, moment.nth, 1, (nth) => search.withFault({ ...search.fault(id)!, moment: { ...moment, nth } }), 1);
+    else shrinkNumber(search, moment.nth, 1, (nth) => search.withFault({ ...search.fault(id)!, moment: { ...moment, nth } }), 1);
     if (forUs !== undefined) round(search, forUs, (us) => search.withFault({ ...search.fault(id)!, forUs: us }));
   }
   for (const { id } of search.best.plan.operations)
     round(search, search.operation(id)!.atUs, (atUs) => search.withOperation({ ...search.operation(id)!, atUs }));
-  noHeal(search);
+  postponeHeal(search);
   round(search, search.best.plan.healAtUs, (healAtUs) => search.with({ healAtUs }));
 }

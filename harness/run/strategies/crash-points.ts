@@ -1,9 +1,9 @@
 /**
  * Crashes a node before each effect of a run, one effect in each run. One of each kind comes first.
  *
- * Half of these runs crash where a node has already told others what may not be on its disk. This finds nodes that answer too early. When a
- * kind is tried again, those who were told are also cut off. Other runs repeat a request after the crash (rivals.ts, comebacks.ts), to find
- * what was never written. Every third run also keeps the crashes of the scenario.
+ * Half of these runs crash a node after it has sent state that may not be durable. This finds nodes that answer too early. When a
+ * kind is tried again, the receivers are also cut off. Other runs repeat a request after the crash (rivals.ts, comebacks.ts), to
+ * find state that was never written. Every third run also keeps the crashes of the scenario.
  */
 
 import type { NodeId } from "../../protocol.ts";
@@ -18,10 +18,10 @@ import type { Site, Strategy } from "./strategy.ts";
 /** What the crash of each run is called. */
 const crashPointName = "point";
 
-/** Seeds that share their plan and their weather: so many points of one run are tried before it is the turn of the next run. */
+/** The number of consecutive seeds that share a base plan and its randomness. Each tries another crash point. */
 export const pointsOfARun = 1_000;
 
-/** One way in which a run may differ from its base; none when that cannot be made of it. */
+/** Builds one variation of the base plan. Returns undefined if that is not possible. */
 type Trial = (id: string, chance: Chance, seed: number) => Plan | undefined;
 
 export const crashPoints: Strategy = (site) => {
@@ -37,13 +37,13 @@ export const crashPoints: Strategy = (site) => {
     }
     const index = (((seed - 1) % pointsOfARun) + pointsOfARun) % pointsOfARun;
     const third = Math.floor(index / 3);
-    // Mostly with no other crash, so that it is this one that is found; else with the scenario's own, for what takes several.
+    // Two runs in three have no other crash, to isolate this one. The third keeps the scenario's, for bugs that need several.
     const [order, nth] = index % 3 === 2 ? [orders[1]!, third] : [orders[0]!, index - third];
     return order[nth % order.length]?.(`${crashPointName}.${index + 1}`, chance, seed) ?? plan;
   };
 };
 
-/** By turns; exposed points over and over, and all only where a fault of the scenario may fall. */
+/** Interleaves the kinds of trials, and repeats exposed points. Only nodes that the scenario may crash are used. */
 function trials(site: Site, base: Plan, seed: number, others: boolean, chance: Chance): readonly Trial[] {
   const recorder = new Recorder();
   site.dry(seed, base, recorder.scout);
@@ -52,7 +52,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
     if (!fall.has(node)) fall.set(node, briefest(site, node, chance) !== undefined);
     return fall.get(node)!;
   };
-  // Nothing falls any more once everything has healed.
+  // No node crashes after the heal.
   const points = recorder.points.filter((point) => !point.idle && point.atUs < base.healAtUs && may(point));
   const inputs = recorder.inputs.filter((input) => input.atUs < base.healAtUs && may(input));
   const told = byKind(
@@ -87,7 +87,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
     const exposed = told[i % told.length];
     if (exposed !== undefined) falls({ ...exposed, again: exposed.again || i >= told.length });
     safe.slice(i, i + 1).forEach(falls);
-    // What else goes wrong there leaves less of what was meant.
+    // The scenario's own crashes would disturb the trials below.
     if (others) continue;
     asks(i % 3 === 2 ? alone[Math.floor(i / 3) % alone.length] : rivals[(i - Math.floor(i / 3)) % rivals.length]);
     const half = i >> 1;
@@ -99,7 +99,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
   return order;
 }
 
-/** Dry runs for one run: a rival does not always come of what was drawn for it. */
+/** The maximum number of dry runs per trial. The drawn faults do not always provoke a rival. */
 const attempts = 2;
 
 function contested(site: Site, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {
@@ -110,7 +110,7 @@ function contested(site: Site, base: Plan, seed: number, both: Rivalry, id: stri
   return comeback(site, base, both.input, id, chance);
 }
 
-/** A crash there, the first of its kind alone, the others with something beside. */
+/** Adds a crash at this point, and a second fault if its kind was tried before. */
 function crashing(site: Site, base: Plan, point: CrashPoint, again: boolean, id: string, chance: Chance): Plan | undefined {
   const fall = again && chance.odds(point.exposed ? 80 : 50) ? briefCrashAt : crashAt;
   const crash = fall(site, point, id, chance);
@@ -119,7 +119,7 @@ function crashing(site: Site, base: Plan, point: CrashPoint, again: boolean, id:
   return { ...base, faults: [...(other === undefined ? [] : [other]), crash, ...base.faults] };
 }
 
-/** Whose turn it is, and whether one of its kind has had one. */
+/** An item to try, and whether one of its kind was tried before. */
 interface Turn<T> {
   readonly one: T;
   readonly again: boolean;

@@ -12,18 +12,18 @@ import type { Site } from "./strategy.ts";
 /** Before which effect of a node a crash may fall. */
 export interface CrashPoint {
   readonly node: NodeId;
-  /** How-manieth effect of this node, from 1, as moments count them. */
+  /** The number of the effect on this node, from 1, as moments count it. */
   readonly nth: number;
-  /** Points of one kind: between the same two effects of the same handler, which has done no other things before. */
+  /** Equal for points between the same two effects of the same handler, with the same kinds of effects before them. */
   readonly kind: string;
-  /** A crash before the next effect of this handler comes to the same: between them nothing is told or written. */
+  /** A crash before the handler's next effect is equivalent: nothing is sent or written in between. */
   readonly idle: boolean;
-  /** Something has been told that need not be on the disk: it is not synced, or this handler goes on to write. */
+  /** The node has sent a message whose state may not be durable: a write is unsynced, or the handler writes later. */
   readonly exposed: boolean;
   readonly atUs: number;
   /** Writes that no sync has covered there. */
   readonly unsynced: number;
-  /** The servers that this handler has told something before. */
+  /** The servers to which this handler has already sent a message. */
   readonly told: readonly NodeId[];
 }
 
@@ -31,7 +31,7 @@ export interface CrashPoint {
 export interface Sent {
   readonly from: NodeId;
   readonly to: NodeId;
-  /** Its type, and how-manieth of them the sender sent. */
+  /** The message type. `nth` counts the sender's messages of that type. */
   readonly type: string;
   readonly nth: number;
 }
@@ -40,7 +40,7 @@ export interface Sent {
 export interface Sending {
   readonly from: NodeId;
   readonly nth: number;
-  /** The first message of the same handler: with it began what was told to all. */
+  /** The effect number of the handler's first send, where a broadcast begins. */
   readonly first: number;
   readonly atUs: number;
 }
@@ -50,9 +50,9 @@ export interface Input {
   readonly node: NodeId;
   readonly handler: string;
   readonly atUs: number;
-  /** Inputs of one kind: of one handler that did the same. */
+  /** Equal for inputs with the same handler and the same sequence of effects. */
   readonly kind: string;
-  /** An operation of the workload: whatever order those come in is right. */
+  /** Whether it is a workload operation. Those may arrive in any order. */
   readonly isRequest: boolean;
   readonly writes: boolean;
   readonly sending: Sending | undefined;
@@ -60,7 +60,7 @@ export interface Input {
   readonly points: readonly CrashPoint[];
 }
 
-/** Writes down every effect of a run; what happens at boot is before any fault can begin. */
+/** Records every effect of a run, except those of the first boot, which precede all faults. */
 export class Recorder {
   readonly points: CrashPoint[] = [];
   readonly sent: Sent[] = [];
@@ -71,7 +71,7 @@ export class Recorder {
   private readonly booted = new Set<NodeId>();
   private readonly counts = new Map<NodeId, number>();
   private readonly sends = new Map<string, number>();
-  /** Who has written since its last sync, and whether it has told anybody anything since. */
+  /** The nodes with unsynced writes. "told": the node has sent a message since such a write. */
   private readonly unsynced = new Map<NodeId, "written" | "told">();
 
   readonly scout: Scout = (node, handler, { count, kinds, subjects, details, numbers }, { atUs, subject }) => {
@@ -137,14 +137,14 @@ export class Recorder {
       if (to !== node.id) told.push(to);
       const type = names[i]!.slice("send ".length);
       const key = `${node.id}\n${type}`;
-      const manieth = (this.sends.get(key) ?? 0) + 1;
-      this.sends.set(key, manieth);
-      this.sent.push({ from: node.id, to, type, nth: manieth });
+      const sequence = (this.sends.get(key) ?? 0) + 1;
+      this.sends.set(key, sequence);
+      this.sent.push({ from: node.id, to, type, nth: sequence });
     }
   };
 }
 
-/** A crash of this node as one of these items would draw it, if there is one; never with an empty disk, nor at a place of its own. */
+/** Draws a crash of this node from one of the items, if possible. It never wipes the disk or specifies its own crash point. */
 function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, chance: Chance): Drawn | undefined {
   for (const item of items) {
     for (let i = 0; i < 40; i++) {
@@ -180,18 +180,18 @@ export function holds(site: Site): readonly FaultItem[] {
   return repeated(site, ({ holdsLinks }) => holdsLinks === true);
 }
 
-/** Items of faults that come repeatedly and do this. */
+/** The repeating fault items whose traits satisfy `does`. */
 export function repeated({ scenario, traits }: Site, does: (traits: Traits) => boolean): readonly FaultItem[] {
   return scenario.faults.filter(({ fault, when }) => "every" in when && does(traits(fault)));
 }
 
-/** The node falls just before this effect. */
+/** Crashes the node just before this effect. */
 export function crashAt(site: Site, point: CrashPoint, id: string, chance: Chance): PlannedFault | undefined {
   const drawn = crashOf(site, crashItems(site), point.node, chance);
   return drawn === undefined ? undefined : { id, ...begins(point), ...drawn };
 }
 
-/** The same, and it is back as soon as the shortest of some draws says: the others have had little time to go on without it. */
+/** Like `crashAt`, with a short downtime, so that the other nodes make little progress meanwhile. */
 export function briefCrashAt(site: Site, point: CrashPoint, id: string, chance: Chance): PlannedFault | undefined {
   const drawn = briefest(site, point.node, chance);
   return drawn === undefined ? undefined : { id, ...begins(point), ...drawn };
@@ -209,16 +209,16 @@ export function briefest(site: Site, node: NodeId, chance: Chance): Drawn | unde
 
 const briefDraws = 4;
 
-/** Faults by which a node learns late of what others send it, and those by which it is out of reach for a while in any way. */
+/** `isLate`: faults that delay messages. `isAway`: faults that make a node unreachable for a while in any way. */
 const isLate = ({ delaysMessages }: Traits): boolean => delaysMessages === true;
 const isAway = (traits: Traits): boolean => isLate(traits) || isCrash(traits) || traits.isolatesNode === true;
 
 /**
- * Another fault of the scenario, from this point on: whoever has been told something there is out of reach of the node that falls, if
- * the scenario has a fault for that; else it is any of them.
+ * Draws a second fault from the scenario that begins at this point. Prefers one that separates the crashing node from a receiver
+ * of its messages.
  */
 export function beside(site: Site, point: CrashPoint, chance: Chance): PlannedFault | undefined {
-  // What is told and forgotten shows best while it is under way, and the one who told it is back.
+  // Lost state shows best if the message is still in flight when its sender has restarted.
   const items = repeated(site, chance.odds(point.exposed ? 80 : 50) ? isLate : isAway);
   const { source } = site;
   let any: PlannedFault | undefined;
@@ -235,7 +235,7 @@ export function beside(site: Site, point: CrashPoint, chance: Chance): PlannedFa
   return any;
 }
 
-/** It counts as its item's, before the first one that the item's own plan holds. */
+/** The fault counts as occurrence 0 of its item, before the planned ones. */
 function besideId(item: string): string {
   return `${item}.0`;
 }
@@ -244,7 +244,7 @@ function isOnly({ nodes }: Params, node: NodeId): boolean {
   return Array.isArray(nodes) && nodes.length === 1 && nodes[0] === node;
 }
 
-/** Whether they stand on two sides of it. */
+/** Whether the fault separates the two nodes. */
 function parts(params: Params, one: NodeId, other: NodeId): boolean {
   const { nodes, groups } = params;
   if (Array.isArray(nodes)) return nodes.includes(one) && !nodes.includes(other);

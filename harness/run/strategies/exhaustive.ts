@@ -11,7 +11,7 @@ import { Chance } from "./chance.ts";
 import { crashAt, holds, Recorder, type Sent, withoutRepeated } from "./deviations.ts";
 import type { Site, Transform } from "./strategy.ts";
 
-/** What the deviations of a run are called, with a number behind. */
+/** The id prefix of a run's deviations. */
 const deviationName = "deviation";
 
 export interface Exhaustive {
@@ -47,10 +47,12 @@ function deviations(site: Site, base: Plan): readonly PlannedFault[] {
   return [...crashes, ...late].filter((fault) => fault !== undefined).map((fault, i) => ({ ...fault, id: id(i) }));
 }
 
-/** The seed whose weather all schedules share. */
+/** The seed whose randomness all schedules share. */
 export const exhaustiveRoot = 1;
 
-/** The link is held just before the message is sent, as a hold of the scenario would; else the weather is as slow as it gets. */
+/**
+ * Holds the link just before the send if the scenario has a hold. Otherwise the message is as slow as the latency range allows.
+ */
 function heldUp(site: Site, { from, to, type, nth }: Sent, chance: Chance): PlannedFault | undefined {
   if (from === to) return undefined;
   const { scenario, source } = site;
@@ -68,7 +70,7 @@ function heldUp(site: Site, { from, to, type, nth }: Sent, chance: Chance): Plan
   return { id: "", fault: "hold", ...begins, ...(forUs === undefined ? {} : { forUs }), params: { links } };
 }
 
-/** n over k, exactly as long as anybody could wait for so many runs. */
+/** The binomial coefficient. It is exact for any feasible number of runs. */
 function choose(n: number, k: number): number {
   let all = 1;
   for (let i = 1; i <= k; i++) all = (all * (n - k + i)) / i;

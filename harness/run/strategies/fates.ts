@@ -10,18 +10,18 @@ import { withFaults } from "./groups.ts";
 import { drawMoment } from "./profile.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
-/** What the items of this strategy are called, with a number behind. */
+/** The id prefix of the faults that this strategy adds. */
 const fateName = "fate";
 
-/** A message's moment is over when it has been sent: what lies on its links lasts no longer. */
+/** The duration of a link fault that is meant for a single send. */
 const momentUs = 1;
 const allPpm = 1_000_000;
 const leastLateUs = 1_000;
 
-/** So many messages a run: some meet nothing that is ever sent. */
+/** The number of messages targeted per run. Some of them are never sent. */
 const messages = 40;
 
-/** Only what may happen to a message here anyway: by the weather, or while a link is held. */
+/** Only fates that the scenario already allows, through its network conditions or a hold. */
 type Word = "held up" | "slow" | "twice" | "lost";
 
 export const fates: Strategy = (site) => (plan, chance) => {
@@ -46,7 +46,7 @@ export const fates: Strategy = (site) => (plan, chance) => {
 
 function wordsOf({ weather }: Scenario, held: readonly FaultItem[]): readonly Word[] {
   const words: Word[] = [];
-  // An old message in a new time finds most.
+  // Double weight: stale messages find the most bugs.
   if (held.length > 0) words.push("held up", "held up");
   if (weather.latency.kind !== "constant") words.push("slow");
   if (weather.duplicatePpm > 0) words.push("twice");
@@ -74,7 +74,7 @@ function fateOf(
   return { fault: "loss", params: { links, ppm: allPpm } };
 }
 
-/** As late as what is sent during a hold of these links can be, while all else goes on. */
+/** Delays one message as a hold of these links could, without delaying the others. */
 function heldUp(site: Site, by: NodeId, item: FaultItem, chance: Chance): ReturnType<typeof fateOf> {
   const extraUs = latenessUs(site, item, chance);
   if (extraUs === undefined) return undefined;
@@ -85,7 +85,7 @@ function heldUp(site: Site, by: NodeId, item: FaultItem, chance: Chance): Return
   return undefined;
 }
 
-/** What comes at the beginning of a hold waits for all of it, what comes near its end hardly at all. */
+/** Draws a delay as a share of a hold's duration, because a message may arrive at any time during the hold. */
 function latenessUs({ source }: Site, { id }: FaultItem, chance: Chance): number | undefined {
   const mostUs = source.lasting(chance.next, id);
   if (mostUs === undefined) return undefined;
@@ -93,7 +93,7 @@ function latenessUs({ source }: Site, { id }: FaultItem, chance: Chance): number
   return Math.max(leastLateUs, Math.floor((mostUs * chance.between(least, most)) / 100));
 }
 
-/** Whether links of a plan may be some on which this node sends. */
+/** Whether a fault's parameters may cover a link on which this node sends. */
 function mayMeet({ links, nodes, direction }: Params, by: NodeId): boolean {
   if (Array.isArray(links)) return links.some((link: string) => link.startsWith(`${by} `));
   return direction === "in" || !Array.isArray(nodes) || nodes.includes(by);

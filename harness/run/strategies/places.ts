@@ -34,11 +34,11 @@ function place(site: Site, profile: Profile, group: Group, fault: PlannedFault, 
   if (site.traits(fault.fault).stopsNode !== "once") return begins(site, profile, fault, chance);
   const { where } = fault.params;
   if (where === undefined) return crashes(site, profile, group, fault, chance);
-  // Whoever wrote an exact place has placed it.
+  // Keep an exact place that the scenario specifies.
   return typeof where === "string" ? cutShort(site, profile, group, fault, chance) : fault;
 }
 
-/** What lies on a network, and a pause, may begin at anything that happens anywhere. */
+/** Starts a network fault or a pause at any event on any node. */
 function begins({ scenario }: Site, profile: Profile, fault: PlannedFault, chance: Chance): PlannedFault {
   const servers = new Set(scenario.servers.map(({ id }) => id));
   const kinds = profile.kinds.filter(({ at }) => [...at.keys()].some((node) => servers.has(node)));
@@ -46,7 +46,7 @@ function begins({ scenario }: Site, profile: Profile, fault: PlannedFault, chanc
   const kind = chance.pick(kinds);
   const place = kind.what === "receive" || kind.what === "timer" ? "before" : chance.pick(["when", "before"] as const);
   const targets = nodesOf(fault.params);
-  // At its own doing, or at anybody's.
+  // The trigger is an event of the fault's target, or of any node.
   const own =
     targets !== undefined && targets.length === 1 && kind.at.has(targets[0]!) && chance.odds(50) ? targets[0]! : undefined;
   const by = own ?? chance.pick([...kind.at.keys()]);
@@ -56,7 +56,7 @@ function begins({ scenario }: Site, profile: Profile, fault: PlannedFault, chanc
 /** A crash between events: just before a message is received, or a timer fires. */
 function crashes(site: Site, profile: Profile, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
   const kinds = profile.kinds.filter(({ what }) => what === "receive" || what === "timer");
-  const { kind, params, by } = aimed(site, group, fault, kinds, chance);
+  const { kind, params, by } = chooseTarget(site, group, fault, kinds, chance);
   if (kind === undefined) return fault;
   return at({ ...fault, params }, drawMoment("before", kind, by, profile.runs, chance));
 }
@@ -72,7 +72,7 @@ function cutShort(site: Site, profile: Profile, group: Group, fault: PlannedFaul
           ? ["send", "reply"]
           : ["write", "sync", "send", "reply", "fact"];
     const kinds = profile.kinds.filter(({ what }) => words.includes(what));
-    const { kind, params, by } = aimed(site, group, fault, kinds, chance);
+    const { kind, params, by } = chooseTarget(site, group, fault, kinds, chance);
     if (kind === undefined) return fault;
     const { where: _, ...plain } = params;
     return at({ ...fault, params: plain }, drawMoment(chance.pick(["before", "after"] as const), kind, by, profile.runs, chance));
@@ -85,7 +85,7 @@ function cutShort(site: Site, profile: Profile, group: Group, fault: PlannedFaul
     kind: cut,
     params,
     by,
-  } = aimed(
+  } = chooseTarget(
     site,
     group,
     fault,
@@ -94,20 +94,20 @@ function cutShort(site: Site, profile: Profile, group: Group, fault: PlannedFaul
   );
   if (cut === undefined) return fault;
   const exact = { ...fault, params: { ...params, where: { handler: cut.handler, after: cut.after } } };
-  const trigger = comingOf(cut, profile);
+  const trigger = findTrigger(cut, profile);
   return trigger === undefined ? exact : at(exact, drawMoment("before", trigger, by, profile.runs, chance));
 }
 
-/** The coming of what this handler handles. */
-function comingOf({ handler }: Cut, { kinds }: Profile): Kind | undefined {
+/** The kind of event that triggers this handler. */
+function findTrigger({ handler }: Cut, { kinds }: Profile): Kind | undefined {
   const [first, name] = handler.split(" ") as [string, string | undefined];
   if (first === "message") return kinds.find((kind) => kind.what === "receive" && kind.name === name);
   if (first === "timer") return kinds.find((kind) => kind.what === "timer" && kind.name === name);
   return kinds.find((kind) => kind.what === "receive" && kind.name === handler);
 }
 
-/** A kind of moment, and a target at which it comes: the fault's own target, or another one that its item allows. */
-function aimed<K extends { readonly at: ReadonlyMap<NodeId, number> }>(
+/** Draws a kind of moment and a node where it occurs: the fault's target, or another one that its item allows. */
+function chooseTarget<K extends { readonly at: ReadonlyMap<NodeId, number> }>(
   { source }: Site,
   { item }: Group,
   fault: PlannedFault,

@@ -15,21 +15,21 @@ import { begins, briefest, crashAt, type Drawn, holds, type Input, Recorder, typ
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
-/** What brings a rival about is called so, with a number behind. */
+/** The id prefix of faults that provoke a rival message. */
 const rivalName = "rival";
 
-/** Of a message whose sender is known. */
+/** An input whose sender is known. */
 type Asked = Input & { readonly sending: Sending };
 
 /** An input that made its node write, and another one that may come in its place. */
 export interface Rivalry {
   readonly kind: string;
   readonly input: Asked;
-  /** Absent: somebody may ask who does not hear of it. */
+  /** If absent, the sender is isolated so that another node may send a rival message. */
   readonly rival?: Asked;
 }
 
-/** So many rivals of one input, the nearest ones. */
+/** The maximum number of rivals per input. The nearest in time are kept. */
 const mostRivals = 3;
 
 export function rivalries(site: Site, inputs: readonly Input[]): readonly Rivalry[] {
@@ -65,7 +65,7 @@ function isAsked(input: Input): input is Asked {
   return input.sending !== undefined && !input.isRequest;
 }
 
-/** Two ask the same node the same. */
+/** Whether two different senders sent the same type of message to the same node. */
 function areRivals(one: Asked, other: Asked): boolean {
   return one.node === other.node && one.handler === other.handler && one.sending.from !== other.sending.from;
 }
@@ -74,23 +74,25 @@ function inOrder(one: Asked, other: Asked): readonly [Asked, Asked] {
   return one.atUs < other.atUs ? [one, other] : [other, one];
 }
 
-/** A plan in which both ask, with the crash between the two; none when it did not come to that. */
+/** A plan with a crash between two rival messages. Undefined if that could not be arranged. */
 export function rivalry(site: Site, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {
   const drawn = briefest(site, both.input.node, chance);
   if (drawn?.forUs === undefined) return undefined;
   const { forUs } = drawn;
-  const nudges = nudged(site, both, forUs, chance).map((fault, i): PlannedFault => ({ id: `${rivalName}.${i + 1}`, ...fault }));
+  const nudges = drawNudges(site, both, forUs, chance).map(
+    (fault, i): PlannedFault => ({ id: `${rivalName}.${i + 1}`, ...fault }),
+  );
   const plan = withFaults(base, [...nudges, ...base.faults]);
-  const between = chosen(site, plan, seed, both, forUs, chance);
+  const between = choosePair(site, plan, seed, both, forUs, chance);
   if (between === undefined) return undefined;
-  return { ...plan, faults: [falls(site, between, { ...drawn, forUs }, id, chance), ...plan.faults] };
+  return { ...plan, faults: [placeCrash(site, between, { ...drawn, forUs }, id, chance), ...plan.faults] };
 }
 
-/** How long after the first of the two somebody may still ask who does not know of it. */
+/** How long after the original messages a rival may still arrive. */
 const nearUs = 1_000_000;
 
-/** Two that ask one after the other in this run, with time for a crash between them: those that were meant, if they do. */
-function chosen(
+/** Finds two rival messages in a dry run, with time for a crash between them. Prefers the intended pair. */
+function choosePair(
   site: Site,
   plan: Plan,
   seed: number,
@@ -122,8 +124,11 @@ function isSame({ sending: one }: Asked, { sending: other }: Asked): boolean {
   return one.from === other.from && one.nth === other.nth;
 }
 
-/** Where something was told too early, mostly there; else once the first has been handled, or as late as it can be back in time. */
-function falls(
+/**
+ * Places the crash, usually at an exposed point if there is one. Otherwise it comes right after the first message, or as late as
+ * allows a restart before the second.
+ */
+function placeCrash(
   site: Site,
   [first, second]: readonly [Asked, Asked],
   drawn: Drawn & { readonly forUs: number },
@@ -139,20 +144,20 @@ function falls(
 /** A fault without its name. */
 type Nudge = Omit<PlannedFault, "id">;
 
-/** A message's moment is over when it has been sent: what lies on its links lasts no longer. */
+/** The duration of a link fault that is meant for a single send. */
 const momentUs = 1;
 const allPpm = 1_000_000;
 
-function nudged(site: Site, { input, rival }: Rivalry, forUs: number, chance: Chance): readonly Nudge[] {
-  const answers = quick(site, input, chance);
-  if (rival === undefined) return [...alone(site, input, chance), ...answers];
+function drawNudges(site: Site, { input, rival }: Rivalry, forUs: number, chance: Chance): readonly Nudge[] {
+  const answers = speedUpLinks(site, input, chance);
+  if (rival === undefined) return [...isolateSender(site, input, chance), ...answers];
   const [elder, younger] = inOrder(input, rival);
-  const unheard = [input, younger].flatMap((one) => (chance.odds(50) ? alone(site, one, chance) : []));
-  return [...turned(site, elder, younger, forUs, chance), ...unheard, ...answers];
+  const unheard = [input, younger].flatMap((one) => (chance.odds(50) ? isolateSender(site, one, chance) : []));
+  return [...swapArrivals(site, elder, younger, forUs, chance), ...unheard, ...answers];
 }
 
-/** So that the younger one comes first, and the elder one when the node is back. */
-function turned(site: Site, elder: Asked, younger: Asked, forUs: number, chance: Chance): readonly Nudge[] {
+/** Faults that make the later message arrive first, and the earlier one after the restart. */
+function swapArrivals(site: Site, elder: Asked, younger: Asked, forUs: number, chance: Chance): readonly Nudge[] {
   const { weather } = site.scenario;
   const one = ({ sending, node }: Asked, fault: string, params: Params): Nudge => ({
     fault,
@@ -163,7 +168,7 @@ function turned(site: Site, elder: Asked, younger: Asked, forUs: number, chance:
   const mostUs = heldUs(site, elder.sending.from, elder.node, chance) ?? 0;
   const extraUs = younger.atUs - elder.sending.atUs + forUs + chance.between(1_000, 50_000);
   if (extraUs <= mostUs && chance.odds(80)) {
-    // A copy takes nothing away, so all else comes as it did.
+    // A duplicate leaves the original in place, so the rest of the run stays the same.
     return weather.duplicatePpm > 0 && chance.odds(60)
       ? [one(elder, "duplicate", { ppm: allPpm, copies: 1, lateUs: extraUs })]
       : [one(elder, "slow-lane", { ppm: allPpm, extraUs: chance.between(extraUs, Math.min(mostUs, extraUs + 500_000)) })];
@@ -174,8 +179,8 @@ function turned(site: Site, elder: Asked, younger: Asked, forUs: number, chance:
   );
 }
 
-/** What goes to and from the node comes as early as it can for a while. */
-function quick({ scenario }: Site, { node, sending, atUs }: Asked, chance: Chance): readonly Nudge[] {
+/** Faults that speed up messages to and from the node for a while. */
+function speedUpLinks({ scenario }: Site, { node, sending, atUs }: Asked, chance: Chance): readonly Nudge[] {
   if (scenario.weather.latency.kind === "constant") return [];
   const others = scenario.servers.map(({ id }) => id).filter((id) => id !== node);
   const early = (links: readonly string[], fromUs: number): readonly Nudge[] =>
@@ -196,19 +201,25 @@ function quick({ scenario }: Site, { node, sending, atUs }: Asked, chance: Chanc
   ];
 }
 
-/** A server that asked is heard by no other for a while; nor by this one, once it has asked. */
-function alone(site: Site, { node, atUs, sending: { from, first } }: Asked, chance: Chance): readonly Nudge[] {
+/** Delays the sender's messages to the other servers, and sometimes its later messages to this receiver too. */
+function isolateSender(site: Site, { node, atUs, sending: { from, first } }: Asked, chance: Chance): readonly Nudge[] {
   const servers = site.scenario.servers.map(({ id }) => id);
   if (!servers.includes(from)) return [];
   const others = servers.filter((id) => id !== from && id !== node);
   return [
-    ...unheard(site, from, others, begins({ node: from, nth: first }), chance),
-    ...(chance.odds(60) ? unheard(site, from, [node], { atUs: atUs + 1 }, chance) : []),
+    ...delayLinks(site, from, others, begins({ node: from, nth: first }), chance),
+    ...(chance.odds(60) ? delayLinks(site, from, [node], { atUs: atUs + 1 }, chance) : []),
   ];
 }
 
-/** Held where the scenario has it, else as late as the weather allows. */
-function unheard(site: Site, from: NodeId, by: readonly NodeId[], when: Pick<Nudge, "atUs">, chance: Chance): readonly Nudge[] {
+/** Holds the links if the scenario allows it. Otherwise makes them as slow as their latency range allows. */
+function delayLinks(
+  site: Site,
+  from: NodeId,
+  by: readonly NodeId[],
+  when: Pick<Nudge, "atUs">,
+  chance: Chance,
+): readonly Nudge[] {
   const { scenario } = site;
   const lie = (fault: string, nodes: readonly NodeId[], forUs: number, params: Params): readonly Nudge[] =>
     nodes.length === 0
@@ -232,19 +243,19 @@ function slowestUs({ weather: { latency } }: Scenario): number {
   }
 }
 
-/** How late what is sent on this link may be in a hold of the scenario; undefined where none would be held. */
+/** Draws a duration for which the scenario may hold this link. Undefined if no hold covers it. */
 function heldUs(site: Site, from: NodeId, to: NodeId, chance: Chance): number | undefined {
   const { scenario, source } = site;
   for (const { id } of chance.shuffled(holds(site))) {
     for (let i = 0; i < 8; i++) {
-      if (meets(scenario, source.params(chance.next, id), from, to)) return source.lasting(chance.next, id);
+      if (coversLink(scenario, source.params(chance.next, id), from, to)) return source.lasting(chance.next, id);
     }
   }
   return undefined;
 }
 
-/** Whether this link may be one of a plan's: a selector may point at any server. */
-function meets({ servers }: Scenario, { links, nodes, direction, clients }: Params, from: NodeId, to: NodeId): boolean {
+/** Whether a fault's parameters may cover this link. A selector may resolve to any server. */
+function coversLink({ servers }: Scenario, { links, nodes, direction, clients }: Params, from: NodeId, to: NodeId): boolean {
   if (Array.isArray(links)) return links.includes(formatLink({ from, to }));
   const isServer = (node: NodeId): boolean => servers.some(({ id }) => id === node);
   if (clients === false && !(isServer(from) && isServer(to))) return false;

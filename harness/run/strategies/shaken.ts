@@ -10,17 +10,17 @@ import { briefCrashAt, type CrashPoint, Recorder } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
-/** What moves the messages is called so. */
+/** The id of the fault that shifts message times. */
 const shakenName = "shaken.1";
-/** So long before the point it begins at the most, and so long it lasts. */
+/** The upper bound on the fault's duration, and on how long before the crash point it begins. */
 const nearUs = 300_000;
 
-/** Several writes are about to be synced together: any part of them may be what is left. */
+/** Whether several writes are about to be synced together. Any subset of them may survive a crash. */
 export function isLoose({ unsynced, kind }: CrashPoint): boolean {
   return unsynced > 1 && kind.endsWith("\nsync ");
 }
 
-/** The crash at such a point of a run that is a little different; none where the weather never differs. */
+/** Crashes at the matching point of a run with slightly different delays. Undefined if latency is constant. */
 export function shaken(site: Site, base: Plan, seed: number, point: CrashPoint, id: string, chance: Chance): Plan | undefined {
   const { scenario } = site;
   if (scenario.weather.latency.kind === "constant") return undefined;
