@@ -37,7 +37,7 @@ it.each([
   [
     "two events in one place",
     [read(0, 0, 3), read(1, 3, 4)],
-    "Two events (of process 0 and process 1) stand at position 3; every invocation and return needs its own.",
+    "Two events (of process 0 and process 1) are at position 3; every invocation and return needs its own.",
   ],
   [
     "an ok that never returned",

@@ -51,7 +51,7 @@ function refuseSharedPositions(positions: Float64Array, ordered: readonly Operat
     if (position !== positions[i - 1]) continue;
     const sharers = ordered.filter((operation) => operation.invoked === position || operation.returned === position);
     const who = sharers.map((operation) => `process ${operation.process}`).join(" and ");
-    throw new HistoryError(`Two events (of ${who}) stand at position ${position}; every invocation and return needs its own.`);
+    throw new HistoryError(`Two events (of ${who}) are at position ${position}; every invocation and return needs its own.`);
   }
 }
 

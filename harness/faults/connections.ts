@@ -45,7 +45,7 @@ export function checkConnections(value: Target, cluster: Cluster, word: string):
 /** A sentence about a protocol that has no connections. */
 function onDatagrams({ transport, isApp }: Cluster, word: string): string | undefined {
   if (transport !== "datagram" || isApp === true) return undefined;
-  return `this protocol uses datagrams, which have no connections: ${word} does not apply;  cut or hold links instead, with partition or hold`;
+  return `this protocol uses datagrams, which have no connections: ${word} does not apply; cut or hold links instead, with partition or hold`;
 }
 
 function badConnections(value: Target, cluster: Cluster): string | undefined {

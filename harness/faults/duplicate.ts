@@ -35,7 +35,7 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
     transport === "stream"
       ? {
           path: ["duplicate"],
-          message: "this protocol uses streams, on which every message arrives once: duplicate does not apply;  take it out",
+          message: "this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out",
         }
       : undefined,
   check: (item) => [

@@ -123,13 +123,13 @@ describe("disconnect, of connections that stand since 101 ms", () => {
       expect(fault.check({ [word]: "n1 <-> n2" }, { ...known, transport: "datagram" })).toEqual([
         {
           path: [word],
-          message: `this protocol uses datagrams, which have no connections: ${word} does not apply;  cut or hold links instead, with partition or hold`,
+          message: `this protocol uses datagrams, which have no connections: ${word} does not apply; cut or hold links instead, with partition or hold`,
         },
       ]);
     }
     const duplicate = faults.find((one) => one.word === "duplicate")!;
     expect(duplicate.check({ duplicate: "n1 -> n2" }, { ...known, transport: "stream" }).map(({ message }) => message)).toEqual([
-      "this protocol uses streams, on which every message arrives once: duplicate does not apply;  take it out",
+      "this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out",
     ]);
   });
 

@@ -31,7 +31,7 @@ export const jam = linkFault<"jam", Options, Jam>({
     transport === "stream"
       ? {
           path: ["jam"],
-          message: "this protocol uses streams, which lose nothing in a queue: jam does not apply;  write hold, or bandwidth",
+          message: "this protocol uses streams, which lose nothing in a queue: jam does not apply; write hold, or bandwidth",
         }
       : undefined,
   check: (item) => checkCount(item.keeps, "keeps"),

@@ -54,7 +54,7 @@ describe("jam", () => {
   test("has no effect where nobody says anything, and is refused on streams", () => {
     expect(happens({ jam: "all" }, false)).toBe(0);
     expect(refusal({ jam: "any" })).toBe(
-      "this protocol uses streams, which lose nothing in a queue: jam does not apply;  write hold, or bandwidth",
+      "this protocol uses streams, which lose nothing in a queue: jam does not apply; write hold, or bandwidth",
     );
   });
 });
@@ -131,7 +131,7 @@ describe("reorder", () => {
 
   test("is refused on streams", () => {
     expect(refusal({ reorder: "any" })).toBe(
-      "this protocol uses streams, which keep their order: reorder does not apply;  take it out",
+      "this protocol uses streams, which keep their order: reorder does not apply; take it out",
     );
   });
 });

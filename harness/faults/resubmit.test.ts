@@ -40,7 +40,7 @@ test("the requests of clients, in every way to name them", () => {
     3 clients cannot be chosen: this cluster has only 2; write 2 or less
     the node "c1" stands here twice; name it once
     there is no client in this cluster
-    the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply;  take the item out
+    the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; take the item out
     this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does
     "
   `);

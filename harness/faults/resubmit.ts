@@ -50,7 +50,7 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
 /** A sentence about a protocol of which nobody may ask this. */
 function unbearable({ asking }: Cluster): string | undefined {
   if (asking?.ownClients === true) {
-    return "the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply;  take the item out";
+    return "the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; take the item out";
   }
   if (asking?.once === false) {
     return "this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does";

@@ -43,7 +43,7 @@ describe("durable state that is destroyed", () => {
       "more durable state was destroyed than raft states that it tolerates: of 3 members, 2 servers with a damaged disk (n1, n2), where it tolerates 1";
     expect([run.verdict, run.exceeded]).toEqual(["unknown", exceeded]);
     expect(run.unknown).toMatch(
-      /^c1 .* were not answered within 3s after .*; but more durable state .* bears 1: nothing can be said about liveness$/,
+      /^c1 .* were not answered within 3s after .*; but more durable state .* tolerates 1: nothing can be said about liveness$/,
     );
   });
 

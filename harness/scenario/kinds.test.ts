@@ -571,11 +571,11 @@ test("every fault", () => {
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
       3:39: faults[0].back-off: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
     disconnect
-      3:24: faults[0].disconnect: this protocol uses datagrams, which have no connections: disconnect does not apply;  cut or hold links instead, with partition or hold.
+      3:24: faults[0].disconnect: this protocol uses datagrams, which have no connections: disconnect does not apply; cut or hold links instead, with partition or hold.
       3:24: faults[0].disconnect: "n1" has no connection to itself; name two servers.
       3:36: faults[0].heard: expected both, one or none, found the text "all".
     duplicate
-      3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply;  take it out.
+      3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out.
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
       3:44: faults[0].direction: "direction" goes with a target, not with written links; take it away.
     equivocate
@@ -591,7 +591,7 @@ test("every fault", () => {
       3:18: faults[0].gone: c1 is a client, and servers are meant; name a server.
       3:23: faults[0].for: gone happens at a single moment and has no duration; remove the key.
     half-open
-      3:23: faults[0].half-open: this protocol uses datagrams, which have no connections: half-open does not apply;  cut or hold links instead, with partition or hold.
+      3:23: faults[0].half-open: this protocol uses datagrams, which have no connections: half-open does not apply; cut or hold links instead, with partition or hold.
       3:23: faults[0].half-open: c1 is a client, and connections are between servers; name a server.
       3:31: faults[0].for: half-open happens at a single moment and has no duration; remove the key.
     hold
@@ -599,7 +599,7 @@ test("every fault", () => {
       3:18: faults[0].hold: "n3" is not a link; write all of them as n1 -> n2.
       3:32: faults[0].clients: expected keep or include, found the text "split".
     jam
-      3:17: faults[0].jam: this protocol uses streams, which lose nothing in a queue: jam does not apply;  write hold, or bandwidth.
+      3:17: faults[0].jam: this protocol uses streams, which lose nothing in a queue: jam does not apply; write hold, or bandwidth.
       3:29: faults[0].keeps: expected a whole number of at least 1, or a range such as 2..5, found the text "none".
       3:29: faults[0].drops: expected oldest, newest or any, found the text "all".
     kill
@@ -639,7 +639,7 @@ test("every fault", () => {
       3:24: faults[0].read-error: the node "n1" stands here twice; name it once.
       3:28: faults[0].record: unknown key; read-error has no such option; remove it.
     reorder
-      3:21: faults[0].reorder: this protocol uses streams, which keep their order: reorder does not apply;  take it out.
+      3:21: faults[0].reorder: this protocol uses streams, which keep their order: reorder does not apply; take it out.
       3:33: faults[0].burst: the range 6..2 is upside down; did you mean 2..6?
       3:21: faults[0].reorder: a link from "n1" to itself is never cut; name two nodes.
     replay

@@ -47,7 +47,7 @@ export const files: Group = {
         /summary\.json is of a run that was interrupted/,
         /expected the summary of a run/,
       ],
-      example: "reports/summary.json: expected the summary of a run, found no JSON; `seedquake run` writes it anew",
+      example: "reports/summary.json: expected the summary of a run, found no JSON; `seedquake run` writes a new one",
       means:
         "`open`, `trend` and `--last-failed` read the files of the last run. They are missing, changed by hand, or from an incompatible version.",
       todo: ["`seedquake run` writes them again. `--out` must name the same folder in both commands."],

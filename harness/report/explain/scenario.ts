@@ -37,7 +37,7 @@ export const scenario: Group = {
       code: "alias",
       title: "a YAML alias has no anchor, contains itself, or expands to too much",
       patterns: [/the alias \*/, /the aliases up to here unfold/, /one alias too many/],
-      example: "the alias *slow stands for nothing: no anchor &slow stands before it",
+      example: "the alias *slow refers to nothing; write the anchor &slow before it",
       means:
         "An alias such as `*slow` repeats what has the anchor `&slow`. The anchor must come first in the file. Aliases of aliases can expand to more than fits into memory, so there is a limit.",
       todo: ["Write `&name` at the part to repeat, above the first `*name`. Or write the part twice."],
@@ -271,8 +271,7 @@ export const scenario: Group = {
       code: "transport",
       title: "the fault or key does not fit the protocol's transport",
       patterns: [/this protocol (?:uses|stands on) (?:streams|datagrams)/],
-      example:
-        "scenarios/mine.yaml:8:5: this protocol uses streams, which keep their order: reorder does not apply;  take it out",
+      example: "scenarios/mine.yaml:8:5: this protocol uses streams, which keep their order: reorder does not apply; take it out",
       means:
         "A protocol uses datagrams or streams. Datagrams can be lost, duplicated and reordered, and have no connections. Streams keep the order and lose nothing until the connection breaks. A fault that the transport makes impossible would never have an effect.",
       todo: [
