@@ -1,5 +1,6 @@
 /** Who leads, and knows it: pre-vote, loyalty to a leader, check-quorum, leases and leadership transfer (thesis §3.10, §4.2.3, §6.4.1, §9.6). */
 
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { faults } from "../../harness/faults/index.ts";
 import { runInProcess } from "../../harness/run/in-process.ts";
@@ -218,4 +219,10 @@ limits: { unavailable: 30s }
     expect(unavailableMs(true)).toBeLessThan(2000);
     expect(unavailableMs(false)).toBeGreaterThan(3500);
   });
+});
+
+it("takes no lease from a follower that has never answered, however young its own stopwatch is", () => {
+  const catalogue = { protocols: [raft], workloads, faults };
+  const text = readFileSync(new URL("testing/lease-after-restart.yaml", import.meta.url), "utf8");
+  expect(runInProcess(loadScenario(text, "lease.yaml", catalogue), catalogue, { shrinkBudget: 0 }).valid).toBe(1);
 });

@@ -108,7 +108,9 @@ export abstract class Reads<State, Op> extends Clients<State, Op> {
    * the clock error that the bound allows, so while it lasts no other leader can have committed anything.
    */
   protected holdsLease(): boolean {
-    return !this.leaseVoid && this.ctx.elapsed() < this.roundReached() + this.settings.lease;
+    const round = this.roundReached();
+    // 0 means no round at all. Just after a restart it would pass for a recent one.
+    return !this.leaseVoid && round > 0 && this.ctx.elapsed() < round + this.settings.lease;
   }
 
   protected giveUpLease(): void {
