@@ -33,6 +33,18 @@ class ComparesTwoClocks extends LockServer {
   }
 }
 
+class LeaseNotRestored extends LockServer {
+  private started = false;
+
+  override onStart(): void {
+    super.onStart();
+    this.started = true;
+  }
+  protected override startLease(grant: Grant, op?: LockOp): void {
+    if (op !== undefined || !this.started) super.startLease(grant, op);
+  }
+}
+
 class ExpiresWhoeverHolds extends LockServer {
   protected override rules(): Rules {
     return { ...rules, isOver: () => true };
@@ -244,5 +256,10 @@ export const mutants: readonly Mutant[] = [
     "token-forgotten",
     { resource: ForgetsItsToken },
     "The resource keeps the newest token in memory only, so after a restart it accepts writes of old holders.",
+  ),
+  mutant(
+    "lease-not-restored",
+    { server: LeaseNotRestored },
+    "A server that is sent a snapshot does not measure the lease in it, so while that server leads, the lock of a dead holder never expires (etcd pull request 4747).",
   ),
 ];

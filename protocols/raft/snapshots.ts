@@ -129,7 +129,7 @@ export abstract class Snapshots<State, Op> extends Replication<State, Op> {
     if (lost) this.ctx.sometimes("log replaced by a snapshot");
   }
 
-  private keepsBehind({ lastIncludedIndex, lastIncludedTerm }: Snapshot): boolean {
+  protected keepsBehind({ lastIncludedIndex, lastIncludedTerm }: Snapshot): boolean {
     return this.log.termAt(lastIncludedIndex) === lastIncludedTerm;
   }
 }

@@ -13,7 +13,7 @@ interface Transfer {
 }
 
 export abstract class Transfers<State, Op> extends Reads<State, Op> {
-  private transfer: Transfer | undefined;
+  protected transfer: Transfer | undefined;
 
   protected transferLeadership(to: NodeId): void {
     if (!this.isLeader || this.transfer !== undefined) return;

@@ -11,7 +11,7 @@ import { call, create, getChildren, getData, isError, type Recipe, untilAnswered
 import type { Path } from "./tree.ts";
 import type { Zxid } from "./zxid.ts";
 
-const directory = "/lock";
+export const directory = "/lock";
 
 export interface Held {
   readonly path: Path;
@@ -26,11 +26,16 @@ export class Lock {
     for (;;) {
       const before = yield* this.findBefore(path);
       if (before === undefined) break;
-      const exists = yield* untilAnswered(() => getData(before, true));
-      if (exists !== null) yield { wait: "event", path: before };
+      yield* this.waitFor(before);
       if (!this.mustLookAgain()) break;
     }
     return { path, token: yield* this.tokenOf(path) };
+  }
+
+  /** The znode may be gone before the watch is set. */
+  protected *waitFor(before: Path): Recipe<void> {
+    const exists = yield* untilAnswered(() => getData(before, true));
+    if (exists !== null) yield { wait: "event", path: before };
   }
 
   /** The znode exists as long as the session does. */
@@ -48,7 +53,7 @@ export class Lock {
     }
   }
 
-  private *findBefore(path: Path): Recipe<Path | undefined> {
+  protected *findBefore(path: Path): Recipe<Path | undefined> {
     const waiting = [...(yield* untilAnswered(() => getChildren(directory)))].sort((a, b) => numberOf(a) - numberOf(b));
     return waiting[waiting.indexOf(path) - 1];
   }

@@ -6,10 +6,10 @@ import { Client } from "./client.ts";
 import type { FromClient, Watch, WatchedEvent } from "./client-messages.ts";
 import type { Learner } from "./discovery.ts";
 import { Handle } from "./handle.ts";
-import { type Held, Lock } from "./lock.ts";
+import { directory, type Held, Lock } from "./lock.ts";
 import type { Diff, Entry, Message, NewLeader, Revalidate } from "./messages.ts";
 import { right } from "./nodes.ts";
-import { getData, type Recipe, untilAnswered } from "./recipe.ts";
+import { call, getChildren, getData, isError, type Recipe, untilAnswered } from "./recipe.ts";
 import { type Connection, Server } from "./server.ts";
 import type { Path, SessionId, Tree, Txn } from "./tree.ts";
 import { noZxid, type Zxid } from "./zxid.ts";
@@ -209,6 +209,45 @@ class TrustsTheEvent extends Client {
   })();
 }
 
+class SortsByName extends Client {
+  protected override readonly lock = new (class extends Lock {
+    protected override *findBefore(path: Path): Recipe<Path | undefined> {
+      const waiting = [...(yield* untilAnswered(() => getChildren(directory)))].sort();
+      return waiting[waiting.indexOf(path) - 1];
+    }
+  })();
+}
+
+class LooksWithoutSync extends Client {
+  protected override readonly lock = new (class extends Lock {
+    protected override *findOwn(prefix: string): Recipe<Path | undefined> {
+      const waiting = yield* untilAnswered(() => getChildren(directory));
+      return waiting.find((path) => path.startsWith(prefix));
+    }
+  })();
+}
+
+class ReleasesOnce extends Client {
+  protected override readonly lock = new (class extends Lock {
+    override *release({ path }: Held): Recipe<void> {
+      try {
+        yield* call({ f: "delete", path });
+      } catch (error) {
+        if (!isError(error, "NoNode", "SessionExpired", "ConnectionLoss")) throw error;
+      }
+    }
+  })();
+}
+
+class WaitsForTheDeleted extends Client {
+  protected override readonly lock = new (class extends Lock {
+    protected override *waitFor(before: Path): Recipe<void> {
+      yield* untilAnswered(() => getData(before, true));
+      yield { wait: "event", path: before };
+    }
+  })();
+}
+
 const withParts = mutantOf(right);
 
 function mutant(name: string, server: typeof Server, breaks: string, id?: string): Mutant {
@@ -357,4 +396,24 @@ export const mutants: readonly Mutant[] = [
       why: "a waiting client must lose its session while another one still holds the lock, so the lock must be held for long",
     },
   },
+  withParts(
+    "lock-sorts-by-name",
+    { client: SortsByName },
+    "The lock recipe sorts the znodes by their whole names instead of their numbers, so a client with a smaller name takes a lock that is held (ZOOKEEPER-2931).",
+  ),
+  withParts(
+    "lock-looks-without-sync",
+    { client: LooksWithoutSync },
+    "After a ConnectionLoss the lock recipe looks for its znode without a sync. It misses one that its server has not applied yet, creates another, and waits for itself (CURATOR-264).",
+  ),
+  withParts(
+    "lock-released-once",
+    { client: ReleasesOnce },
+    "A release that ends in a ConnectionLoss is not repeated, so the znode blocks the lock for as long as the session lives (reported in CURATOR-678).",
+  ),
+  withParts(
+    "lock-waits-for-the-deleted",
+    { client: WaitsForTheDeleted },
+    "The lock recipe waits for the znode before its own even if that was deleted before the watch was set, so no event ever comes (Helix pull request 44).",
+  ),
 ];

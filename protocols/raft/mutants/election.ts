@@ -1,9 +1,11 @@
 /** Mutants of leader election. */
 
-import type { Mutant, NodeId } from "../../../harness/protocol.ts";
-import type { Message, PreVote, PreVoteResponse, RequestVote } from "../messages.ts";
+import type { Mutant, NodeId, Request } from "../../../harness/protocol.ts";
+import type { Message, PreVote, PreVoteResponse, RequestVote, RequestVoteResponse } from "../messages.ts";
 import type { Ballot } from "../server.ts";
 import { Wrong, wrong } from "./wrong.ts";
+
+const handsOver = { scenario: "raft-transfer-harsh.yaml", why: "the general scenario does not transfer leadership" };
 
 class VoteNotPersisted extends Wrong {
   protected override persistBallot(): void {
@@ -104,6 +106,42 @@ class PreVoteHidesTheTerm extends Wrong {
   }
 }
 
+class OldVotesCounted extends Wrong {
+  protected override onRequestVoteResponse(from: NodeId, response: RequestVoteResponse): void {
+    super.onRequestVoteResponse(from, { ...response, term: this.currentTerm });
+  }
+}
+
+class OwnVoteNotRecorded extends Wrong {
+  protected override persistBallot(): void {
+    if (this.votedFor === this.ctx.id) this.votedFor = null;
+    super.persistBallot();
+  }
+}
+
+class TransferOutlivesTheTerm extends Wrong {
+  private inProgress = false;
+
+  protected override stopLeading(term: number): void {
+    if (this.transfer?.asked === false) this.inProgress = true;
+    super.stopLeading(term);
+  }
+  protected override transferLeadership(to: NodeId): void {
+    if (!this.inProgress) super.transferLeadership(to);
+  }
+  protected override onWrite(request: Request): void {
+    if (this.inProgress) this.waitingForLeader.set(request.id, request);
+    else super.onWrite(request);
+  }
+}
+
+class TransferNeverGivenUp extends Wrong {
+  protected override onHeartbeat(): void {
+    if (this.transfer !== undefined) this.transfer = { ...this.transfer, beganAt: Number.POSITIVE_INFINITY };
+    super.onHeartbeat();
+  }
+}
+
 export const electionMutants: readonly Mutant[] = [
   wrong(
     "vote-not-persisted",
@@ -178,5 +216,31 @@ export const electionMutants: readonly Mutant[] = [
     undefined,
     "A server whose pre-vote is refused does not adopt the higher term in the answer, so servers with longer logs and servers with higher terms refuse each other for ever (openraft issue 1796, etcd issue 8243).",
     PreVoteHidesTheTerm,
+  ),
+  wrong(
+    "old-votes-counted",
+    undefined,
+    "A candidate counts a late vote of an earlier term, although the voter may have chosen another server in this one (little-raft issue 44).",
+    OldVotesCounted,
+  ),
+  wrong(
+    "own-vote-not-recorded",
+    undefined,
+    "A candidate counts its own vote without recording it, so it can also vote for a rival in the same term (nebula pull request 3415).",
+    OwnVoteNotRecorded,
+  ),
+  wrong(
+    "transfer-outlives-the-term",
+    undefined,
+    "A leader that steps down while its chosen successor catches up never ends that transfer. When it leads again, it accepts no writes (hashicorp/raft issue 696).",
+    TransferOutlivesTheTerm,
+    handsOver,
+  ),
+  wrong(
+    "transfer-never-given-up",
+    undefined,
+    "A transfer of leadership has no time limit, so a leader whose successor does not take over goes on leading without accepting writes (openraft issue 1747, hashicorp/raft pull request 493).",
+    TransferNeverGivenUp,
+    handsOver,
   ),
 ];

@@ -1,7 +1,8 @@
 /** Mutants of membership changes. */
 
-import type { Mutant, NodeId } from "../../../harness/protocol.ts";
+import type { Mutant, NodeId, Request } from "../../../harness/protocol.ts";
 import type { Configuration } from "../configuration.ts";
+import type { InstallSnapshot, PreVote, RequestVote } from "../messages.ts";
 import { Wrong, wrong } from "./wrong.ts";
 
 class SwitchesInOneStep extends Wrong {
@@ -32,6 +33,36 @@ class NewcomersCounted extends Wrong {
 class NeverFallsBack extends Wrong {
   protected override fallBack(): void {
     // Uses a configuration although its entry was overwritten.
+  }
+}
+
+/** As in openraft, a configuration carries the index of its entry. */
+class MembersSurviveSnapshot extends Wrong {
+  protected override appendOwn(request: Request | null, configuration?: Configuration): void {
+    const indexed = configuration && { ...configuration, index: this.log.lastIndex + 1 };
+    super.appendOwn(request, indexed);
+  }
+  protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
+    const indexOf = (configuration: Configuration & { readonly index?: number }): number => configuration.index ?? 0;
+    const { latest, latestIndex } = this.configurations;
+    super.onInstallSnapshot(from, message);
+    const { index } = this.log.base;
+    if (latestIndex <= index && indexOf(latest) > indexOf(this.configurations.latest)) this.configurations.compact(index, latest);
+  }
+}
+
+class UncommittedMembersInSnapshot extends Wrong {
+  protected override configurationAt(): Configuration {
+    return this.configurations.latest;
+  }
+}
+
+class NewcomersDoNotVote extends Wrong {
+  protected override onRequestVote(from: NodeId, request: RequestVote): void {
+    if (this.mayStand()) super.onRequestVote(from, request);
+  }
+  protected override onPreVote(from: NodeId, request: PreVote): void {
+    if (this.mayStand()) super.onPreVote(from, request);
   }
 }
 
@@ -78,5 +109,26 @@ export const membershipMutants: readonly Mutant[] = [
       scenario: "mutants/raft-never-falls-back.yaml",
       why: "two servers must use overwritten configurations whose majorities do not overlap: this needs very few members and frequent changes",
     },
+  ),
+  wrong(
+    "members-survive-snapshot",
+    undefined,
+    "A server keeps an uncommitted configuration that a snapshot has replaced, because its index is greater than that of the snapshot's configuration (openraft issue 1808).",
+    MembersSurviveSnapshot,
+    members,
+  ),
+  wrong(
+    "uncommitted-members-in-snapshot",
+    undefined,
+    "A snapshot contains the latest configuration, committed or not, so a server that starts from it cannot fall back when that entry is overwritten (canonical/raft issue 250).",
+    UncommittedMembersInSnapshot,
+    members,
+  ),
+  wrong(
+    "newcomers-do-not-vote",
+    undefined,
+    "A server that does not know yet that it is a member answers no candidate, so no leader is elected if its vote is needed (raft-rs issue 57).",
+    NewcomersDoNotVote,
+    members,
   ),
 ];

@@ -57,6 +57,18 @@ class MembersNotInSnapshot extends Wrong {
   }
 }
 
+class ConflictSurvivesSnapshot extends Wrong {
+  protected override keepsBehind(snapshot: Snapshot): boolean {
+    const index = snapshot.lastIncludedIndex;
+    // The record stands for the old entry at the snapshot's index, which this log cannot hold.
+    if (index <= this.log.lastIndex && !super.keepsBehind(snapshot)) this.ctx.disk.write("conflict", index);
+    return true;
+  }
+  protected override matches(prevLogIndex: number, prevLogTerm: number): boolean {
+    return prevLogIndex !== this.ctx.disk.read<number>("conflict") && super.matches(prevLogIndex, prevLogTerm);
+  }
+}
+
 export const snapshotMutants: readonly Mutant[] = [
   wrong(
     "sessions-not-in-snapshot",
@@ -102,5 +114,12 @@ export const snapshotMutants: readonly Mutant[] = [
       scenario: "raft-membership-harsh.yaml",
       why: "members must change, and servers must start from snapshots: the general scenario does neither",
     },
+  ),
+  wrong(
+    "conflict-survives-snapshot",
+    undefined,
+    "A follower installs a snapshot but keeps a log that conflicts with it, so it rejects the entries after the snapshot and is sent the snapshot again and again (hashicorp/raft issue 697).",
+    ConflictSurvivesSnapshot,
+    snapshots,
   ),
 ];
