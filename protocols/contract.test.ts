@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { faults } from "../harness/faults/index.ts";
 import type { Protocol } from "../harness/protocol.ts";
 import { harshScenario, mutantScenarios } from "../harness/run/mutants.ts";
-import { prepare } from "../harness/run/prepare.ts";
+import { prepare, prepareSharing } from "../harness/run/prepare.ts";
 import { runOnce, runTraced } from "../harness/run/simulate.ts";
 import { relay } from "../harness/run/testing/relay.ts";
 import { type Catalogue, loadScenario, loadScenarios } from "../harness/scenario/index.ts";
@@ -39,6 +39,8 @@ afterAll(() => {
   if (update)
     writeFileSync(foundFile, `${JSON.stringify(Object.fromEntries(foundNow.sort(([a], [b]) => (a < b ? -1 : 1))), null, 2)}\n`);
 });
+
+const dryRuns: Record<string, object> = {};
 
 function read(path: string): readonly Scenario[] {
   const file = join(scenariosFolder, path);
@@ -98,7 +100,9 @@ describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (
   it.each(
     mutantScenarios([protocol], read, within).map((job) => [job.mutant.name, job] as const),
   )("is caught when %s", (_mutant, job) => {
-    const prepared = prepare(job.scenario, catalogue);
+    const title = `${job.scenario.file} ${job.scenario.case}`;
+    dryRuns[title] ??= {};
+    const prepared = prepareSharing(job.scenario, catalogue, dryRuns[title]);
     const key = `${name} ${job.mutant.name}`;
     const last = foundAt[key];
     if (last !== undefined && last <= within && runOnce(prepared, last).verdict === "invalid") {

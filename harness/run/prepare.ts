@@ -13,6 +13,11 @@ import type { Site } from "./strategies/strategy.ts";
 
 /** @throws when the scenario was loaded with another catalogue. */
 export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
+  return prepareSharing(scenario, catalogue, {});
+}
+
+/** Like `prepare`. Scenarios that differ only in their mutant may pass the same `shared`, and then make their dry runs once. */
+export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared: { profile?: Profile }): Prepared {
   const protocol = protocolOf(scenario, catalogue);
   const workload = workloadOf(scenario, catalogue);
   const mutant =
@@ -38,7 +43,6 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
     plan: (seed) => scenario.explicit?.plan ?? plans.plan(seed),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
-  let profile: Profile | undefined;
   const site: Site = {
     scenario,
     source: planSource(scenario, catalogue),
@@ -48,8 +52,8 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
     orders: protocol.orders ?? {},
     profile: () => {
       // Taken without the planted bug, so that runs with and without it have the same plans and can be compared.
-      profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), drawn);
-      return profile;
+      shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), drawn);
+      return shared.profile;
     },
     dry: (seed, plan, scout) => void runOnce(withoutLemmas(prepared), seed, { plan, scout }),
   };

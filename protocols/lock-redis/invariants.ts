@@ -137,8 +137,41 @@ export const holdersExtend: Invariant = {
   },
 };
 
+export const grantsAreExtended: Invariant = {
+  name: "only grants are extended",
+  lemma: true,
+  states: "A server extends a lease only for the owner of its latest grant.",
+  monitor(_cluster, fail) {
+    /** By server: the owners of its last two grants. An extension is stated as a grant too, before it is answered. */
+    const owners = new Map<NodeId, readonly [before: Owner | undefined, last: Owner]>();
+    return {
+      facts: {
+        granted: ({ owner }: GrantedFact, { node }: FactSource): void => void owners.set(node, [owners.get(node)?.[1], owner]),
+      },
+      messages: {
+        extended({ owner }: { readonly owner: Owner }, { from: node }: Sending): void {
+          const other = owners.get(node)?.find((one) => one !== undefined && one !== owner);
+          if (other !== undefined)
+            fail(`${node} extended the lease of ${owner}, although its latest grant was to ${other}.`, "extended-without-grant", {
+              node,
+              owner,
+              other,
+            });
+        },
+      },
+    };
+  },
+};
+
 function since({ sinceMs }: Grant, { atMs }: FactSource): number {
   return Math.round(atMs - sinceMs);
 }
 
-export const invariants: readonly Invariant[] = [mutualExclusion, noLostWrite, tokensGrow, holderIsGranted, holdersExtend];
+export const invariants: readonly Invariant[] = [
+  mutualExclusion,
+  noLostWrite,
+  tokensGrow,
+  holderIsGranted,
+  holdersExtend,
+  grantsAreExtended,
+];

@@ -76,7 +76,7 @@ export class Redis implements Node<ToRedis> {
     return this.count + 1;
   }
 
-  private isFree(): boolean {
+  protected isFree(): boolean {
     if (this.held === undefined) return true;
     if (this.clock() < this.untilMs) return false;
     this.ctx.sometimes("lease ran out");
@@ -136,7 +136,7 @@ export class Redis implements Node<ToRedis> {
     this.ctx.fact("released", fact);
   }
 
-  private onExtend(from: NodeId, { owner, leaseMs, nth }: Extend): void {
+  protected onExtend(from: NodeId, { owner, leaseMs, nth }: Extend): void {
     const { held } = this;
     if (held === undefined || this.clock() >= this.untilMs || !this.mayExtend(owner, held)) {
       this.ctx.send(from, { type: "not-yours", owner });

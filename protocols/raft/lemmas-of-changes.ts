@@ -4,6 +4,7 @@ import type { ClusterView, FactSource, Invariant, Monitor, NodeId, Sending } fro
 import { allMembers, type Configuration, formatMembers, parseMembers } from "./configuration.ts";
 import type { Fact } from "./logs-of-facts.ts";
 import { withMembers } from "./members-of-facts.ts";
+import type { InstallSnapshot } from "./messages.ts";
 
 const missingFrom = (servers: readonly NodeId[], others: readonly NodeId[]): number =>
   servers.filter((server) => !others.includes(server)).length;
@@ -96,4 +97,31 @@ export const membersAreAsked: Invariant = {
     }),
 };
 
-export const lemmasOfChanges: readonly Invariant[] = [configurationsOverlap, committedBeforeChange, membersAreAsked];
+export const snapshotsHoldMembers: Invariant = {
+  name: "snapshots hold members",
+  lemma: true,
+  states: "A snapshot that a leader sends holds the configuration that was in force at its last entry (§7).",
+  monitor: (cluster, fail) =>
+    cluster.options?.["snapshot-every"] === 0
+      ? {}
+      : withMembers(cluster, (members) => ({
+          messages: {
+            InstallSnapshot({ snapshot: { lastIncludedIndex: index, configuration } }: InstallSnapshot, { from: node }: Sending) {
+              const [found, expected] = [configuration, members.at(index)].map(formatMembers);
+              if (found !== expected)
+                fail(
+                  `${node} sent a snapshot up to entry ${index} with the members ${found}, but they were ${expected} there.`,
+                  "other-members",
+                  { node, index, found, expected },
+                );
+            },
+          },
+        })),
+};
+
+export const lemmasOfChanges: readonly Invariant[] = [
+  configurationsOverlap,
+  committedBeforeChange,
+  membersAreAsked,
+  snapshotsHoldMembers,
+];

@@ -62,6 +62,38 @@ export const acknowledgedIsHeld: Invariant = {
     }),
 };
 
+export const rejectedIsLacking: Invariant = {
+  name: "rejected entries are lacking",
+  lemma: true,
+  states: "A follower rejects its leader's AppendEntries only if it lacks the entry before the new ones (Figure 2, rule 2).",
+  monitor: (cluster, fail) =>
+    withMembers(cluster, ({ logs }) => {
+      /** Of servers that lead for the first time. A rejection to any other may answer a message of its earlier term. */
+      const terms = new Map<NodeId, number | undefined>();
+      const stop = (node: NodeId): void => void (terms.has(node) && terms.set(node, undefined));
+      return {
+        facts: {
+          leader: ({ term }: { term: number }, { node }: FactSource) => void terms.set(node, terms.has(node) ? undefined : term),
+          "stepped-down": (_: object, { node }: FactSource) => stop(node),
+        },
+        onCrash: stop,
+        messages: {
+          AppendEntriesResponse({ term, success, index, hint }: AppendEntriesResponse, { from: node, to: leader }: Sending) {
+            // A server that has lost its whole log states no fact about it.
+            if (success || hint === 0 || terms.get(leader) !== term) return;
+            const entry = logs.of(leader).at(index);
+            if (entry !== undefined && logs.of(node).holds(entry))
+              fail(`${node} rejected what ${leader} sent after entry ${index}, although it holds that entry.`, "held", {
+                node,
+                leader,
+                index,
+              });
+          },
+        },
+      };
+    }),
+};
+
 export const appliedIsCommitted: Invariant = {
   name: "applied entries are committed",
   lemma: true,
@@ -92,4 +124,9 @@ export const appliedIsCommitted: Invariant = {
   },
 };
 
-export const lemmasOfReplication: readonly Invariant[] = [onlyLeadersReplicate, acknowledgedIsHeld, appliedIsCommitted];
+export const lemmasOfReplication: readonly Invariant[] = [
+  onlyLeadersReplicate,
+  acknowledgedIsHeld,
+  rejectedIsLacking,
+  appliedIsCommitted,
+];

@@ -12,9 +12,9 @@ import {
   snapshotsHoldSessions,
   upToDateCandidates,
 } from "./lemmas.ts";
-import { committedBeforeChange, configurationsOverlap, membersAreAsked } from "./lemmas-of-changes.ts";
+import { committedBeforeChange, configurationsOverlap, membersAreAsked, snapshotsHoldMembers } from "./lemmas-of-changes.ts";
 import { leasesArePromised, promiseToTheLeader, readsAreConfirmed } from "./lemmas-of-reads.ts";
-import { acknowledgedIsHeld, appliedIsCommitted, onlyLeadersReplicate } from "./lemmas-of-replication.ts";
+import { acknowledgedIsHeld, appliedIsCommitted, onlyLeadersReplicate, rejectedIsLacking } from "./lemmas-of-replication.ts";
 
 const nodes = ["n1", "n2", "n3"];
 
@@ -282,6 +282,27 @@ describe("what replication claims", () => {
     const story = new Raft(acknowledgedIsHeld, { nodes }).recover("n1", 1).recover("n2", 1, 1).lead("n1", 2).append("n1", 2, 2);
     expect(story.send("n2", "n1", acknowledgement(1)).violations).toEqual([]);
     expect(story.send("n2", "n1", acknowledgement(2)).violations).toHaveLength(1);
+  });
+
+  it("lets a follower reject only what it lacks", () => {
+    const story = new Raft(rejectedIsLacking, { nodes }).recover("n1", 1, 1, 1).recover("n2", 1, 1).lead("n1", 2);
+    const rejection = (index: number) => ({ ...acknowledgement(index), success: false, hint: 1 });
+    expect(story.send("n2", "n1", rejection(3)).violations).toEqual([]);
+    expect(story.send("n2", "n1", rejection(2)).violations).toHaveLength(1);
+  });
+
+  it("refuses a snapshot with members of a later entry", () => {
+    const story = new Raft(snapshotsHoldMembers, { nodes }).fact("n1", "applied", {
+      index: 2,
+      term: 1,
+      request: "members n1, n2",
+    });
+    const upTo = (lastIncludedIndex: number) => ({
+      type: "InstallSnapshot",
+      snapshot: { lastIncludedIndex, configuration: { servers: ["n1", "n2"] } },
+    });
+    expect(story.send("n1", "n2", upTo(2)).violations).toEqual([]);
+    expect(story.send("n1", "n2", upTo(1)).violations).toHaveLength(1);
   });
 
   it("refuses to apply or announce more than is committed", () => {

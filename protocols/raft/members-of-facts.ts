@@ -36,7 +36,12 @@ export class Members {
       const configuration = parseMembers(log.at(index)?.request);
       if (configuration !== undefined) return configuration;
     }
-    return this.applied.findLast(({ index }) => index < log.first)?.configuration ?? this.initial;
+    return this.at(log.first - 1);
+  }
+
+  /** The configuration in force at an entry that was applied. */
+  at(entry: number): Configuration {
+    return this.applied.findLast(({ index }) => index <= entry)?.configuration ?? this.initial;
   }
 
   /** "2 of 5 servers", for the first electorate of `node` without a majority; undefined if all have one. */

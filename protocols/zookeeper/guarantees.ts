@@ -236,6 +236,32 @@ const holdersOwnTheLock: Invariant = {
   },
 };
 
+const queuedOnce: Invariant = {
+  name: "one znode an attempt",
+  lemma: true,
+  states: "One attempt to take the lock creates at most one znode in its session, as the client would wait behind its own.",
+  monitor(_cluster, fail) {
+    const paths = new Map<string, Path>();
+    return {
+      facts: {
+        delivered({ txn }: DeliveredFact): void {
+          if (txn.f !== "create" || !txn.path.startsWith("/lock/")) return;
+          const { path, owner: session } = txn;
+          const attempt = `${session} ${path.replace(/\d+$/, "")}`;
+          const first = paths.get(attempt) ?? path;
+          paths.set(attempt, first);
+          if (first !== path)
+            fail(`Session ${session} created ${path}, although the same attempt had created ${first}.`, "queued-twice", {
+              session,
+              path,
+              first,
+            });
+        },
+      },
+    };
+  },
+};
+
 const barrierHolds: Invariant = {
   name: "barrier holds",
   states: "A client passes the barrier only in a state in which it was open.",
@@ -263,6 +289,7 @@ export const guarantees: readonly Invariant[] = [
   ephemeralsEnd,
   oneHolder,
   holdersOwnTheLock,
+  queuedOnce,
   barrierHolds,
   fullTimeout,
 ];

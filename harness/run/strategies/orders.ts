@@ -12,8 +12,11 @@ const word = "operate";
 
 export const givesOrders = (fault: string): boolean => fault === word;
 
-/** About as often as a scenario with orders gives one. */
-const everyUs = { min: 300_000, max: 2_000_000 };
+/** Gaps between orders: about as in a scenario with orders, or so short that most faults meet one in progress. */
+const paces = [
+  { min: 300_000, max: 2_000_000 },
+  { min: 50_000, max: 400_000 },
+];
 
 /** The plan with orders, all of one kind or of all kinds; none in a scenario without crashes, or with orders of its own. */
 export function underOrders(site: Site, plan: Plan, chance: Chance): Plan {
@@ -22,6 +25,7 @@ export function underOrders(site: Site, plan: Plan, chance: Chance): Plan {
   if (known.length === 0 || repeated(site, isCrash).length === 0) return plan;
   if (scenario.faults.some(({ fault }) => givesOrders(fault))) return plan;
   const drawn = chance.odds(50) ? known : [chance.pick(known)];
+  const everyUs = chance.pick(paces);
   const given: PlannedFault[] = [];
   for (let atUs = chance.between(0, everyUs.max); atUs < plan.healAtUs; atUs += chance.between(everyUs.min, everyUs.max)) {
     const order = chance.pick(drawn);

@@ -2,6 +2,7 @@
 
 import type { FactSource, Invariant, NodeId } from "../../../harness/protocol.ts";
 import { type AcquiredFact, mutualExclusion, noLostWrite, type Owner } from "../../locking/index.ts";
+import { grantsAreExtended } from "../invariants.ts";
 import type { GrantedFact } from "../messages.ts";
 import type { AskedFact } from "./messages.ts";
 
@@ -66,4 +67,4 @@ const tokensGrow: Invariant = {
   },
 };
 
-export const invariants: readonly Invariant[] = [mutualExclusion, noLostWrite, majorityGrants, tokensGrow];
+export const invariants: readonly Invariant[] = [mutualExclusion, noLostWrite, majorityGrants, tokensGrow, grantsAreExtended];

@@ -1,7 +1,8 @@
 /** Mutants of Redlock. Each changes one decision. */
 
-import type { Ms, Mutant } from "../../../harness/protocol.ts";
+import type { Ms, Mutant, NodeId } from "../../../harness/protocol.ts";
 import { type CurrentOperation, mutantOf, type Terms } from "../../locking/index.ts";
+import type { Extend } from "../messages.ts";
 import { redlock } from "../nodes.ts";
 import type { Grant } from "../redis.ts";
 import { RedlockClient } from "./client.ts";
@@ -14,6 +15,21 @@ class KeepsItInMemory extends RedlockRedis {
 class SyncsLater extends RedlockRedis {
   protected override persist(grant: Grant): void {
     this.ctx.disk.write("lock", grant);
+  }
+}
+
+class ExtensionTakesAFreeLock extends RedlockRedis {
+  protected override onExtend(from: NodeId, request: Extend): void {
+    if (!this.isFree()) {
+      super.onExtend(from, request);
+      return;
+    }
+    const { owner, leaseMs, nth } = request;
+    this.count = this.nextToken();
+    const grant: Grant = { owner, client: from, token: this.count, leaseMs };
+    this.persist(grant);
+    this.hold(grant);
+    this.answer(from, { type: "extended", owner, nth });
   }
 }
 
@@ -117,5 +133,10 @@ export const mutants: readonly Mutant[] = [
     "token-from-the-answers",
     { client: TokenAlone },
     "The client uses the greatest token known to the servers plus one, without taking it at a majority, so two clients get the same token (the counter that Kleppmann warns of).",
+  ),
+  mutant(
+    "extension-takes-a-free-lock",
+    { redis: ExtensionTakesAFreeLock },
+    "An extension sets the key again if it is absent, so a client goes on as if it had held the lock all the time, although another one had it in between (redlock-rb issue 36).",
   ),
 ];

@@ -5,7 +5,7 @@ import type { Message, PreVote, PreVoteResponse, RequestVote, RequestVoteRespons
 import type { Ballot } from "../server.ts";
 import { Wrong, wrong } from "./wrong.ts";
 
-const handsOver = { scenario: "raft-transfer-harsh.yaml", why: "the general scenario does not transfer leadership" };
+const handsOver = { scenario: "raft-transfer-harsh.yaml", why: "only some runs of the general scenario transfer leadership" };
 
 class VoteNotPersisted extends Wrong {
   protected override persistBallot(): void {
@@ -150,7 +150,7 @@ export const electionMutants: readonly Mutant[] = [
     VoteNotPersisted,
     {
       scenario: "mutants/raft-vote-not-persisted.yaml",
-      why: "two candidates of the same term must ask the same server, which crashes and restarts in between: this needs slow elections and fast restarts; the general scenario found it about once in a thousand runs",
+      why: "two candidates of the same term must ask the same server, which crashes and restarts in between: this needs slow elections and fast restarts",
     },
   ),
   wrong(
@@ -196,14 +196,14 @@ export const electionMutants: readonly Mutant[] = [
     undefined,
     "A late pre-vote counts as a vote, although the voter promised nothing and may vote for another server in that term (thesis §9.6; etcd uses different message types for the two).",
     PreVotesCounted,
-    { scenario: "raft-transfer-harsh.yaml", why: "the general scenario does not use pre-vote" },
+    { scenario: "raft-transfer-harsh.yaml", why: "only some runs of the general scenario use pre-vote" },
   ),
   wrong(
     "transferee-not-compared",
     undefined,
     "Servers vote for a candidate that the leader chose without comparing logs, although that candidate may have been asked long ago (thesis §3.10: the rest is an ordinary election).",
     TransfereeNotCompared,
-    { scenario: "raft-transfer-harsh.yaml", why: "the general scenario transfers no leadership" },
+    { scenario: "raft-transfer-harsh.yaml", why: "only some runs of the general scenario transfer leadership" },
   ),
   wrong(
     "vote-deleted-in-its-term",

@@ -66,7 +66,7 @@ class NewcomersDoNotVote extends Wrong {
   }
 }
 
-const members = { scenario: "raft-membership-harsh.yaml", why: "the general scenario does not change the members" };
+const members = { scenario: "raft-membership-harsh.yaml", why: "only some runs of the general scenario change the members" };
 
 export const membershipMutants: readonly Mutant[] = [
   wrong(

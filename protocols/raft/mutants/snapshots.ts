@@ -6,7 +6,7 @@ import type { Entry, SavedState, Snapshot } from "../messages.ts";
 import type { Saved } from "../snapshots.ts";
 import { Wrong, wrong } from "./wrong.ts";
 
-const snapshots = { scenario: "raft-snapshots-harsh.yaml", why: "the general harsh scenario takes no snapshots" };
+const snapshots = { scenario: "raft-snapshots-harsh.yaml", why: "only some runs of the general scenario take snapshots" };
 
 class SessionsNotInSnapshot extends Wrong {
   protected override savedState(): SavedState {
