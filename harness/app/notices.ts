@@ -19,12 +19,17 @@ let printed = 0;
 
 /** Warns once, with the line that is running. */
 export function notice(sentence: string, line?: string): void {
-  noticeLater(sentence, () => sentence, line);
+  // A program that misses many files must not use up the room of these.
+  if (seen.size < 2 * mostRemembered) keep(sentence, () => sentence, line);
 }
 
 /** The same where it takes a look at the real machine: `sentence` is called after the run, and may find nothing to say. */
-export function noticeLater(key: string, sentence: () => string | undefined, line?: string): void {
-  if (seen.has(key) || seen.size >= mostRemembered) return;
+export function noticeLater(key: string, sentence: () => string | undefined): void {
+  if (seen.size < mostRemembered) keep(key, sentence);
+}
+
+function keep(key: string, sentence: () => string | undefined, line?: string): void {
+  if (seen.has(key)) return;
   seen.add(key);
   waiting.push({ line: line ?? lineNow() ?? running()?.origin, sentence });
 }
