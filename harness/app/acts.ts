@@ -10,12 +10,15 @@ import { afterRun } from "./leftovers.ts";
 import type { Life } from "./life.ts";
 import { keepLines, lineNow } from "./places.ts";
 
-/** A late write or sync takes effect so long after the program was told that it is done. */
+/** The delay between reporting a late write or sync as done and applying it. */
 const lateMs = 50;
 
 let watcher: { readonly survey: Survey | undefined; readonly mutation: Mutation | undefined; executed: number } | undefined;
 
-/** Records the acts of the run that begins, or plants a mutation in them. Returns what tells how often the mutation applied. */
+/**
+ * Records the acts of the coming run, or applies a mutation to them. Returns a getter for how often the mutation
+ * applied.
+ */
 export function watchActs(survey: Survey | undefined, mutation: Mutation | undefined): () => MutationSeen {
   const own = { survey, mutation, executed: 0 };
   if (survey !== undefined || mutation !== undefined) {
@@ -28,7 +31,10 @@ export function watchActs(survey: Survey | undefined, mutation: Mutation | undef
   return () => ({ executed: own.executed, mattered: own.executed, tested: 0 });
 }
 
-/** Whether the mutation takes this act away from its caller. A late one is done by `later`. */
+/**
+ * Whether the caller must skip this act because of the mutation. A mutation that delays the act calls `later` to
+ * perform it.
+ */
 export function isMutated(life: Life, word: Act["word"], later?: () => void): boolean {
   if (watcher === undefined || life.dead || life.host.isClient) return false;
   const line = lineNow() ?? life.origin;

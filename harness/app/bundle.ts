@@ -13,16 +13,16 @@ import { bundleShared, isStateless, statelessPackages } from "./stateless.ts";
 
 const builtins: ReadonlySet<string> = new Set(builtinModules);
 
-/** A program as one file: its name says what is in it. */
+/** A program as one file, named by a hash of its contents. */
 export interface Bundle {
   readonly name: string;
   readonly text: string;
-  /** What it shares with others, and expects to lie beside it. */
+  /** The packages that all processes share. This bundle must be written to the same folder. */
   readonly shared?: Bundle;
 }
 
 export interface ProgramBundle extends Bundle {
-  /** The real path of its first file. */
+  /** The real path of the entry file. */
   readonly entry: string;
   /** Packages that look for files beside their code, by their folders. */
   readonly searching: readonly string[];
@@ -51,13 +51,13 @@ interface Findings {
   ownCodeShares?: true;
 }
 
-/** Files of the user's that cannot be bundled; the message is a sentence that begins with the place. */
+/** The user's files cannot be bundled. The message is a sentence that begins with the source location. */
 export class BundleError extends Error {}
 
-/** There is no file or package of this name to begin with. */
+/** The entry file or package does not exist. */
 export class MissingEntry extends BundleError {}
 
-/** The module that imports the program, as esbuild names it in places. */
+/** The name, in esbuild's source locations, of the module that imports the program. */
 const start = "seedquake:start";
 /** The module that offers what a role lists under `modules`. */
 const listed = "seedquake:modules";
@@ -148,7 +148,7 @@ function hosting({ root, from, modules = [], shares = true, unresolved = [] }: B
         if (path === listed) return { path, namespace: "listed" };
         const bare = path.replace(/^node:/, "");
         if (path.startsWith("node:") || builtins.has(bare)) return { path: bare, namespace: "builtin" };
-        // Asking the bundler takes many times as long as leaving it alone.
+        // Calling esbuild's resolver from a plugin is many times slower than its default resolution.
         const isOurs = importer.endsWith(start) || importer === listed;
         if (!isOurs && !path.endsWith(".node") && !statelessPackages.has(path) && !unresolved.includes(path)) return undefined;
         const found = await find(path, { resolveDir, importer, kind, pluginData: again });
@@ -209,7 +209,7 @@ function loaderOf(path: string): "ts" | "tsx" | "jsx" | "js" {
   return path.endsWith(".jsx") ? "jsx" : "js";
 }
 
-/** Where the program sees its files: the same everywhere. */
+/** Maps a real path to the path that the program sees, which is the same on every machine. */
 export function seenAs(path: string, root: string): string {
   const near = relative(root, path).replaceAll("\\", "/");
   const inside = near.startsWith("../") ? near.replace(/^(?:\.\.\/)+/, "outside/") : near;

@@ -1,4 +1,4 @@
-/** A client of an app: a hosted process whose module says how an operation is put to the app. */
+/** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
 import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
 import type { App, Operation } from "./define.ts";
@@ -26,7 +26,7 @@ export class ClientMachine extends Machine {
     this.attend(() => this.act(() => this.operate(request)));
   }
 
-  /** Nobody knows what has become of the operation that the process was at. */
+  /** Records the outcome of the operation in progress as unknown. */
   protected override stop(): void {
     const { request } = this;
     this.request = undefined;
@@ -61,7 +61,8 @@ export class ClientMachine extends Machine {
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {
       const why = explain(error);
-      // It waits before it asks again, as it would ask thousands of times while a server is down, and for ever if no time passes meanwhile.
+      // Pause before the next request. Otherwise the client would send thousands while a server is down, and loop
+      // forever if no time passes.
       life.after(pauseMs, () =>
         answer(() => (surelyNotDone(error, this.tcp.writes > writes) ? client.fail(request, why) : client.giveUp(request, why))),
       );

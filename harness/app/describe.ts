@@ -1,4 +1,4 @@
-/** What an app's file defines, read without a cluster: its module runs on a machine that leads nowhere. */
+/** Reads an app's definition without a cluster, by running its module on a stub machine with no network. */
 
 import type { Disk, Log } from "../protocol.ts";
 import type { App } from "./define.ts";

@@ -1,4 +1,4 @@
-/** Lets asynchronous code come to rest inside a synchronous call: all its ticks and promises are done when `drain` returns. */
+/** Runs all pending ticks and promise callbacks inside a synchronous call. */
 
 /** Node's own loop over ticks and microtasks. It works wherever no microtask is running: see `canDrain`. */
 const runTicks = (process as unknown as { readonly _tickCallback: () => void })._tickCallback;
@@ -7,7 +7,7 @@ export function drain(): void {
   runTicks();
 }
 
-/** False inside a microtask (behind an `await`), where Node runs no other microtask before that one has ended. */
+/** False inside a microtask (after an `await`), because Node does not nest microtasks. */
 export function canDrain(): boolean {
   let done = false;
   void Promise.resolve().then(() => {
@@ -17,7 +17,7 @@ export function canDrain(): boolean {
   return done;
 }
 
-/** Runs `work` where apps can run: in a macrotask of its own. For asynchronous callers. */
+/** Runs `work` in a new macrotask, so that asynchronous callers can run apps. */
 export function inMacrotask<T>(work: () => T): Promise<T> {
   return new Promise((resolve, reject) => {
     setImmediate(() => {

@@ -1,6 +1,7 @@
 /**
- * Notices what leaves the simulation: real timers, and work for Node's thread pool or the operating system. Its end comes at a real moment,
- * which no run can repeat, so the first escape ends the run with the line that it began at.
+ * Detects escapes from the simulation: real timers, and work for Node's thread pool or the operating system. They
+ * complete in real time, which is not reproducible. So the first escape ends the run and reports the line that caused
+ * it.
  */
 
 import { createHook } from "node:async_hooks";
@@ -10,7 +11,7 @@ import { lineNow } from "./places.ts";
 
 const pool = "use the synchronous function, or another package";
 
-/** By the names that node:async_hooks gives: what begins there, and what to do instead. */
+/** A description and advice for each resource type of node:async_hooks. */
 const escapes: Readonly<Record<string, readonly [what: string, instead: string]>> = {
   Timeout: ["a real timer", "take setTimeout when it is needed, and not one that was kept from before"],
   Immediate: ["a real setImmediate", "take setImmediate when it is needed, and not one that was kept from before"],
@@ -54,7 +55,10 @@ export class EscapeError extends AmbientError {
 
 let permits = 0;
 
-/** Does something real that has no effect on the run, such as a timer that is stopped at once. */
+/**
+ * Runs `work` without escape detection. For real calls that cannot affect the run, such as a timer that is cleared at
+ * once.
+ */
 export function permit<T>(work: () => T): T {
   permits++;
   try {

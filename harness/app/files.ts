@@ -15,7 +15,7 @@ type Change =
   | { readonly at: number; readonly bytes: string; readonly ms: number }
   | { readonly size: number; readonly ms: number };
 
-/** What a file holds now. The buffer may be larger than the file. */
+/** The current contents of a file. The buffer may be larger than the file. */
 interface Contents {
   buffer: Buffer;
   size: number;
@@ -38,7 +38,10 @@ export class Files {
   private readonly now: () => number;
   private readonly image: Image;
   private readonly contents = new Map<string, Contents>();
-  /** When directories changed, and the times that programs have set, by id. Like all that is not synced, a power cut loses them. */
+  /**
+   * Modification times by id: those of directories, and those that programs set. They are never synced, so a power cut
+   * loses them.
+   */
   private readonly times = new Map<string, number>();
   /** How many ids each path has used up. */
   private readonly generations = new Map<string, number>();
@@ -47,7 +50,7 @@ export class Files {
   /** The working directory of the process. */
   home: string;
 
-  /** `now`: the wall clock, in ms. `image`: what lies on the disk from the start. */
+  /** `now`: the wall clock, in ms. `image`: the initial contents of the disk. */
   constructor(disk: Disk, home: string, now: () => number, image: Image) {
     this.disk = disk;
     this.image = image;
@@ -55,7 +58,7 @@ export class Files {
     this.now = now;
   }
 
-  /** The names in a path from the root. */
+  /** Splits a path into its components, starting at the root. */
   split(path: string): string[] {
     const names: string[] = [];
     for (const name of (path.startsWith("/") ? path : `${this.home}/${path}`).split("/")) {
@@ -69,7 +72,9 @@ export class Files {
     return this.disk.read<Names>(recordOf(directory)) ?? this.image.names.get(directory.id) ?? {};
   }
 
-  /** What the path leads to; undefined when there is nothing. Follows links, the last one only when `follow`. */
+  /**
+   * Resolves a path; undefined if it does not exist. Follows symbolic links, but a final one only if `follow` is set.
+   */
   find(names: readonly string[], follow = true, depth = 0): Entry | undefined {
     let at: Entry = root;
     for (const [i, name] of names.entries()) {
@@ -139,7 +144,10 @@ export class Files {
     return entry;
   }
 
-  /** An empty file has nothing on the disk but its name, which may be another one by now. */
+  /**
+   * Returns an unused id. Checks `named` too: an empty file has only a directory entry on disk, and may have been
+   * renamed.
+   */
   private freeId(path: string, kind: Entry["kind"]): string {
     this.named ??= new Set(this.idsBelow(root));
     for (let n = (this.generations.get(path) ?? 0) + 1; ; n++) {
@@ -151,7 +159,7 @@ export class Files {
     }
   }
 
-  /** Whether something of this name was on the disk before, and may still be. */
+  /** Whether this id was used before, so that its data may still be on the disk. */
   private isUsed(id: string, kind: Entry["kind"]): boolean {
     if (kind === "directory") return this.image.names.has(id) || this.disk.read(recordOf({ id, kind, mode: 0 })) !== undefined;
     return this.contents.has(id) || this.image.contents.has(id) || this.disk.log(id).length > 0;
@@ -189,7 +197,8 @@ export class Files {
       });
       return;
     }
-    // Between two directories no power cut may lose the file: the new name is durable before the old one goes.
+    // Sync the new name before removing the old one, so that a power cut cannot lose a file that moves between
+    // directories.
     this.changeNames(destination, (all) => {
       all[target.at(-1)!] = entry;
     });
@@ -210,7 +219,7 @@ export class Files {
     });
   }
 
-  /** A second name of the same file. */
+  /** Creates a hard link. */
   link(from: string, to: string): void {
     const entry = this.must(from, false);
     const target = this.split(to);
@@ -226,7 +235,7 @@ export class Files {
     const first = this.image.contents.get(file.id);
     contents = { buffer: Buffer.from(first ?? ""), size: first?.length ?? 0, changedMs: file.ms ?? 0 };
     for (const change of this.disk.log<Change>(file.id).entries()) {
-      // A write of which a part arrived reads as if it had not: its length is lost with it.
+      // A torn write is ignored entirely, because its length is lost too.
       if (!("torn" in change)) apply(contents, change);
     }
     this.contents.set(file.id, contents);
@@ -245,7 +254,7 @@ export class Files {
     this.times.set(file.id, ms);
   }
 
-  /** A view of the bytes: copy what is to stay. */
+  /** Returns a view of the bytes. Copy it to keep it. */
   read(file: Entry): Buffer {
     const { buffer, size } = this.load(file);
     return buffer.subarray(0, size);
@@ -271,7 +280,7 @@ export class Files {
     this.disk.sync(entry.kind === "directory" ? recordOf(entry) : entry.id);
   }
 
-  /** Reads everything from the disk again. */
+  /** Clears the cache, so that contents are read from the disk again. */
   forget(): void {
     this.contents.clear();
   }
@@ -284,7 +293,7 @@ function recordOf(directory: Entry): string {
 function apply(contents: Contents, change: Change): void {
   contents.changedMs = change.ms;
   if ("size" in change) {
-    // What was behind the new end must not come back when the file grows again.
+    // Zero the truncated bytes, so that they do not reappear when the file grows.
     if (change.size < contents.size) contents.buffer.fill(0, change.size, contents.size);
     else grow(contents, change.size);
     contents.size = change.size;

@@ -1,6 +1,6 @@
 /**
- * Node's own globals while apps run. A program has its clock, its chance and its timers as parameters; who gets past those (`eval`,
- * `Function("return this")()`, Node's own streams) comes here, and is led to those of the process that is running.
+ * Patches Node's globals while apps run. A program gets its clock, randomness and timers as parameters, but `eval`,
+ * `Function("return this")()` and Node's own streams bypass those. The patched globals forward to the running process.
  */
 
 import crypto from "node:crypto";
@@ -19,7 +19,7 @@ type Call = (this: unknown, ...args: unknown[]) => unknown;
 /** Names that programs have put on their globalThis. */
 const published = new Set<PropertyKey>();
 
-/** Makes a property of a program's globalThis a free name: every process sees its own. */
+/** Exposes a property of a program's globalThis as a global variable. Each process sees its own value. */
 export function publish(life: Life, name: PropertyKey, value: unknown): void {
   life.published.set(name, value);
   if (name in globalThis) return;
@@ -37,13 +37,16 @@ interface Replaced {
   readonly before: PropertyDescriptor | undefined;
 }
 
-/** How many records of fetches Node keeps by itself. */
+/** Node's default size of the resource timing buffer, which records fetches. */
 const usualTimings = 250;
 
 let depth = 0;
 let restore: () => void = () => {};
 
-/** Leads the globals to the running process until the returned function is called. `warns`: of state that programs leave behind. */
+/**
+ * Redirects the globals to the running process until the returned function is called. `warns`: whether to warn about
+ * leaked state.
+ */
 export function leadGlobals({ warns } = { warns: true }): () => void {
   if (depth++ === 0) restore = lead(warns);
   let isReleased = false;
@@ -56,7 +59,7 @@ export function leadGlobals({ warns } = { warns: true }): () => void {
 
 function lead(warns: boolean): () => void {
   const stopWatching = watchEscapes(running);
-  // Node keeps a record of each fetch, and makes room for more at a real moment.
+  // Node records each fetch, and handles a full buffer in real time.
   const { performance } = globalThis;
   performance.setResourceTimingBufferSize(2 ** 31 - 1);
   const forgetLines = nameLines(() => running()?.origin);
@@ -66,7 +69,7 @@ function lead(warns: boolean): () => void {
     replaced.push({ holder, name, before });
     Object.defineProperty(holder, name, { value, writable: true, configurable: true, enumerable: before?.enumerable ?? true });
   };
-  /** `find`: what the running process has in the place of it. */
+  /** `find` returns the running process's replacement for the function. */
   const dispatch = (holder: object, name: string, find: (globals: Life["globals"]) => unknown): void => {
     const real = Reflect.get(holder, name) as Call | undefined;
     if (typeof real !== "function") return;
@@ -109,7 +112,7 @@ function lead(warns: boolean): () => void {
     }),
   );
 
-  // What a tick throws must not end our own process.
+  // An exception in a program's tick must not end the real process.
   const tick = process.nextTick.bind(process);
   put(process, "nextTick", (run: Call, ...args: unknown[]) => {
     const life = running();
@@ -122,7 +125,7 @@ function lead(warns: boolean): () => void {
     microtask(life === undefined ? run : () => life.attempt(run));
   });
 
-  // The rejections of a program are its own as well: nobody else hears of them.
+  // A program's unhandled rejections go only to that program, not to the real process's listeners.
   const listeners = process.rawListeners("unhandledRejection") as ((...args: unknown[]) => void)[];
   process.removeAllListeners("unhandledRejection");
   const rejected = (reason: unknown, ...rest: unknown[]): void => {

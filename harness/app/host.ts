@@ -23,12 +23,12 @@ export interface HostedApp {
   readonly name: string;
   readonly description: string;
   readonly timeoutMs: number;
-  /** The bundle of the app's own file, beside the module that holds this. */
+  /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
   readonly roles: readonly HostedRole[];
   /** The names of its facts. */
   readonly facts: readonly string[];
-  /** The project's folder, from the working directory. */
+  /** The project's folder, relative to the working directory. */
   readonly root: string;
 }
 
@@ -36,15 +36,15 @@ export interface HostedRole {
   readonly name: string;
   readonly nodes: number;
   readonly program: string;
-  /** Its first file, on the simulated disk. */
+  /** The path of the entry file on the simulated disk. */
   readonly entry: string;
-  /** The file that lists what lies on its disk from the start. */
+  /** The file with the initial contents of the role's disk. */
   readonly files: string;
 }
 
 type Environment = Readonly<Record<string, string>>;
 
-/** `folder`: the URL under which the programs lie. */
+/** `folder`: the URL of the folder that contains the bundled programs. */
 export function hostApp(hosted: HostedApp, folder: string): Protocol {
   const programs = new Map<string, Program>();
   const programOf = (file: string): Program => {
@@ -104,13 +104,13 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
       new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), policy),
     invariants: [starts],
     goals: hosted.facts,
-    // The name of a role keeps its meaning.
+    // A fact named like a role gets no selector, so that the name still targets the role.
     selectors: Object.fromEntries(hosted.facts.filter((fact) => !images.has(fact)).map((fact) => [fact, selectorOf(fact)])),
     mutants: [],
   };
 }
 
-/** How long a client waits for an answer, in ms, unless the app says so. */
+/** How long a client waits for an answer, in ms, unless the app overrides it. */
 export const defaultClientMs = 2_000;
 
 const misplaced =

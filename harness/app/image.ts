@@ -1,14 +1,14 @@
-/** What lies on the disk of every machine of a role from the start: files of the project and of its packages. It is never written to. */
+/** The initial disk contents of a role's machines: files of the project and its packages. An image is read-only. */
 
-/** What a name leads to. */
+/** A directory entry. */
 export interface Entry {
-  /** The log of a file or the record of a directory: the path under which it was made, and a number where that was taken. */
+  /** The name of a file's log or a directory's record: its path at creation, plus a number if that name was taken. */
   readonly id: string;
   readonly kind: "file" | "directory" | "link";
   readonly mode: number;
   /** When it was created, in ms of the wall clock; absent if it was there from the start. */
   readonly ms?: number;
-  /** Of a symbolic link. */
+  /** The target of a symbolic link. */
   readonly to?: string;
 }
 

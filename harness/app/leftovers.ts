@@ -1,6 +1,6 @@
 /**
- * What programs leave behind in objects that all simulated processes share: JavaScript's own classes, and the modules that are not simulated.
- * It is taken back after each run, so that the next run does not depend on this one.
+ * Undoes changes to objects that all simulated processes share: JavaScript's built-in classes, and modules that are not
+ * simulated. This happens after each run, so that runs are independent.
  */
 
 import { notice } from "./notices.ts";
@@ -14,7 +14,7 @@ interface Snapshot {
 const snapshots = new Map<object, Snapshot>();
 let cleanUps: (() => void)[] = [];
 
-/** Notes what a shared object holds before the run's programs get it. */
+/** Takes a snapshot of a shared object before the run's programs get it. */
 export function watchShared<T>(name: string, shared: T): T {
   const object = Object(shared) as object;
   if (!snapshots.has(object)) {
@@ -33,12 +33,12 @@ export function watchLanguage(): void {
   }
 }
 
-/** For what Node itself would keep of a process, such as a subscription. */
+/** Registers a clean-up for something of a process that Node would retain, such as a subscription. */
 export function afterRun(cleanUp: () => void): void {
   cleanUps.push(cleanUp);
 }
 
-/** `warns`: whether state among them is worth a warning. */
+/** `warns`: whether to warn about leftovers that hold state. */
 export function removeLeftovers(warns: boolean): void {
   for (const cleanUp of cleanUps) cleanUp();
   cleanUps = [];

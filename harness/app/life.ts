@@ -1,4 +1,4 @@
-/** One process on a simulated machine, from its start to its death: what the stand-ins for Node's builtins are made of. */
+/** One process on a simulated machine, from start to exit. The simulated builtins are built on it. */
 
 import { AsyncResource } from "node:async_hooks";
 import { drain } from "./drain.ts";
@@ -11,9 +11,9 @@ import type { TcpStack } from "./tcp.ts";
 export interface Host {
   readonly id: string;
   readonly isClient: boolean;
-  /** Where host names lead; undefined where there is no such host. */
+  /** Resolves a host name to a node; undefined if there is no such host. */
   resolve(host: string): string | undefined;
-  /** The address that programs see of a machine. */
+  /** A machine's IP address, as programs see it. */
   address(id: string): string;
   /** Stopwatch, in ms. */
   elapsed(): number;
@@ -27,7 +27,7 @@ export interface Host {
   log(message: string): void;
   /** A line that the program prints. */
   print(line: string): void;
-  /** States what happened, in the words of the program: stories tell it, and selectors and invariants stand on it. */
+  /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */
   state(what: string, data?: object): void;
   /** Turns a line into the facts that the app's file finds in it. */
   match(line: () => string): void;
@@ -37,7 +37,7 @@ export interface Host {
   exited(life: Life, code: number, error?: unknown): void;
 }
 
-/** Thrown by `process.exit`, so that nothing behind it runs. */
+/** Thrown by `process.exit`, so that the code after the call does not run. */
 export const exit = Symbol("process.exit");
 
 export class Life {
@@ -52,9 +52,9 @@ export class Life {
   globals: Readonly<Record<string, unknown>> = {};
   /** Own properties of its globalThis. */
   readonly published = new Map<PropertyKey, unknown>();
-  /** Called with what nothing has caught; true when the program has a listener of its own for it. */
+  /** Called with an uncaught error. Returns true if the program has a listener for it. */
   uncaught: (error: unknown, isRejection: boolean) => boolean = () => false;
-  /** The line of the user's that asked for what is being done now, where it was asked for earlier. */
+  /** The user's source line that scheduled the current work, if the work was deferred. */
   origin: string | undefined = undefined;
   /** Whether callbacks carry their asynchronous context. That costs time, so it begins with the first AsyncLocalStorage. */
   hasContexts = false;
@@ -86,7 +86,7 @@ export class Life {
     if (!this.dead) for (const line of withoutStacks(text).replace(/\n$/, "").split("\n")) this.host.print(line);
   }
 
-  /** As if a thread of the pool had done it: the answer comes a little later. */
+  /** Calls `run` after a short random delay, to simulate the thread pool. */
   soon(run: () => void): void {
     const origin = lineToKeep() ?? this.origin;
     this.after(
@@ -114,7 +114,7 @@ export class Life {
     }
   }
 
-  /** Runs a part of the program and lets everything that it set off come to rest. */
+  /** Runs program code, then drains the ticks and microtasks that it queued. */
   act(work: () => void): void {
     if (this.dead) return;
     const before = current;
@@ -127,7 +127,7 @@ export class Life {
     }
   }
 
-  /** What the program throws is its own death, never an error of ours. */
+  /** Runs `work`. An exception counts as an uncaught error of the program, never as an error of the harness. */
   attempt(work: () => void): void {
     try {
       work();
@@ -147,7 +147,7 @@ export class Life {
     this.host.exited(this, 1, error);
   }
 
-  /** Nothing that it still does has an effect. */
+  /** Marks the process as dead. Code of it that still runs has no effect. */
   die(): void {
     if (this.dead) return;
     this.dead = true;
@@ -155,7 +155,9 @@ export class Life {
   }
 }
 
-/** Lines of a stack say where the project lies, and a run must be the same everywhere. They may stand in a line of JSON. */
+/**
+ * Removes stack frames, also inside JSON. They contain the project's path, and a run must be the same on every machine.
+ */
 function withoutStacks(text: string): string {
   return text.replace(/(?:\n|\\n)\s+at (?:[^\n"\\]|\\(?!n))*/g, "");
 }

@@ -1,6 +1,6 @@
-/** The event loop of a hosted process: what is due, in the order of time and then of the calls that planned it. */
+/** The event loop of a hosted process. Tasks run in order of due time, then in the order of scheduling. */
 
-/** Something that will happen. */
+/** A scheduled callback. */
 export class Task {
   readonly dueMs: number;
   readonly order: number;
@@ -27,7 +27,7 @@ export class EventLoop {
     this.now = now;
   }
 
-  /** Plans a task after so many ms. Tasks of the same moment keep the order in which they were planned. */
+  /** Schedules a task in `ms` milliseconds. Tasks due at the same time keep their order. */
   after(ms: number, run: () => void): Task {
     const task = new Task(this.now() + ms, ++this.count, run);
     this.push(task);
@@ -40,7 +40,7 @@ export class EventLoop {
     return this.heap[0]?.dueMs;
   }
 
-  /** The next task that is due by now, taken out. */
+  /** Removes and returns the next task, if it is due. */
   takeDue(): Task | undefined {
     const { next } = this;
     // The simulator counts in whole microseconds.

@@ -21,9 +21,9 @@ export const home = "/app";
 export const usualFolders = [home, "/data", "/tmp"];
 /** A process that ends by itself is started again after this long, as a supervisor does it. */
 const restartMs = { min: 500, max: 1_000 };
-/** A process that dies so soon has not started. */
+/** A process that dies within this time counts as a failed start. */
 const startingMs = 100;
-/** After so many failed starts in a row nobody expects that the next one succeeds. */
+/** After this many failed starts in a row, the process counts as unable to start. */
 const mostFailedStarts = 3;
 
 export interface MachineOptions {
@@ -31,13 +31,13 @@ export interface MachineOptions {
   /** Called at each start. */
   readonly env: () => Readonly<Record<string, string>>;
   readonly argv?: readonly string[];
-  /** What a printed line states, by the fact's name: see `facts` of App. */
+  /** Patterns that turn printed lines into facts: see `facts` of App. */
   readonly facts?: Facts | undefined;
   /** The path of its entry on the simulated disk. */
   readonly entry?: string;
-  /** Hears of files and modules that the program does not find. */
+  /** Called for each file or module that the program does not find. */
   readonly missed?: Life["missed"];
-  /** What lies on the disk from the start. */
+  /** The initial contents of the disk. */
   readonly image: Image;
   readonly timeoutMs?: number;
 }
@@ -57,7 +57,7 @@ export class Machine implements Node<Segment>, Host {
   private starts = 0;
   private failedStarts = 0;
   private isKilled = false;
-  /** Nothing has happened to it yet: if its program fails now, it fails always. */
+  /** True on the first boot. No fault has happened yet, so a program that fails now always fails. */
   private isNew = false;
   private failure: { readonly error: unknown } | undefined;
 
@@ -123,7 +123,7 @@ export class Machine implements Node<Segment>, Host {
   exited(life: Life, code: number, error?: unknown): void {
     if (life !== this.life) return;
     this.stop();
-    // Beside what it states, and not in it: a run must not depend on where the project lies.
+    // The source line is kept out of the fact, because a run must not depend on the project's location.
     const line = lineOfError(error);
     life.origin = line;
     this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
@@ -162,14 +162,14 @@ export class Machine implements Node<Segment>, Host {
   }
 
   /**
-   * "kill" ends the process and leaves its machine as it is; "start" starts another one. "reset c1" breaks the connections with c1, and both
-   * ends hear of it at once; after "drop c1" the other end hears of it when it next sends something.
+   * "kill" ends the process and leaves the machine running; "start" starts a new process. "reset c1" breaks the
+   * connections with c1 and notifies both ends at once. After "drop c1", the peer notices only when it next sends.
    */
   onOrder(order: string): void {
     const [what, peer] = order.split(" ");
     this.attend(() => {
       if (what === "kill") {
-        // What the process was doing may have been cut short: the alarm that it has set, what it has written.
+        // The kill may have interrupted a handler, so its timer and its writes may not have taken effect.
         this.armedMs = Number.POSITIVE_INFINITY;
         this.files.forget();
         this.isKilled = true;
@@ -190,9 +190,9 @@ export class Machine implements Node<Segment>, Host {
     return { process: this.life === undefined ? "down" : "up", connections: this.tcp.open };
   }
 
-  /** Does `work`, then everything that is due, and sees to it that the machine wakes up again in time. */
+  /** Runs `work` and all due tasks, then sets the timer for the next task. */
   protected attend(work: () => void): void {
-    // The traps for ambient time and chance are for protocols.
+    // The traps for ambient time and randomness apply only to protocols.
     leaving();
     work();
     for (;;) {

@@ -6,7 +6,7 @@ import type { Life } from "./life.ts";
 import { home } from "./machine.ts";
 import { noticeLater } from "./notices.ts";
 
-/** `root`: the project's folder. `from`: that of the app's file, from which the role names its files. */
+/** `root`: the project's folder. `from`: the folder of the app's file, to which the role's paths are relative. */
 export function warnOfMissed(role: string, root: string, from: string): Life["missed"] {
   const exists = (path: string): boolean => {
     try {

@@ -21,7 +21,7 @@ import type { Life } from "./life.ts";
 
 const nodeRequire = createRequire(import.meta.url);
 
-/** Node's own: they touch neither time, chance, network nor disk. */
+/** Builtins that are passed through unchanged, because they use no time, randomness, network or disk. */
 const passed =
   /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util\/types|vm)(?:\/|$)/;
 
@@ -116,7 +116,10 @@ export function makeModules(life: Life, ofGlobals: Loaders): Modules {
   return { builtin, require, offer, http, webCrypto: () => crypto().web };
 }
 
-/** A bundle does not know which of its files asks, so a relative path means the only module whose path ends with it. */
+/**
+ * A relative path resolves to the only module whose path ends with it, because a bundle does not know the importing
+ * file.
+ */
 function findOffered(paths: readonly string[], name: string): string | undefined {
   if (paths.includes(name)) return name;
   const stem = (path: string): string => path.replace(/\.(?:[cm]?[jt]sx?|json)$/, "").replace(/\/index$/, "");
@@ -167,7 +170,7 @@ function makeAsyncHooks(life: Life): object {
   return like(hooks, { AsyncLocalStorage, createHook });
 }
 
-/** Channels are found by name in the whole real process, so each simulated one has names of its own. */
+/** Gives each simulated process its own channel names, because Node's are global to the real process. */
 function makeChannels(): object {
   const names = new Map<unknown, symbol>();
   const own = (name: unknown): symbol => names.get(name) ?? names.set(name, Symbol(String(name))).get(name)!;

@@ -1,6 +1,6 @@
 /**
- * Warnings about what a program meets only because it is simulated: a refused call, a file of the project that is not on its disk. The program may
- * catch such an error, and its user would never learn the cause. A warning changes nothing in the run.
+ * Warnings about errors that only the simulation causes, such as a refused call or a project file missing from the
+ * disk. The program may catch such an error and hide the cause from the user. A warning does not affect the run.
  */
 
 import { createHash } from "node:crypto";
@@ -19,11 +19,14 @@ let printed = 0;
 
 /** Warns once, with the line that is running. */
 export function notice(sentence: string, line?: string): void {
-  // A program that misses many files must not use up the room of these.
+  // A higher limit than in `noticeLater`, so that many missing files cannot crowd out these warnings.
   if (seen.size < 2 * mostRemembered) keep(sentence, () => sentence, line);
 }
 
-/** The same where it takes a look at the real machine: `sentence` is called after the run, and may find nothing to say. */
+/**
+ * Like `notice`, for warnings that must inspect the real machine. `sentence` is called after the run; undefined means
+ * no warning.
+ */
 export function noticeLater(key: string, sentence: () => string | undefined): void {
   if (seen.size < mostRemembered) keep(key, sentence);
 }
@@ -34,7 +37,7 @@ function keep(key: string, sentence: () => string | undefined, line?: string): v
   waiting.push({ line: line ?? lineNow() ?? running()?.origin, sentence });
 }
 
-/** Called before a run: what came up outside of one is not about it. */
+/** Called before a run, to discard warnings raised outside of it. */
 export function dropNotices(): void {
   if (waiting.length > 0) seen.clear();
   waiting = [];
@@ -51,7 +54,7 @@ export function printNotices(folder: string): void {
       writeFileSync(join(folder, `${createHash("sha256").update(text).digest("hex")}.said`), "", { flag: "wx" });
       writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${text}\n`);
     } catch {
-      // Another thread was first, or nobody reads.
+      // Another thread was first, or stderr is closed.
     }
   }
 }

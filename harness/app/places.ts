@@ -14,13 +14,16 @@ interface Place {
   readonly isPackage: boolean;
 }
 
-/** By the position in a bundle, as a look-up in a source map is slow. */
+/** A cache keyed by position in a bundle, because source map look-ups are slow. */
 const known = new Map<string, Place | undefined>();
 
-/** Whether places are asked for: only beside a trace. The first effect of a run asks. */
+/** Whether source lines are needed, as in a traced run. The first effect of such a run sets it. */
 let isTraced = false;
 
-/** Effects name the user's lines until the returned function is called. `earlier`: the line that asked for what is done now. */
+/**
+ * Attaches the user's source lines to effects until the returned function is called. `earlier` returns the line that
+ * scheduled the current work.
+ */
 export function nameLines(earlier: () => string | undefined): () => void {
   isTraced = false;
   bundles.clear();
@@ -36,12 +39,12 @@ export function keepLines(): void {
   isTraced = true;
 }
 
-/** The line that is running now, to be kept for what follows from it later; undefined where nobody asks. */
+/** The current source line, to attribute deferred work to. Undefined if this run needs no lines. */
 export function lineToKeep(): string | undefined {
   return isTraced ? lineNow() : undefined;
 }
 
-/** The innermost line of the user's own files; of a package, where there is no other. */
+/** The innermost stack line in the user's files, or else the innermost one in a package. */
 export function lineNow(): string | undefined {
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
@@ -87,7 +90,10 @@ export function noteBundle(file: string): void {
   bundles.add(file);
 }
 
-/** A line of this run's programs that assigns this name, found by its text: nothing is called when a plain property is set. */
+/**
+ * Finds a line of this run's programs that assigns `key`. It searches the text, because a plain assignment triggers no
+ * hook.
+ */
 export function lineOfAssignment(key: string | symbol): string | undefined {
   const name = (typeof key === "string" ? key : (key.description ?? "")).replace(/\W/g, "\\$&");
   const pattern = new RegExp(
@@ -111,7 +117,7 @@ export function lineOfError(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const places = [...String(error.stack).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):(\d+)\)?$/gm)].flatMap(
     ([, file, line, column]): readonly Place[] => {
-      // Node has put the sources in already, unless somebody else formats its stacks.
+      // Node has already applied the source map, unless a custom stack formatter is installed.
       if (bundle.test(file!)) return [sourceOf(file!, Number(line), Number(column))].filter((place) => place !== undefined);
       if (ours.test(file!)) return [];
       return [{ text: formatLine({ file: file!, line: line! }), isPackage: file!.includes("/node_modules/") }];

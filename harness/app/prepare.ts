@@ -1,4 +1,4 @@
-/** From an app's file to a module that exports it as a protocol, with its programs beside it. */
+/** Builds a module that exports an app as a protocol, and bundles the app's programs. */
 
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -16,7 +16,7 @@ import { loadProgram } from "./program.ts";
 export interface PreparedApp {
   /** The text of a module that exports `protocol`. It imports "seedquake:app", which is host.ts. */
   readonly module: string;
-  /** The files that must lie beside the bundle with that module. */
+  /** The files to write into the same folder as that module's bundle. */
   readonly programs: readonly Bundle[];
 }
 
@@ -103,7 +103,7 @@ function checkFields(name: string, { roles, facts = {} }: App): void {
   }
 }
 
-/** No error: an app's file may keep something of its own there. */
+/** Warns about unknown fields. They are no error, because an app may keep its own data there. */
 function warnOfOthers(name: string, whose: string, fields: object, known: readonly string[]): void {
   for (const field of Object.keys(fields)) {
     if (known.includes(field)) continue;
@@ -111,9 +111,9 @@ function warnOfOthers(name: string, whose: string, fields: object, known: readon
   }
 }
 
-/** What to write instead of an entry that leads nowhere. */
+/** The error message for an entry that does not exist, with a suggested fix. */
 function noEntry(role: string, entry: string, path: string, root: string): string {
-  // It is easily written as seen from the project.
+  // A common mistake is a path relative to the project's folder.
   const meant = resolve(root, entry);
   const near = relative(dirname(path), meant).replaceAll("\\", "/");
   const right = existsSync(meant) ? `write "${near.startsWith("../") ? near : `./${near}`}", the path from this file` : undefined;
@@ -121,7 +121,7 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
   return `the entry of the role ${role} is "${entry}", and there is no such file or package; ${hint}`;
 }
 
-/** A file of its own, as WebAssembly makes it too large for a module. */
+/** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
 function packFiles(paths: readonly string[], root: string): Bundle {
   const files: StartFiles = paths.map((path) => [seenAs(path, root), readFileSync(path, "base64")]);
   const text = JSON.stringify(files);
@@ -140,7 +140,10 @@ function listFiles(path: string, field: string): string[] {
   return names.sort().flatMap((name) => listFiles(join(path, name), field));
 }
 
-/** What a package may read at run time: templates, tables, WebAssembly; neither JavaScript nor what is written for people. */
+/**
+ * Whether a package may read this file at run time: templates, tables or WebAssembly, but not JavaScript or
+ * documentation.
+ */
 function isBesideCode(path: string, folder: string): boolean {
   const isOther = /\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$|\/(?:tests?|docs?|examples?|\.[^/]+)\//i;
   return (

@@ -15,7 +15,7 @@ import type { Life } from "./life.ts";
 import { makeModules } from "./modules.ts";
 import { parameters } from "./program.ts";
 
-/** Gives one of the program's free names another value. */
+/** Reassigns one of the program's global variables. */
 type Rebind = (name: PropertyKey, value: unknown) => void;
 
 export interface Scope {
@@ -23,7 +23,7 @@ export interface Scope {
   readonly values: readonly unknown[];
 }
 
-/** What collects garbage at its own time is a chance that no run could repeat: nothing is ever collected. */
+/** A WeakRef whose target is never collected, because the timing of garbage collection is not reproducible. */
 class StrongRef {
   private readonly target: unknown;
   constructor(target: unknown) {
@@ -104,10 +104,10 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
   return { values: parameters.map((name) => (name in special ? special[name] : globals[name])) };
 }
 
-/** The program's `globalThis`: what it puts there is a free name to it, and to it alone. */
+/** The program's `globalThis`. Its properties become global variables for this process only. */
 function ownGlobal(life: Life, globals: Readonly<Record<string, unknown>>, rebind: Rebind): object {
   const target = { ...globals };
-  // Under symbols the real one has Node's own state, such as the dispatcher that leads to the real network.
+  // Symbol keys are not inherited. They hold Node's internal state, such as the dispatcher for the real network.
   const isInherited = (name: PropertyKey): boolean => typeof name === "string" && !Object.hasOwn(target, name);
   const world: object = new Proxy(target, {
     get: (own, name) => Reflect.get(isInherited(name) || name === Symbol.toStringTag ? globalThis : own, name) as unknown,

@@ -1,9 +1,12 @@
-/** Rewrites what a source file could know only as a file of its own, and no longer knows inside a bundle. Every line keeps its number. */
+/**
+ * Rewrites per-file values that bundling would break, such as `__dirname` and `import.meta`. Line numbers are
+ * preserved.
+ */
 
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
 
-/** Whether a file looks at where it lies, and so may read files beside it. */
+/** Matches code that uses its own location, and so may read files beside it. */
 export const knowsItsPlace = /\b__dirname\b|\b__filename\b|\bimport\.meta\b/;
 
 /** `file`: its path on the simulated disk. `isEntry`: whether the process was started with it. */

@@ -1,4 +1,4 @@
-/** What holds for every app: its processes can be started again, whatever a fault has left on their disks. */
+/** The invariant of every app: its processes can restart, whatever a fault has left on their disks. */
 
 import type { Invariant } from "../protocol.ts";
 
@@ -10,7 +10,9 @@ interface Failure {
   readonly error: string;
 }
 
-/** The lines behind failures. They do not belong to what is stated, as a run must not depend on where the project lies. */
+/**
+ * The source line of each failure. It is kept out of the fact, because a run must not depend on the project's location.
+ */
 const lines = new WeakMap<Failure, string>();
 
 export function failedStart(times: number, error: string, line: string | undefined): Failure {

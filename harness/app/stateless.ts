@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 
-/** Large tables and much preparation: without them an Express server starts in a third of the time. */
+/** These have large tables and slow set-up. Sharing them cuts an Express server's start time to a third. */
 export const statelessPackages: ReadonlySet<string> = new Set([
   "iconv-lite",
   "mime-db",
@@ -22,7 +22,7 @@ export function isStateless(path: string): boolean {
   return type !== "module";
 }
 
-/** Bundles files that are shared; each stands in the exports under its path, and is loaded when it is first asked for. */
+/** Bundles the shared files. Each is exported under its path, and loaded on first use. */
 export async function bundleShared(paths: readonly string[]): Promise<string> {
   const { build } = await import("esbuild");
   const { outputFiles } = await build({

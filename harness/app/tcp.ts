@@ -1,6 +1,7 @@
 /**
- * TCP between simulated machines, over messages that may be late, lost or cut: bytes arrive whole and in order, or the connection
- * breaks. Loss is delay, a cut link is silence and then ETIMEDOUT, a machine that knows nothing of a connection resets it.
+ * TCP between simulated machines, over messages that may be delayed, lost or cut off. Bytes arrive complete and in
+ * order, or the connection breaks. Loss shows as delay, and a cut link as silence and then ETIMEDOUT. A machine resets
+ * connections that it does not know.
  */
 
 import type { NodeId } from "../protocol.ts";
@@ -8,9 +9,9 @@ import type { EventLoop, Task } from "./loop.ts";
 import { nameTraffic } from "./traffic.ts";
 
 /**
- * What travels. `c` names the connection: the number that its client drew, negative on the way from the server back. `n` counts data and
- * `end` segments of one direction from 0, and `ack` is how many of the other direction have arrived. `type` is what reports and searches
- * call it: of data what it says to the program ("POST /notes").
+ * A TCP segment. `c` identifies the connection: a number that the client drew, negated from server to client. `n`
+ * numbers the data and `end` segments of one direction from 0. `ack` counts those received from the other direction.
+ * `type` is the name in reports and searches; for data it describes the payload ("POST /notes").
  */
 export type Segment = { readonly type: string; readonly c: number } & (
   | { readonly kind: "connect"; readonly port: number; readonly local: number }
@@ -42,13 +43,13 @@ export interface Network {
   draw(): number;
 }
 
-/** How long a side goes on sending before it gives up, in ms. Linux takes minutes; a run has seconds. */
+/** How long a side retransmits before it gives up, in ms. Linux takes minutes, but a run lasts only seconds. */
 export const defaultTimeoutMs = 5_000;
 const firstRetryMs = 200;
 const connectRetryMs = 1_000;
-/** An acknowledgement waits so long for data that it can travel with. */
+/** How long an acknowledgement waits for data to piggyback on. */
 const ackDelayMs = 40;
-/** What a socket may have sent and not yet seen acknowledged, before its writer has to wait. */
+/** The number of unacknowledged bytes at which the writer has to wait. */
 const bufferBytes = 256 * 1024;
 const mostBytes = 64 * 1024;
 /** What fits into one Ethernet packet. More may reach the program in pieces. */
@@ -64,18 +65,18 @@ export class Connection {
   readonly peer: NodeId;
   readonly port: number;
   readonly localPort: number;
-  /** As it stands on what this side sends. */
+  /** The value of `c` in the segments that this side sends. */
   readonly number: number;
   end: SocketEnd | undefined;
   state: "connecting" | "open" | "closed" = "connecting";
-  /** Frames of WebSocket follow: an answer to an HTTP request has said so. */
+  /** True once an HTTP response has upgraded the connection to WebSocket. */
   isUpgraded = false;
   private readonly stack: TcpStack;
   private nextOut = 0;
   private nextIn = 0;
   private readonly unacknowledged: Sent[] = [];
   private unacknowledgedBytes = 0;
-  /** What came before its turn. */
+  /** Segments that arrived out of order. */
   private readonly early = new Map<number, Segment>();
   private retry: Task | undefined;
   private retryMs = firstRetryMs;
@@ -115,7 +116,7 @@ export class Connection {
     return this.unacknowledgedBytes < bufferBytes;
   }
 
-  /** TCP keep-alive: after so many ms of silence an empty segment finds out whether the peer is still there. Undefined turns it off. */
+  /** TCP keep-alive: probes the peer with an empty segment after `afterMs` of silence. Undefined turns it off. */
   keepAlive(afterMs: number | undefined): void {
     this.probe?.cancel();
     if (afterMs === undefined || this.state === "closed") return;
@@ -208,7 +209,10 @@ export class Connection {
     this.maybeForget();
   }
 
-  /** A program that takes each `data` event for one message breaks here as it does on a real network. */
+  /**
+   * Delivers bytes, sometimes split in two. A program that treats each `data` event as one message then fails, as on a
+   * real network.
+   */
   private handOver(bytes: Buffer): void {
     const packets = Math.ceil(bytes.length / packetBytes);
     const cut = packets > 1 ? (this.stack.draw() % packets) * packetBytes : 0;
@@ -263,7 +267,7 @@ export class Connection {
       this.fail("ETIMEDOUT");
       return;
     }
-    // Planned for an older segment, which has arrived meanwhile.
+    // The timer may have been set for an older segment that has since been acknowledged.
     const waited = now - Math.max(first.atMs, this.waitingSinceMs);
     if (waited + 0.001 < this.retryMs) {
       this.retry = this.stack.loop.after(this.retryMs - waited, () => this.retryNow());
@@ -310,7 +314,7 @@ function numberOf(segment: Segment): number {
   return segment.kind === "data" || segment.kind === "end" ? segment.n : -1;
 }
 
-/** The part of a machine that speaks TCP. It outlives the processes on it, and not the machine. */
+/** A machine's TCP stack. It survives the end of a process, but not a crash of the machine. */
 export class TcpStack {
   readonly loop: EventLoop;
   readonly now: () => number;
@@ -369,7 +373,7 @@ export class TcpStack {
       return;
     }
     if (known !== undefined) {
-      // Its answer was lost.
+      // A repeated `connect`: the `accept` was lost.
       this.send(from, { kind: "accept", type: "accept", c: -segment.c });
       return;
     }
@@ -391,7 +395,10 @@ export class TcpStack {
     for (const connection of [...this.connections.values()]) connection.reset();
   }
 
-  /** Breaks the connections with a peer, and says how many there were. This end learns of it; `tells`: the peer as well. */
+  /**
+   * Breaks the connections with a peer and returns their number. This end gets a reset; so does the peer if `tells` is
+   * set.
+   */
   breakWith(peer: NodeId, tells: boolean): number {
     const broken = [...this.connections.values()].filter((connection) => connection.peer === peer);
     for (const connection of broken) {

@@ -1,10 +1,10 @@
-/** What bytes on a connection are called in reports: "POST /notes", "200", "message", or the type of what one line of JSON says. */
+/** Labels traffic for reports: "POST /notes", "200", "message", or the `type` field of a line of JSON. */
 
 const requestLine = /^([A-Z]+) ([^ ?]+)[^ ]* HTTP\/1\.[01]\r\n/;
 const ownType = /"type":\s*"([\w.:/-]+)"/;
 const opcodes: Readonly<Record<number, string>> = { 0: "message", 1: "message", 2: "message", 8: "close", 9: "ping", 10: "pong" };
 
-/** `connection`: learns here that WebSocket frames follow. */
+/** Also sets `connection.isUpgraded` when it sees a WebSocket upgrade. */
 export function nameTraffic(bytes: Buffer, connection: { isUpgraded: boolean }): string {
   if (connection.isUpgraded) return opcodes[bytes[0]! & 15] ?? "data";
   const head = bytes.toString("latin1", 0, 200);

@@ -57,7 +57,7 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
       window: none,
     };
     streams.set(segment.c, stream);
-    // A segment first stands in the trace when it is sent, which is in order.
+    // A segment first appears in the trace when it is sent, so segments are read in order.
     if (!stream.readings.has(segment.n)) stream.readings.set(segment.n, read(segment, stream, record));
     return { ...record, message: { ...segment, ...stream.readings.get(segment.n) } } as TraceRecord;
   });

@@ -1,4 +1,6 @@
-/** node:crypto with the chance of the machine. What Node would give to its thread pool is done at once, and answered a little later. */
+/**
+ * node:crypto with the machine's seeded randomness. Thread pool work runs synchronously, and calls back a little later.
+ */
 
 import crypto, { webcrypto } from "node:crypto";
 import { permit } from "../escapes.ts";
@@ -40,7 +42,7 @@ export function makeCrypto(life: Life): { module(): object; readonly web: object
     fill(view, ...(rest as number[]));
     life.soon(() => done(null, view));
   };
-  /** In this thread. */
+  /** Wraps a synchronous function in a callback API, without using the thread pool. */
   const here =
     (work: Sync) =>
     (...args: unknown[]): void => {

@@ -54,12 +54,12 @@ export function makeFileCalls(life: Life) {
   const { host } = life;
   const { files } = host;
   const open = new Map<number, Descriptor>();
-  // No real descriptor has such a number, so one that gets to Node's own code reaches no real file.
+  // Higher than any real descriptor, so one that leaks into Node's own code cannot reach a real file.
   let nextFd = 2 ** 30;
 
-  /** Does `work`; what goes wrong on the disk is an error as a system call gives it. */
+  /** Runs `work`, and converts disk errors to Node's system call errors. */
   const call = <T>(syscall: string, path: string | undefined, work: () => T, dest?: string): T => {
-    // A dead process writes nothing, and whoever still asks is not answered with success.
+    // A dead process must neither write nor see a call succeed.
     if (life.dead) throw fileError("EIO", syscall, path, dest);
     try {
       return work();

@@ -12,7 +12,7 @@ import { refuse } from "./refused.ts";
 
 type Module = Record<string, unknown>;
 
-/** These call back with what they worked on as well; `promisify` gives both under these names. */
+/** These functions also pass their buffer to the callback. `promisify` returns both values under these names. */
 const withBuffers: Readonly<Record<string, readonly [string, string]>> = {
   read: ["bytesRead", "buffer"],
   write: ["bytesWritten", "buffer"],
@@ -102,7 +102,7 @@ export function makeFs(life: Life): { readonly module: Module; readonly promises
   return { module: like(fs, module), promises };
 }
 
-/** What is not simulated must not be the machine's own. */
+/** Refuses every function that is not simulated, so that none reaches the real file system. */
 function refuseRest(real: object, module: Module): void {
   for (const name of Object.keys(real)) {
     if (name in module || /^(?:Stats|Dirent|Dir|constants|._OK)$/.test(name)) continue;

@@ -19,8 +19,8 @@ export interface HttpModule {
 }
 
 /**
- * Node checks slow requests on a real timer. `socket.setTimeout` is the machine's, and does the rest. Only Node's own `clearInterval` stops it: the
- * global one is that of the running process.
+ * Stops the real timer with which Node checks for slow requests. The simulated `socket.setTimeout` handles the other
+ * timeouts. This needs Node's own `clearInterval`, because the global one belongs to the running process.
  */
 function stopRealTimer(server: object): void {
   for (const key of Object.getOwnPropertySymbols(server)) {
@@ -30,7 +30,7 @@ function stopRealTimer(server: object): void {
 }
 
 const mostSaid = 200;
-/** So many bytes of a body are searched for facts. */
+/** How many bytes of a body are searched for facts. */
 const mostMatched = 4_096;
 
 function beginningOf(body: unknown): string {
@@ -38,7 +38,7 @@ function beginningOf(body: unknown): string {
   return body instanceof Uint8Array ? Buffer.from(body.subarray(0, mostMatched)).toString() : "";
 }
 
-/** A small JSON object, as the story tells it; undefined for anything else. */
+/** Parses a small JSON object for the story. Returns undefined for anything else. */
 function objectIn(body: string): object | undefined {
   if (!body.startsWith("{") || body.length > mostSaid) return undefined;
   try {
@@ -61,7 +61,7 @@ export function makeHttp(life: Life, net: NetModule): HttpModule {
     said = "";
     constructor(...args: Parameters_) {
       super(...(args as [never]));
-      // Its own property, as frameworks put other prototypes below it.
+      // An own property, because frameworks replace the prototype.
       const { push } = this;
       const listening = function (this: IncomingMessage, chunk: unknown, encoding?: BufferEncoding): boolean {
         if (this.said.length < mostMatched) this.said += beginningOf(chunk);
@@ -100,7 +100,7 @@ export function makeHttp(life: Life, net: NetModule): HttpModule {
       const second = typeof options === "function" ? (options as Listener) : listener;
       super({ IncomingMessage, ServerResponse, ...first, connectionsCheckingInterval: 2 ** 31 - 1 } as object, second as never);
       stopRealTimer(this);
-      // What Node does when a server listens begins with such a timer.
+      // Node's "listening" handler starts such a real timer too.
       for (const track of this.listeners("listening") as Listener[]) {
         this.removeListener("listening", track);
         this.on("listening", function (this: Server) {

@@ -1,6 +1,6 @@
-/** Copies of Node's modules in which a few things are ours. */
+/** Copies of Node's modules with some exports replaced. */
 
-/** The plain exports of a module, which are copied at once, and the others. Every start of a process needs them. */
+/** Caches a module's exports, split into plain values (copied in bulk) and the rest. Every process start needs them. */
 const templates = new WeakMap<
   object,
   { readonly plain: object; readonly others: readonly [string | symbol, PropertyDescriptor][] }

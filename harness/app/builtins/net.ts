@@ -105,7 +105,7 @@ export function makeNet(life: Life): NetModule {
       const mark = options.highWaterMark;
       super({
         allowHalfOpen: options.allowHalfOpen ?? false,
-        // What net says with it is not what a stream says: see _destroy.
+        // A socket's "close" event has an argument that a stream's lacks, so _destroy emits it.
         emitClose: false,
         autoDestroy: true,
         ...(mark === undefined ? {} : { readableHighWaterMark: mark, writableHighWaterMark: mark }),
@@ -164,7 +164,7 @@ export function makeNet(life: Life): NetModule {
           this.named(peer, address, port, connection.localPort);
           this.touch();
           connection.keepAlive(this.keepAliveMs);
-          // As Node does: a stream that is used again delivers nothing until it was asked once.
+          // As in Node: a reused stream delivers nothing until it has been read once.
           if (!this.isPaused()) this.read(0);
           this.emit("connect");
           this.emit("ready");
@@ -177,7 +177,7 @@ export function makeNet(life: Life): NetModule {
       return this;
     }
 
-    /** A connection that somebody has made to this process. */
+    /** Attaches this socket to an incoming connection. */
     accepted(connection: Connection): this {
       this.connection = connection;
       this.named(connection.peer, host.address(connection.peer), connection.port, connection.localPort);
@@ -244,7 +244,7 @@ export function makeNet(life: Life): NetModule {
       const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
       this.touch();
       this.written += bytes.length;
-      // An answer of node:http is an act of its own.
+      // An HTTP response is mutated separately, as a "reply".
       const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
       if ((!isAnswer && isMutated(life, "send")) || this.connection.write(bytes)) done();
       else this.full = done;

@@ -1,6 +1,6 @@
 /**
- * The parsers of node:http. Node holds each of them until its connection has closed, and with it everything that the connection's process had.
- * Processes that die, or whose run ends, close no connections, so their parsers are closed for them.
+ * Closes leaked node:http parsers. Node retains a parser, and through it the whole simulated process, until its
+ * connection closes. A process that dies, or whose run ends, never closes its connections.
  */
 
 interface Parsing {
@@ -22,7 +22,7 @@ export function noteClosed(socket: object): void {
 export function closeParsers(): void {
   for (const socket of open as Set<Parsing>) {
     const { parser } = socket;
-    // Otherwise Node would take it for one that can be used again.
+    // Otherwise Node would reuse the closed parser.
     socket.parser = null;
     parser?.close();
   }

@@ -4,7 +4,7 @@ import perfHooks from "node:perf_hooks";
 import type { Life } from "../life.ts";
 import { like } from "./like.ts";
 
-/** What Node observes, such as garbage collection, happens at real moments. */
+/** Reports nothing, because events such as garbage collection happen in real time. */
 class SilentObserver {
   observe(): void {}
   disconnect(): void {}

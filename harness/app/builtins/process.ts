@@ -7,7 +7,7 @@ import { exit, type Life } from "../life.ts";
 import { fileError } from "./fs-values.ts";
 import { refuse, refuseAddOn } from "./refused.ts";
 
-/** What the program may do with its events; each returns the process and not the emitter. */
+/** The EventEmitter methods of `process`. Chainable ones return the process instead of the emitter. */
 const emitting = [
   "on",
   "once",
@@ -91,7 +91,7 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
     reallyExit: leave,
     abort: () => leave(134),
     kill: (pid: number, signal: string | number = "SIGTERM") => {
-      // It is alone on its machine.
+      // There is no other process on the machine.
       if (Number(pid) !== life.pid) throw fileError("ESRCH", "kill");
       if (signal === 0) return true;
       return bus.emit(String(signal), signal) || leave(143);
@@ -128,7 +128,7 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
     _getActiveHandles: () => [],
     _getActiveRequests: () => [],
     mainModule: undefined,
-    // Old packages try it, and do without it.
+    // Old packages try this, and fall back when it throws.
     binding: (name: string) => {
       throw new Error(`process.binding("${name}") is not simulated`);
     },

@@ -1,4 +1,7 @@
-/** What cannot run inside a simulated process: every call fails, by name and with what to do instead. */
+/**
+ * Stubs for APIs that cannot run in a simulated process. Each call throws an error that names it and suggests an
+ * alternative.
+ */
 
 import { createRequire } from "node:module";
 import { notice } from "../notices.ts";
@@ -43,7 +46,7 @@ export function refuseRandomness(call: string): never {
   );
 }
 
-/** A module of which everything can be imported, and nothing called. Constants stay. */
+/** A module whose exports can be imported, but whose functions throw. Constants keep their values. */
 export function makeRefused(name: string): Record<string, unknown> {
   let real: Record<string, unknown> = {};
   try {

@@ -6,10 +6,10 @@ import type { Life } from "../life.ts";
 import type { Task } from "../loop.ts";
 
 const longest = 2 ** 31 - 1;
-/** So many immediates in a row take no time; each further one takes 1 ms. */
+/** This many immediates in a row take no time. Each further one takes 1 ms. */
 const freeImmediates = 5_000;
 
-/** As Node counts: whole ms, at least 1, and 1 for what is no such number. */
+/** Normalizes a delay as Node does: whole ms, and 1 if it is invalid or out of range. */
 function delay(ms: unknown): number {
   const whole = Math.trunc(Number(ms));
   return whole >= 1 && whole <= longest ? whole : 1;
@@ -83,7 +83,7 @@ export class Timeout {
   /** Some programs keep a timer as a number. */
   [Symbol.toPrimitive](): number {
     if (this.number === undefined) {
-      // Never used again: a program may clear a timer that has fired long ago.
+      // Numbers are never reused, because a program may clear a timer that fired long ago.
       this.number = ++this.numbers.last;
       this.numbers.set(this.number, this);
     }
@@ -119,7 +119,10 @@ export function makeTimers(life: Life): { readonly timers: Timers; readonly prom
   };
   let lastImmediateMs = Number.NEGATIVE_INFINITY;
   let inARow = 0;
-  /** Time passes only when everybody waits, so a loop that polls with setImmediate would stop it for ever. */
+  /**
+   * The delay of the next immediate. Time advances only when all processes wait, so polling with no delay would freeze
+   * it.
+   */
   const immediateMs = (): number => {
     const now = life.host.elapsed();
     inARow = now - lastImmediateMs < 0.01 ? inARow + 1 : 0;

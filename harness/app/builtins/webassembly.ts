@@ -1,4 +1,4 @@
-/** WebAssembly in this thread: Node compiles in others what is not compiled at once. */
+/** Compiles WebAssembly synchronously, because Node's asynchronous compilation uses other threads. */
 
 interface Api {
   readonly Module: new (bytes: unknown) => object;
@@ -9,7 +9,7 @@ interface Api {
 
 export const webAssembly = Reflect.get(globalThis, "WebAssembly") as Api;
 
-/** `compile` and `instantiate` for hosted programs; `isHosted`: whether one is asking. */
+/** `compile` and `instantiate` for hosted programs. `isHosted`: whether the caller is such a program. */
 export function compileHere(isHosted: () => boolean): Pick<Api, "compile" | "instantiate"> {
   const { Module, Instance, compile, instantiate } = webAssembly;
   return {

@@ -38,7 +38,7 @@ const whole = [
   "zstdDecompress",
 ];
 
-/** The native part of each kind of stream, where `init` is given what is called when a piece is done. */
+/** The native handle's prototype for each kind of stream. Its `init` receives the callback for a finished chunk. */
 const prototypes = new Map<string, Handle>();
 
 function prototypeOf(name: string, make: () => unknown): Handle {
