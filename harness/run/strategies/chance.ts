@@ -15,7 +15,7 @@ export class Chance {
     return min + Math.floor((this.next() * (max - min + 1)) / 4294967296);
   }
 
-  /** True in so many of a hundred cases. */
+  /** True with a probability of `percent` percent. */
   odds(percent: number): boolean {
     return this.between(0, 99) < percent;
   }
@@ -24,7 +24,7 @@ export class Chance {
     return list[this.between(0, list.length - 1)]!;
   }
 
-  /** So many of them, in the order of the list. */
+  /** Picks `count` items at random, keeping their order. */
   some<T>(list: readonly T[], count: number): T[] {
     let left = Math.min(count, list.length);
     return list.filter((_, i) => {

@@ -8,13 +8,13 @@ import type { Chance } from "./chance.ts";
 import { briefest, type Input } from "./deviations.ts";
 import type { Site } from "./strategy.ts";
 
-/** Messages about which a node wrote nothing, though it does about others of their kind. */
+/** Messages that caused no disk write, although others of their type did. */
 export function refused(inputs: readonly Input[]): readonly Input[] {
   const written = new Set(inputs.filter(({ writes }) => writes).map(({ handler }) => handler));
   return inputs.filter(({ writes, handler, isRequest }) => !writes && !isRequest && written.has(handler));
 }
 
-/** The node falls, and is back just before this comes. */
+/** Crashes the node so that it restarts just before this input arrives. */
 export function comeback(site: Site, base: Plan, { node, atUs }: Input, id: string, chance: Chance): Plan | undefined {
   const drawn = briefest(site, node, chance);
   if (drawn?.forUs === undefined || drawn.forUs >= atUs) return undefined;
@@ -22,11 +22,11 @@ export function comeback(site: Site, base: Plan, { node, atUs }: Input, id: stri
   return { ...base, operations: postponed(base, atUs, chance), faults: [crash, ...base.faults] };
 }
 
-/** At the most so long it is quiet before, and so long it is busy afterwards. */
+/** The maximum lengths of the quiet period before the message and of the busy period after it. */
 const quietUs = 1_500_000;
 const busyUs = 200_000;
 
-/** Operations that were to come in some time before this moment come in a shorter one behind it. */
+/** Moves the operations of a random period before `atUs` into a short period after it. */
 function postponed({ operations }: Plan, atUs: number, chance: Chance): Plan["operations"] {
   const lastUs = Math.max(0, ...operations.map((one) => one.atUs));
   if (lastUs < atUs) return operations;

@@ -16,16 +16,19 @@ import { grouped, withFaults } from "./groups.ts";
 import { StateClasses } from "./state-class.ts";
 import type { Site, Transform } from "./strategy.ts";
 
-/** So many seeds have a corpus in common. A multiple of what a worker gets at once would leave workers idle; fewer learn nothing. */
+/**
+ * The number of seeds that share a corpus. Several batches' worth would leave workers idle; with fewer, the search
+ * learns nothing.
+ */
 export const sliceOfCoverage = 250;
-/** Of these first runs of a slice every plan is a fresh one. */
+/** The number of runs at the start of a slice that always use a fresh plan. */
 const fresh = 20;
-/** Plans that a corpus holds: of more the oldest go. */
+/** The maximum size of a corpus. The oldest plan is evicted first. */
 const mostKept = 40;
 
 interface Kept {
   readonly plan: Plan;
-  /** How much was new in its run, halved each time that it was changed. */
+  /** The number of new features in the plan's run, halved each time the plan is mutated. */
   energy: number;
 }
 
@@ -40,7 +43,7 @@ class Slice {
     this.number = number;
   }
 
-  /** The plan was run, and these happened. */
+  /** Records the features of a plan's run, and keeps the plan if any is new. */
   learn(plan: Plan, features: ReadonlySet<number>): void {
     let news = 0;
     for (const feature of features) {
@@ -76,7 +79,7 @@ export function coverage(site: Site, drawn: (seed: number) => Plan, other: Trans
   };
 }
 
-/** Apart from pairs of handlers. */
+/** A salt that separates state features from handler-pair features. */
 const inState = hashText("in a class of states");
 
 /** What happened in the run of a plan, as hashes. */
@@ -88,7 +91,8 @@ export function featuresOf(site: Site, seed: number, plan: Plan): ReadonlySet<nu
   const counts = new Map<number, number>();
   const features = new Set<number>();
   site.dry(seed, plan, (node, handler, { count, kinds, subjects, details, numbers }, handled) => {
-    // Nothing but handlers changes a state: this one found what the one before has left. One that starts, what has fallen.
+    // Only handlers change state, so this one ran in the state that the previous one left. For a restart, that is the
+    // state before the crash.
     const role = roles.get(node.id) ?? 0;
     features.add(finish(mix(mix(mix(inState, role), hashText(typeOf(handler))), states.get(node.id) ?? 0)));
     states.set(node.id, classes.of(handled, node.id));
@@ -97,7 +101,7 @@ export function featuresOf(site: Site, seed: number, plan: Plan): ReadonlySet<nu
     for (let i = 0; i < count; i++) {
       const moment = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!);
       const name = moment === undefined ? 0 : mix(hashText(moment.what), hashText(moment.name));
-      // A broadcast to few or to many is one thing.
+      // Repeated effects count once, so the size of a broadcast does not matter.
       if (name !== 0 && name !== before) hash = mix(hash, name);
       before = name;
     }
@@ -105,7 +109,7 @@ export function featuresOf(site: Site, seed: number, plan: Plan): ReadonlySet<nu
     last.set(node.id, hash);
     const times = (counts.get(pair) ?? 0) + 1;
     counts.set(pair, times);
-    // Once, and again when it has come twice, four times, eight times ... in one run.
+    // A pair counts as a separate feature at its 1st, 2nd, 4th, 8th ... occurrence in a run.
     if ((times & (times - 1)) === 0) features.add(finish(mix(pair, times)));
   });
   return features;
@@ -116,7 +120,7 @@ function typeOf(handler: string): string {
   return handler.replace(/\d+/g, "0");
 }
 
-/** One of the corpus with a few of its faults left out, moved, drawn again, or taken from a fresh plan. */
+/** Mutates a plan from the corpus: a few faults are dropped, moved, redrawn, or taken from a fresh plan. */
 function changed(site: Site, slice: Slice, other: Plan, chance: Chance): Plan {
   const total = slice.corpus.reduce((sum, { energy }) => sum + energy, 0);
   let left = chance.between(1, total);
@@ -146,7 +150,7 @@ function changed(site: Site, slice: Slice, other: Plan, chance: Chance): Plan {
   return { ...withFaults(parent.plan, [...rest, ...faults]), operations };
 }
 
-/** Another target; where a crash falls inside a handler stays as it was. */
+/** Draws another target, but keeps the position of a crash inside its handler. */
 function source(site: Site, fault: PlannedFault, item: string, chance: Chance): PlannedFault["params"] {
   const params = site.source.params(chance.next, item);
   const { where } = fault.params;

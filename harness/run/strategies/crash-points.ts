@@ -15,7 +15,7 @@ import { type Rivalry, rivalries, rivalry } from "./rivals.ts";
 import { isLoose, shaken } from "./shaken.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
-/** What the crash of each run is called. */
+/** The id prefix of the crash that each run adds. */
 const crashPointName = "point";
 
 /** The number of consecutive seeds that share a base plan and its randomness. Each tries another crash point. */

@@ -9,7 +9,7 @@ import type { Chance } from "./chance.ts";
 import { grouped, withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
-/** Before which effect of a node a crash may fall. */
+/** An effect of a node, before which the node may crash. */
 export interface CrashPoint {
   readonly node: NodeId;
   /** The number of the effect on this node, from 1, as moments count it. */
@@ -21,7 +21,7 @@ export interface CrashPoint {
   /** The node has sent a message whose state may not be durable: a write is unsynced, or the handler writes later. */
   readonly exposed: boolean;
   readonly atUs: number;
-  /** Writes that no sync has covered there. */
+  /** The number of unsynced writes at this point. */
   readonly unsynced: number;
   /** The servers to which this handler has already sent a message. */
   readonly told: readonly NodeId[];
@@ -36,7 +36,7 @@ export interface Sent {
   readonly nth: number;
 }
 
-/** How a message left its sender: before which of its effects, and when. */
+/** The sender, effect number and time of a send. */
 export interface Sending {
   readonly from: NodeId;
   readonly nth: number;
@@ -165,12 +165,12 @@ function lasting(forUs: number | undefined): Pick<PlannedFault, "forUs"> {
   return forUs === undefined ? {} : { forUs };
 }
 
-/** The fault items by which somebody may crash at any time. */
+/** The fault items that may crash a node at any time. */
 function crashItems(site: Site): readonly FaultItem[] {
   return repeated(site, isCrash);
 }
 
-/** Nodes go down once, with no more harm to their disks than any crash does. */
+/** Whether the fault stops nodes once, with no more disk damage than an ordinary crash. */
 export function isCrash({ stopsNode, destroysState }: Traits): boolean {
   return stopsNode === "once" && destroysState !== true;
 }
@@ -197,7 +197,7 @@ export function briefCrashAt(site: Site, point: CrashPoint, id: string, chance: 
   return drawn === undefined ? undefined : { id, ...begins(point), ...drawn };
 }
 
-/** The shortest of some draws. */
+/** Draws several crashes of the node and returns the shortest. */
 export function briefest(site: Site, node: NodeId, chance: Chance): Drawn | undefined {
   let best: Drawn | undefined;
   for (let i = 0; i < briefDraws; i++) {
@@ -253,7 +253,7 @@ function parts(params: Params, one: NodeId, other: NodeId): boolean {
   return side(one) !== side(other);
 }
 
-/** Just before this effect. */
+/** The trigger for a fault that begins just before this effect. */
 export function begins({ node, nth }: Pick<CrashPoint, "node" | "nth">): Pick<PlannedFault, "atUs" | "moment"> {
   return { atUs: 0, moment: { place: "before", what: "effect", by: node, nth } };
 }
@@ -265,7 +265,7 @@ export function withoutCrashes(site: Site, plan: Plan): Plan {
   return withFaults(plan, [...rest, ...others.flatMap(({ faults }) => faults)]);
 }
 
-/** The plan with nothing that comes repeatedly. */
+/** The plan without its repeating faults. */
 export function withoutRepeated(site: Site, plan: Plan): Plan {
   return { ...plan, faults: grouped(site, plan).rest };
 }

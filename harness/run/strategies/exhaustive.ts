@@ -16,7 +16,7 @@ const deviationName = "deviation";
 
 export interface Exhaustive {
   readonly plan: Transform;
-  /** How much of the space these runs are: "1,240 of 18,430 schedules with at most 2 deviations: 6.7%". */
+  /** Describes how much of the space these runs cover: "1,240 of 18,430 schedules with at most 2 deviations: 6.7%". */
   covered(baseSeed: number, runs: number): string;
 }
 
@@ -36,7 +36,7 @@ export function exhaustive(site: Site, base: () => Plan): Exhaustive {
   };
 }
 
-/** Everything in which a run may differ from the base, in the order of the base. */
+/** All possible deviations from the base run: crashes, then late messages, each in the order of that run. */
 function deviations(site: Site, base: Plan): readonly PlannedFault[] {
   const recorder = new Recorder();
   site.dry(exhaustiveRoot, base, recorder.scout);
@@ -77,7 +77,7 @@ function choose(n: number, k: number): number {
   return Math.round(all);
 }
 
-/** The set with this number, counted from 0: first the empty one, then single ones, then pairs ..., each in order. */
+/** The subset of 0..n-1 with this zero-based index. Subsets are ordered by size, then lexicographically. */
 export function combination(n: number, index: number): readonly number[] {
   let left = index;
   let size = 0;

@@ -68,7 +68,7 @@ function fateOf(
   const receivers = others.length > 0 && chance.odds(50) ? [chance.pick(others)] : [...others, ...clients];
   const links = receivers.map((to) => formatLink({ from: by, to }));
   if (word === "slow") return { fault: "bias", params: { links, toward: "late" } };
-  // The message itself comes in time, and its copy when nobody waits for it any more.
+  // The original arrives on time, and the copy when it is already stale.
   const late = lateUs === undefined ? {} : { copies: 1, lateUs };
   if (word === "twice") return { fault: "duplicate", params: { links, ppm: allPpm, ...late } };
   return { fault: "loss", params: { links, ppm: allPpm } };

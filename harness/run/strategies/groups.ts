@@ -9,7 +9,7 @@ export interface Group {
   readonly faults: readonly PlannedFault[];
 }
 
-/** What comes repeatedly, by item; the rest stays as it is. */
+/** Groups the repeating faults by item. `rest` holds the faults that a strategy must not change. */
 export function grouped(
   { scenario, traits }: Pick<Site, "scenario" | "traits">,
   plan: Plan,

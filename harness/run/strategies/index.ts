@@ -1,4 +1,4 @@
-/** All strategies by their names, and the plan of a seed by the strategy of its scenario. */
+/** Looks up a scenario's strategy by name, and uses it to make the plan of each seed. */
 
 import type { StrategyName } from "../../scenario/index.ts";
 import type { Plan } from "../../scenario/scenario.ts";
@@ -16,7 +16,7 @@ import { swarm } from "./swarm.ts";
 /** Makes the plans of a scenario. */
 export interface Planner {
   plan(seed: number): Plan;
-  /** How much of all that there is these runs have gone through, in words; only where that is known. */
+  /** Describes how much of the search space these runs cover. Absent if its size is unknown. */
   covered?(baseSeed: number, runs: number): string;
 }
 
@@ -41,13 +41,16 @@ export function planner(name: StrategyName, site: Site, drawn: (seed: number) =>
   return { plan: (seed) => transform(drawn(seed), new Chance(name, seed), seed) };
 }
 
-/** The seed that chance is rooted in: what is tried in the same run again and again shares its plan and its weather. */
+/**
+ * The seed from which a run's randomness derives. Variations of one base run share it, and so share their plan and
+ * weather.
+ */
 export function strategyRoot(name: StrategyName, seed: number): number {
   if (name === "exhaustive") return exhaustiveRoot;
   return name === "crash-points" ? Math.floor((seed - 1) / pointsOfARun) + 1 : seed;
 }
 
-/** Whether its runs hold other faults than those that come again and again. */
+/** Whether the strategy replaces the scenario's repeating faults with its own. */
 export function replacesFaults(name: StrategyName): boolean {
   return name === "exhaustive" || name === "crash-points";
 }

@@ -10,13 +10,16 @@ import type { Strategy } from "./strategy.ts";
 import { briefly, type Crowd, crowds } from "./swarm.ts";
 import { underJumpingClocks } from "./wall-clocks.ts";
 
-/** Faults as long as the scenario draws them find what short ones hide, and let less work get done: so not every run has them. */
+/**
+ * Keeps the scenario's fault durations. Long faults find bugs that short ones miss, but let less work complete, so only
+ * some runs use them.
+ */
 const long: Crowd = { leftOut: 0, asDrawn: 30, short: false };
 
 export const mixture: Strategy = (site) => {
   const [placed, fated, chains, races] = [places(site), fates(site), pct(site), pos(site)];
   return (plan, chance, seed) => {
-    // Some runs stay as the scenario draws them: whoever wrote it had something in mind.
+    // Some runs keep the scenario's plan unchanged, because its author chose those faults for a reason.
     if (chance.odds(5)) return plan;
     let made = crowds(site, plan, chance, chance.odds(25) ? long : briefly);
     if (chance.odds(60)) made = fated(made, chance, seed);
@@ -27,7 +30,8 @@ export const mixture: Strategy = (site) => {
     if (chance.odds(15)) made = outlasting(site, made, chance);
     if (chance.odds(40)) made = underOrders(site, made, chance);
     if (chance.odds(30)) made = leavingSomeAway(site, made, chance);
-    // Most runs: what is always on is tested under other options too, and a bug of two features needs both.
+    // Most runs vary the options. They still test the features that are always on, and some bugs need two features
+    // together.
     if (!chance.odds(25)) made = underOtherOptions(site, made, chance);
     return chance.odds(40) ? underJumpingClocks(site, made, chance) : made;
   };

@@ -7,7 +7,7 @@ import type { Site } from "./strategy.ts";
 /** Timers that are wrong by no more than this are steady. */
 const steadyPpm = 50_000;
 
-/** The plan under a drawn value of each open option. */
+/** Adds a random value for each open option to the plan. */
 export function underOtherOptions({ scenario, traits }: Site, plan: Plan, chance: Chance): Plan {
   const { openOptions, openWithSteadyTimers = {}, options } = scenario;
   if (openOptions === undefined) return plan;

@@ -18,7 +18,7 @@ const paces = [
   { min: 50_000, max: 400_000 },
 ];
 
-/** The plan with orders, all of one kind or of all kinds; none in a scenario without crashes, or with orders of its own. */
+/** Adds orders of one kind or of all kinds. Adds none if the scenario has no crashes, or has its own orders. */
 export function underOrders(site: Site, plan: Plan, chance: Chance): Plan {
   const { scenario, orders } = site;
   const known = Object.keys(orders).filter((name) => orders[name]!.givenTo !== undefined);

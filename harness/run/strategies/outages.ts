@@ -11,14 +11,17 @@ import { grouped, withFaults } from "./groups.ts";
 import { givesOrders } from "./orders.ts";
 import type { Site } from "./strategy.ts";
 
-/** Servers whose timers are shorter are away for so long at the least; and nobody is for longer than the other, which costs time. */
+/**
+ * Bounds for a long outage. The minimum applies if the servers' timers are shorter; the maximum limits the cost of a
+ * run.
+ */
 const leastUs = 1_000_000;
 const mostUs = 30_000_000;
 
 /** Whether a node is out of reach meanwhile. */
 const isOutage = (traits: Traits): boolean => isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
 
-/** The plan with one outage that outlasts every timer of the servers, and a heal behind its end. */
+/** Extends one outage to outlast every timer of the servers, and delays the heal until it ends. */
 export function outlasting(site: Site, plan: Plan, chance: Chance): Plan {
   const { groups } = grouped(site, plan);
   const outages = groups
@@ -34,12 +37,13 @@ export function outlasting(site: Site, plan: Plan, chance: Chance): Plan {
   return { ...withFaults(plan, [...others, longer]), healAtUs: Math.max(plan.healAtUs, atUs + forUs) };
 }
 
-/** Servers that stay away are called so, with a number behind. */
+/** The id prefix of the fault that removes servers permanently. */
 const goneName = "gone";
 
 /**
- * The plan with some servers that the heal does not bring back: as many as the others can do without. They die where the scenario has crashes, and
- * are cut off where it has partitions; none does in a scenario whose other faults may keep servers away for good, or orders shrink the group.
+ * Removes some servers permanently, at most as many as the protocol can do without. They crash if the scenario has
+ * crashes, or are cut off if it has partitions. Removes none if other faults may remove servers permanently, or if
+ * orders shrink the group.
  */
 export function leavingSomeAway(site: Site, plan: Plan, chance: Chance): Plan {
   const { scenario, survivesWithout, orders, traits } = site;
@@ -60,7 +64,8 @@ export function leavingSomeAway(site: Site, plan: Plan, chance: Chance): Plan {
   const most = survivesWithout[role]!;
   const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
   const nodes = chance.some(servers, chance.odds(50) ? most : chance.between(1, most));
-  // Just before the heal all others have had their share of the work; earlier, the others have to go on under faults.
+  // Just before the heal, the servers have all taken part in the work. Earlier, the remaining ones must make progress
+  // under faults.
   const atUs = chance.odds(50) ? plan.healAtUs - 1 : chance.between(0, plan.healAtUs - 1);
   return withFaults(plan, [
     ...plan.faults,

@@ -61,7 +61,7 @@ function crashes(site: Site, profile: Profile, group: Group, fault: PlannedFault
   return at({ ...fault, params }, drawMoment("before", kind, by, profile.runs, chance));
 }
 
-/** A crash in the middle of a handler, where the item means one that persists, sends, or has two effects. */
+/** A crash inside a handler. The item selects handlers that persist, send, or have two effects. */
 function cutShort(site: Site, profile: Profile, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
   const where = fault.params["where"];
   if (chance.odds(50)) {

@@ -1,6 +1,7 @@
 /**
- * Which message overtakes which, by priorities: PCT (Burckhardt et al. 2010) with links as its chains, and partial-order sampling
- * (Yuan et al. 2018) with a priority for each message. Low priority means late within the weather's own range, high means early.
+ * Reorders messages by priority: PCT (Burckhardt et al. 2010) with links as its chains, and partial-order sampling
+ * (Yuan et al. 2018) with a priority for each message. Low priority means late and high means early, within the
+ * network's latency range.
  */
 
 import type { PlannedFault } from "../../faults/fault.ts";
@@ -12,10 +13,10 @@ import type { Chance } from "./chance.ts";
 import { withFaults } from "./groups.ts";
 import type { Strategy } from "./strategy.ts";
 
-/** What the items of a strategy are called, with a number behind. */
+/** The id prefix of the faults that these strategies add. */
 const biasName = "order";
 
-/** A few links are late for a long while, until the next of at most four change points, when others are. */
+/** Splits the run into at most four phases, and makes a random set of links late in each. */
 export const pct: Strategy = ({ scenario }) => {
   const links = linksOf(scenario);
   return (plan, chance) => {

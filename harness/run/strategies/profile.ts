@@ -5,26 +5,29 @@ import type { NodeId } from "../../protocol.ts";
 import { type Effects, effectKind, type MomentWord, momentOf, type Scout } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
 
-/** An effect by its name, or the coming of a message or timer. */
+/** A kind of event: a named effect, a message arriving, or a timer firing. */
 export interface Kind {
   readonly what: MomentWord;
   readonly name: string;
-  /** In how many of all dry runs' handlers it came, by node. */
+  /** How often it occurred in all dry runs together, by node. */
   readonly at: Map<NodeId, number>;
 }
 
-/** A place inside a handler: after so many of its effects. */
+/** A position inside a handler, after a given number of its effects. */
 export interface Cut {
   readonly handler: string;
   readonly after: number;
-  /** The effects that its handlers had beside: whether a crash that waits for a handler of such a kind may fall there. */
+  /**
+   * Whether the handler also writes or sends. This decides whether a crash that waits for such a handler may happen
+   * here.
+   */
   readonly persists: boolean;
   readonly sends: boolean;
   readonly at: Map<NodeId, number>;
 }
 
 export interface Profile {
-  /** How many runs it is made of. */
+  /** The number of dry runs profiled. */
   readonly runs: number;
   readonly kinds: readonly Kind[];
   readonly cuts: readonly Cut[];
@@ -32,7 +35,7 @@ export interface Profile {
   readonly longestTimerUs: number;
 }
 
-/** Longer handlers are cut at a place in this first part of them, or at their end. */
+/** Cut positions beyond this number of effects are counted as this position. */
 const mostPlaces = 12;
 
 export class Census {
@@ -41,7 +44,7 @@ export class Census {
   private runs = 0;
   private longestTimerUs = 0;
 
-  /** Another run begins. */
+  /** Starts counting another run. */
   begin(): Scout {
     this.runs++;
     return (node, handler, effects, { atUs }) => {
@@ -51,7 +54,10 @@ export class Census {
     };
   }
 
-  /** A timer is due at a time of its node's stop-watch, which runs about as true time does until the node restarts. */
+  /**
+   * Records the longest timer. Due times are on the node's stopwatch, which is close to true time until the node
+   * restarts.
+   */
   private timers({ count, kinds, numbers }: Effects, atUs: number): void {
     for (let i = 0; i < count; i++) {
       if (kinds[i] === effectKind.setTimer) this.longestTimerUs = Math.max(this.longestTimerUs, numbers[i]! - atUs);
@@ -98,7 +104,7 @@ function sorted<T>(map: ReadonlyMap<string, T>): T[] {
   return [...map].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
 }
 
-/** Which of these moments, of those that came in a dry run. */
+/** Draws one occurrence of this kind of event, up to its average count in a dry run. */
 export function drawMoment(
   place: PlannedMoment["place"],
   { what, name, at: counts }: Kind,

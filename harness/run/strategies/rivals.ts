@@ -231,7 +231,7 @@ function delayLinks(
   return scenario.weather.latency.kind === "constant" ? [] : lie("bias", by, slowestUs(scenario), { toward: "late" });
 }
 
-/** About as long as a message takes at the most. */
+/** The approximate maximum latency of a message. */
 function slowestUs({ weather: { latency } }: Scenario): number {
   switch (latency.kind) {
     case "constant":

@@ -1,21 +1,21 @@
 /**
  * Sorts the states of a node into classes, so that coverage does not count every new number as a new state.
- *
- * Booleans and short words count as they are. Of a number counts whether it is zero, one or more; of a node's name, whether it is its own;
- * of other text, whether there is any; of a collection, whether it has no, one or more members, and the classes of its members.
+ * Booleans and short words keep their value. A number is reduced to zero, one or more, and a node name to self or
+ * other. Other text counts only as present. A collection is reduced to its size (zero, one or more) and the classes of
+ * its members.
  */
 
 import type { NodeId } from "../../protocol.ts";
 import { finish, hashText, mix } from "../../sim/index.ts";
 
-/** Below a field of the state and below a member of its collections only plain values count. */
+/** The deepest level at which objects are inspected. Below it, only primitive values are distinguished. */
 const deepest = 1;
-/** Of a collection so many members are looked at: of a list its last ones, where it grows. */
+/** How many members of a collection are inspected. For a list these are the last ones, because it grows at the end. */
 const mostMembers = 8;
-/** The longest text that may be one of a few words: longer ones are data. */
+/** The maximum length of an enum-like word. Longer strings count as data. */
 const longestWord = 24;
 
-/** Kinds of values, apart from each other and from any word. */
+/** Hash tags that distinguish the kinds of values from each other and from any word. */
 const kind = {
   none: 1,
   false: 2,
@@ -32,7 +32,7 @@ const kind = {
   failed: 13,
 } as const;
 
-/** Lets one look at its state: see `Handled`. */
+/** Gives access to a node's state: see `Handled`. */
 interface Shows {
   inspected<T>(read: (state: unknown) => T): T;
 }
@@ -48,7 +48,7 @@ export class StateClasses {
     this.nodes = new Set(nodes);
   }
 
-  /** A hash. Never throws: all that cannot be looked at is one class. */
+  /** Hashes the class of a node's state. Never throws: all states that cannot be inspected share one class. */
   of(node: Shows, self: NodeId): number {
     this.self = self;
     try {
@@ -94,7 +94,7 @@ export class StateClasses {
     return this.fields(value as Readonly<Record<string, unknown>>, depth);
   }
 
-  /** Their order, and how many there are of each class, have no part in it. */
+  /** Hashes a collection, ignoring the order of its members and how often each class occurs. */
   private members(count: number, values: Iterable<unknown>, depth: number): number {
     const hash = mix(kind.members, Math.min(count, 2));
     if (count === 0) return hash;
@@ -107,7 +107,7 @@ export class StateClasses {
     return mix(hash, sum(classes));
   }
 
-  /** Of a record, in whatever order its fields stand; one whose keys are all data (names of nodes, ids) is a map. */
+  /** Hashes a record, ignoring field order. A record whose keys are all data (node names, ids) is treated as a map. */
   private fields(record: Readonly<Record<string, unknown>>, depth: number): number {
     const keys = Object.keys(record);
     if (keys.length > 0 && keys.every((key) => this.nodes.has(key) || !isWord(key))) {
@@ -132,18 +132,21 @@ export class StateClasses {
   }
 }
 
-/** What has a digit in it is counted or numbered: an id, a key, a time. */
+/** Text with a digit counts as data, such as an id, a key or a time. */
 function isWord(text: string): boolean {
   return text.length <= longestWord && !/\d/.test(text);
 }
 
-/** None, one or several, which is what protocols tell apart: finer steps were measured to make nearly every run a new one. */
+/**
+ * Reduces a number to zero, one or several, as protocols distinguish them. In measurements, finer steps made nearly
+ * every run new.
+ */
 function magnitude(value: number): number {
   if (Number.isNaN(value)) return 3;
   return value < 0 ? -1 : value === 0 ? 0 : value < 2 ? 1 : 2;
 }
 
-/** In no order. */
+/** An order-independent hash. */
 function sum(classes: ReadonlySet<number>): number {
   let total = 0;
   for (const one of classes) total = (total + one) | 0;

@@ -18,21 +18,21 @@ import type { Profile } from "./profile.ts";
 export interface Site {
   readonly scenario: Scenario;
   readonly source: PlanSource;
-  /** What a fault does, by its word. Strategies know no fault by name. */
+  /** The traits of the fault with this word. Strategies classify the scenario's faults by traits instead of by name. */
   traits(fault: string): Traits;
   /** By role: how many servers may stay away for good. */
   readonly survivesWithout: Readonly<Record<string, number>>;
   readonly ignoresWallClock: boolean;
-  /** The protocol's, by their names. */
+  /** The protocol's orders, by name. */
   readonly orders: Readonly<Record<string, Order>>;
-  /** What handlers and effects there are; made at the first call, from a few dry runs of the right protocol. */
+  /** The protocol's handlers and effects. Computed on the first call, from a few dry runs of the correct protocol. */
   profile(): Profile;
   /** Runs a plan under a seed's weather, with the code that is under test. */
   dry(seed: number, plan: Plan, scout: Scout): void;
 }
 
-/** Makes a plan of the one that the scenario draws for this seed. */
+/** Transforms the plan that the scenario draws for this seed. */
 export type Transform = (plan: Plan, chance: Chance, seed: number) => Plan;
 
-/** Made once a scenario. */
+/** Called once per scenario. */
 export type Strategy = (site: Site) => Transform;

@@ -11,18 +11,21 @@ import type { Site, Strategy } from "./strategy.ts";
 
 export const swarm: Strategy = (site) => (plan, chance) => fewerClients(site, crowds(site, plan, chance, briefly), chance);
 
-/** How full of faults a run is: of a hundred items, so many are left out and so many stay as drawn; the others come often. */
+/**
+ * The fault density of a run: the percentages of items that are left out and that stay as drawn. The others are made
+ * frequent.
+ */
 export interface Crowd {
   readonly leftOut: number;
   readonly asDrawn: number;
-  /** The shortest of three lengths, in the place of one. */
+  /** Whether to use the shortest of three drawn durations. */
   readonly short: boolean;
 }
 
-/** Often and short: there are more beginnings and ends, and hardly less time in which work gets done. */
+/** Frequent, short faults. More of them begin and end, and almost as much time remains for work. */
 export const briefly: Crowd = { leftOut: 5, asDrawn: 5, short: true };
 
-/** Each item by itself: left out, as drawn, or with gaps from the short end of their range. */
+/** Decides for each item whether to drop it, keep it as drawn, or repeat it with near-minimal gaps. */
 export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asDrawn, short }: Crowd): Plan {
   const { groups, rest } = grouped(site, plan);
   const faults = groups.flatMap((group) => {
@@ -33,12 +36,12 @@ export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asDraw
   return withFaults(plan, [...rest, ...faults]);
 }
 
-/** Gaps as short as the item allows: as many occurrences as it may have, and none sooner than it may be. */
+/** Repeats an item as often as its minimum gap allows. */
 function crowded({ source }: Site, { item, faults }: Group, untilUs: number, chance: Chance, short: boolean): PlannedFault[] {
   const { minUs, maxUs } = item.when.every;
   const gap = (): number => chance.between(minUs, minUs + Math.floor((maxUs - minUs) / 500));
   const made: PlannedFault[] = [];
-  // Items with gaps of one length keep in step: faults of different kinds that come together find more than the same ones apart.
+  // Items with equal gaps stay in step. Different faults find more bugs together than apart.
   for (let atUs = gap(); atUs < untilUs; atUs += gap()) {
     const drawn = faults[made.length];
     const lengths = [drawn?.forUs, source.lasting(chance.next, item.id), source.lasting(chance.next, item.id)];
@@ -55,7 +58,7 @@ function crowded({ source }: Site, { item, faults }: Group, untilUs: number, cha
   return made;
 }
 
-/** Now and then the operations of a part of the clients, or of one key. */
+/** Occasionally redraws the operations for a subset of the clients, or for a single key. */
 function fewerClients({ scenario, source }: Site, plan: Plan, chance: Chance): Plan {
   const all = scenario.clients.length;
   if (plan.operations.length === 0) return plan;

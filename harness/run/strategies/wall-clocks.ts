@@ -11,7 +11,7 @@ import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
 const everyUs = { min: 200_000, max: 2_000_000 };
-/** Leases of any length have some that matter. */
+/** A wide range of sizes, so that some jumps matter for any lease length. */
 const jumpsUs = [100_000, 1_000_000, 10_000_000, 3_600_000_000];
 
 /** The plan with jumps; none unless the scenario has both repeated crashes and clocks that drift. */
