@@ -40,13 +40,16 @@ export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause 
   return { headline: said.sentence, steps, ...(departs === undefined ? {} : { departure: departs }) };
 }
 
-/** Of what was judged after the run, the trace has no record. */
+/** A step for a violation that was found after the run, and so has no trace record. */
 function verdict({ violation }: TracedRun): CauseStep {
   const { check, atUs } = violation!;
   return { n: 0, atUs, who: "", text: `${visible(check)} is violated`, changes: [], weight: "violation" };
 }
 
-/** Where to look back from: what broke the rule, the answers that contradict each other, the facts that the sentence is about. */
+/**
+ * The weighted starting points of the backward search: the violating event, contradictory answers, and facts that the
+ * violation mentions.
+ */
 function endsOf(run: TracedRun, operations: readonly string[], changes: Changes): ReadonlyMap<number, number> {
   const { trace, violation } = run;
   const ends = new Map<number, number>();
@@ -65,7 +68,7 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     for (const n of askedAgain(trace, op, answer)) add(n, 0.9);
   }
   if (violation?.family === "linearizable" && operations.length === 0) {
-    // Nothing names the operations: the answer at that moment, and those before it.
+    // No operations are named, so use the answer at the time of the violation and those before it.
     const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-mostAnswers);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }
@@ -74,7 +77,9 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
   return ends;
 }
 
-/** What had made a node as it was by then: its last changes of state; of a node that shows none, its last facts. */
+/**
+ * The events that explain a node's state at record `until`: its last state changes, or its last facts if it shows none.
+ */
 function standing({ trace }: TracedRun, changes: Changes, node: string, until: number): readonly number[] {
   const found = standingOf(changes, node, until);
   if (found.length > 0) return found;
@@ -84,14 +89,14 @@ function standing({ trace }: TracedRun, changes: Changes, node: string, until: n
   return [...facts.values()].map((n) => handlerOf(trace, n));
 }
 
-/** Where a request arrived that arrived more than once: the first time (if possible where something was written), and the last time. */
+/** For a request that arrived more than once: its first delivery (preferring one that caused a write) and its last. */
 function askedAgain(trace: TracedRun["trace"], op: string, answer: Deliver): number[] {
   const invoke = trace.find((record) => record.kind === "invoke" && record.op === op);
   const asked = trace[(trace[answer.cause - 1]?.cause ?? 0) - 1];
   const client = answer.node;
   const came = trace.filter((record): record is Deliver => record.kind === "deliver" && record.from === client);
   const own = came.filter(({ n }) => n > (invoke?.n ?? 0) && n < answer.n);
-  // What was answered directly came under the same name; a request that others answered has an id.
+  // Match a directly answered request by message name, and one that another node answered by id.
   const same =
     asked?.kind === "deliver" && asked.from === client
       ? own.filter((record) => nameOf(record) === nameOf(asked))
@@ -115,7 +120,7 @@ function idOf(record: Deliver | undefined): unknown {
   return Object(record?.message).id;
 }
 
-/** The last facts that hold the values which the violation names: two at least, or the only one. */
+/** The latest facts that contain at least two of the values that the violation names, or its only value. */
 function mentioned({ trace, violation }: TracedRun): number[] {
   const values = new Set(Object.values(violation?.data ?? {}).flatMap((value) => [...wordsOf(JSON.stringify(value) ?? "")]));
   if (values.size === 0) return [];
@@ -135,7 +140,7 @@ function mentioned({ trace, violation }: TracedRun): number[] {
     .map(({ n }) => n);
 }
 
-/** Of operations that were never answered: where their requests came last, and what had made that node as it was by then. */
+/** For unanswered operations: the last delivery of a request, and the events that explain the receiver's state then. */
 function lastAsked(run: TracedRun, changes: Changes): number[] {
   const clients = new Set(openOperations(run).map(({ client }) => client));
   const last = run.trace.findLast((record) => record.kind === "deliver" && clients.has(record.from));
@@ -143,7 +148,7 @@ function lastAsked(run: TracedRun, changes: Changes): number[] {
   return [last.n, ...standing(run, changes, last.node, last.n)];
 }
 
-/** Of a run that came to a standstill: what is sent over and over. */
+/** For a liveness violation: steps for the messages that are sent repeatedly. */
 function repeated(run: TracedRun): CauseStep[] {
   if (run.violation?.check !== "liveness") return [];
   const clients = openOperations(run).map(({ client }) => client);

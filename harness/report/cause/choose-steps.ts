@@ -23,7 +23,7 @@ const alone: ReadonlySet<TraceRecord["kind"]> = new Set([
   "violation",
 ]);
 
-/** So many events besides the violation; fewer when the others had little to do with it. */
+/** Bounds on the number of steps besides the violation. Beyond `fewest`, only events with enough weight are shown. */
 const [fewest, mostSteps] = [4, 9];
 const mostFaults = 4;
 const littleToDo = 0.75;
@@ -47,9 +47,9 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
   const about = wordsOf(run.violation?.sentence ?? "");
   const endUs = run.violation?.atUs ?? Number.POSITIVE_INFINITY;
   const candidates = trace.flatMap((record): { readonly step: CauseStep; readonly weight: number }[] => {
-    // A history is judged when the run is over: faults that came after the wrong answer have no part in it.
+    // A history is checked after the run, so the trace may contain faults after the wrong answer. They are not causes.
     if (record.atUs > endUs && alone.has(record.kind)) return [];
-    // A client's state is its request, which the operation tells.
+    // A client's state is its request, which the operation already shows.
     const own = clients.has(record.node) ? [] : (changes.get(record.n) ?? []);
     const usual = weightOf(record, weights, own, answered);
     if (usual === 0) return [];
@@ -73,10 +73,10 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
   return all.map(({ step }) => joinedWithEnd(step, trace, changes));
 }
 
-/** So often the same, begun by a timer, is what a node does all the time. */
+/** A timer-driven step that repeats this often counts as routine. */
 const leastRoutine = 3;
 
-/** Health checks, pings and the like: each is as good as the last one, and none of them explains anything. */
+/** Finds routine steps such as health checks and pings. They are interchangeable and explain nothing. */
 function routineOf(trace: readonly TraceRecord[], candidates: readonly { readonly step: CauseStep }[]): ReadonlySet<CauseStep> {
   const groups = new Map<string, CauseStep[]>();
   for (const { step } of candidates) {
@@ -87,7 +87,7 @@ function routineOf(trace: readonly TraceRecord[], candidates: readonly { readonl
   return new Set([...groups.values()].filter(({ length }) => length >= leastRoutine).flat());
 }
 
-/** The timer of an app's process has no name: it stands for whatever the process waits for, and not for a routine. */
+/** Ignores the unnamed timer of an app's process, which serves all of its waits and so does not indicate a routine. */
 function isBegunByTimer(trace: readonly TraceRecord[], n: number): boolean {
   for (let record = trace[n - 1]; record !== undefined; record = trace[record.cause - 1]) {
     if (record.kind === "timer") return record.name !== "";
@@ -96,7 +96,7 @@ function isBegunByTimer(trace: readonly TraceRecord[], n: number): boolean {
   return false;
 }
 
-/** Faults are what the run was made of: each that is left after shrinking counts. */
+/** An event's relevance. Faults have fixed weights, because every fault that survives shrinking matters. */
 function weightOf(record: TraceRecord, weights: Weights, changes: readonly StateChange[], answered: ReadonlySet<string>): number {
   const own = weights.get(record.n) ?? 0;
   switch (record.kind) {
@@ -113,10 +113,10 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
       // A bias only picks among the delays that the network has anyway.
       return record.what.startsWith("bias") ? 0.3 : 0.75;
     case "invoke":
-      // What was answered is told by its answer.
+      // An answered operation is shown at its answer.
       return answered.has(record.op) ? 0 : own;
     case "return":
-      // Else it belongs to the answer that it came with.
+      // A return with a cause is shown with the delivery of its answer.
       return record.cause === 0 ? own : 0;
     case "deliver":
     case "timer":
@@ -128,7 +128,7 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
   }
 }
 
-/** What a later event of the slice builds upon comes first. */
+/** Sorts changes so that those on which a later event of the slice depends come first. */
 function ordered(own: readonly StateChange[], changes: Changes, weights: Weights): readonly StateChange[] {
   const used = new Set<string>();
   for (const [n, weight] of weights)
@@ -138,7 +138,7 @@ function ordered(own: readonly StateChange[], changes: Changes, weights: Weights
   return own.toSorted((a, b) => matters(b) - matters(a));
 }
 
-/** Whether an event sets anew what a crash had taken: there the loss has its effect. */
+/** Whether an event sets a field that a crash had lost. That is where the loss takes effect. */
 function usesLost(own: readonly StateChange[], changes: Changes): boolean {
   return own.some(
     (change) =>

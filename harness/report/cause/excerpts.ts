@@ -1,4 +1,4 @@
-/** The source in place: the lines that a cause speaks of, with the one marked at which it happened. */
+/** Source excerpts for a cause, each with the relevant line marked. */
 
 import type { SourceLines } from "../reporter.ts";
 import { visible } from "../text.ts";
@@ -10,9 +10,9 @@ export interface Excerpt extends Mark, SourceLines {
   readonly line: number;
 }
 
-/** So many places are shown, the most telling first. */
+/** The maximum number of excerpts. The most informative come first. */
 const most = 2;
-/** So many lines before the place, and behind it. */
+/** The number of context lines before and after the marked line. */
 const around = 3;
 
 /**
@@ -43,7 +43,10 @@ export function excerptsOf({ steps, departure }: Cause, source: (site: string) =
   return excerpts;
 }
 
-/** "protocols/raft/election.ts:11, here n1 writes ballot:", and under it the lines, the place behind a ">". */
+/**
+ * Formats an excerpt: a heading like "protocols/raft/election.ts:11, here n1 writes ballot:", then the lines, one
+ * marked with ">".
+ */
 export function excerptLines({ site, says, line, first, lines }: Excerpt): string[] {
   const width = String(first + lines.length - 1).length;
   const indent = Math.min(...lines.filter((text) => text.trim() !== "").map((text) => /^ */.exec(text)![0].length));

@@ -13,7 +13,7 @@ export interface Headline {
   readonly operations: readonly RecordedOperation[];
 }
 
-/** A search of this many steps may take part of a second; without a result the checker's own sentence stands. */
+/** The search budget, which may take a fraction of a second. If it runs out, the checker's own sentence is used. */
 const steps = 2_000_000;
 const mostNamed = 4;
 
@@ -43,7 +43,7 @@ function contradiction(run: TracedRun, words: Words): Headline | undefined {
   ];
   const said = phrase(culprit, "did");
   if (clauses.length > 0) return { sentence: `${said}, ${clauses.join("; ")}.`, operations: [culprit, ...others] };
-  // An answer that is wrong by itself: what had been done until then says how it should have been.
+  // The answer is wrong on its own. The writes completed before it show what it should have been.
   const done = run.history.filter(
     (operation) =>
       operation.outcome === "ok" &&
@@ -58,7 +58,10 @@ function contradiction(run: TracedRun, words: Words): Headline | undefined {
   return { sentence: `${said}${until}.`, operations: [culprit, ...done.slice(-mostNamed)] };
 }
 
-/** "it holds 7 twice, which was written once": of a list in which something stands more often than it was ever asked for. */
+/**
+ * Describes a value that a returned list contains more often than it was written: "it holds 7 twice, which was asked
+ * for once".
+ */
 export function standsTwice(history: readonly RecordedOperation[], { output }: RecordedOperation): string | undefined {
   if (!Array.isArray(output)) return undefined;
   const texts = output.map((item) => inWords(item));
@@ -86,7 +89,7 @@ function timesInWords(times: number): string {
   return ["never", "once", "twice", "three times"][times] ?? `${times} times`;
 }
 
-/** What had happened by then. Equal phrases become one: `two operations "add 1" of c1 had been acknowledged`. */
+/** Describes earlier operations, merging equal phrases: `two operations "add 1" of c1 had been acknowledged`. */
 function counted(operations: readonly RecordedOperation[], phrase: Phrase): string[] {
   const equal = new Map<string, RecordedOperation[]>();
   for (const operation of operations) {
@@ -96,14 +99,14 @@ function counted(operations: readonly RecordedOperation[], phrase: Phrase): stri
   return [...equal.values()].map((all) => phrase(all[0]!, "had", all.length));
 }
 
-/** The last of them, as those explain most. */
+/** Lists the last phrases, which explain most, and counts the rest. */
 function inOrder(phrases: readonly string[]): string {
   const left = phrases.length - mostNamed;
   return `${left > 0 ? `${left} other operations had ended, then ` : ""}${phrases.slice(-mostNamed).join(", then ")}`;
 }
 
 type Tense = "did" | "had";
-/** Says what became of an operation, or of so many equal ones. */
+/** Describes the outcome of an operation, or of `times` equal ones. */
 type Phrase = (operation: RecordedOperation, tense: Tense, times?: number) => string;
 
 /** "c1's read x returned null", "c2's write x = 17 had been acknowledged" */
@@ -124,7 +127,7 @@ function phrases(operations: OperationWords): Phrase {
   };
 }
 
-/** "read x", "write x = 17": short enough to stand in a sentence without quotation marks. */
+/** Whether the words are short enough to need no quotation marks in a sentence: "read x", "write x = 17". */
 function isShort(words: string): boolean {
   return /^\S+(?: \S+(?: = .+)?)?$/.test(words);
 }
@@ -151,7 +154,7 @@ function unanswered(run: TracedRun, words: Words): Headline | undefined {
   const asked =
     others.length === 0 ? `the last request was ${last}` : `${open.length} operations were open, the first being ${last}`;
   const tried = lastError(run, clients, sinceUs);
-  // What is sent over and over says what everybody waits for.
+  // Repeated messages show what the nodes are waiting for.
   const [repeat] = tried === undefined ? repeats(run, clients, 1) : [];
   const meanwhile = repeat === undefined ? "" : `; meanwhile ${repeat.who} ${repeatInWords(repeat)}`;
   const before = tried === undefined ? "" : `; the request before it ended with: ${tried}`;
@@ -165,7 +168,10 @@ function unanswered(run: TracedRun, words: Words): Headline | undefined {
 
 const longestError = 120;
 
-/** How the last request that failed since then ended. One that only timed out says no more than that there was no answer. */
+/**
+ * The error of the last request that failed since `sinceUs`. Timeouts are ignored, because they add nothing to "no
+ * answer".
+ */
 function lastError({ history }: TracedRun, clients: readonly string[], sinceUs: number): string | undefined {
   const ended = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
   const failed = history.filter(

@@ -31,7 +31,7 @@ export function causeFor({ scenario, run, folder }: ReportedRun, setting: Settin
 
 /** What went wrong, in a sentence. */
 export function headlineFor(reported: ReportedRun, setting: Setting): string {
-  // A run that does not repeat has no violation when it is run once more for its trace. Its failure still has the sentence.
+  // A nondeterministic run may have no violation when it is rerun for its trace. Its failure still has the sentence.
   const violation = reported.run.violation ?? reported.failure?.violation;
   return causeFor(reported, setting)?.headline ?? visible(violation?.sentence ?? "");
 }

@@ -1,4 +1,4 @@
-/** Messages that never arrived and were not sent again: what a node did not learn is a cause that leaves no other trace. */
+/** Finds messages that never arrived and were not resent. Such a loss can be a cause, but leaves no other trace. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { messageName } from "../messages.ts";
@@ -8,7 +8,7 @@ import type { CauseStep } from "./step.ts";
 type Send = Extract<TraceRecord, { kind: "send" }>;
 type Drop = Extract<TraceRecord, { kind: "drop" }>;
 
-/** What is sent more often than this is sent anyway, as heartbeats are. */
+/** A message that is sent more often than this counts as periodic, like a heartbeat. */
 const mostSent = 2;
 const mostTold = 2;
 

@@ -10,9 +10,9 @@ export interface Repeat {
   readonly to: readonly string[];
   readonly what: string;
   readonly times: number;
-  /** Something in it is false, or it is a failure. */
+  /** Whether the message has a false field, or is a failure. */
   readonly refuses: boolean;
-  /** The last of them. */
+  /** The trace record of the last repetition. */
   readonly n: number;
   readonly atUs: number;
 }
@@ -21,7 +21,7 @@ type Send = Extract<TraceRecord, { kind: "send" }>;
 
 const least = 3;
 
-/** Since all faults ended; refusals first, then what `clients` take part in, then the most frequent. */
+/** Messages repeated since the heal: refusals first, then those involving `clients`, then the most frequent. */
 export function repeats({ trace }: TracedRun, clients: readonly string[], most: number): Repeat[] {
   const heal = trace.findIndex(({ kind }) => kind === "heal");
   const groups = new Map<string, { readonly first: Send; readonly to: Set<string>; last: Send; times: number }>();
@@ -57,7 +57,7 @@ export function repeatInWords({ what, to, times }: Repeat): string {
   return `sent ${what} to ${to.join(", ")} ${count(times, "time")}`;
 }
 
-/** Fields that say yes or no, or why. */
+/** The boolean fields of a message, and its `reason`. */
 function flags({ channel, message }: Send): [string, unknown][] {
   if (channel !== "message" || typeof message !== "object" || message === null) return [];
   // An app's "refused" has a flag of the same name.

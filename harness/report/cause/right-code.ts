@@ -1,4 +1,4 @@
-/** Right beside wrong: what the right code does where a mutant's run first differs from its own. */
+/** Finds where a mutant's run first differs from the correct code's run, and what each does there. */
 
 import { places } from "../../run/diff.ts";
 import type { TracedRun } from "../../run/run.ts";
@@ -28,7 +28,7 @@ const longest = 90;
 type Trace = readonly TraceRecord[];
 type Timer = Extract<TraceRecord, { kind: "timer" }>;
 
-/** What a node says has no effect on the run: a difference there is no cause yet. */
+/** Records that do not affect the run. A difference in them alone is not a cause. */
 const statements: ReadonlySet<TraceRecord["kind"]> = new Set(["fact", "goal", "log"]);
 /** What a handler does. Everything else happens to a node. */
 const deeds: ReadonlySet<TraceRecord["kind"]> = new Set([...statements, "send", "write", "append", "truncate", "sync"]);
@@ -45,7 +45,7 @@ interface Traces {
   readonly wrong: Trace;
 }
 
-/** Where the traces part, if records of the kinds in `besides` do not count. */
+/** Finds where the traces diverge, ignoring records of the kinds in `besides`. */
 function parting(traces: Traces, besides: ReadonlySet<TraceRecord["kind"]>): Omit<Departure, "mends"> | undefined {
   const counted = (trace: Trace): Trace => trace.filter(({ kind }) => !besides.has(kind));
   const [one, other] = [counted(traces.right), counted(traces.wrong)];
@@ -60,7 +60,7 @@ function parting(traces: Traces, besides: ReadonlySet<TraceRecord["kind"]>): Omi
   return byDeeds(traces, { right: one[place]?.n ?? deed.cause, wrong: other[place]?.n ?? deed.cause }, pair);
 }
 
-/** Equal but for their numbers, which count other records too, and for lines of the source. */
+/** Compares two records, ignoring source lines and record numbers, which shift with the ignored records. */
 function isSame(a: TraceRecord, b: TraceRecord): boolean {
   const text = ({ n: _n, cause: _cause, site: _site, ...rest }: TraceRecord): string => json(rest);
   return a.atUs === b.atUs && a.kind === b.kind && text(a) === text(b);
@@ -71,7 +71,7 @@ interface Pair {
   readonly wrong: TraceRecord | undefined;
 }
 
-/** One handler, which does different things. */
+/** Describes a handler that has different effects in the two runs. */
 function byDeeds(
   traces: Traces,
   handlers: { readonly right: number; readonly wrong: number },
@@ -103,7 +103,7 @@ function listOf(record: TraceRecord | undefined): TraceRecord[] {
   return record === undefined ? [] : [record];
 }
 
-/** A timer that one of them set for another time. */
+/** Describes a timer that the two runs set for different times. */
 function byTimer(traces: Traces, pair: Pair): Omit<Departure, "mends"> | undefined {
   const early = (["wrong", "right"] as const).find((side) => pair[side]?.kind === "timer");
   if (early === undefined) return undefined;
@@ -160,7 +160,7 @@ function inShort(records: Trace): string[] {
   return texts.length <= most ? texts : [...texts.slice(0, most), `${texts.length - most} more`];
 }
 
-/** Both do the same to the same thing, with other contents: only what differs is named. */
+/** If two effects differ only in their contents, describes just the differing fields. */
 function sameDeed(right: TraceRecord | undefined, wrong: TraceRecord | undefined): { right: string; wrong: string } | undefined {
   if (right === undefined || wrong === undefined || right.kind !== wrong.kind || head(right) !== head(wrong)) return undefined;
   const all = places(right, wrong).filter(({ path }) => !/^(?:atUs|cause|fate|by)\b/.test(path));
@@ -198,7 +198,7 @@ function head(record: TraceRecord): string {
   }
 }
 
-/** With its contents, but without times and fates. */
+/** Describes an effect with its contents, but without its time or delivery outcome. */
 function doing(record: TraceRecord): string {
   switch (record.kind) {
     case "write":

@@ -1,4 +1,7 @@
-/** Which events led to a violation, by messages and by state: the value that an event changed was set by an earlier one. */
+/**
+ * A backward slice from a violation. It follows messages to their senders, and changed values to the events that had
+ * set them.
+ */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { StateChange } from "./state-changes.ts";
@@ -23,7 +26,7 @@ export function handlerOf(trace: Trace, n: number): number {
   return record === undefined || calls.has(record.kind) ? n : record.cause;
 }
 
-/** How much of an event's weight goes to what led to it. What a crash lost is a cause more often than anything else. */
+/** The share of an event's weight that passes to its causes. State lost in a crash is the most common cause. */
 const weights = { message: 0.8, state: 0.85, lost: 1, timer: 0.4 } as const;
 const least = 0.15;
 

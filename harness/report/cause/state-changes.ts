@@ -18,8 +18,9 @@ export interface StateChange {
 }
 
 /**
- * The changes of each event, by its number in the trace. The first state of a node changes nothing. `right`: the states of the same run
- * with the right code. What is lost there too when a node restarts is meant to be lost, and left out if anything else is.
+ * The changes of each event, by its number in the trace. A node's first state is not a change. `right`: the states of
+ * the same run with the correct code. State that a restart loses there too is volatile by design, and is omitted if
+ * other state was lost.
  */
 export function stateChanges(
   states: readonly NodeState[],
@@ -78,7 +79,7 @@ export function standingOf(changes: ReadonlyMap<number, readonly StateChange[]>,
 }
 
 const longestValue = 44;
-/** Of a large value only what differs inside of it is shown, so many places. */
+/** The maximum number of differences shown for a large value. */
 const mostPlaces = 2;
 
 /** "votedFor n2 -> null" */
@@ -104,7 +105,10 @@ function value(some: unknown): string {
   return some === undefined ? "none" : inWords(some);
 }
 
-/** Of texts that list several things only those that differ: "high watermark 1 -> high watermark 2". */
+/**
+ * Formats a change. For comma-separated texts it shows only the parts that differ: "high watermark 1 -> high watermark
+ * 2".
+ */
 function pairInWords(was: string, is: string): string {
   const [before, after] = [partsOf(was), partsOf(is)];
   const others = before.flatMap((_, i) => (before[i] === after[i] ? [] : [i]));

@@ -23,7 +23,7 @@ export interface CauseStep {
   readonly changes: readonly string[];
   /** "protocols/raft/replication.ts:133" */
   readonly site?: string;
-  /** Of a crash: the effect that it prevented, and the writes that it lost. */
+  /** For a crash: the effect that it prevented, and the writes that it lost. For an answer: where it was sent. */
   readonly marks?: readonly Mark[];
   readonly weight: "violation" | "fault" | "operation" | "fact" | "message";
 }
@@ -35,16 +35,16 @@ export function stepOf(
   lines: readonly StoryLine[],
   own: readonly StateChange[],
   trace: readonly TraceRecord[],
-  /** Told even if nothing is known of its effects. */
+  /** Whether to include the step even if it has no known effects. */
   isWanted: boolean,
-  /** The words of what was violated: of many facts those are told that share most of them. */
+  /** The words of the violation's sentence. The facts that share the most of them are shown. */
   about: ReadonlySet<string> = new Set(),
 ): CauseStep | undefined {
   const { n, atUs, node } = record;
   const line = lines.find((one) => one.n === n) ?? lines.find(({ parts }) => parts !== undefined) ?? lines[0];
   if (line === undefined && own.length === 0 && !isWanted) return undefined;
   const text = textOf(record, line, lines, trace, about);
-  // That a timer was due says nothing by itself.
+  // A timer that fired without visible effects explains nothing.
   if (text === undefined || (record.kind === "timer" && line === undefined && own.length === 0)) return undefined;
   const said = wordsOf(text);
   const news = own.filter(
@@ -64,7 +64,7 @@ export function stepOf(
   };
 }
 
-/** What happened; of several facts that one handler stated the first two, and the occasion once. */
+/** Describes an event. If its handler stated several facts, shows the two most relevant, and their trigger once. */
 function textOf(
   record: TraceRecord,
   line: StoryLine | undefined,
@@ -100,7 +100,7 @@ function weightOfLine(line: StoryLine | undefined): CauseStep["weight"] {
   }
 }
 
-/** A longer message is known by its name. */
+/** A message with longer details is shown by name only. */
 const longestDetail = 40;
 
 function handled(record: TraceRecord): string | undefined {
@@ -135,7 +135,7 @@ function nameOf(record: Written): string {
   return visible(record.kind === "write" ? record.record : record.log);
 }
 
-/** The folder of an app's file holds its name, which goes without saying. */
+/** The names of the written records. Omits a folder of an app if a file in it is listed, which implies the folder. */
 function namesOf(written: readonly Written[]): readonly string[] {
   const names = [...new Set(written.map(nameOf))];
   return names.filter((name) => !/^\/.*\/$/.test(name) || !names.some((other) => other !== name && other.startsWith(name)));
@@ -172,14 +172,14 @@ function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
   ];
 }
 
-/** Where the answer was given that a client receives. */
+/** The source line that sent the answer which a client receives. */
 function answerMark(record: TraceRecord, trace: readonly TraceRecord[]): Mark[] {
   if (record.kind !== "deliver" || record.channel !== "answer") return [];
   const site = trace[record.cause - 1]?.site;
   return site === undefined ? [] : [{ site, says: `${record.from} answers ${record.node}` }];
 }
 
-/** What lasts is one step: a crash until its restart, with what the node had forgotten by then; a pause until its end. */
+/** Merges a crash with its restart and the state it lost, or a pause with its end, into one step. */
 export function joinedWithEnd(
   step: CauseStep,
   trace: readonly TraceRecord[],
