@@ -1,4 +1,7 @@
-/** The baseline: failures that are known, each by what it violates and never by a seed. Known ones do not break the gate; others do. */
+/**
+ * The baseline lists known failures, identified by what they violate and never by seed. Only other failures fail the
+ * gate.
+ */
 
 import { z } from "zod";
 import { CodedError } from "../codes.ts";
@@ -8,20 +11,23 @@ import { kindOf } from "../run/violation-shape.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../scenario/scenario.ts";
 
-/** Grows when an older baseline can no longer be read. */
+/** Incremented when older baselines can no longer be read. */
 const format = 1;
 
-/** "interrupted" is no verdict that anybody could get used to. */
+/** "interrupted" cannot be accepted as a known failure. */
 const verdicts = ["violation", "not found", "inconclusive", "unknown"] as const;
 
 const known = z.strictObject({
   scenario: z.string().min(1),
   verdict: z.enum(verdicts),
-  /** "linearizable", "invariant/election safety", "limit failover.p95"; what was not found. A campaign that proves nothing has none. */
+  /**
+   * The check that was violated or not found: "linearizable", "invariant/election safety", "limit failover.p95". Absent
+   * if the verdict is inconclusive or unknown.
+   */
   check: z.string().min(1).optional(),
-  /** Which of several failures of one check, by its shrunk story; who takes it out accepts any of them. */
+  /** Distinguishes failures of one check by their shrunk stories. Without it, the entry accepts any of them. */
   signature: z.string().min(1).optional(),
-  /** The user's own: why it is here. Kept when the file is written anew. */
+  /** The user's reason for the entry. It is kept when the file is rewritten. */
   note: z.string().optional(),
 });
 const schema = z.strictObject({ format: z.literal(format), failures: z.array(known) });
@@ -29,12 +35,12 @@ const schema = z.strictObject({ format: z.literal(format), failures: z.array(kno
 /** One line of a baseline. */
 export type Known = z.output<typeof known>;
 
-/** What a baseline says of a suite. */
+/** The result of comparing a suite with its baseline. */
 export interface Against {
   readonly file: string;
   /** Campaigns all of whose failures are known. */
   readonly known: ReadonlySet<Campaign>;
-  /** Failures that are known and did not come in a scenario that ran. */
+  /** Known failures that did not occur although their scenario ran. */
   readonly fixed: readonly Known[];
 }
 
@@ -62,7 +68,7 @@ export function readBaseline(text: string, file: string): readonly Known[] {
   );
 }
 
-/** What would have to be known of this campaign for the gate to stay open: nothing of one that is as expected. */
+/** The baseline entries that this campaign needs to pass the gate. Empty if it is as expected or was interrupted. */
 export function failuresOf(campaign: Campaign): readonly Known[] {
   const { scenario, verdict, failures, figures } = campaign;
   const own = { scenario: fullName(scenario) };
@@ -100,15 +106,15 @@ function covers(entry: Known, found: Known): boolean {
   );
 }
 
-/** Whether all that went wrong in this campaign is known: one new failure among known ones is new. */
+/** Whether the campaign failed, and all its failures are known. */
 export function isKnown(campaign: Campaign, entries: readonly Known[]): boolean {
   const found = failuresOf(campaign);
   return found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
 
 /**
- * A suite against its baseline. A failure counts as fixed only where its scenario came to its end: not when it was interrupted, and not
- * when it ended early (`bailed`) at another failure.
+ * Compares a suite with its baseline. A failure counts as fixed only if its scenario ran to completion: it was neither
+ * interrupted nor ended early (`bailed`) by another failure.
  */
 export function against(file: string, campaigns: readonly Campaign[], entries: readonly Known[], bailed: boolean): Against {
   const fixed = entries.filter((entry) => {

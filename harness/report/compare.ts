@@ -10,7 +10,7 @@ export interface Comparison {
   readonly mutants: readonly string[];
   readonly strategies: readonly StrategyName[];
   readonly cells: readonly Cell[];
-  /** Each campaign gave up after so many runs. */
+  /** The maximum number of runs per campaign. */
   readonly cap: number;
 }
 
@@ -60,13 +60,13 @@ function ratios({ mutants, strategies, cells }: Comparison): readonly string[] {
       const mean = (of: (one: Summed) => number): number => geometricMean(both.map(([a, b]) => of(a) / of(b)));
       const medians = times(mean(({ medianRuns }) => medianRuns));
       const means = times(mean(({ meanRuns }) => meanRuns));
-      // What took less than the clock can tell took as long as it can tell.
+      // Times below the clock's resolution are rounded up to it.
       const seconds = times(mean(({ medianSeconds }) => Math.max(0.001, medianSeconds)));
       return `${strategy} against ${yardstick}, geometric mean over ${count(both.length, "mutant")}: ${medians} runs by the medians, ${means} by the runs for each find, ${seconds} seconds.`;
     });
 }
 
-/** "2.20 times fewer", "10.00 times more"; what rounds to once is "as many". */
+/** "2.20 times fewer", "10.00 times more", or "as many" if the factor rounds to 1. */
 function times(ratio: number): string {
   const [factor, word] = ratio < 1 ? [1 / ratio, "more"] : [ratio, "fewer"];
   return factor.toFixed(2) === "1.00" ? "as many" : `${factor.toFixed(2)} times ${word}`;

@@ -5,7 +5,7 @@ import { fullName } from "../scenario/index.ts";
 import { isFound, type MutantRow, median, runsOf } from "./mutants.ts";
 import { count, seconds } from "./text.ts";
 
-/** What a measurement is true of: it says nothing about the code after a change. */
+/** The inputs of a measurement. It is stale once they change. */
 export interface MeasuredOn {
   /** The scenario files that were run, as the command line names them. */
   readonly files: readonly string[];
@@ -15,16 +15,16 @@ export interface MeasuredOn {
 
 /** What `seedquake mutants` has measured of a protocol: its mutants, each in campaigns of its own. */
 export interface Detection {
-  /** As scenarios name it: of a user's own its path. */
+  /** The name used in scenarios. For a user's protocol, this is its path. */
   readonly protocol: string;
-  /** The scenario that was measured, where it was this one and not the protocol's general one. */
+  /** The scenario that was measured. Absent if it was the protocol's general one. */
   readonly scenario?: string;
   readonly mutants: number;
   /** Found by more than half of their campaigns. */
   readonly found: number;
-  /** Half of those that were found took no more. */
+  /** The median number of runs to find a mutant, among those found. */
   readonly medianRuns: number;
-  /** Each campaign gave up after so many. */
+  /** The maximum number of runs per campaign. */
   readonly within: number;
   /** Absent in files of the first release. */
   readonly on?: MeasuredOn;
@@ -39,7 +39,7 @@ export interface Scored {
   readonly on?: MeasuredOn;
 }
 
-/** What the campaigns of all mutants of some protocols came to. */
+/** Summarizes the campaigns of mutants by protocol and scenario. */
 export function detections(rows: readonly MutantRow[], within: number): readonly Detection[] {
   const keyOf = ({ scenario, asked }: MutantRow): string => JSON.stringify([scenario.protocol, asked]);
   return [...new Set(rows.map(keyOf))].map((key) => {
@@ -67,14 +67,14 @@ export interface Confidence {
   /** Fault items of the scenarios, and how many of them really had an effect. */
   readonly faults: { readonly items: number; readonly effective: number; readonly deviations?: true };
   readonly goals: { readonly all: number; readonly reached: number };
-  /** Wrong variants that cases of this very suite plant, and how many of them it caught. */
+  /** The mutants that this suite's own cases plant, and how many it caught. */
   readonly planted: { readonly mutants: number; readonly caught: number };
   readonly measured?: Detection;
-  /** What scenarios of this very suite catch of the bugs that were planted one at a time. */
+  /** The mutation scores of this suite's scenarios. */
   readonly scored?: readonly Scored[];
 }
 
-/** One for each protocol of which some scenario expects that it holds, in the order of the suite. */
+/** One entry for each protocol that some scenario expects to be valid, in suite order. */
 export function confidence(
   { campaigns }: Suite,
   measured: readonly Detection[],
@@ -84,7 +84,7 @@ export function confidence(
   return [...names].map((protocol) => {
     const own = campaigns.filter(({ scenario }) => scenario.protocol === protocol);
     const right = own.filter(isRight);
-    // The exhaustive search plays none of a scenario's faults as it plans them.
+    // The exhaustive search does not inject a scenario's faults as planned.
     const items = right
       .filter(({ scenario }) => scenario.strategy !== "exhaustive")
       .flatMap(({ effects }) => Object.values(effects));
@@ -118,7 +118,7 @@ export function confidence(
   });
 }
 
-/** Of the scenario in the suite that finds most, else of the protocol's general one. */
+/** The measurement of the suite's best-scoring scenario, or else of the protocol's general one. */
 function detectionOf(all: readonly Detection[], titles: ReadonlySet<string>): Detection | undefined {
   const here = all.filter(({ scenario }) => scenario !== undefined && titles.has(scenario));
   const [best] = here.toSorted((a, b) => b.found / b.mutants - a.found / a.mutants);
@@ -129,10 +129,10 @@ function isRight({ scenario }: Campaign): boolean {
   return scenario.mutant === undefined && scenario.expect.kind === "valid";
 }
 
-/** So many protocols have a line each; of more only the sums are told, and the rest stands in summary.json. */
+/** Up to this many protocols get a line each. With more, only totals are printed, and summary.json has the details. */
 const mostLines = 6;
 
-/** What is said when everything is as expected: else there are other things to talk about. */
+/** The "what was tested" summary. Empty unless every campaign is as expected, because failures matter more. */
 export function confidenceLines(suite: Suite, measured: readonly Detection[], scores: readonly Scored[] = []): string[] {
   if (suite.interrupted || suite.campaigns.some(({ verdict }) => verdict !== "as expected")) return [];
   const all = confidence(suite, measured, scores);
@@ -171,7 +171,7 @@ export function thoroughnessSentence({ thoroughness }: Campaign): string | undef
   return `a bug that shows in at least 1 of ${count(oneIn, "run")} would have been found with ${certaintyPercent}% certainty`;
 }
 
-/** Said of the correct scenario with the fewest runs, so that it holds for all. */
+/** The thoroughness of the correct scenario with the fewest runs, which is a bound for all of them. */
 function ruledOut({ campaigns }: Suite): string[] {
   const [weakest] = campaigns.filter(isRight).sort((a, b) => (a.thoroughness?.oneIn ?? 0) - (b.thoroughness?.oneIn ?? 0));
   const sentence = weakest && thoroughnessSentence(weakest);
@@ -208,7 +208,7 @@ function caughtMutants({ mutants, caught }: Confidence["planted"]): string[] {
   ];
 }
 
-/** `some`: whether the protocol is known to have mutants. Of ours each has. */
+/** `some`: whether the protocol is known to have mutants. Every built-in protocol has some. */
 function score(protocol: string, some: boolean, measured: Detection | undefined): string {
   if (measured !== undefined) {
     const { scenario, found, mutants, medianRuns } = measured;

@@ -29,7 +29,7 @@ import { sizes } from "./sizes.ts";
 import { count, percent, visible } from "./text.ts";
 import { usualWidth, wrapped } from "./wrap.ts";
 
-/** How campaigns stand, in the order in which they are counted. */
+/** The mark and colour of each status, in the order of the final count. */
 const looks = [
   ["as expected", "\u2713", "green"],
   ["violation", "\u2717", "red"],
@@ -39,11 +39,11 @@ const looks = [
   ["known", "\u2717", "yellow"],
   ["interrupted", "!", "yellow"],
 ] as const satisfies readonly (readonly [Standing, string, Style])[];
-/** Before the lines of a failure. */
+/** The indentation of a failure's lines. */
 const indent = 4;
 const verdictWidth = Math.max(...looks.map(([verdict]) => verdict.length));
 const runsWidth = "10000 runs".length;
-/** So many other seeds are named; the rest is counted. */
+/** The maximum number of other seeds listed. The rest are only counted. */
 const mostSeeds = 10;
 
 function lookOf(stands: Standing): (typeof looks)[number] {
@@ -54,7 +54,10 @@ function wallSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 
-/** One line: mark and verdict, name, runs, how many of them were no good, wall-clock time. `verbose`: faults, answers and goals too. */
+/**
+ * One line: mark and verdict, name, runs, invalid and unknown runs, wall-clock time. `verbose` adds faults, answers and
+ * goals.
+ */
 export function campaignLine(
   campaign: Campaign,
   nameWidth: number,
@@ -84,7 +87,7 @@ export function campaignLine(
   return `${head}  ${visible(fullName(scenario)).padEnd(nameWidth)}  ${figures.join(", ")}  ${paint("dim", wallSeconds(timing.wallMs))}`;
 }
 
-/** The exhaustive search plays no fault as the scenario plans it: crashes and late messages of its own stand in their places. */
+/** The exhaustive search replaces the scenario's planned faults with its own crashes and late messages. */
 function noFaults({ strategy, faults }: Campaign["scenario"]): string {
   return strategy === "exhaustive" && faults.length > 0 ? "faults only as deviations" : "no faults";
 }
@@ -109,7 +112,7 @@ export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun): str
   ];
 }
 
-/** A failure: what went wrong, the events that led there, how to repeat it, where its report lies. */
+/** Formats a failure: what went wrong, the events that led there, the replay commands, and the report's path. */
 export function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
   const { out, paint } = setting;
   return [
@@ -141,17 +144,17 @@ function aboutLines(failure: Failure, reported: ReportedRun, { out, paint }: Set
   return [...smallerLine(reported, out, paint), ...otherSeeds(failure), `size      ${sizes(failure)}`];
 }
 
-/** What a campaign's reason tells that its failures do not tell themselves. */
+/** The campaign's reason, if it adds anything to its failures. */
 function reasonBeside({ scenario, verdict, code, reason, failures }: Campaign): string[] {
-  // How much of all schedules there were.
+  // The reason gives the share of schedules covered.
   if (scenario.strategy === "exhaustive") return [reason];
   if (verdict === "as expected") return [];
-  // Otherwise it repeats the first failure, as it was before it was made smaller.
+  // In the other cases the reason only repeats the first failure, as it was before shrinking.
   if (verdict !== "violation" || failures.length === 0 || code === "limit-exceeded") return [reason];
   return scenario.expect.kind === "valid" ? [] : [`expected a violation of ${scenario.expect.check}, but found another`];
 }
 
-/** All that is said of a campaign. `short` leaves out the stories of violations that were expected, or are known. */
+/** The full output for a campaign. `short` omits the stories of expected and known violations. */
 export function campaignLines(
   campaign: Campaign,
   reported: ReadonlyMap<Failure, ReportedRun>,
@@ -172,7 +175,7 @@ export function campaignLines(
     lines.push(
       ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? []].flat().map((line) => paint("dim", `  ${line}`)),
     );
-  // The reason speaks of the first.
+  // The reason already describes the first failure.
   if (stands === "known" && short)
     for (const { violation } of campaign.failures.slice(1))
       lines.push(`  ${visible(violation.check)} is violated: ${visible(violation.sentence)}`);
@@ -193,7 +196,10 @@ export function campaignLines(
 /** More failures than this are counted at the end; index.html has them all. */
 const mostNamed = 10;
 
-/** Each failure in three lines: what went wrong, where its report lies, how to see it again. Of a single scenario an expected one too. */
+/**
+ * Three lines per failure: headline, report path, replay command. Includes expected failures if there is only one
+ * scenario.
+ */
 function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): string[] {
   const { out, paint, width = Number.POSITIVE_INFINITY } = setting;
   const reported = reportedFailures(campaigns);
@@ -223,7 +229,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
   ];
 }
 
-/** The last line: verdicts counted, the base seed, where the reports lie. */
+/** The totals line: verdict counts, the base seed, and the reports folder. */
 export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, setting: Setting): string {
   const { out, paint } = setting;
   const stand = campaigns.map((campaign) => standing(campaign, setting));
@@ -241,13 +247,13 @@ export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, s
   return `${count(campaigns.length, "scenario")}: ${said.join("; ")}; reports in ${inFolder(out)}/${interrupted ? "; interrupted" : ""}`;
 }
 
-/** What is said at the end: what did not run, what the baseline knows, the verdicts, and each failure by name. */
+/** The closing lines: scenarios not run, baseline notes, the verdicts, and each failure by name. */
 export function endLines(suite: Suite, setting: Setting): string[] {
   const { paint, width } = setting;
   const could = confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
   const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
   return [
-    // In a file or a pipe a line stays whole, to be searched for.
+    // Lines are not wrapped in a file or a pipe, so that they can be searched.
     ...(width === undefined ? notes : notes.flatMap((line) => wrapped(line, "", "  ", width))),
     ...could,
     suiteLine(suite, setting),
@@ -260,7 +266,7 @@ export function nameWidth(names: readonly string[]): number {
   return Math.max(0, ...names.map((name) => visible(name).length));
 }
 
-/** Whoever runs one scenario wants its story, expected or not; among many, those that came out as expected are only named. */
+/** A single scenario always shows its story. With several, those that are as expected are only listed. */
 export function lookAt(scenarios: readonly Scenario[]): Look {
   return { nameWidth: nameWidth(scenarios.map(fullName)), short: scenarios.length > 1 };
 }
@@ -289,7 +295,7 @@ export const consoleReporter: Reporter = {
   render: (suite, setting) => rendered(live, suite, setting, lookOfSuite(suite)),
 };
 
-/** What a live reporter says when it comes after everything. */
+/** Renders a live reporter's whole output for a finished suite. */
 export function rendered({ each, end }: Live, suite: Suite, setting: Setting, look: Look): string {
   const reported = reportedFailures(suite.campaigns);
   const pieces = suite.campaigns.map((_, i) => each(suite.campaigns.slice(0, i + 1), reported, setting, look));

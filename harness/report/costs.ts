@@ -13,7 +13,7 @@ export function campaignCosts({ metrics, operations }: Campaign): string {
   return [...lengths(metrics, metrics.unavailable.max), [each, ...shares(sent, { lost, cut })].join(", ")].join("; ");
 }
 
-/** The same of one run, with what its clients did to get their answers. */
+/** The costs of one run, including its clients' retries and redirects. */
 export function runCosts(metrics: RunMetrics): string {
   const { sent, lost, cut, doubled } = metrics.messages;
   const { again, redirected } = metrics.requests;

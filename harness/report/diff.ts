@@ -1,4 +1,4 @@
-/** Two runs side by side: where they part, what led there, and what became of each. */
+/** Compares two runs: where they diverge, what led there, and how each ended. */
 
 import { type Difference, places } from "../run/diff.ts";
 import type { TracedRun } from "../run/run.ts";
@@ -15,10 +15,10 @@ export interface Side {
   readonly run: TracedRun;
 }
 
-/** So much is told of what followed on one side: how it begins, and how it ends. */
+/** How many of each side's first and last records after the divergence are shown. */
 const following = { first: 6, last: 3 } as const;
 const longestLine = 160;
-/** Of the places in which two records differ so many are told, and this much of each value. */
+/** The maximum number of differing fields shown, and the maximum length of each value. */
 const [mostPlaces, longestValue] = [3, 60] as const;
 
 /** `where`: the scenario and the seed. The whole text, without colours. */
@@ -67,7 +67,9 @@ export function diffLines(where: string, left: Side, right: Side, found: Differe
   return [...lines, ...verdictLines([left, right])];
 }
 
-/** Where two records look the same, as what differs lies behind the end of the line or is not in it at all: the places themselves. */
+/**
+ * Lists the differing fields if two records print the same, because the difference is truncated or not printed at all.
+ */
 function placeLines(one: Side, other: Side, { left, right }: Difference, words: Words): string[] {
   if (left === undefined || right === undefined) return [];
   const shown = ({ run }: Side, { site: _site, ...record }: TraceRecord): string =>
@@ -88,7 +90,7 @@ function valueText(value: unknown): string {
   return value === undefined ? "nothing" : inWords(value);
 }
 
-/** Two texts, cut so that what differs is seen. */
+/** Truncates two texts so that their first difference stays visible. */
 function apart(left: string, right: string): readonly [string, string] {
   let same = 0;
   while (same < Math.min(left.length, right.length) && left[same] === right[same]) same++;
@@ -122,5 +124,5 @@ function recordLine(record: TraceRecord, operations: OperationWords): string {
   return cut(`${ms(atUs)} ms  ${`${node} `.trimStart()}${what}${site === undefined ? "" : `  (${visible(site)})`}`, longestLine);
 }
 
-/** Judged traces have the violation in them: what is compared and told. */
+/** The trace to compare and print, including the violation. */
 export const compared = (run: TracedRun): readonly TraceRecord[] => judgedTrace(run);

@@ -9,7 +9,7 @@ import { isGood, type Standing, standing } from "./sentences.ts";
 
 const perLine = 80;
 
-/** As the runners of other tests have it: a dot is well, F failed; and what only we have. */
+/** A dot for success and F for failure, as in other test runners, plus signs for the other verdicts. */
 const signs: Readonly<Record<Standing, readonly [string, Style]>> = {
   "as expected": [".", "green"],
   violation: ["F", "red"],

@@ -26,12 +26,12 @@ function command(name: Command, properties: Readonly<Record<string, string | num
   return `::${name}${written.length === 0 ? "" : ` ${written.join(",")}`}::${data(message)}`;
 }
 
-/** What is known, or was cut short, breaks nothing. */
+/** Known failures and interrupted campaigns are only warnings. */
 function commandOf(stands: Standing): Command {
   return stands === "known" || stands === "interrupted" ? "warning" : "error";
 }
 
-/** From the root of the repository, as CI servers want it. */
+/** Makes a path relative to the repository root, as CI servers expect. */
 export function fromRoot(file: string, { prefix = "" }: Pick<Setting, "prefix">): string {
   return file.startsWith("/") ? file : `${prefix}${file.replace(/^\.\//, "")}`;
 }
@@ -45,7 +45,7 @@ export function github(suite: Suite, setting: Setting): string {
     const [first] = failures;
     const what = first === undefined ? stands : `${first.violation.check} is violated`;
     const message = [
-      // Of a violation the shrunk story's sentence says the same, and more shortly.
+      // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),
       ...failures.map(({ violation }) => violation.sentence),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),

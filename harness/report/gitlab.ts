@@ -12,7 +12,7 @@ import { json } from "./text.ts";
 
 type Severity = "info" | "minor" | "major" | "critical" | "blocker";
 
-/** What proves nothing is no defect of the protocol; what is known is no news. */
+/** Campaigns that prove nothing are minor, because they show no defect. Known failures get "info" instead. */
 const severities: Readonly<Record<Known["verdict"], Severity>> = {
   violation: "critical",
   "not found": "major",
@@ -20,7 +20,10 @@ const severities: Readonly<Record<Known["verdict"], Severity>> = {
   unknown: "minor",
 };
 
-/** GitLab takes two findings of one fingerprint for one, on one branch or on two: it is made of what a baseline knows failures by. */
+/**
+ * Hashes the fields that identify a failure in a baseline. GitLab merges findings with equal fingerprints, also across
+ * branches.
+ */
 function fingerprint({ scenario, verdict, check = "", signature = "" }: Known): string {
   return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature]))));
 }
@@ -55,7 +58,10 @@ export const gitlabReporter: Reporter = {
   render: codeQuality,
 };
 
-/** Jenkins' schema, which junit.xml is valid by, knows no file of a testcase; GitLab leads from there to the scenario. */
+/**
+ * Adds each testcase's file, which GitLab uses to link to the scenario. junit.xml omits it, because Jenkins' schema
+ * forbids it.
+ */
 export const gitlabJunitReporter: Reporter = {
   name: "gitlab-junit",
   doc: "JUnit XML with the file of each testcase, which GitLab links to",

@@ -1,4 +1,6 @@
-/** history.jsonl: what the clients asked and were told, with the faults between, in Jepsen's words and real-time order. */
+/**
+ * history.jsonl: client operations and their results, interleaved with faults, in Jepsen's terms and real-time order.
+ */
 
 import type { RecordedOperation, TracedRun } from "../run/run.ts";
 import type { RunFile, Words } from "./reporter.ts";

@@ -24,7 +24,7 @@ const counterexampleFile: RunFile = {
   render: ({ failure }, { yaml }) => (failure === undefined ? undefined : yaml(failure.scenario)),
 };
 
-/** What tells of a whole invocation, by the name that `--reporter` takes. */
+/** The reporters for a whole invocation. `--reporter` selects them by name. */
 export const reporters: readonly Reporter[] = [
   consoleReporter,
   dotsReporter,
@@ -38,7 +38,7 @@ export const reporters: readonly Reporter[] = [
   htmlReporter,
 ];
 
-/** What stands in the folder of each failure. */
+/** The files in each failure's folder. */
 export const runFiles: readonly RunFile[] = [
   counterexampleFile,
   failureFile,

@@ -13,7 +13,7 @@ import { type Element, xml } from "./xml.ts";
 
 type Outcome = "passed" | "failure" | "error" | "skipped";
 
-/** What proves nothing is an error, so that no viewer shows it green. */
+/** A campaign that proves nothing is an error, so that no viewer shows it green. */
 const outcomes: Readonly<Record<Campaign["verdict"], Outcome>> = {
   "as expected": "passed",
   violation: "failure",
@@ -28,9 +28,9 @@ export type Shape = "by the schema" | "with files";
 
 function outcomeOf(campaign: Campaign, setting: Setting): Outcome {
   const { verdict, scenario, failures } = campaign;
-  // As pytest has it for a failure that is expected: it is told, and it is no failure.
+  // As with pytest's expected failures: reported, but not counted as a failure.
   if (standing(campaign, setting) === "known") return "skipped";
-  // An interruption hides nothing that had been found before it.
+  // Failures found before an interruption still count.
   if (verdict === "interrupted" && scenario.expect.kind === "valid" && failures.length > 0) return "failure";
   return outcomes[verdict];
 }
@@ -84,7 +84,10 @@ function leftOut(scenario: Scenario, suite: Suite, shape: Shape): Element {
   return { name: "testcase", attributes: named(scenario, seconds(0), shape), children };
 }
 
-/** Jenkins' schema knows properties of a testsuite only; of several campaigns in one file, each one's carry its name. */
+/**
+ * Jenkins' schema allows properties only on a testsuite. If a file has several campaigns, each property is prefixed
+ * with its campaign's name.
+ */
 function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failure, ReportedRun>, { out }: Setting): Element {
   const own = campaigns.flatMap((campaign) => {
     const { scenario, baseSeed, digest, verdict, runs, failures } = campaign;
@@ -132,7 +135,7 @@ export function junit(suite: Suite, setting: Setting, shape: Shape = "by the sch
       ],
     };
   });
-  // Jenkins' schema lets a whole document count no skipped ones.
+  // Jenkins' schema has no `skipped` attribute on the root element.
   const { skipped: _skipped, ...all } = totals(campaigns, notRun.length, setting);
   return xml({ name: "testsuites", attributes: { name: "seedquake", ...all }, children: suites });
 }

@@ -13,7 +13,7 @@ interface Entry {
   readonly own: object;
 }
 
-/** pino writes bigints as numbers that nobody can read back; here they are as in all other files. */
+/** Encodes bigints as all other report files do. pino would write numbers that cannot be read back exactly. */
 function readable(value: unknown): unknown {
   return value === undefined ? undefined : JSON.parse(json(value));
 }

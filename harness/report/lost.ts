@@ -1,4 +1,4 @@
-/** When a run was lost, and which parts it needs, in words. */
+/** Describes a failing run's point of no return, and which parts the failure needs. */
 
 import type { Need } from "../run/necessity.ts";
 import type { NoReturn, Share } from "../run/no-return.ts";
@@ -39,7 +39,7 @@ function ofAll({ failed, of }: Share): string {
   return `${failed} of ${count(of, "run")}`;
 }
 
-/** What happened, as one names an occasion: "n1's crash". */
+/** Names an event with a noun phrase: "n1's crash". */
 function occasion(record: TraceRecord): string {
   const { node } = record;
   switch (record.kind) {

@@ -11,7 +11,9 @@ import { sizes } from "./sizes.ts";
 import { story } from "./story.ts";
 import { count, percent, visible } from "./text.ts";
 
-/** GitHub takes a megabyte for a job's summary. A story has at most some three kilobytes: so many are told, the rest is in the table. */
+/**
+ * GitHub limits a job summary to 1 MB, and a story takes up to about 3 kB. Further failures appear only in the table.
+ */
 const mostStories = 50;
 
 const marks: Readonly<Record<Standing, string>> = {
@@ -24,7 +26,7 @@ const marks: Readonly<Record<Standing, string>> = {
   interrupted: "\u23f9\ufe0f",
 };
 
-/** Text that means only itself, also inside of a table. */
+/** Escapes text for Markdown, including table cells. */
 function plain(text: string): string {
   return visible(text)
     .replaceAll("&", "&amp;")
@@ -32,7 +34,7 @@ function plain(text: string): string {
     .replace(/[\\`*_{}[\]|#~@]/g, "\\$&");
 }
 
-/** Text as it stands; the fence is longer than any within. */
+/** A code block whose fence is longer than any run of backticks inside it. */
 function fenced(lines: readonly string[], language: string): string[] {
   const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([run]) => run.length)));
   const fence = "`".repeat(longest + 1);

@@ -25,7 +25,10 @@ export function messageName(channel: Channel, message: unknown): string {
   }
 }
 
-/** The rest of a protocol's message: its fields but `type`. Of requests and answers the clients' columns tell. */
+/**
+ * The fields of a protocol's message other than `type`. Empty for requests and answers, which the clients' columns
+ * show.
+ */
 export function messageDetail(channel: Channel, message: unknown): string {
   if (channel !== "message" || typeof message !== "object" || message === null || Array.isArray(message)) return "";
   const says = isSegment(message) ? String(field(message, "says") ?? "") : undefined;
@@ -54,7 +57,7 @@ export function isHandshake(message: unknown): boolean {
   return isSegment(message) && /^(?:connect|accept)$/.test(String(field(message, "kind")));
 }
 
-/** What a program sent over a connection, if it is a JSON object: the rest of the segment is the connection's own. */
+/** Parses a segment's payload if it is a JSON object. The segment's other fields belong to TCP. */
 function sentAs(bytes: unknown): object | undefined {
   if (typeof bytes !== "string" || !bytes.startsWith("{")) return undefined;
   try {

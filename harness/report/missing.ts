@@ -1,4 +1,4 @@
-/** Parts of a report that could not be made. One that fails takes no other with it. */
+/** Tracks parts of a report that failed to render, so that one failure does not affect the other parts. */
 
 import { visible } from "./text.ts";
 

@@ -5,9 +5,11 @@ import type { MutantJob } from "../run/mutants.ts";
 import { count } from "./text.ts";
 
 export interface MutantRow extends MutantJob {
-  /** The one whose counterexample was made small. */
+  /** The campaign whose counterexample was shrunk. */
   readonly campaign: Campaign;
-  /** What other campaigns, each from a base seed of its own, took; one that did not find it counts with all its runs. */
+  /**
+   * The run counts of the other campaigns, each with its own base seed. One that missed the mutant counts all its runs.
+   */
   readonly others: readonly { readonly runs: number; readonly found: boolean }[];
 }
 

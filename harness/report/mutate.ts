@@ -40,10 +40,10 @@ function describeMutation({ operator, name, places, through }: Outcome): readonl
   }
 }
 
-/** By the call on ctx. */
+/** The method of ctx that gives each kind of answer. */
 const answers: Readonly<Record<string, string>> = { ok: "reply", fail: "fail", redirect: "redirect", info: "giveUp" };
 
-/** A place beside another: without the folder that they share. */
+/** Shortens a source location by the folder that it shares with `other`. */
 function near(place: string, other: string): string {
   const folder = other.slice(0, other.lastIndexOf("/") + 1);
   return place.startsWith(folder) ? place.slice(folder.length) : place;

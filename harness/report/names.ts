@@ -16,7 +16,7 @@ export function folderName(scenario: Named, seed: number | "mutate"): string {
   return `${safe.slice(-longest) || "scenario"}-${seed}`;
 }
 
-/** One word of a command line, quoted where a shell would read something into it. */
+/** Quotes a command-line word if it contains shell metacharacters. */
 export function quoted(word: string): string {
   return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
@@ -26,7 +26,7 @@ export function argument(path: string): string {
   return quoted(path.startsWith("-") ? `./${path}` : path);
 }
 
-/** The command that repeats a run: of an explicit scenario without a seed, as it carries its own. `own` is the case. */
+/** The command that repeats a run. An explicit scenario needs no seed, because it contains one. `own` is the case. */
 export function replayCommand(file: string, seed?: number, own?: string, strategy?: string): string {
   const which = own === undefined ? "" : ` --case ${quoted(own)}`;
   return `npx seedquake replay ${argument(file)}${which}${seed === undefined ? "" : ` --seed ${seed}`}${strategy === undefined ? "" : ` --strategy ${strategy}`}`;

@@ -15,7 +15,7 @@ export interface OperationWords {
   outcome(returned: Return): string;
 }
 
-/** Looks operations up by their id; what the trace alone tells is enough. */
+/** Looks operations up by id. Their inputs come from the trace alone. */
 export function operationWords(run: TracedRun, words: Words): OperationWords {
   const inputs = new Map<string, Op>();
   for (const record of run.trace) if (record.kind === "invoke") inputs.set(record.op, record.input as Op);
@@ -33,7 +33,7 @@ export function operationWords(run: TracedRun, words: Words): OperationWords {
       if (outcome === "fail") return `-> failed${reason}`;
       if (outcome === "info") return `-> unknown${reason}`;
       const whole = visible(input === undefined ? "ok" : words.describe(input, output));
-      // What a workload says of a result begins, as a rule, with what it says of the request.
+      // A workload's description of a result usually begins with that of the request.
       const start = asked(op);
       const rest = whole.startsWith(start) ? whole.slice(start.length).trim() : whole;
       return rest.startsWith("->") ? rest : `-> ${rest || "ok"}`;

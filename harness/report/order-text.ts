@@ -1,8 +1,8 @@
-/** What an order tells a node, as the end of a sentence about it. */
+/** Describes an order, as the predicate of a sentence about the node that receives it. */
 
 import { visible } from "./text.ts";
 
-/** A process of an app is told by orders of this form which of its connections break; orders of protocols are single words. */
+/** Matches the orders that break connections of an app's process. Orders of protocols are single words. */
 const breaking = /^(reset|drop) (\S+)$/;
 
 export function orderText(order: string): string {

@@ -3,7 +3,7 @@
 import type { OtherReport } from "./html/model.ts";
 import { visible } from "./text.ts";
 
-/** What is read of a failure.json, of whatever version. */
+/** The fields that are read from a failure.json of any version. */
 interface Told {
   readonly seed?: unknown;
   readonly headline?: unknown;

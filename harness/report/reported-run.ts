@@ -20,9 +20,9 @@ export interface ReportedRun {
   readonly folder: string;
   /** Present when it is a failure of a campaign. */
   readonly failure?: Failure;
-  /** What it takes, and when it was lost, of a violation whose parts are all written out. */
+  /** The parts that the violation needs, and its point of no return. Only for an explicit plan. */
   readonly why?: Why;
-  /** The way from its page to others; absent of a run on its own. */
+  /** Navigation links from its page to others. Absent for a standalone run. */
   readonly links?: { readonly index: string; readonly previous?: string; readonly next?: string };
 }
 
@@ -42,7 +42,7 @@ export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Fa
     for (const failure of failures) {
       const name = folderName(origin, failure.seed);
       let folder = name;
-      // Some file systems hold "A" and "a" for the same.
+      // Some file systems are case-insensitive.
       for (let i = 2; taken.has(folder.toLowerCase()); i++) folder = `${name}.${i}`;
       taken.add(folder.toLowerCase());
       reported.set(failure, { origin, scenario: failure.scenario, run: failure.run, folder, failure, why: failure });
@@ -77,14 +77,17 @@ export function asFound({ origin, run, failure }: ReportedRun): string {
   return replayCommand(origin.file, seed, origin.case, seed === undefined ? undefined : origin.strategy);
 }
 
-/** The command that goes on making it smaller, where the budget ended that: a counterexample is shrunk like any other scenario. */
+/** The command that continues shrinking, if the budget ran out. A counterexample is shrunk like any other scenario. */
 export function smallerOf({ folder, failure }: ReportedRun, out: string): string | undefined {
   return failure !== undefined && endedEarly(failure)
     ? `npx seedquake run ${argument(inFolder(out, folder, "counterexample.yaml"))}`
     : undefined;
 }
 
-/** The trace, with the violation in its place: a history is judged only after its run, so its violation has no record there. */
+/**
+ * The trace with the violation inserted at its time. A history is checked after its run, so its violation has no
+ * record.
+ */
 export function judgedTrace({ trace, violation }: TracedRun): readonly TraceRecord[] {
   if (violation === undefined || trace.some(({ kind }) => kind === "violation")) return trace;
   const { atUs, check, sentence } = violation;
@@ -97,7 +100,10 @@ export function judgedTrace({ trace, violation }: TracedRun): readonly TraceReco
   ];
 }
 
-/** The first lines of every text that tells of one run: which, what went wrong (the checker's own sentence, if there is no better), how large. */
+/**
+ * The heading of every text report on a run: its name, what went wrong (by default the checker's sentence), and its
+ * size.
+ */
 export function heading({ origin, scenario, run, failure }: ReportedRun, headline?: string): string[] {
   const { violation, seed, plan, digest } = run;
   const verdict = violation === undefined ? run.verdict : `${visible(violation.check)} is violated`;

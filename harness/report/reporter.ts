@@ -12,7 +12,9 @@ import type { OtherReport } from "./html/model.ts";
 import type { Collecting } from "./missing.ts";
 import type { ReportedRun } from "./reported-run.ts";
 
-/** The words of a workload: how its operations stand in a history and in a sentence, and what judges them. */
+/**
+ * The parts of a workload that reports need: how to format its operations in histories and sentences, and its model.
+ */
 export type Words = Pick<Workload, "history" | "describe" | "model">;
 
 export type Style = "bold" | "dim" | "red" | "green" | "yellow" | "cyan";
@@ -23,7 +25,7 @@ export type Paint = (style: Style, text: string) => string;
 /** For files, and for terminals without colour. */
 export const noPaint: Paint = (_style, text) => text;
 
-/** From all to little. */
+/** From most to least verbose. */
 export const logLevels = ["debug", "info", "warn", "error"] as const;
 export type LogLevel = (typeof logLevels)[number];
 
@@ -40,17 +42,17 @@ export interface Setting extends Collecting {
   readonly words: (workload: string) => Words;
   /** An explicit scenario as the YAML that replays it. */
   readonly yaml: (scenario: Scenario) => string;
-  /** What a check demands, in a sentence: an invariant's theorem. Undefined for what every reader knows, or nobody has put into words. */
+  /** What a check demands, in a sentence: an invariant's theorem. Undefined for well-known or undocumented checks. */
   readonly demands: (scenario: Scenario, check: string) => string | undefined;
   /** What the scenario's mutant does wrong, in a sentence. */
   readonly breaks: (scenario: Scenario) => string | undefined;
-  /** Whom the protocol's selectors pointed at over the time of a run; absent where nobody knows its protocol. */
+  /** The nodes that the protocol's selectors pointed at during a run. Absent if the protocol is unknown. */
   readonly holders?: (scenario: Scenario, trace: readonly TraceRecord[], endUs: number) => readonly Held[];
   /** The same run with the right code, where the scenario has a mutant or a planted bug; absent or undefined where there is none. */
   readonly right?: (scenario: Scenario, seed: number) => TracedRun | undefined;
   /** The lines around a place in the source ("protocols/raft/log.ts:87"); undefined where it cannot be read. */
   readonly source?: (site: string) => SourceLines | undefined;
-  /** How many columns the terminal has; absent where there is none: then only stories are broken into lines, at 80. */
+  /** The terminal's width in columns. Absent without a terminal; then only stories are wrapped, at 80. */
   readonly width?: number;
   /** With figures that are left out otherwise: faults, answers, goals, latencies. */
   readonly verbose?: boolean;
@@ -59,17 +61,19 @@ export interface Setting extends Collecting {
   /** The reports folder as the user gave it, with forward slashes. */
   readonly out: string;
   readonly paint: Paint;
-  /** Reports of earlier commands that lie in the folder too. */
+  /** Reports that earlier commands left in the folder. */
   readonly others?: readonly OtherReport[];
   /** What `seedquake mutants` has measured before; absent when it has not. */
   readonly measured?: readonly Detection[];
-  /** What `seedquake mutate` has. */
+  /** What `seedquake mutate` has measured before. */
   readonly scored?: readonly Scored[];
   /** What the baseline knows of this suite; absent without one. */
   readonly baseline?: Against;
-  /** From the root of the repository to the working directory, as "tools/sim/": CI servers name files from their root. */
+  /**
+   * The working directory relative to the repository root, such as "tools/sim/". CI servers expect paths from the root.
+   */
   readonly prefix?: string;
-  /** What run.log leaves out: everything below it. Default: "debug", nothing. */
+  /** The lowest level written to run.log. Default: "debug", which includes everything. */
   readonly logLevel?: LogLevel;
 }
 
@@ -81,21 +85,21 @@ export interface PageParts {
 
 export const noPage: PageParts = { script: "", style: "" };
 
-/** How a line of one campaign stands among those of the others. */
+/** The layout that the lines of all campaigns share. */
 export interface Look {
   readonly nameWidth: number;
-  /** Leaves out the stories of violations that were expected: among many scenarios nobody asked for them. */
+  /** Omits the stories of expected violations, which are noise when many scenarios run. */
   readonly short: boolean;
 }
 
-/** What a reporter says while the scenarios still run, piece by piece; together the pieces are what `render` says. */
+/** A reporter's incremental output while scenarios run. The pieces together equal the output of `render`. */
 export interface Live {
   /** After the last campaign of `campaigns`. */
   each(campaigns: readonly Campaign[], reported: ReadonlyMap<Failure, ReportedRun>, setting: Setting, look: Look): string;
   end(suite: Suite, setting: Setting): string;
 }
 
-/** Tells of a whole invocation. Adding one is a file and a line in index.ts. */
+/** Reports on a whole invocation. To add one, write a file and list it in index.ts. */
 export interface Reporter {
   /** As in `--reporter junit`. */
   readonly name: string;
@@ -104,7 +108,7 @@ export interface Reporter {
   /** The file in the reports folder that always holds it; absent for what only goes to the terminal. */
   readonly file?: string;
   readonly live?: Live;
-  /** True of what a terminal can show beside another reporter: lines that a CI server picks out of a log. */
+  /** True if it can share the terminal with another reporter, because a CI server picks its lines out of the log. */
   readonly beside?: true;
   render(suite: Suite, setting: Setting): string;
 }

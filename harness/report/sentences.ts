@@ -1,4 +1,4 @@
-/** Sentences about a failure that several reports say. */
+/** Sentences about a failure that several reports share. */
 
 import type { Campaign, Failure, Suite } from "../run/campaign.ts";
 import { fruitlessRuns } from "../run/fruitless.ts";
@@ -6,14 +6,14 @@ import { knownInWords } from "./baseline.ts";
 import type { Setting } from "./reporter.ts";
 import { count, visible } from "./text.ts";
 
-/** A verdict, less the failures that the baseline knows. */
+/** A campaign's verdict, or "known" if the baseline lists all its failures. */
 export type Standing = Campaign["verdict"] | "known";
 
 export function standing(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): Standing {
   return baseline?.known.has(campaign) === true ? "known" : campaign.verdict;
 }
 
-/** Whether the gate stays open for it. */
+/** Whether this status passes the gate. */
 export function isGood(stands: Standing): boolean {
   return stands === "as expected" || stands === "known";
 }
@@ -31,7 +31,7 @@ export function notRunLine(suite: Suite): string[] {
   return notRun.length === 0 ? [] : [`${count(notRun.length, "scenario")} ${whyNotRun(suite)}`];
 }
 
-/** What the baseline makes of a suite: how many failures it knows, and which of them did not come. */
+/** Notes on the baseline: how many scenarios have only known failures, and which known failures did not occur. */
 export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[] {
   if (baseline === undefined) return [];
   const { file, known, fixed } = baseline;
@@ -53,21 +53,24 @@ export function found(campaign: Campaign, failure: Failure): string {
   return `${failure.violation.check} violated at seed ${failure.seed}, after ${count(runsUntil(campaign, failure), "run")}`;
 }
 
-/** That faults went beyond what the protocol bears, in how many of the runs. */
+/** Reports in how many runs the faults exceeded what the protocol tolerates. */
 export function beyondLine({ exceeded, runs }: Campaign): string[] {
   return exceeded === undefined
     ? []
     : [`in ${exceeded.runs} of ${count(runs, "run")} ${visible(exceeded.sentence)} (seed ${exceeded.seed})`];
 }
 
-/** "at least 3 distinct bugs in 212 failing seeds", where there is more than one: not each of them has been made small. */
+/**
+ * "at least 3 distinct bugs in 212 failing seeds", if several seeds failed. "At least", because not every failure is
+ * shrunk.
+ */
 export function bugsLine({ failures, invalid }: Campaign): string[] {
   const bugs = new Set(failures.map(({ signature }) => signature)).size;
   if (invalid < 2 || bugs === 0) return [];
   return [`${failures.length < invalid ? "at least " : ""}${count(bugs, "distinct bug")} in ${invalid} failing seeds`];
 }
 
-/** That nothing succeeded from the start, which ends a campaign. */
+/** Reports that a campaign ended early because no operation succeeded in its first runs. */
 export function fruitlessLine({ runs, invalid, operations }: Campaign): string[] {
   if (runs !== fruitlessRuns || invalid !== runs || operations.asked === 0 || operations.ok > 0) return [];
   return [`no operation succeeded in the first ${runs} runs: further ones would show the same`];

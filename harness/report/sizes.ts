@@ -3,7 +3,7 @@
 import type { Failure } from "../run/campaign.ts";
 import { count } from "./text.ts";
 
-/** Whether there was a search for a smaller one, which its budget ended. */
+/** Whether shrinking ran out of budget. */
 export function endedEarly({ shrinkRuns, minimal, cutShort = false }: Failure): boolean {
   return shrinkRuns > 0 && (!minimal || cutShort);
 }

@@ -13,8 +13,8 @@ export interface Bearing {
   /** The violation, the facts and operations that its sentence speaks of, and the last facts of the nodes concerned. */
   readonly kept: ReadonlySet<StoryLine>;
   /**
-   * The faults and operations that have to do with the nodes concerned: they name them, or are a fault that names no node at
-   * all, or lost data, or were asked and not answered.
+   * The faults and operations relevant to the nodes concerned: those that name them, faults that name no node or lost
+   * data, and unanswered operations.
    */
   readonly concerned: ReadonlySet<StoryLine>;
 }
@@ -22,7 +22,7 @@ export interface Bearing {
 const isFact = ({ parts }: StoryLine): boolean => parts !== undefined;
 const sayingOf = ({ who, parts }: StoryLine): string => `${who} ${parts?.what}`;
 
-/** The facts that share words with the sentence, most telling first: a word says the more the fewer facts have it. */
+/** The facts that share words with the sentence, most relevant first. Rarer words weigh more. */
 function mentioned(facts: readonly StoryLine[], sentence: ReadonlySet<string>): StoryLine[] {
   const inCommon = facts.map((fact) => [...wordsOf(sayingOf(fact))].filter((word) => sentence.has(word)));
   const uses = new Map<string, number>();
@@ -31,11 +31,11 @@ function mentioned(facts: readonly StoryLine[], sentence: ReadonlySet<string>): 
   return (
     facts
       .map((fact, index) => ({ fact, index, weight: inCommon[index]!.reduce((sum, word) => sum + 1 / uses.get(word)!, 0) }))
-      // A node's name and a fact's alone say no more than that it is the node's last: those come by themselves.
+      // Matching only the node's or the fact's name is not enough: each node's last facts are added anyway.
       .filter(({ fact, index }) => inCommon[index]!.some((word) => word !== fact.who && !fact.parts!.what.startsWith(`${word} `)))
       .sort((a, b) => b.weight - a.weight || b.index - a.index)
       .map(({ fact }) => fact)
-      // The same statement again, after a restart say, is told once: the last time.
+      // A repeated fact, as after a restart, is shown only at its last occurrence.
       .filter((fact) => !told.has(sayingOf(fact)) && told.add(sayingOf(fact)))
   );
 }
@@ -51,7 +51,7 @@ function lastFacts(facts: readonly StoryLine[], nodes: readonly string[]): Story
   return Array.from({ length: most }, (_, nth) => byNode.flatMap((own) => own.slice(nth, nth + 1))).flat();
 }
 
-/** The faults and operations that concern `nodes`; all of them where no node is. */
+/** The faults and operations that concern `nodes`, or all of them if `nodes` is empty. */
 function concerning(lines: readonly StoryLine[], nodes: readonly string[], names: ReadonlySet<string>): Set<StoryLine> {
   const weighty = lines.filter((line) => line.rank === rank.fault || line.rank === rank.operation);
   if (nodes.length === 0) return new Set(weighty);
@@ -75,7 +75,7 @@ export function bearing(lines: readonly StoryLine[], accusation: Accusation | un
   const timed = lines.filter(({ op, atUs }) => op !== undefined && sentence.has(ms(atUs))).slice(-Math.ceil(most / 2));
   const asked = new Set(timed.map(({ op }) => op?.id));
   const operations = lines.filter(({ op }) => op !== undefined && asked.has(op.id));
-  // Next to operations a bare number is the number of a process, or how many there are.
+  // In a sentence about operations, a bare number is a process number or a count.
   const words = timed.length === 0 ? sentence : new Set([...sentence].filter((word) => !/^\d+$/.test(word)));
   const mentions = mentioned(facts, words);
   const deciding = [...mentions.slice(0, 1), ...operations];
@@ -85,7 +85,7 @@ export function bearing(lines: readonly StoryLine[], accusation: Accusation | un
   ].filter((name, index, all) => all.indexOf(name) === index);
   const stating = nodes.filter((node) => facts.some(({ who }) => who === node));
   const free = Math.max(0, most - operations.length);
-  // The rest is for how the nodes concerned stood at last.
+  // The remaining lines are for the last facts of the nodes concerned.
   const chosen = new Set(mentions.slice(0, Math.ceil(free * 0.6)));
   for (const fact of lastFacts(facts, stating.length > 0 ? stating : [...names])) if (chosen.size < free) chosen.add(fact);
   const violation = lines.filter((line) => line.rank === rank.violation);

@@ -11,7 +11,10 @@ function again(first: StoryLine, line: StoryLine): StoryLine {
   return { ...first, times, message: { ...first.message, to: [...to].sort() } };
 }
 
-/** Joins what happens again and again between two lines of more weight (a rank below `below`) into its first line, but for `apart`. */
+/**
+ * Folds repeated lines into their first occurrence, except those in `apart`. Never folds across a line ranked below
+ * `below`.
+ */
 function folded(lines: readonly StoryLine[], below: Rank, apart?: ReadonlySet<StoryLine>): StoryLine[] {
   const out: StoryLine[] = [];
   const open = new Map<string, number>();
@@ -29,7 +32,7 @@ function folded(lines: readonly StoryLine[], below: Rank, apart?: ReadonlySet<St
   return out;
 }
 
-/** An operation of which nothing else stands between beginning and end needs one line. */
+/** Merges an operation's invocation and return into one line if they are adjacent. */
 function joined(lines: readonly StoryLine[]): StoryLine[] {
   const out: StoryLine[] = [];
   for (const line of lines) {
@@ -41,7 +44,7 @@ function joined(lines: readonly StoryLine[]): StoryLine[] {
   return out;
 }
 
-/** What lasts from one line to another is one choice: of each line its other end, where it has one. */
+/** Maps the begin and end lines of each interval to each other, so that they are kept or dropped together. */
 function otherEnds(lines: readonly StoryLine[]): ReadonlyMap<number, number> {
   const open = new Map<string, number>();
   const other = new Map<number, number>();
@@ -56,8 +59,9 @@ function otherEnds(lines: readonly StoryLine[]): ReadonlyMap<number, number> {
 }
 
 /**
- * The `most` lines that matter most, in their order: what the violation speaks of first; of equal weight those nearest to the
- * end. Faults take no more than half of the rest while operations concern the same nodes: without them no story makes sense.
+ * Picks the `most` most important lines, and keeps their order. Lines that the violation mentions have priority; ties
+ * go to later lines. Faults get at most half of the rest if operations concern the same nodes, because a story needs
+ * those operations.
  */
 function weightiest(lines: readonly StoryLine[], most: number, { kept, concerned }: Bearing): StoryLine[] {
   const other = otherEnds(lines);
@@ -86,7 +90,7 @@ function weightiest(lines: readonly StoryLine[], most: number, { kept, concerned
 
 const events = (lines: readonly StoryLine[]): number => lines.reduce((sum, { times }) => sum + times, 0);
 
-/** Of the lines of a story that does not fit, so many are for what the violation speaks of. */
+/** When a story is too long, this share of its lines is reserved for what the violation mentions. */
 const reserved = 0.4;
 
 /** At most `most` lines, one of them kept free for the note when something is left out. */

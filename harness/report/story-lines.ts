@@ -1,4 +1,4 @@
-/** What a record of the trace is worth in a story: how much it matters, who did it, and what happened, in words. */
+/** Turns a trace record into a story line: its importance, who acted, and what happened. */
 
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { messageName } from "./messages.ts";
@@ -6,7 +6,7 @@ import type { OperationWords } from "./operations.ts";
 import { orderText } from "./order-text.ts";
 import { count, inWords, ms, visible, wordsOf } from "./text.ts";
 
-/** What is kept first when not everything fits: the lower, the earlier. */
+/** Priorities for when not everything fits. Lower ranks are kept first. */
 export const rank = { violation: 0, fault: 1, operation: 2, fact: 3, faultyMessage: 4, message: 5 } as const;
 export type Rank = (typeof rank)[keyof typeof rank];
 
@@ -16,18 +16,21 @@ export interface StoryLine {
   readonly atUs: number;
   readonly rank: Rank;
   readonly who: string;
-  /** What happened; of a message its name, to which receivers and fate are added when it is told. */
+  /** What happened. For a message this is only its name; receivers and fate are added when it is printed. */
   readonly text: string;
-  /** Of a fact or an answer: whose message led to it. */
+  /** For a fact or an answer: the sender of the message that led to it. */
   readonly from?: string;
-  /** Something was lost on a disk: what nodes had promised by it may be broken anywhere. */
+  /** Data was lost on a disk, which may break promises anywhere in the cluster. */
   readonly loses?: true;
-  /** What lasts from one line to another (a crash until the restart) is told whole or not at all. */
+  /** Marks the begin or end of an interval, such as a crash and its restart. Both lines are shown, or neither. */
   readonly lasting?: { readonly what: string; readonly ends: boolean };
-  /** A later line tells it too, so that this one goes when not everything fits: the beginning of a fault that waited for its crash. */
+  /**
+   * Dropped if not everything fits, because a later line repeats it. Set on the beginning of a fault whose crash came
+   * later.
+   */
   readonly spare?: true;
   readonly message?: { readonly to: readonly string[]; readonly fate: string };
-  /** Of a fact: what was stated, on what occasion, and where in the source; `text` has it all. */
+  /** For a fact: its statement, trigger and source location. `text` contains all three. */
   readonly parts?: { readonly what: string; readonly why: string; readonly where: string };
   /** Lines with the same key between two events of more weight are one line, with how often it happened. */
   readonly fold?: string;
@@ -40,7 +43,7 @@ type Send = Extract<TraceRecord, { kind: "send" }>;
 
 const fates = { lost: "is lost", cut: "is cut off", held: "is held back", doubled: "is sent twice" } as const;
 
-/** What a fault made of it before it was sent. */
+/** How a fault tampered with the message before it was sent. */
 function lieOf({ meant, again }: Send): string | undefined {
   return again === true ? "is replayed" : meant === undefined ? undefined : "is falsified";
 }
@@ -68,14 +71,16 @@ function sendLine(record: Send): StoryLine | undefined {
   };
 }
 
-/** "raft.ts:214": where it stands in the source. */
+/** Shortens a source location to "raft.ts:214". */
 function lineOf(site: string): string {
   return visible(site.slice(site.lastIndexOf("/") + 1));
 }
 
 type Crash = Extract<TraceRecord, { kind: "crash" }>;
 
-/** `begun`: the fault that begins with it, in its own words, which stand for its beginning where they say more than the node. */
+/**
+ * `begun`: the description of the fault that begins with this crash. It is included unless it names the node itself.
+ */
 function crashText({ node, lost, torn, cut, by, why, site }: Crash, begun: string | undefined): string {
   const next = site === undefined ? "" : `, before ${lineOf(site)}`;
   const place =
@@ -95,14 +100,14 @@ export interface Causes {
   of(n: number): TraceRecord | undefined;
   /** Whether this delivery is of a message that had come before: its second copy. */
   cameAgain(n: number): boolean;
-  /** The words of the fault of this id, when it begins with a crash: the crash tells it. */
+  /** The description of this fault if it begins with a crash. The crash's line then reports it. */
   begunWith(id: string): string | undefined;
 }
 
-/** A message that took longer than this is told as an old one. */
+/** A message that was in flight this long is shown with its send time. */
 const longUnderWayUs = 100_000;
 
-/** What a node was handling when it stated a fact: how it came is often the whole point. */
+/** What a node was handling when it stated a fact. The trigger often explains the bug. */
 function trigger(cause: TraceRecord | undefined, causes: Causes): string {
   // A process of an app has one timer without a name, for whatever it waits for.
   if (cause?.kind === "timer") return cause.name === "" ? "" : `, on its ${visible(cause.name)} timer`;
@@ -164,7 +169,7 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
     case "fact": {
       const data = inWords(record.data ?? {});
       const name = visible(record.name);
-      // Of a request what it said stands before its answer: POST /counter/add {by: 3} -> 200.
+      // For an HTTP request, the body goes before the status: POST /counter/add {by: 3} -> 200.
       const what = data === "{}" ? name : name.replace(/(?= -> \d+$)|$/, () => ` ${data}`);
       const cause = causes.of(record.cause);
       const why = trigger(cause, causes);

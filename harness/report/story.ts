@@ -12,17 +12,20 @@ import { type Causes, type Rank, rank, type StoryLine, storyLine } from "./story
 import { count, cut, ms } from "./text.ts";
 import { wrapped } from "./wrap.ts";
 
-/** A story has at most this many lines, so that it stands on one screen. */
+/** The maximum number of lines, so that a story fits on one screen. */
 export const longestStory = 25;
 const longestLine = 160;
-/** Of the lines that break: a file is read in an editor. */
+/** The wrap width of story.txt, which is read in an editor. */
 const fileWidth = 120;
 
 const momentUs = 1;
 
 type Beginning = Extract<TraceRecord, { kind: "fault" }>;
 
-/** The beginnings of those faults that are a crash and did crash somebody: `at` once, by their id, or `later`, when the place came. */
+/**
+ * The begin records of crash faults that took effect. `at`: immediately, by fault id. `later`: when their crash point
+ * was reached.
+ */
 function beginnings(trace: readonly TraceRecord[]): {
   readonly at: ReadonlyMap<string, Beginning>;
   readonly later: ReadonlySet<TraceRecord>;
@@ -67,7 +70,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   };
   const operations = operationWords(run, words);
   const lines: StoryLine[] = [];
-  // What lasted until the heal ended there, and the heal says so.
+  // Faults that end at the heal need no end line, because the heal's line covers them.
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
   const moments = momentary(until);
   for (const record of until) {
@@ -89,7 +92,7 @@ function often({ rank: own, times }: StoryLine): string {
   return own === rank.fact ? ` (the first of ${times})` : ` (${times} times)`;
 }
 
-/** One thing that the story tells. */
+/** One step of a story. */
 export interface Step {
   /** The number of its record in the trace; 0 for a violation that was judged after the run. */
   readonly n: number;
@@ -97,11 +100,11 @@ export interface Step {
   readonly who: string;
   readonly text: string;
   readonly rank: Rank;
-  /** Of a fact: see StoryLine. */
+  /** Only for facts: see StoryLine. */
   readonly parts?: NonNullable<StoryLine["parts"]>;
 }
 
-/** What the story tells, in order, and how many events it leaves out. The last step is the violation, where there is one. */
+/** The story's steps in order, and the number of events omitted. The last step is the violation, if any. */
 export function storySteps(run: TracedRun, words: Words, most = longestStory): { readonly steps: Step[]; readonly left: number } {
   const { violation, trace } = run;
   const names = new Set(trace.map(({ node }) => node).filter((node) => node !== ""));
@@ -125,11 +128,11 @@ export function story(run: TracedRun, words: Words, most = longestStory): string
   );
   if (left === 0) return lines;
   const note = `${" ".repeat(timeWidth + 5 + whoWidth)}  (${count(left, "event")} left out in between; timeline.txt has them)`;
-  // Before the violation, which is always the last word.
+  // The note goes before the violation, which is always the last line.
   return kept.at(-1)?.rank === rank.violation ? [...lines.slice(0, -1), note, lines.at(-1)!] : [...lines, note];
 }
 
-/** When it was lost, and what it takes. */
+/** The point of no return, and the parts that the failure needs. */
 function because({ why: { necessity = [], noReturn } = {}, run }: ReportedRun): string[] {
   const lost = noReturnSentence(noReturn, run);
   return [

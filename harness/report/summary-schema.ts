@@ -201,12 +201,12 @@ const summarySchema = z
 export type Summary = z.output<typeof summarySchema>;
 export type SummaryCampaign = Summary["campaigns"][number];
 
-/** The published one: draft-07, as the schema of scenarios is. */
+/** The published JSON Schema. It uses draft-07, like the schema of scenarios. */
 export function summaryJsonSchema(): object {
   return z.toJSONSchema(summarySchema, { target: "draft-7" });
 }
 
-/** A summary that is none of ours, or of another version; the message is a whole sentence. */
+/** The file is not a summary, or has another version. The message is a whole sentence. */
 export class SummaryError extends CodedError {}
 
 /** Reads what a run wrote. @throws SummaryError */

@@ -1,4 +1,4 @@
-/** summary.json: everything that counts of an invocation, for programs; and failure.json, the same of one failure. */
+/** Machine-readable results: summary.json for an invocation, and failure.json for one failure. */
 
 import type { Campaign, Failure, Suite } from "../run/campaign.ts";
 import { metricsOf } from "../run/metrics.ts";
@@ -13,7 +13,7 @@ import type { Reporter, RunFile, Setting } from "./reporter.ts";
 import { runsUntil } from "./sentences.ts";
 import { json } from "./text.ts";
 
-/** Grows when a field changes its meaning or goes; new fields do not raise it. */
+/** Incremented when a field changes its meaning or is removed, but not for new fields. */
 export const schemaVersion = 1;
 
 function scenarioFields(scenario: Scenario): object {
@@ -148,7 +148,7 @@ export const summaryReporter: Reporter = {
   render: (suite, setting) => `${json(summary(suite, setting), 2)}\n`,
 };
 
-/** What a failure's folder says of itself: where it comes from, what was violated, what happened in the run. */
+/** Describes one failure: its origin, the violation, and the run's statistics. */
 export const failureFile: RunFile = {
   name: "failure.json",
   render(reported, setting) {

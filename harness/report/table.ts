@@ -5,7 +5,7 @@ import { visible } from "./text.ts";
 import { wrapped } from "./wrap.ts";
 
 const between = 2;
-/** The last column does not get narrower. Wide cells before it have a line of their own. */
+/** The minimum width of the last column. A cell that is too wide before it gets its own line. */
 const narrowest = 30;
 
 /** `head`: the names of the columns, printed dim; empty for none. No line is longer than `width`, as far as its words allow. */

@@ -15,7 +15,7 @@ function described(text: string): string {
   return visible(text).replace(/[\\#]/g, "\\$&");
 }
 
-/** A YAML scalar: what JSON quotes, YAML reads. */
+/** Quotes a YAML scalar. Every JSON string is valid YAML. */
 const quoted = (text: string): string => JSON.stringify(text);
 
 function diagnostics(

@@ -1,19 +1,19 @@
-/** Small words that all reports share: times, counts, shares, and plain data on one line. */
+/** Formatting helpers that all reports share: times, counts, percentages, and plain data on one line. */
 
-/** Microseconds as milliseconds with three digits behind the point: "812.345". */
+/** Microseconds as milliseconds with three decimals: "812.345". */
 export function ms(us: number): string {
   if (!Number.isFinite(us)) return "never";
   return `${Math.floor(us / 1000)}.${String(us % 1000).padStart(3, "0")}`;
 }
 
-/** A length of time as one says it: "0.4 ms", "18 ms", "1.48 s". */
+/** A rounded duration: "0.4 ms", "18 ms", "1.48 s". */
 export function roughly(us: number): string {
   if (!Number.isFinite(us)) return "never";
   const [size, unit] = us >= 1_000_000 ? [us / 1_000_000, "s"] : [us / 1000, "ms"];
   return `${size >= 100 ? Math.round(size) : Number(size.toPrecision(3))} ${unit}`;
 }
 
-/** Microseconds as seconds with three digits behind the point: more of them is what Jenkins' schema of JUnit refuses. */
+/** Microseconds as seconds with three decimals. Jenkins' JUnit schema rejects more. */
 export function seconds(us: number): string {
   return `${Math.floor(us / 1_000_000)}.${String(Math.floor(us / 1000) % 1000).padStart(3, "0")}`;
 }
@@ -33,7 +33,10 @@ function isControl(code: number): boolean {
   return code < 0x20 || (code >= 0x7f && code < 0xa0) || code === 0x2028 || code === 0x2029;
 }
 
-/** One line that no terminal acts upon: control characters are written as \u001b. A protocol's texts reach people through this. */
+/**
+ * Escapes control characters, as in \u001b, to give one line that is safe for a terminal. Text from a protocol is
+ * printed through this.
+ */
 export function visible(text: string): string {
   let clean = "";
   for (const character of text) {
@@ -50,7 +53,9 @@ export function cut(text: string, width: number): string {
   return characters.length <= width ? text : `${characters.slice(0, width - 1).join("")}~`;
 }
 
-/** The words of a text, numbers and ids among them, without what stands around them: "x, [n1]: c1#2." has x, n1 and c1#2. */
+/**
+ * Splits a text into words, numbers and ids, without surrounding punctuation: "x, [n1]: c1#2." gives x, n1 and c1#2.
+ */
 export function wordsOf(text: string): Set<string> {
   const words = text.split(/[\s,;=()[\]{}"'`]+/).map((word) => word.replace(/^[.:!?]+|[.:!?]+$/g, ""));
   return new Set(words.filter((word) => word !== ""));

@@ -4,7 +4,7 @@ import type { Threshold } from "../run/threshold.ts";
 import { type Amount, written } from "../scenario/index.ts";
 import { count, json } from "./text.ts";
 
-/** Of stretches that came out alike so many are told from either end. */
+/** How many ranges of equal outcome are shown at each end of a long list. */
 const eachEnd = 4;
 
 /** One value that was tried. */
@@ -13,7 +13,7 @@ export interface Tried {
   /** "no effect": nothing broke, and the fault that is varied never had an effect. */
   readonly outcome: "holds" | "no effect" | "fails" | "refused";
   readonly runs: number;
-  /** Of a failure, its check and seed; of others, what takes away from it. */
+  /** For a failure: its check and seed. Otherwise: any caveat about the outcome. */
   readonly told: string;
   readonly check?: string;
   readonly seed?: number;
@@ -23,17 +23,17 @@ export interface ThresholdReport {
   /** The scenario's full name. */
   readonly scenario: string;
   readonly amount: Pick<Amount, "path" | "kind" | "sign">;
-  /** Runs that a value had to stand. */
+  /** The number of runs that a value had to pass. */
   readonly runs: number;
   readonly baseSeed: number;
   readonly threshold: Threshold;
   /** In the order in which they were tried. */
   readonly tried: readonly Tried[];
-  /** Of the failing end. */
+  /** The replay command for the failing side of the threshold. */
   readonly replay?: string;
 }
 
-/** "1.06x", of rates, beside the value itself. */
+/** Formats a value. A rate also gets its factor, such as "1.06x". */
 export function valueText({ kind, sign }: Pick<Amount, "kind" | "sign">, value: number): string {
   const own = String(written({ kind, sign }, value));
   if (kind !== "rate" || sign === 0) return own;
@@ -86,7 +86,7 @@ function oddSentence({ amount }: ThresholdReport, { value, outcome, runs, told }
   return `not monotone: ${valueText(amount, value)}, which is ${side}, ${kind}; look closer with --from and --to around it`;
 }
 
-/** The values in order of size, those together that came out alike: "holds from 58ms to 116ms", "fails at 117ms". */
+/** Groups the sorted values into ranges of equal outcome: "holds from 58ms to 116ms", "fails at 117ms". */
 function stretches({ amount, tried }: ThresholdReport): string[] {
   const all: { readonly outcome: Tried["outcome"]; readonly least: number; most: number }[] = [];
   for (const { value, outcome } of tried.toSorted((a, b) => a.value - b.value)) {

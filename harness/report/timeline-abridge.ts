@@ -5,16 +5,19 @@ import { count, ms } from "./text.ts";
 export interface Row {
   readonly atUs: number;
   readonly text: string;
-  /** The least of its cells': see Cell. */
+  /** The lowest `quiet` of its cells: see Cell. */
   readonly quiet: number;
   /** What happened in it, for counting. */
   readonly names: readonly string[];
 }
 
-/** A timeline of no more rows is shown whole. */
+/** A timeline with at most this many rows is shown in full. */
 const enough = 400;
 
-/** How to shorten, gentle first: rows from this quietness on may go, but so many stay at each end of a quiet period. */
+/**
+ * Levels of shortening, mildest first. Rows at least as quiet as `quiet` may go, except `margin` rows at each end of a
+ * quiet period.
+ */
 const ways = [
   { quiet: 2, margin: 12 },
   { quiet: 2, margin: 5 },
@@ -41,7 +44,7 @@ function shortened(rows: readonly Row[], quiet: number, margin: number, timeWidt
   for (let start = 0; start < rows.length; ) {
     let end = start;
     while (end < rows.length && rows[end]!.quiet >= quiet) end++;
-    // A gap that would save nothing is no gap.
+    // Insert a gap only if it saves a line.
     if (end - start > 2 * margin + 1) {
       out.push(...rows.slice(start, start + margin).map(({ text }) => text));
       out.push(gap(rows.slice(start + margin, end - margin), timeWidth));

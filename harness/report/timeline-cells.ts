@@ -5,7 +5,7 @@ import { messageDetail, messageName } from "./messages.ts";
 import type { OperationWords } from "./operations.ts";
 import { inWords, ms, visible } from "./text.ts";
 
-/** The signs, as they stand at the head of every timeline. ASCII only: such a file is read in editors, terminals and mails. */
+/** The legend at the top of every timeline. ASCII only, because the file is read in editors, terminals and mails. */
 export const legend: readonly string[] = [
   "->  sends      =>  sends, arrives twice   -h  sends, held back      -x  sends, lost      -/  sends, cut off",
   "<-  receives   x-  arrives, not received  @   timer                 w a t  disk: write, append, truncate; s  sync",
@@ -107,7 +107,7 @@ function clockWords({
   return ppm === 0 ? `${offset}${still}` : `${offset}, runs ${Math.abs(ppm)} ppm ${ppm < 0 ? "slow" : "fast"}${still}`;
 }
 
-/** The words of what takes a whole line. */
+/** The text of a record that spans all columns. */
 export function lineOf(record: TraceRecord): string {
   switch (record.kind) {
     case "fault":

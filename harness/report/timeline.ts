@@ -16,7 +16,7 @@ const widest = 20;
 /** What a wide terminal shows: columns are as wide as fits, between the two bounds. */
 const screen = 132;
 
-/** Servers, then clients, then whoever else speaks in the trace. */
+/** Servers, then clients, then any other node in the trace. */
 function columnsOf(scenario: Scenario, trace: readonly TraceRecord[]): string[] {
   const names = new Set([...scenario.servers.map(({ id }) => id), ...scenario.clients]);
   for (const { node } of trace) if (node !== "") names.add(node);
@@ -93,7 +93,7 @@ function rowsOf(trace: readonly TraceRecord[], grid: Grid, run: TracedRun, words
   return rows;
 }
 
-/** The names of the columns, then the rows; a heading and the legend stand only in the file. */
+/** The column names, then the rows. Only the file adds a heading and the legend. */
 export function timeline(run: TracedRun, scenario: Scenario, words: Words): string[] {
   const trace = judgedTrace(run);
   const columns = columnsOf(scenario, trace);

@@ -1,4 +1,6 @@
-/** A line for each commit: what every scenario came to, in virtual time, so that two commits can be compared without noise. */
+/**
+ * Records each scenario's results in one line per commit. Times are virtual, so commits can be compared without noise.
+ */
 
 import { z } from "zod";
 import { CodedError } from "../codes.ts";
@@ -6,7 +8,7 @@ import { formatUs } from "../text/units.ts";
 import type { Summary, SummaryCampaign } from "./summary-schema.ts";
 import { count } from "./text.ts";
 
-/** Differences below this share are counted, not told. */
+/** Relative differences below this are counted, but not listed. */
 const worthTelling = 0.05;
 
 const point = z.looseObject({
@@ -84,7 +86,7 @@ export function readTrend(text: string, file: string): readonly TrendLine[] {
     try {
       read = lineSchema.safeParse(JSON.parse(line));
     } catch {
-      // ReportedRun below.
+      // Reported below.
     }
     if (read?.success === true) return [read.data];
     throw new TrendError(
@@ -94,7 +96,7 @@ export function readTrend(text: string, file: string): readonly TrendLine[] {
   });
 }
 
-/** The lines with this one: in the place of the same commit's, else at the end; and the one before it. */
+/** Replaces the line of the same commit, or appends this one. Also returns the preceding line. */
 export function withLine(
   lines: readonly TrendLine[],
   line: TrendLine,
@@ -140,7 +142,7 @@ function changesOf(before: Point | undefined, now: Point | undefined): string[] 
       .filter(({ worth }) => worth)
       .map(({ name, was, is }) => `${name} ${amount(name, was)} -> ${amount(name, is)}${share(was, is)}`),
     ...(small === 0 ? [] : [`${count(small, "figure")} by less than ${worthTelling * 100}%`]),
-    // The runs were others, and came to the same.
+    // The runs differ, but their figures are equal.
     ...(figures.length === 0 && before.verdict === now.verdict ? ["other runs, with the same figures"] : []),
   ];
 }

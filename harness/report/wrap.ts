@@ -4,8 +4,8 @@
 export const usualWidth = 80;
 
 /**
- * Lines of whole words: the first behind `first`, the others behind `hanging`. A word that is longer than a line stands alone, and a
- * command in backquotes stays whole, to be copied.
+ * Wraps text at word boundaries. `first` prefixes the first line, and `hanging` the others. An overlong word gets its
+ * own line. A command in backquotes is never split, so that it can be copied.
  */
 export function wrapped(text: string, first: string, hanging: string, width: number): string[] {
   const lines: string[] = [];

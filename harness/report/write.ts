@@ -28,11 +28,11 @@ import type { Reporter, Setting } from "./reporter.ts";
 /** The reports folder cannot be used; the message is a whole sentence for the user. */
 export class ReportError extends CodedError {}
 
-/** Something to be put in place: already written beside its place, under a temporary name. */
+/** A file or folder written beside its target under a temporary name, ready to be renamed. */
 interface Staged {
   readonly target: string;
   readonly temporary: string;
-  /** Where the older one waits until all is in place. */
+  /** Where the old version is kept until all renames have succeeded. */
   readonly backup: string;
 }
 
@@ -48,7 +48,10 @@ const reasons: Readonly<Record<string, string>> = {
   ENAMETOOLONG: "the path is too long",
 };
 
-/** Says of an error of the file system, in a sentence, what could not be written and why; leaves other errors as they are. */
+/**
+ * Converts a file system error to a ReportError that says what could not be written and why. Returns other errors
+ * unchanged.
+ */
 function explained(error: unknown, what: string, option: string): unknown {
   if (!(error instanceof Error) || !("syscall" in error && "code" in error)) return error;
   const code = String(error.code);
@@ -146,15 +149,17 @@ function commit(all: readonly Staged[]): void {
     for (const staged of done.reverse()) takeBack(staged);
     throw error;
   }
-  // Only now: were one of the steps back to fail, the older report would still lie there.
+  // Remove the backups only now, so that the old report survives a failed rollback.
   for (const { backup } of all) remove(backup);
 }
 
-/** Begins something new beside its place; whatever becomes of it, `staged` knows of it. */
+/**
+ * Chooses temporary paths beside the target, and registers them in `staged` so that they are cleaned up on failure too.
+ */
 function begin(target: string, staged: Staged[]): Staged {
   const hidden = join(dirname(target), `.${basename(target)}.${process.pid}`);
   const one = { target, temporary: `${hidden}.new`, backup: `${hidden}.old` };
-  // Left behind by a process of the same number that was killed.
+  // A killed process with the same pid may have left these behind.
   remove(one.temporary);
   remove(one.backup);
   staged.push(one);
@@ -188,7 +193,7 @@ function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** As mkdirSync with `recursive`, which never returns in folders that take no new ones (in /proc, on Node 20). */
+/** Replaces mkdirSync with `recursive`, which hangs where folders cannot be created (in /proc, on Node 20). */
 function makeFolders(path: string): void {
   if (isFolder(path)) return;
   if (!existsSync(dirname(path))) makeFolders(dirname(path));
@@ -220,8 +225,8 @@ function write(outDir: string, prepare: (root: string, staged: Staged[]) => void
 }
 
 /**
- * Fails with a sentence when nothing can be written into `outDir`: to be asked before a long run, not after it. `option`: what named the
- * folder on the command line.
+ * Throws a ReportError if `outDir` is not writable. Call it before a long run. `option`: the command-line option that
+ * named the folder.
  */
 export function ensureWritable(outDir: string, option?: string): void {
   const root = makeFolder(outDir, option);
@@ -239,7 +244,7 @@ export function ensureWritable(outDir: string, option?: string): void {
 /**
  * Writes a folder for each failure and the summaries of a suite into `outDir`, and returns the paths. Everything is rendered and
  * written under temporary names first and renamed at the end, the summaries last: a reader never meets half a report, and
- * when nothing can be written the older reports stand as they were. A part that cannot be made is left out, and listed in `setting.missing`.
+ * when nothing can be written the older reports are unchanged. A part that cannot be made is left out, and listed in `setting.missing`.
  * @throws ReportError with a sentence for the user when the folder cannot be written.
  */
 export function writeReports(outDir: string, suite: Suite, given: Setting): string[] {

@@ -18,7 +18,7 @@ const entities: Readonly<Record<string, string>> = {
   "\t": "&#9;",
 };
 
-/** What XML 1.0 may hold at all, be it escaped or not: most control characters and halves of surrogate pairs may not. */
+/** Whether XML 1.0 allows this character, even escaped. It forbids most control characters and lone surrogates. */
 function isAllowed(code: number): boolean {
   if (code < 0x20) return code === 0x09 || code === 0x0a || code === 0x0d;
   return code < 0xd800 || (code >= 0xe000 && code < 0xfffe) || code >= 0x10000;
