@@ -10,7 +10,10 @@ import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";
 /** What makes one of these faults differ from another. */
 export interface AilmentKind<W extends string>
   extends Pick<NodeFaultKind<W, object, Beyond>, "word" | "doc" | "effect" | "whose"> {
-  /** Destroys durable state: takes `beyond`. `always`: refused where the protocol tolerates none. */
+  /**
+   * Set if the fault destroys durable state; it then accepts `beyond`. `always`: reject it if the protocol tolerates no
+   * such damage.
+   */
   readonly destroys?: { readonly how: keyof Tolerance; readonly always: boolean };
   ailment(beyond: boolean): Ailment;
 }

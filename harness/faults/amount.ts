@@ -1,4 +1,4 @@
-/** Amounts in fault items: a text that is one value or a range, checked, drawn, and made smaller. */
+/** Checks, draws and shrinks the amounts in fault items. An amount is a text with one value or a range. */
 
 import * as fc from "fast-check";
 import { formatRange, formatShare, parseRange, parseShares } from "../text/units.ts";
@@ -17,13 +17,13 @@ function endsPpm(text: string): Ends {
   return [minPpm, maxPpm];
 }
 
-/** Uniform in a range of durations, in microseconds. The schema has seen the text. */
+/** Draws uniformly from a range of durations, in microseconds. The schema has already validated the text. */
 export function drawUs(text: string): fc.Arbitrary<number> {
   const [min, max] = endsUs(text);
   return fc.integer({ min, max });
 }
 
-/** Between two neighbours of a list that grows by about the same factor: small amounts are as common as large ones. */
+/** Draws between two neighbours of a roughly geometric series, so that small amounts are as common as large ones. */
 export function drawBySize(steps: readonly number[]): fc.Arbitrary<number> {
   return fc.tuple(fc.nat({ max: steps.length - 2 }), fc.nat({ max: 999 })).map(([i, part]) => {
     const [from, to] = [steps[i]!, steps[i + 1]!];
@@ -43,7 +43,7 @@ export function checkUs(text: string | undefined, field: string): readonly Probl
   return minUs <= maxUs ? [] : [upsideDown(field, text, formatRange({ minUs: maxUs, maxUs: minUs }))];
 }
 
-/** Also refuses what lies outside of `least..most`. */
+/** Checks that a range of shares is in order and within `least..most`. */
 export function checkPpm(text: string | undefined, field: string, [least, most]: Ends): readonly Problem[] {
   if (text === undefined) return [];
   const [min, max] = endsPpm(text);
@@ -58,7 +58,10 @@ function upsideDown(field: string, text: string, right: string): Problem {
   return { path: [field], message: `the range ${text} is upside down; did you mean ${right}?` };
 }
 
-/** An amount to try instead when shrinking: about half of it and round, but not less than `least`; none when it is there already. */
+/**
+ * A candidate for shrinking: a round number near half the amount, but at least `least`. Empty if the amount is already
+ * that small.
+ */
 export function smaller(amount: number, least: number): readonly number[] {
   const size = Math.abs(amount);
   if (size <= least) return [];

@@ -1,4 +1,7 @@
-/** Which faults a hosted app knows, and which only a protocol: an app speaks over connections, and its processes run on machines. */
+/**
+ * Which faults apply to hosted apps and which to protocols. They differ because an app uses connections and runs on
+ * machines.
+ */
 
 import type { Cluster } from "./fault.ts";
 

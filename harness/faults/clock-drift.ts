@@ -21,11 +21,11 @@ export const clockDrift = skewFault({
   amount: rates,
   usual: "-5%..5%",
   least: 100,
-  // A clock that stands still or runs backwards is no drift.
+  // The bounds exclude a clock that stops or runs backwards, which is not drift.
   check: (text, field) => checkPpm(text, field, [-900_000, 9_000_000]),
   draw: drawPpm,
   format: formatShare,
-  // A clock that is not off counts as no effect.
+  // Zero drift must not count as an effect.
   act: (world, id, node, ppm) => {
     if (ppm !== 0) world.drift(id, node, ppm);
   },

@@ -1,4 +1,4 @@
-/** clock-freeze: a clock stands still for a while, and goes on from there. */
+/** clock-freeze: a clock stops for a while, then resumes from the same value. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

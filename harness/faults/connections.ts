@@ -42,7 +42,7 @@ export function checkConnections(value: Target, cluster: Cluster, word: string):
   return bad === undefined ? [] : [{ path: [word], message: bad }];
 }
 
-/** A sentence about a protocol that has no connections. */
+/** An error message if the protocol has no connections. */
 function onDatagrams({ transport, isApp }: Cluster, word: string): string | undefined {
   if (transport !== "datagram" || isApp === true) return undefined;
   return `this protocol uses datagrams, which have no connections: ${word} does not apply; cut or hold links instead, with partition or hold`;
@@ -63,12 +63,16 @@ function badConnections(value: Target, cluster: Cluster): string | undefined {
   return typeof all === "string" ? all : undefined;
 }
 
-/** A client where there must be none: those of an app have connections as its servers do. */
+/**
+ * Finds a client among `nodes`, where none is allowed. An app's clients are allowed, because they have connections too.
+ */
 function clientAmong(nodes: readonly NodeId[], { clients, isApp }: Cluster): NodeId | undefined {
   return isApp === true ? undefined : nodes.find((node) => clients.includes(node));
 }
 
-/** The connections that written ones mean in this cluster, a role standing for all its nodes; or a sentence about the first impossible one. */
+/**
+ * Resolves written connections, expanding each role to its nodes. Returns an error message for the first invalid one.
+ */
 function meantConnections(texts: readonly string[], cluster: Cluster): readonly string[] | string {
   const all = new Map<string, string>();
   for (const text of texts) {
@@ -82,7 +86,7 @@ function meantConnections(texts: readonly string[], cluster: Cluster): readonly 
     const between = new Map<string, string>();
     for (const a of firsts) {
       for (const b of seconds) {
-        // Of a role with itself each pair comes up twice.
+        // If both ends are the same role, each pair occurs twice.
         const pair = [a, b].sort().join(" <-> ");
         if (a !== b && !between.has(pair)) between.set(pair, `${a} <-> ${b}`);
       }
@@ -119,7 +123,7 @@ export function withoutConnections(params: Connections, gone: ReadonlySet<NodeId
   return connections.length === 0 ? undefined : { connections };
 }
 
-/** Does something to each of the connections, once; the first of its ends is the one that is named first, or aimed at. */
+/** Calls `act` once per connection. `first` is the end that is named first, or the target. */
 export function onConnections(world: World, params: Connections, act: (first: NodeId, second: NodeId) => void): () => void {
   if ("connections" in params) {
     for (const text of params.connections) act(...endsOf(text)!);

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { Problem } from "./fault.ts";
 
-/** As an item says it. */
+/** A count as written in a fault item. */
 export type Count = number | string;
 
 const error = "expected a whole number of at least 1, or a range such as 2..5";
@@ -19,7 +19,7 @@ function ends(count: Count): readonly [min: number, max: number] {
   return [Number(min), Number(max)];
 }
 
-/** Uniform in the range. The schema has seen it. */
+/** Draws uniformly from the range, which the schema has already validated. */
 export function drawCount(count: Count): fc.Arbitrary<number> {
   const [min, max] = ends(count);
   return fc.integer({ min, max });

@@ -66,7 +66,7 @@ export const crashLoop = nodeFault<"crash-loop", Options, Loop>({
   },
 });
 
-/** Half as often; a few: one less. */
+/** Candidates for shrinking: about half the count and, for small counts, one less. */
 function fewerTimes(times: number): readonly number[] {
   const half = smaller(times, 1);
   return times > 2 && times < 10 && !half.includes(times - 1) ? [...half, times - 1] : half;

@@ -70,7 +70,7 @@ interface Options {
   readonly cut?: Pick<CutPlace, "handler" | "after"> | undefined;
 }
 
-/** What a plan holds of a crash, beside who crashes. */
+/** The parameters of a planned crash, other than its target. */
 type How = Beyond & {
   readonly disk: "keep" | "wipe";
   /** Absent: at once. "any": as "two-effects", but after `soonUs` at the latest. A place is the world's CutPlace. */
@@ -79,7 +79,7 @@ type How = Beyond & {
   readonly spreadUs?: number;
 };
 
-/** So long a crash that may fall anywhere waits for a handler in whose middle it can fall. In microseconds. */
+/** How long a crash with "any" waits for a handler that it can interrupt, in microseconds. */
 const soonUs = 100_000;
 
 /** Down times whose logarithm is about uniform: restarts within an election are as common as long ones. In microseconds. */
@@ -90,12 +90,12 @@ export function downTimes(given: string | undefined): fc.Arbitrary<number> {
   return given === undefined ? drawBySize(decades) : drawUs(given);
 }
 
-/** How long a crash waits for its node or its handler: as long as the node would be down, but a while at least. */
+/** How long a crash waits for its node or its handler: its downtime, but at least `patienceUs`. */
 export function waitForCrash(forUs: number | undefined): number | undefined {
   return forUs === undefined ? undefined : Math.max(forUs, patienceUs);
 }
 
-/** A crash like another one, but exactly when the fault begins; undefined for one that also destroys what is on the disk. */
+/** Changes a crash's parameters so that it happens exactly when the fault begins. Undefined if it wipes the disk. */
 export function atBegin({ where: _, ...params }: Params): Params | undefined {
   return params["disk"] === "wipe" ? undefined : params;
 }
@@ -168,7 +168,7 @@ export const crash = crashFault({
   whose: "who dies",
 });
 
-/** Where it falls: undefined is at once. */
+/** Draws the crash point. Undefined means immediately. */
 function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
   if (cut !== undefined) return fc.constant(cut);
   if (between === undefined) return fc.boolean().map((inside) => (inside ? "any" : undefined));
@@ -185,7 +185,7 @@ function check(item: Options, cluster: Parameters<typeof checkBorne>[2]): readon
   return problems;
 }
 
-/** Acts after a while; what is returned keeps it from that, or undoes it. */
+/** Calls `act` after a delay. Returns a function that cancels or undoes it. */
 function afterwards(world: World, us: number, act: () => () => void): () => void {
   if (us === 0) return act();
   let over = false;

@@ -1,4 +1,4 @@
-/** disconnect: a connection breaks, and both ends hear of it, or one, or none. */
+/** disconnect: a connection breaks, and both ends, one end or neither notices. */
 
 import { z } from "zod";
 import type { Heard } from "../sim/model/world.ts";

@@ -26,7 +26,7 @@ const whom: Readonly<Record<keyof Tolerance, string>> = {
   damaged: "whose disk is damaged",
 };
 
-/** An item that would never happen, as the protocol bears none of it. */
+/** Rejects an item that could never take effect, because the protocol tolerates no such damage. */
 export function checkBorne(
   how: keyof Tolerance,
   item: { readonly beyond?: boolean | undefined },

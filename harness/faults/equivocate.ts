@@ -1,4 +1,4 @@
-/** equivocate: a node tells some of the others something else than the rest. */
+/** equivocate: a node sends conflicting versions of a message to different nodes. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

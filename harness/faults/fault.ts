@@ -10,11 +10,11 @@ import type { MomentWord } from "../sim/observe/moments.ts";
 export interface Cluster {
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly clients: readonly NodeId[];
-  /** Nodes that stand in one place, and so may fail together; by the zone's name. */
+  /** The nodes of each zone. They share a location, and so may fail together. */
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
   /** Names of the protocol's selectors. */
   readonly selectors: readonly string[];
-  /** What the protocol stands on, where it is known: some faults are nothing to one of them. */
+  /** The protocol's transport, if known. Some faults apply to only one transport. */
   readonly transport?: "datagram" | "stream";
   /** Whether it is a hosted app, where that is known. */
   readonly isApp?: boolean;
@@ -24,9 +24,9 @@ export interface Cluster {
   readonly bears?: Tolerance;
   /** By role: how many servers may stay away for good, where the protocol is known. */
   readonly survivesWithout?: Readonly<Record<string, number>>;
-  /** The lies of servers that the protocol bears, where it is known. */
+  /** The Byzantine faults that the protocol tolerates, if known. */
   readonly byzantine?: readonly Byzantine[];
-  /** Whether clients are the protocol's own, and whether it applies a request once that comes twice; where it is known. */
+  /** Whether the protocol has its own clients, and whether it deduplicates requests. Absent if unknown. */
   readonly asking?: { readonly ownClients: boolean; readonly once: boolean };
 }
 
@@ -35,8 +35,8 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 export type Params = { readonly [key: string]: Json };
 
 /**
- * A named moment in a plan. `by`: a node's name, a role, or a selector, whose doings count. Without it a moment before or after
- * something counts the fault's own target, if it aims at nodes; else whoever it happens to.
+ * A named moment in a plan. `by`: the node, role or selector whose events are counted. Without it, a "before" or
+ * "after" moment counts events of the fault's target, if that is nodes. Otherwise events of any node count.
  */
 export type PlannedMoment = {
   readonly place: "before" | "after" | "when";
@@ -46,7 +46,7 @@ export type PlannedMoment = {
   readonly nth: number;
 };
 
-/** A fault in a plan: everything drawn, nothing left but selectors ("leader"), which only the run can resolve. Plain JSON. */
+/** A fault in a plan, as plain JSON. Everything is drawn; only selectors ("leader") remain for the run to resolve. */
 export interface PlannedFault {
   /** Unique in the plan, stable when others are removed: "lonely-leader" or "crash-1", with ".3" for the third of a repeated one. */
   readonly id: string;
@@ -57,7 +57,7 @@ export interface PlannedFault {
   readonly forUs?: number;
   /** Begins at this moment, and not at a time (`atUs` is 0 then). */
   readonly moment?: PlannedMoment;
-  /** The fault's own, as its `draw` made them. */
+  /** The fault's parameters, as its `draw` returned them. */
   readonly params: Params;
 }
 
@@ -92,13 +92,13 @@ export interface Traits {
   readonly keepsSchedule?: true;
   /** A server's messages are not what its protocol makes it send. The protocol states whether it tolerates that. */
   readonly byzantine?: Byzantine;
-  /** With these parameters, a node's timers are wrong by so many parts per million at most. */
+  /** The maximum error of a node's timers with these parameters, in parts per million. */
   timerErrorPpm?(params: Params): number;
 }
 
 /**
- * A fault. `Item` is what stands in the YAML (without name, at, every, for), `P` what a plan holds.
- * Begin returns what undoes it; the run calls that after `forUs`, or at the heal, exactly once.
+ * A fault. `Item` is its form in the YAML (without name, at, every, for), and `P` its parameters in a plan. `begin`
+ * returns an undo function, which the run calls exactly once: after `forUs`, or at the heal.
  */
 export interface Fault<Item = unknown, P extends Params = Params> {
   /** The word in the scenario: `partition: leader`. */
@@ -107,15 +107,15 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   readonly doc: string;
   /** What counts as its effect, in words: "a message was really cut". */
   readonly effect: string;
-  /** Whether it may carry `for`, and what it lasts when none is given: until the heal, or nothing at all (a moment). */
+  /** "for": it accepts `for`, and by default lasts until the heal. "moment": it is instantaneous. */
   readonly lasts: "for" | "moment";
-  /** What it does, for whoever chooses among faults; absent: none of all that. */
+  /** What it does, for code that chooses among faults. Absent if it has no traits. */
   readonly traits?: Traits;
-  /** True: the weather may do the same by itself, so nothing fails because of it, and nobody has to get over it. */
+  /** True if the normal network may do the same. Such a fault breaks nothing and needs no recovery. */
   readonly ordinary?: true;
-  /** How long it lasts, drawn, when its item has no `for`. Absent: until the heal. */
+  /** Draws the duration for an item without `for`. If absent, the fault lasts until the heal. */
   usualForUs?(item: Item): fc.Arbitrary<number>;
-  /** The option of its own that says how long it lasts, in the place of `for`. */
+  /** The name of the fault's own option that is an alias for `for`. */
   readonly lengthOption?: string;
   /**
    * Where `forUs` counts from: the begin (default), or the effect, for what may have to wait for its moment (a crash between two
@@ -126,7 +126,9 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   readonly schema: z.ZodType<Item>;
   /** Checks an item against the cluster (unknown node, upside-down range, impossible number). */
   check(item: Item, cluster: Cluster): readonly Problem[];
-  /** An item that names its moment, or stands in an explicit plan: what it leaves open is not drawn, but as exact as the moment is. */
+  /**
+   * Fills in fixed defaults instead of random ones, for an item that names its moment or is part of an explicit plan.
+   */
   exact?(item: Item): Item;
   /** Everything that can be drawn before the run, as plain JSON in the plan. Shapes become explicit names here. */
   draw(item: Item, cluster: Cluster): fc.Arbitrary<P>;
@@ -138,7 +140,7 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   without(params: P, gone: ReadonlySet<NodeId>): P | undefined;
   /** For a crash between two effects: parameters that name the place where it fell, so that a counterexample is exact. */
   pin?(params: P, place: CutPlace): P;
-  /** Called once before anything happens, for what the world has to keep from then on. */
+  /** Called once before the run, so that the world can start recording what the fault needs. */
   prepare?(world: World, params: P): void;
   begin(world: World, id: string, params: P, forUs?: number): () => void;
 }

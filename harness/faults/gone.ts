@@ -38,7 +38,7 @@ export const gone = nodeFault<"gone", Options, { readonly how: Way }>({
   begin: (world, id, nodes, { how }) => atEach(nodes, (node) => world.abandon(id, node, how)),
 });
 
-/** More than the protocol states that the others can do without. */
+/** Rejects a target with more servers than the protocol claims to survive without. */
 function tooMany(value: Target, { servers, survivesWithout }: Cluster): readonly Problem[] {
   if (survivesWithout === undefined) return [];
   const choice = understand(value, { servers, clients: [], selectors: [] });

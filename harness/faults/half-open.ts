@@ -37,6 +37,6 @@ export const halfOpen: Fault<Item, Connections> = {
     return [...fewer, { fault: "disconnect", params: { ...params, heard: "both" } }];
   },
   without: withoutConnections,
-  // "One" is who hears: the other end.
+  // With "one", the first node passed is the one that notices, so the ends are swapped.
   begin: (world, id, params) => onConnections(world, params, (deaf, hears) => world.disconnect(id, hears, deaf, "one")),
 };

@@ -1,4 +1,4 @@
-/** Faults that do something to links, each in its own way: what all of them share. */
+/** The shared implementation of faults that act on links. */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -34,12 +34,12 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
   readonly examples?: readonly string[];
   /** Its own options, each with .describe() and .optional(). */
   readonly options?: z.ZodRawShape;
-  /** A sentence about a cluster to which this means nothing. */
+  /** Returns a problem if the fault does not apply to this cluster. */
   bad?(item: Item, cluster: Cluster): Problem | undefined;
   check?(item: Item): readonly Problem[];
   draw?(item: Item): fc.Arbitrary<Own>;
   explicit?(own: Own): Item;
-  /** Milder ones, for the same links. */
+  /** Milder variants for the same links, to try when shrinking. */
   milder?(own: Own): readonly Own[];
   /** Another fault that does less, to the same links and with no options of its own. */
   readonly instead?: string;
@@ -50,7 +50,7 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
 /** An item has its target under the fault's own word. */
 export type LinkFaultItem<W extends string, Item extends object> = LinkItem & Item & Readonly<Record<W, Target>>;
 
-/** The links of a plan's parameters, and what of them is the fault's own. */
+/** Splits a plan's parameters into the links and the fault's own parameters. */
 function parts<Own extends Params>(params: Links & Own): { readonly links: Links; readonly own: Own } {
   const own = Object.entries(params).filter(([key]) => !linkParams.has(key));
   return { links: onlyLinks(params) as Links, own: Object.fromEntries(own) as Own };

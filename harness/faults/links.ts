@@ -32,7 +32,7 @@ export type Links =
 /** The parameters of a plan that say which links. */
 export const linkParams: ReadonlySet<string> = new Set(["links", "nodes", "select", "direction", "clients"]);
 
-/** Which links, without what happens to them. */
+/** Keeps only the parameters that select links. */
 export function onlyLinks(params: Params): Params {
   return Object.fromEntries(Object.entries(params).filter(([key]) => linkParams.has(key)));
 }
@@ -72,7 +72,7 @@ export function writtenLinks(value: Target): readonly Link[] | undefined {
   return texts.some((text) => text.includes("->")) ? texts.map((text) => parseLink(text) ?? { from: text, to: "" }) : undefined;
 }
 
-/** The links that written ones mean in this cluster, a role standing for all its nodes; or a sentence about the first impossible one. */
+/** Resolves written links, expanding each role to its nodes. Returns an error message for the first invalid one. */
 export function meantLinks(links: readonly Link[], cluster: Pick<Cluster, "servers" | "clients">): readonly string[] | string {
   const all: string[] = [];
   for (const { from, to } of links) {
@@ -90,7 +90,7 @@ export function meantLinks(links: readonly Link[], cluster: Pick<Cluster, "serve
   return twice === undefined ? all : `the link "${twice}" stands here twice; write it once`;
 }
 
-/** The node of this name, or all of this role; else a sentence. */
+/** Resolves a node name or a role to nodes, or returns an error message. */
 export function nodesOf(name: string, { servers, clients }: Pick<Cluster, "servers" | "clients">): readonly NodeId[] | string {
   const nodes = [...servers.map(({ id }) => id), ...clients];
   if (nodes.includes(name)) return [name];
@@ -135,19 +135,19 @@ export function oneOrList(list: readonly string[]): string | string[] {
   return list.length === 1 ? list[0]! : [...list];
 }
 
-/** Fewer links: one way, without the clients', of fewer nodes; single links, half of them, all but one. */
+/** Candidates for shrinking. For a target: fewer nodes, one direction, or no client links. For a list: see `fewer`. */
 export function simplerLinks(links: Links, cluster: Cluster): readonly Links[] {
   if ("links" in links) return fewer(links.links).map((some) => ({ links: some }));
   const simpler: Links[] = [];
   if ("nodes" in links) for (const nodes of simplerNodes(links.nodes)) simpler.push({ ...links, nodes });
   if (links.direction === "both") simpler.push({ ...links, direction: "out" }, { ...links, direction: "in" });
-  // A client has no other links: without them nothing would be left.
+  // A client has only client links, so excluding them would leave none.
   const onlyClients = "nodes" in links && links.nodes.every((node) => cluster.clients.includes(node));
   if (links.clients && !onlyClients) simpler.push({ ...links, clients: false });
   return simpler;
 }
 
-/** Each alone, either half, all but one; no list twice. */
+/** Distinct sublists for shrinking: each item alone, each half, and all but one item. */
 export function fewer(list: readonly string[]): readonly (readonly string[])[] {
   if (list.length < 2) return [];
   const alone = list.map((one) => [one]);
@@ -174,7 +174,7 @@ export function keptLinks(links: readonly string[], gone: ReadonlySet<NodeId>): 
   });
 }
 
-/** Does something to each of the links, now or when the selector points at somebody; what is returned undoes it. */
+/** Calls `act` for each link, now or once the selector resolves. Returns an undo function. */
 export function onLinks(world: World, links: Links, act: (link: Link) => void, undo: (link: Link) => void): () => void {
   const all = (list: readonly Link[]): (() => void) => {
     for (const link of list) act(link);

@@ -1,4 +1,4 @@
-/** loss: messages are lost by chance. */
+/** loss: messages are lost at random. */
 
 import { formatShare } from "../text/units.ts";
 import { shares } from "../text/units-schema.ts";

@@ -1,4 +1,4 @@
-/** lost-sync: a disk says that it has made durable what it has not. */
+/** lost-sync: a sync reports success without making the data durable. */
 
 import { ailmentFault } from "./ailment.ts";
 

@@ -1,4 +1,4 @@
-/** Faults of nodes: who is aimed at, and everything about that which is the same for all of them. */
+/** The shared implementation of faults that target nodes. */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -29,9 +29,9 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   extends Pick<Fault, "doc" | "effect">,
     Partial<Pick<Fault, Taken>> {
   readonly word: W;
-  /** Who is aimed at, in words for the reference: "who stops". */
+  /** Describes the target in the reference: "who stops". */
   readonly whose: string;
-  /** What is said behind the list of targets: "several in random order, a list in the order written". */
+  /** Text appended to the list of targets: "several in random order, a list in the order written". */
   readonly whoseOrder?: string;
   /** Instead of the usual schema of targets. */
   readonly target?: z.ZodType<Target>;
@@ -49,11 +49,13 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   /** Instead of `draw`, where the options depend on the nodes. */
   drawFor?(item: NodeFaultItem<W, Item>, cluster: Cluster, chosen: Chosen): fc.Arbitrary<Own>;
   explicit?(own: Own, chosen: Chosen): Item;
-  /** Milder ones for the same nodes, simplest first. */
+  /** Milder variants for the same nodes, simplest first. */
   milder?(own: Own): readonly Own[];
-  /** When nodes are taken out of the cluster, where the options name others; undefined when nothing is left to do. */
+  /**
+   * Removes nodes that left the cluster from options that name nodes. Undefined if the fault has nothing left to do.
+   */
   without?(own: Own, gone: ReadonlySet<NodeId>): Own | undefined;
-  /** What is left of the options for fewer targets, where they name the targets. */
+  /** Restricts options that name the targets to a smaller set of targets. */
   forTargets?(own: Own, nodes: readonly NodeId[]): Own;
   usualForUs?(item: Item): fc.Arbitrary<number>;
   exact?(item: NodeFaultItem<W, Item>): NodeFaultItem<W, Item>;
@@ -67,7 +69,7 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
 /** An item has its target under the fault's own word. */
 export type NodeFaultItem<W extends string, Item extends object> = Item & Readonly<Record<W, Target>>;
 
-/** The nodes in a plan's parameters, and what of them is the fault's own. */
+/** Splits a plan's parameters into the target and the fault's own parameters. */
 function split<Own extends Params>(params: Chosen & Own): { readonly chosen: Chosen; readonly own: Own } {
   if ("select" in params) {
     const { select, ...own } = params as { readonly select: string };
@@ -146,13 +148,13 @@ export function onEach(nodes: readonly NodeId[], act: (node: NodeId) => void, un
   };
 }
 
-/** For what happens at one moment: there is nothing to undo. */
+/** Like `onEach`, for instantaneous faults, which have nothing to undo. */
 export function atEach(nodes: readonly NodeId[], act: (node: NodeId) => void): () => void {
   for (const node of nodes) act(node);
   return () => {};
 }
 
-/** Whole nodes in a drawn order; a list in its own. */
+/** Draws the target's nodes in random order. An explicit list keeps its order. */
 export function drawInOrder(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
   return drawTarget(value, cluster).chain((chosen): fc.Arbitrary<Chosen> => {
     if ("select" in chosen) return fc.constant(chosen);

@@ -11,7 +11,7 @@ interface Options {
   readonly order?: string | string[] | undefined;
 }
 
-/** Instead of an order's name: one of all that there are. */
+/** The wildcard that draws one of all the protocol's orders. */
 const anyOrder = "any";
 
 export const operate = nodeFault<"operate", Options, { readonly order: string }>({
@@ -39,7 +39,7 @@ export const operate = nodeFault<"operate", Options, { readonly order: string }>
   begin: (world, id, nodes, { order }) => atEach(nodes, (node) => world.operate(id, node, order)),
 });
 
-/** Those that one is drawn from. */
+/** The orders to draw from. */
 function meantOrders(order: Options["order"], orders: readonly string[]): readonly string[] {
   if (order === undefined) return orders.slice(0, 1);
   if (order === anyOrder && !orders.includes(anyOrder)) return orders;

@@ -26,7 +26,7 @@ const schema = z.strictObject({
 
 type Item = z.infer<typeof schema>;
 
-/** `direction` is seen from the first group, or from who the selector points at. */
+/** `direction` is relative to the first group, or to the selected node. */
 type Partition =
   | { readonly groups: Groups; readonly direction: Direction }
   | { readonly links: readonly string[] }
@@ -117,7 +117,7 @@ export const partition: Fault<Item, Partition> = {
   },
 };
 
-/** Where the clients of an app stand when the item does not say so: a machine that is cut off is cut off from them too. */
+/** The default sides of an app's clients. An isolated machine is cut off from them too. */
 function seatsOfApp(item: Item, { isApp, clients }: Cluster): Partial<Item> {
   const isPlaced = item.clients !== undefined || item.with !== undefined || item.against !== undefined;
   if (isApp !== true || isPlaced || clients.length === 0) return {};
@@ -134,7 +134,7 @@ function cutAll(world: World, id: string, links: readonly Link[]): () => void {
   };
 }
 
-/** Options that go with some values only: who has no two sides has no ways and no places. */
+/** Rejects options that do not fit the kind of partition. Directions and client placement need sides. */
 function checkOptions(item: Item): readonly Problem[] {
   const kind = kindOf(item.partition);
   const unfit = (option: keyof Item, why: string): readonly Problem[] =>
@@ -178,7 +178,7 @@ function simplerSelected(params: Extract<Partition, { select: string }>): readon
   ];
 }
 
-/** One way; then without one of the nodes, which keeps its links then. */
+/** Candidates for shrinking: one direction only, then one node fewer. A removed node keeps its links. */
 function simplerGroups(groups: Groups, way: Direction): Partition[] {
   const simpler: Partition[] = [];
   if (way === "both" && groups.length === 2) simpler.push({ groups, direction: "out" }, { groups, direction: "in" });

@@ -47,7 +47,7 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
   begin: (world, id, nodes, { which }) => atEach(nodes, (node) => world.operate(id, node, resubmits[which])),
 });
 
-/** A sentence about a protocol of which nobody may ask this. */
+/** An error message if this fault does not apply to the protocol. */
 function unbearable({ asking }: Cluster): string | undefined {
   if (asking?.ownClients === true) {
     return "the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; take the item out";
@@ -58,7 +58,7 @@ function unbearable({ asking }: Cluster): string | undefined {
   return undefined;
 }
 
-/** As targets elsewhere, but of clients. */
+/** Like `understand` in target.ts, but chooses among clients. */
 function understand(value: Target, { servers, clients, selectors }: Cluster): Choice | string {
   if (typeof value === "string" && selectors.includes(value)) return { select: value };
   if (clients.length === 0) return "there is no client in this cluster";

@@ -1,4 +1,4 @@
-/** A fault under another word: the same plans, in other words and for other nodes. */
+/** An alias of a fault: the same plans, with another word, documentation and target. */
 
 import { z } from "zod";
 import type { Fault, Params } from "./fault.ts";
@@ -9,13 +9,13 @@ export interface Rewording {
   readonly word: string;
   readonly doc: string;
   readonly effect: string;
-  /** What its word takes. */
+  /** The schema of the fault word's value. */
   readonly target: z.ZodType;
-  /** Options of the other fault that this one has not. */
+  /** Options of the original fault that the alias lacks. */
   readonly without?: readonly string[];
 }
 
-/** `fault` by another word; what it says of itself it says under its own. */
+/** Renames `fault`. Its problems, explicit items and simpler variants use the new word. */
 export function reworded<I, P extends Params>(
   fault: Fault<I, P>,
   { word, doc, effect, target, without = [] }: Rewording,

@@ -6,7 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Problem } from "./fault.ts";
 
-/** The side of each client that has one, as a number that counts modulo the sides there turn out to be. */
+/** The side of each placed client, as a number to take modulo the final number of sides. */
 export type Seats = ReadonlyMap<NodeId, number>;
 
 type Names = string | readonly string[] | undefined;

@@ -1,4 +1,4 @@
-/** The sides of a partition: who stands where, from shapes ("bridge", "leader against the rest") to explicit groups. */
+/** Resolves the sides of a partition, from shapes ("bridge", "leader against the rest") to explicit groups. */
 
 import * as fc from "fast-check";
 import type { NodeId } from "../protocol.ts";
@@ -17,7 +17,7 @@ export const shapes = ["halves", "random-halves", "ring", "bridge", "partial", "
 /** The value of `partition`. */
 export type Shape = Target | Groups;
 
-/** How the sides that a value stands for are drawn, or a sentence that says why there are none. */
+/** Returns a generator of the sides that a value describes, or an error message. */
 export function understandSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> | string {
   const servers = cluster.servers.map((server) => server.id);
   if (isGroups(value)) return written(value, cluster);
@@ -46,7 +46,10 @@ export function apart(side: readonly NodeId[], servers: readonly NodeId[]): Grou
   return [side, servers.filter((server) => !side.includes(server))];
 }
 
-/** All links between nodes of different groups; one way, as the first of two groups sees it. Clients have none among themselves. */
+/**
+ * All links between nodes of different groups. `way` is relative to the earlier group. Clients have no links among
+ * themselves.
+ */
 export function linksBetween(groups: Groups, way: Direction, isClient: (node: NodeId) => boolean): readonly Link[] {
   const links: Link[] = [];
   groups.forEach((group, i) => {
@@ -63,7 +66,7 @@ export function linksBetween(groups: Groups, way: Direction, isClient: (node: No
   return links;
 }
 
-/** What kind of value it is, for the options that go with some only. */
+/** Classifies the value, because some options apply only to some kinds. */
 export function kindOf(value: Shape): "groups" | "links" | "ring" | "partial" | "zones" | "side" {
   if (isGroups(value)) return "groups";
   if (writtenLinks(value) !== undefined) return "links";
@@ -116,8 +119,8 @@ function inOrder(servers: readonly NodeId[]): (group: readonly NodeId[]) => read
 }
 
 /**
- * Majorities ring: each node hears a majority, and no two the same one. A node stands in the middle of its majority on the ring; where
- * majorities are even there is no middle, and some links are cut one way only.
+ * Majorities ring: each node hears a different majority, centred on it in the ring. A majority of even size has no
+ * centre, so some links are then cut in one direction only.
  */
 function ringCuts(order: readonly NodeId[]): readonly string[] {
   const count = order.length;

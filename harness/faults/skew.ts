@@ -1,4 +1,4 @@
-/** The faults of clocks: one shape, in which each node's clock is off by an amount of its own. */
+/** The shared implementation of clock faults, in which each node's clock is off by its own amount. */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -19,7 +19,7 @@ import {
   targetDoc,
 } from "./target.ts";
 
-/** Each node has an amount of its own: clocks that are all wrong by the same are right among themselves. */
+/** Each node has its own amount, because clocks with the same error still agree with each other. */
 export type Skew = { readonly each: { readonly [node: NodeId]: number } } | { readonly select: string; readonly by: number };
 
 /** A target, or amounts written out by node. */
@@ -28,7 +28,7 @@ export type SkewTarget = Target | { readonly [node: string]: string };
 /** How one of these faults reads, checks, draws and writes its amounts. */
 export interface Amounts {
   readonly word: string;
-  /** Taken when the item says nothing under `by`: a range, or what `drawUsual` draws, in words. */
+  /** The default for `by`: a range, or a description of what `drawUsual` draws. */
   readonly usual: string;
   drawUsual?(): fc.Arbitrary<number>;
   check(text: string | undefined, field: string): readonly Problem[];
@@ -41,7 +41,7 @@ export interface Amounts {
 /** What makes one fault of clocks differ from another. */
 export interface SkewKind<W extends string> extends Amounts, Pick<Fault, "doc" | "effect" | "lasts" | "traits"> {
   readonly word: W;
-  /** "whose clocks drift", "how much faster or slower": before what all of them say. */
+  /** Prefixes of the shared option descriptions: "whose clocks drift", "how much faster or slower". */
   readonly whose: string;
   readonly howMuch: string;
   /** What an amount looks like. */
@@ -83,7 +83,7 @@ export function skewFault<const W extends string>(kind: SkewKind<W>): Fault<Skew
   };
 }
 
-/** The value of the fault word; `amount` is what may stand behind a node's name. */
+/** The schema of the fault word's value. `amount` is the schema of a per-node amount. */
 function skewTarget(what: string, amount: z.ZodString): z.ZodType<SkewTarget> {
   const error =
     "expected a node, a role, a selector, any, minority, majority, all, a list of nodes, or amounts by node such as { n1: ... }";
@@ -154,7 +154,7 @@ function withoutSkew(skew: Skew, gone: ReadonlySet<NodeId>): Skew | undefined {
   return left.length === 0 ? undefined : { each: only(skew.each, left) };
 }
 
-/** Does something to each clock, now or when the selector points at somebody; what is returned undoes it. */
+/** Calls `act` for each clock, now or once the selector resolves. Returns an undo function. */
 function onClocks(
   world: World,
   skew: Skew,

@@ -26,7 +26,7 @@ export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: numb
   draw: (item) => drawUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
   explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
   milder: ({ extraUs }) => smaller(extraUs, leastUs).map((less) => ({ extraUs: less })),
-  // A delay of nothing must not count as an effect.
+  // A zero delay must not count as an effect.
   begin: (world, id, link, { extraUs }) =>
     world.worsen(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs } }),
   end: (world, id, link) => world.mend(id, link),

@@ -1,4 +1,4 @@
-/** The faults that make everything of one kind take some nodes longer. */
+/** The shared implementation of faults that slow down one kind of work on some nodes. */
 
 import type { FaultId, World } from "../sim/model/world.ts";
 import { formatUs } from "../text/units.ts";
@@ -17,9 +17,9 @@ type Slow = { readonly extraUs: number };
 /** What makes one of these faults differ from another. */
 export interface SlownessKind<W extends string>
   extends Pick<NodeFaultKind<W, Options, Slow>, "word" | "doc" | "effect" | "whose" | "traits"> {
-  /** "how long a sync takes": before what all of them say. */
+  /** The start of the description of `extra`: "how long a sync takes". */
   readonly howLong: string;
-  /** Taken when the item says nothing under `extra`. */
+  /** The default for `extra`. */
   readonly usual: string;
   begin(world: World, id: FaultId, node: string, extraUs: number): void;
   end(world: World, id: FaultId, node: string): void;
@@ -35,7 +35,7 @@ export function slownessFault<const W extends string>({ howLong, usual, begin, e
     explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
     milder: ({ extraUs }) => smaller(extraUs, leastUs).map((less) => ({ extraUs: less })),
     begin(world, id, nodes, { extraUs }) {
-      // A delay of nothing must not count as an effect.
+      // A zero delay must not count as an effect.
       if (extraUs === 0) return () => undefined;
       return onEach(
         nodes,

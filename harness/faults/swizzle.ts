@@ -9,14 +9,14 @@ import { formatLink } from "./links.ts";
 import { drawInOrder, nodeFault, shuffled } from "./node-fault.ts";
 import { badName, type Target } from "./target.ts";
 
-/** Between two nodes, where nothing says when it is over. */
+/** The time between clogging two nodes, if the fault has no duration. */
 const gapUs = 200_000;
 const usualUs = { min: 1_000_000, max: 6_000_000 };
 
 interface Options {
   readonly release?: string[] | undefined;
 }
-/** `nodes` stand in the order in which they are clogged. */
+/** The order in which nodes are released. `nodes` has the order in which they are clogged. */
 type Release = { readonly release: readonly NodeId[] };
 
 export const swizzle = nodeFault<"swizzle", Options, Release>({

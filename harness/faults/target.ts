@@ -19,20 +19,23 @@ export type Choice =
       readonly pool: readonly NodeId[];
       readonly min: number;
       readonly max: number;
-      /** Not any of the pool, but one of these wholes. */
+      /** If set, one of these groups is chosen whole, instead of any subset of the pool. */
       readonly wholes?: readonly (readonly NodeId[])[];
     }
   | { readonly select: string };
 
-/** How often somebody who waits for a leader looks again, in microseconds. */
+/** The polling interval while a fault waits for a selector such as the leader, in microseconds. */
 const lookUs = 50_000;
 
-/** What happens at one moment does not wait longer than this for a leader or a handler (a crash: or than its down time): later is another story. */
+/**
+ * How long an instantaneous fault waits for a leader or a handler. A crash waits for its downtime if that is longer.
+ * Any later, the fault would test a different situation.
+ */
 export const patienceUs = 1_000_000;
 
 const targetWords = ["any", "one", "minority", "majority", "all", "one client", "zone"] as const;
 
-/** Words that are targets of their own. */
+/** The keywords that are valid targets. */
 export const targetNames: readonly string[] = targetWords;
 
 const expected =
@@ -45,7 +48,7 @@ export const targetDoc =
   "a node's name, a role (one node of it), a zone (all of it), zone (a drawn one), a selector of the protocol (leader), any (one server), minority, majority, all, one client, " +
   "a count of servers, or a list of nodes";
 
-/** What a target means in this cluster, or a sentence that says why it means nothing; `also` are other words that the fault takes. */
+/** Resolves a target in this cluster, or returns an error message. `also`: other words that the fault accepts. */
 export function understand(value: Target, cluster: Cluster, also: readonly string[] = []): Choice | string {
   const servers = cluster.servers.map((server) => server.id);
   if (typeof value === "number") return counted(value, servers);
@@ -127,7 +130,7 @@ export function simplerTarget(chosen: Chosen): readonly Chosen[] {
   return "select" in chosen ? [] : simplerNodes(chosen.nodes).map((nodes) => ({ nodes }));
 }
 
-/** The same aim without these nodes, or undefined when nobody is left. */
+/** The target without these nodes, or undefined if none is left. */
 export function withoutNodes(chosen: Chosen, gone: ReadonlySet<NodeId>): Chosen | undefined {
   if ("select" in chosen) return chosen;
   const nodes = chosen.nodes.filter((node) => !gone.has(node));
@@ -179,7 +182,7 @@ export function onNodes(
   return whenChosen(world, chosen, all, waitUs);
 }
 
-/** `checkTarget` was asked before: a choice that is a sentence here is a mistake of ours. */
+/** Unwraps a resolved value. An error message here is a bug in the harness, because the item was checked before. */
 export function meant<T>(understood: T | string): T {
   if (typeof understood === "string") throw new Error(`a fault item that was never checked: ${understood}`);
   return understood;
@@ -194,7 +197,7 @@ function names(cluster: Cluster): string[] {
   ];
 }
 
-/** A sentence about the first name in a list that no node has, or that stands there twice. */
+/** An error message for the first unknown or duplicate node name in a list. */
 export function badName(list: readonly string[], cluster: Cluster): string | undefined {
   const nodes = [...cluster.servers.map((server) => server.id), ...cluster.clients];
   const unknown = list.find((name) => !nodes.includes(name));

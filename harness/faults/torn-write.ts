@@ -1,4 +1,4 @@
-/** torn-write: a crash falls into the last write. */
+/** torn-write: a crash interrupts the last write. */
 
 import { ailmentFault } from "./ailment.ts";
 
@@ -7,7 +7,7 @@ export const tornWrite = ailmentFault({
   doc: "A crash during this time tears the last unsynced write: an append reads as torn, and a record fails its checksum, with its old value lost.",
   effect: "a write was torn",
   whose: "whose last write a crash tears",
-  // Appends may be torn in any crash: every protocol bears that.
+  // Any crash may tear an append, so every protocol must tolerate that.
   destroys: { how: "damaged", always: false },
   ailment: (beyond) => ({ kind: "tears", beyond }),
 });
