@@ -314,7 +314,9 @@ describe("what replication claims", () => {
   });
 
   it("lets a log be cut down to its committed entries, and no further", () => {
-    const story = new Raft(committedIsKept, { nodes }).recover("n1", 1, 1).commit("n1", 1, 1);
+    const story = new Raft(committedIsKept, { nodes }).fact("n1", "term", { term: 3 }).recover("n1", 1, 1).commit("n1", 1, 3);
+    // It still follows the leader of term 2.
+    story.fact("n2", "term", { term: 2 }).recover("n2", 1).fact("n2", "truncated", { length: 0 });
     expect(story.fact("n1", "truncated", { length: 1 }).violations).toEqual([]);
     expect(story.fact("n1", "truncated", { length: 0 }).violations).toHaveLength(1);
   });

@@ -142,12 +142,15 @@ export const committedIsKept: Invariant = {
   name: "committed entries are kept",
   lemma: true,
   states:
-    "A server that has stored an entry which is committed never truncates it, and still has it after a restart (Figure 2, §5.4).",
+    "A server that has stored an entry which is committed still has it after a restart, and does not truncate it in the term of the commit or later (Figure 2, §5.4).",
   monitor(_cluster, fail) {
     const logs = new Logs(true);
     const { facts } = logs.follow();
     /** By index - 1. */
     const committed: (Fact | undefined)[] = [];
+    /** By index - 1: the term of the leader that committed it. */
+    const committedIn: number[] = [];
+    const terms = new Map<NodeId, number>();
     /** Restarted servers that have not stated what they recovered. */
     const restarted = new Set<NodeId>();
     const recover = (recovered: Recovered, source: FactSource): void => {
@@ -168,6 +171,8 @@ export const committedIsKept: Invariant = {
     };
     const checkCut = (node: NodeId, length: number): void => {
       const lost = committed[length];
+      // A leader of a term before the commit need not have the entry, and may still overwrite it on a server that lags behind.
+      if ((terms.get(node) ?? 0) < (committedIn[length] ?? 0)) return;
       if (lost !== undefined && logs.of(node).holds(lost))
         fail(`${node} removed entry ${lost.index}, ${name(lost)}, from its log, although it is committed.`, "removed", {
           node,
@@ -197,7 +202,9 @@ export const committedIsKept: Invariant = {
           checkCut(source.node, installed.length);
           facts.installed(installed, source);
         },
-        committed({ index }: { index: number }, { node }: FactSource) {
+        term: ({ term }: { term: number }, { node }: FactSource) => void terms.set(node, term),
+        committed({ index, term }: { index: number; term: number }, { node }: FactSource) {
+          while (committedIn.length < index) committedIn.push(term);
           const log = logs.of(node);
           for (let i = committed.length + 1; i <= index; i += 1) committed.push(i < log.first ? undefined : log.at(i));
         },
