@@ -179,6 +179,7 @@ describe("what cannot be cut is told in a sentence", () => {
     [{ partition: ["n1 -> n2", "n3"] }, ["partition"], '"n3" is not a link'],
     [{ partition: "n1", with: "c7" }, ["with"], 'there is no client "c7" in this cluster'],
     [{ partition: "n1", with: "n2" }, ["with"], 'n2 is a server, and "with" places clients'],
+    [{ partition: "n1", with: "one client", against: cluster(3).clients }, ["with"], "no client is left"],
     [{ partition: "n1", with: "c1", against: "c1" }, ["against"], "c1 cannot be on both sides"],
     [{ partition: "ring", direction: "in" }, ["direction"], "a ring has none"],
     [{ partition: "n1 -> n2", with: "c1" }, ["with"], "a link has none"],

@@ -40,6 +40,11 @@ export function checkSeats(item: SeatItem, cluster: Cluster): readonly Problem[]
   if (item.with === "one client") {
     if (cluster.clients.length === 0)
       problems.push({ path: ["with"], message: "there is no client in this cluster to take along" });
+    else if (cluster.clients.every((client) => asList(item.against).includes(client)))
+      problems.push({
+        path: ["with"],
+        message: 'no client is left to take along, as "against" names them all; remove one there',
+      });
   } else problems.push(...checkClients(asList(item.with), "with", cluster));
   problems.push(...checkClients(asList(item.against), "against", cluster));
   const both = asList(item.with).find((client) => asList(item.against).includes(client));

@@ -57,6 +57,11 @@ describe("GitLab's Code Quality", () => {
     expect(first).toMatchObject({ severity: "critical", location: { path: scenario.file, lines: { begin: 2 } } });
   });
 
+  it("gives each bug of one check its own sentence", () => {
+    const failures = ["first", "second"].map((word) => ({ ...told(`the ${word} bug`).failures[0]!, signature: word }));
+    expect(codeQuality(suiteOf({ ...violated, failures }), setting)).toMatch(/the first bug.*the second bug/s);
+  });
+
   it("has one finding for several failures of one check, and none for what is as expected", () => {
     expect(findings({ ...violated, failures: [failure, { ...failure, seed: 500 }] })).toHaveLength(1);
     expect(findings(valid)).toEqual([]);

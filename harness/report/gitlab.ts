@@ -34,7 +34,8 @@ function findings(campaign: Campaign, setting: Setting): object[] {
   const known = standing(campaign, setting) === "known";
   const byPrint = new Map(failuresOf(campaign).map((found) => [fingerprint(found), found]));
   return [...byPrint].map(([print, found]) => {
-    const own = failures.find(({ violation }) => found.check?.endsWith(violation.check) === true);
+    const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
+    const own = ofCheck.find(({ signature }) => signature === found.signature) ?? ofCheck[0];
     return {
       description: `${knownInWords({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}`,
       check_name: `seedquake/${found.check ?? found.verdict}`,

@@ -377,7 +377,7 @@ export function makeFileCalls(life: Life) {
     },
     chmod(path: PathLike, mode: number): void {
       const name = textOf(path);
-      call("chmod", name, () => files.chmod(name, modeOf(mode)));
+      call("chmod", name, () => files.chmod(files.realPath(name), modeOf(mode)));
     },
     fchmod(): void {},
     chown(): void {},

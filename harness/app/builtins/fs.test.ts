@@ -67,7 +67,8 @@ const probes: Readonly<Record<string, (fs: Fs, at: string) => unknown>> = {
     fs.writeFileSync(`${at}/a/b/c`, "x");
     await fs.promises.cp(`${at}/a`, `${at}/copy`, { recursive: true });
     fs.symlinkSync("copy/b", `${at}/link`);
-    return [fs.realpathSync(`${at}/link/c`), fs.readFileSync(`${at}/link/c`, "utf8")];
+    fs.chmodSync(`${at}/link`, 0o700);
+    return [fs.statSync(`${at}/copy/b`).mode & 0o777, fs.realpathSync(`${at}/link/c`), fs.readFileSync(`${at}/link/c`, "utf8")];
   },
   "mistakes have the codes of Linux"(fs, at) {
     fs.mkdirSync(`${at}/d`);
