@@ -11,11 +11,13 @@
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Sizes } from "./campaign.ts";
+import { prepare } from "./prepare.ts";
 import { asCounterexample, type Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
 import { rootSeed } from "./seeds.ts";
 import { minimise } from "./shrink/passes.ts";
-import { Search, type Watch } from "./shrink/search.ts";
+import { Search, sameKind, type Watch } from "./shrink/search.ts";
+import { runOnce } from "./simulate.ts";
 
 export { sameKind } from "./shrink/search.ts";
 
@@ -66,8 +68,9 @@ export function shrink(
   const before = sizes(original.scenario, original.plan, search.run);
   minimise(search);
   const { best, run } = search;
+  const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.weatherSeed, best.plan, catalogue), run.violation);
   return {
-    scenario: asCounterexample(prepared, asExplicit(best.scenario, best.weatherSeed, best.plan, catalogue), run.violation),
+    scenario: withNeededLemmas(prepared, catalogue, explicit, run),
     run,
     runs: search.runs,
     minimal: !search.over,
@@ -75,4 +78,15 @@ export function shrink(
     before,
     after: sizes(best.scenario, best.plan, run),
   };
+}
+
+/**
+ * A counterexample that expects a violation leaves lemmas out. But a lemma such as "caught up" keeps the run going after its last answer, and
+ * another check may fail only in that time. Such a counterexample must name the lemmas.
+ */
+function withNeededLemmas({ invariants }: Prepared, catalogue: Catalogue, explicit: Scenario, { violation }: Run): Scenario {
+  const lemmas = invariants.filter(({ name, lemma }) => lemma === true && !explicit.check.includes(name));
+  if (lemmas.length === 0) return explicit;
+  if (sameKind(runOnce(prepare(explicit, catalogue), explicit.explicit!.seed).violation, violation)) return explicit;
+  return { ...explicit, check: [...explicit.check, ...lemmas.map(({ name }) => name)] };
 }
