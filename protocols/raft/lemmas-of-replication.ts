@@ -70,6 +70,8 @@ export const rejectedIsLacking: Invariant = {
     withMembers(cluster, ({ logs }) => {
       /** Of servers that lead for the first time. A rejection to any other may answer a message of its earlier term. */
       const terms = new Map<NodeId, number | undefined>();
+      /** Indexes that a leader named before it had an entry there. Nobody matches such a message, whenever it arrives. */
+      const beyond = new Set<number>();
       const stop = (node: NodeId): void => void (terms.has(node) && terms.set(node, undefined));
       return {
         facts: {
@@ -78,9 +80,12 @@ export const rejectedIsLacking: Invariant = {
         },
         onCrash: stop,
         messages: {
+          AppendEntries({ prevLogIndex, prevLogTerm }: AppendEntries) {
+            if (prevLogTerm === 0) beyond.add(prevLogIndex);
+          },
           AppendEntriesResponse({ term, success, index, hint }: AppendEntriesResponse, { from: node, to: leader }: Sending) {
             // A server that has lost its whole log states no fact about it.
-            if (success || hint === 0 || terms.get(leader) !== term) return;
+            if (success || hint === 0 || terms.get(leader) !== term || beyond.has(index)) return;
             const entry = logs.of(leader).at(index);
             if (entry !== undefined && logs.of(node).holds(entry))
               fail(`${node} rejected what ${leader} sent after entry ${index}, although it holds that entry.`, "held", {

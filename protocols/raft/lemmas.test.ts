@@ -287,6 +287,7 @@ describe("what replication claims", () => {
   it("lets a follower reject only what it lacks", () => {
     const story = new Raft(rejectedIsLacking, { nodes }).recover("n1", 1, 1, 1).recover("n2", 1, 1).lead("n1", 2);
     const rejection = (index: number) => ({ ...acknowledgement(index), success: false, hint: 1 });
+    story.send("n1", "n2", { ...heartbeat(2), prevLogIndex: 1, prevLogTerm: 0 }).send("n2", "n1", rejection(1));
     expect(story.send("n2", "n1", rejection(3)).violations).toEqual([]);
     expect(story.send("n2", "n1", rejection(2)).violations).toHaveLength(1);
   });
