@@ -77,6 +77,8 @@ export interface Traits {
    * a crash before any effect of a node.
    */
   readonly stopsNode?: "once" | "repeatedly";
+  /** Servers stay away after the heal. Its parameters name them in `nodes`, or one by a selector. */
+  readonly removesNodes?: true;
   /** Nodes lose durable state, in whatever way its parameters say. */
   readonly destroysState?: true;
   /** Some nodes cannot reach others for a while; what is sent meanwhile is lost. */

@@ -18,7 +18,7 @@ export const gone = nodeFault<"gone", Options, { readonly how: Way }>({
   doc: "A server dies or is cut off for good, also after the heal. The others must answer every client without it.",
   effect: "a server that was up went down for good, or a message to or from it was lost",
   lasts: "moment",
-  traits: { keepsSchedule: true },
+  traits: { keepsSchedule: true, removesNodes: true },
   whose: "who stays away",
   examples: ["any", "minority", "leader"],
   options: {

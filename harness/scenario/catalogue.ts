@@ -58,7 +58,7 @@ export function clusterOf(
 }
 
 /** By role: how many of these servers may stay away for good. */
-function survivesWithout(protocol: Protocol, servers: Scenario["servers"]): Readonly<Record<string, number>> {
+export function survivesWithout(protocol: Protocol, servers: Scenario["servers"]): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const { role, spare } of servers) if (spare === undefined) counts[role] = (counts[role] ?? 0) + 1;
   return protocol.survivesWithout?.(counts) ?? {};

@@ -1,7 +1,7 @@
 /** The state of shrinking: keeps the best candidate, tests new ones, and enforces the budgets of runs and events. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
-import type { Catalogue } from "../../scenario/index.ts";
+import { type Catalogue, survivesWithout } from "../../scenario/catalogue.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { defaultBudgets } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
@@ -107,6 +107,8 @@ export class Search {
     const { plan, weatherSeed } = candidate;
     // The last operation must not move further past the heal: final checks need as much settle time as in the original run.
     if (this.found !== undefined && lateBy(plan) > Math.max(0, lateBy(this.candidate.plan))) return false;
+    // With fewer servers the same loss may be more than any protocol survives, and the story would show no bug.
+    if (removesTooMany(this.prepared, candidate) && !removesTooMany(this.prepared, this.candidate)) return false;
     const name = nameOf(candidate);
     // Skip every candidate that was tried before, accepted or not, so that the search cannot cycle.
     if (this.tried.has(name)) return false;
@@ -266,6 +268,19 @@ export class Search {
 
 function nameOf({ scenario, plan, weatherSeed }: Candidate): string {
   return JSON.stringify([weatherSeed, scenario.servers, scenario.clients, scenario.weather, plan]);
+}
+
+/** Whether more servers stay away for good than the protocol claims to survive without. */
+function removesTooMany({ faults, protocol }: Prepared, { scenario, plan }: Candidate): boolean {
+  const targets = plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.removesNodes).map(({ params }) => params["nodes"]);
+  const named = new Set(targets.flat());
+  // A selector may choose a server of any role.
+  const selected = targets.filter((nodes) => nodes === undefined).length;
+  const most = survivesWithout(protocol, scenario.servers);
+  return scenario.servers.some(({ role }) => {
+    const away = scenario.servers.filter((server) => server.role === role && named.has(server.id));
+    return away.length + selected > (most[role] ?? 0);
+  });
 }
 
 /** By how much the last operation comes after everything has healed. */
