@@ -70,6 +70,8 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
   onTimer(name: string): void {
     const { current } = this;
     if (this.onLibraryTimer(name) || current === undefined) return;
+    // A new session has asked again during the back-off. A second call would hide the answer that grants the lock, and it would never be released.
+    if (current.holding === undefined && this.isCalling) return;
     if (current.holding === undefined) this.begin(current);
     else if (current.holding.phase !== "releasing") this.write(current, current.holding);
   }

@@ -37,6 +37,11 @@ export abstract class Library {
     };
   }
 
+  /** Whether a call waits for its answer. */
+  protected get isCalling(): boolean {
+    return this.calling !== undefined;
+  }
+
   // Callbacks for the application.
 
   /** A session is open, so pending work can start. */
