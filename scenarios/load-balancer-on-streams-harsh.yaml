@@ -19,7 +19,7 @@ faults:
   - { operate: worker, order: drain, every: 1s..3s }
   - { name: back, operate: worker, order: serve, every: 500ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
-settle: 6s
+settle: 12s # each false suspicion of the last worker costs its clients a timeout of 3s
 check: [invariants]
 reach: [connection lost with open requests]
 require: { answered: 55% }

@@ -1,6 +1,6 @@
 /**
- * npm run soak: 10,000 seeds of every correct scenario that says how much must be answered; no violation, no unknown run, enough
- * answered. Correct apps run 500 seeds. The others show one thing each, and are soaked when they are named. `--slice` is a fixed part for CI.
+ * npm run soak: 10,000 seeds of every correct scenario whose runs are drawn, and 500 of every correct app. There must be no violation and no
+ * unknown run, and as many operations must be answered as the scenario requires. `--slice` runs 100 seeds.
  */
 
 import { availableParallelism } from "node:os";
@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 import { catalogueFor, findScenarioFiles, readCases } from "../run/load.ts";
 import { Pool } from "../run/pool.ts";
 import { runCampaign } from "../run/run-campaign.ts";
+import { enumerates } from "../run/seeds.ts";
 import { isApp, protocolOf } from "../scenario/catalogue.ts";
 import { fullName, type Scenario } from "../scenario/index.ts";
 
@@ -17,6 +18,7 @@ const { values, positionals } = parseArgs({
   options: {
     slice: { type: "boolean", default: false },
     seeds: { type: "string", default: "10000" },
+    workers: { type: "string", default: String(availableParallelism()) },
     base: { type: "string", default: "1" },
   },
 });
@@ -30,8 +32,8 @@ const hostsApp = (scenario: Scenario): boolean => isApp(protocolOf(scenario, cat
 const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)
-  .filter((scenario) => positionals.length > 0 || hostsApp(scenario) || scenario.require.answeredPpm > 0);
-const pool = new Pool({ workers: availableParallelism(), registry, own: catalogue.own });
+  .filter((scenario) => !enumerates(scenario));
+const pool = new Pool({ workers: Number(values.workers), registry, own: catalogue.own });
 let failed = 0;
 console.log(`${seeds} seeds of each of ${scenarios.length} correct scenarios, from seed ${values.base}`);
 for (const scenario of scenarios) {
@@ -40,8 +42,11 @@ for (const scenario of scenarios) {
     runs: hostsApp(scenario) ? Math.ceil(seeds / appCost) : seeds,
   });
   const { asked, ok, fail } = campaign.operations;
-  const answered = (ok + fail) / asked;
-  const good = campaign.invalid === 0 && campaign.unknown === 0 && answered >= (hostsApp(scenario) ? 0.5 : 0.7);
+  const answered = asked === 0 ? 1 : (ok + fail) / asked;
+  const good =
+    campaign.invalid === 0 &&
+    campaign.unknown === 0 &&
+    answered >= (hostsApp(scenario) ? 0.5 : scenario.require.answeredPpm / 1e6);
   if (!good) failed++;
   const goals = Object.entries(campaign.goals);
   console.log(
