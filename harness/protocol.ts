@@ -293,6 +293,14 @@ export interface Sending {
   readonly atMs: Ms;
 }
 
+/** A message that its receiver is about to handle. */
+export interface Receiving extends Sending {
+  /** What `ctx.elapsed()` returns to the receiver now. */
+  readonly elapsedMs: Ms;
+  /** For how long, by that clock, the receiver has been neither down, paused nor slowed. Its timers were punctual for that long. */
+  readonly punctualMs: Ms;
+}
+
 /** The outcome of a client's operation, as the client knows it. */
 export interface Returned {
   readonly client: NodeId;
@@ -319,6 +327,11 @@ export interface Monitor {
    * fact.
    */
   readonly messages?: Readonly<Record<string, (message: never, sending: Sending) => void>>;
+  /**
+   * By the message's `type`, or "request" for a client's `Request` to a server. Called before the receiver's handler. It may return a function,
+   * which checks what the receiver had to do: that is called when all effects of the handler are applied, unless a fault has interrupted them.
+   */
+  readonly receives?: Readonly<Record<string, (message: never, receiving: Receiving) => unknown>>;
   /** By the name of the goal: a node has called ctx.sometimes. */
   readonly goals?: Readonly<Record<string, (source: FactSource) => void>>;
   onStart?(node: NodeId): void;

@@ -149,6 +149,7 @@ export class Cluster implements World {
     });
     const calls = new HandlerCalls({
       loop,
+      monitors,
       recorder,
       faultEffects,
       watches,

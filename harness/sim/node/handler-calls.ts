@@ -13,6 +13,7 @@ import type { ConnectionNews } from "../network/connections.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import { typeOf, type Watches } from "../observe/moments.ts";
+import type { Afterwards, Monitors } from "../observe/monitors.ts";
 import { digestKind, linkHash, type Recorder } from "../observe/recorder.ts";
 import { shown } from "../observe/shown.ts";
 import type { StateHistory } from "../observe/states.ts";
@@ -27,6 +28,7 @@ interface Dependencies {
   readonly recorder: Recorder;
   readonly faultEffects: FaultEffects;
   readonly watches: Watches;
+  readonly monitors: Monitors;
   readonly handler: ActiveHandler;
   readonly effectRunner: EffectRunner;
   readonly transport: Transport;
@@ -69,7 +71,7 @@ export class HandlerCalls {
 
   /** A message, a request or an answer. */
   private handleMessage(node: SimNode, event: ScheduledEvent): void {
-    const { recorder, handler, operations, transport, loop, mutation } = this.deps;
+    const { recorder, handler, operations, transport, loop, mutation, monitors } = this.deps;
     const { channel, subject, hash } = event;
     const driver = node.driver!;
     if (mutation?.repeats(node, event) === true) loop.push(loop.nowUs, event);
@@ -80,6 +82,7 @@ export class HandlerCalls {
       const cause = recorder.tracing
         ? recorder.record(node.id, event.cause, { kind: "deliver", channel: "message", from: from.id, message: subject })
         : 0;
+      const afterwards = monitors.observesReceipts ? this.announce(node, event) : undefined;
       handler.begin(node, handlerKind.message, subject);
       let result: unknown;
       try {
@@ -88,6 +91,7 @@ export class HandlerCalls {
         handler.threw(node, error);
       }
       this.end(node, result, cause);
+      if (afterwards !== undefined) this.confirm(node, driver, afterwards);
       return;
     }
     const isRequest = channel === channelNumber.request;
@@ -101,6 +105,7 @@ export class HandlerCalls {
         cause = recorder.record(node.id, event.cause, record);
       }
     }
+    const afterwards = monitors.observesReceipts && !node.isClient ? this.announce(node, event) : undefined;
     handler.begin(node, isRequest ? handlerKind.request : handlerKind.answer, subject);
     let result: unknown;
     try {
@@ -109,6 +114,26 @@ export class HandlerCalls {
       handler.threw(node, error);
     }
     this.end(node, result, cause);
+    if (afterwards !== undefined) this.confirm(node, driver, afterwards);
+  }
+
+  /** Shows monitors what the node is about to handle. */
+  private announce(node: SimNode, event: ScheduledEvent): Afterwards[] | undefined {
+    const { loop, monitors } = this.deps;
+    const elapsedUs = node.clock.elapsedUs(loop.nowUs);
+    return monitors.receive(nameOf(event), event.subject, {
+      from: event.from!.id,
+      to: node.id,
+      atMs: loop.nowUs / 1000,
+      elapsedMs: elapsedUs / 1000,
+      punctualMs: (elapsedUs - node.punctualSinceUs) / 1000,
+    });
+  }
+
+  /** Lets monitors check what the handler has done, unless the node crashed meanwhile or some effects still wait. */
+  private confirm(node: SimNode, driver: Driver, afterwards: readonly Afterwards[]): void {
+    const isDone = node.up && node.driver === driver && node.busy === undefined && this.unsettled === undefined;
+    if (isDone && this.deps.loop.stop === undefined) this.deps.monitors.handled(node.id, afterwards);
   }
 
   /** A connection to another server was opened or closed. */
@@ -192,6 +217,7 @@ export class HandlerCalls {
   }
 
   start(node: SimNode, cause: number): void {
+    node.punctualSinceUs = node.clock.elapsedUs(this.deps.loop.nowUs);
     this.call(node, handlerKind.start, undefined, cause, (driver) => driver.start());
   }
 

@@ -101,6 +101,7 @@ export class Inbox {
    */
   private drain(node: SimNode): void {
     const { loop, calls } = this.deps;
+    node.punctualSinceUs = node.clock.elapsedUs(loop.nowUs);
     while (loop.stop === undefined && node.up && !node.paused && node.busy === undefined && calls.unsettled === undefined) {
       const next = node.waiting.shift();
       if (next !== undefined) {

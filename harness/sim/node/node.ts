@@ -79,6 +79,8 @@ export class SimNode implements NodeIdentity {
   incarnation = 0;
   timers = new Map<string, Timer>();
   busy: BusyState | undefined = undefined;
+  /** Its elapsed time when it last started, or continued after being paused or busy. */
+  punctualSinceUs = 0;
   /** What arrived while it was paused or busy. */
   waiting: ScheduledEvent[] = [];
   /** Timers that became due while it was paused. */

@@ -7,18 +7,19 @@ import type {
   Monitor,
   Ms,
   NodeId,
+  Receiving,
   ReportViolation,
   Returned,
   Selector,
   Sending,
 } from "../../protocol.ts";
 
-type Hear<Source> = (data: never, source: Source) => void;
-interface Hearer<Source> {
+type Callback<Source> = (data: never, source: Source) => unknown;
+interface Hook<Source> {
   readonly listener: Listener;
-  readonly hear: Hear<Source>;
+  readonly callback: Callback<Source>;
 }
-type Hearers<Source> = Map<string, Hearer<Source>[]>;
+type Hooks<Source> = Map<string, Hook<Source>[]>;
 
 /** An invariant whose monitor observed none of the facts, messages and answers that it waits for. */
 export interface SilentCheck {
@@ -30,6 +31,7 @@ export interface SilentCheck {
 const monitorKeys = Object.keys({
   facts: true,
   messages: true,
+  receives: true,
   goals: true,
   onReturn: true,
   onStart: true,
@@ -49,10 +51,17 @@ interface Listener {
   readonly monitor: Monitor;
 }
 
+/** What a monitor wants to check after the receiver of a message has handled it. */
+export interface Afterwards {
+  readonly listener: Listener;
+  readonly check: () => void;
+}
+
 export class Monitors {
-  private readonly hearers: Hearers<FactSource> = new Map();
-  private readonly observers: Hearers<Sending> = new Map();
-  private readonly reached: Hearers<FactSource> = new Map();
+  private readonly factHooks: Hooks<FactSource> = new Map();
+  private readonly sendHooks: Hooks<Sending> = new Map();
+  private readonly receiveHooks: Hooks<Receiving> = new Map();
+  private readonly goalHooks: Hooks<FactSource> = new Map();
   private readonly all: Listener[] = [];
   private readonly answered: Listener[] = [];
   private readonly tracked = new Map<string, Monitor & { current(): NodeId | undefined }>();
@@ -67,6 +76,8 @@ export class Monitors {
   private returnedOnce = false;
   /** Whether a monitor observes messages. */
   observesMessages = false;
+  /** Whether a monitor observes what nodes receive. */
+  observesReceipts = false;
 
   constructor(
     cluster: ClusterView,
@@ -103,9 +114,10 @@ export class Monitors {
 
   /** Drops the monitors and what they have kept, when the run is over. */
   release(): void {
-    this.hearers.clear();
-    this.observers.clear();
-    this.reached.clear();
+    this.factHooks.clear();
+    this.sendHooks.clear();
+    this.receiveHooks.clear();
+    this.goalHooks.clear();
     this.tracked.clear();
     for (const list of [this.all, this.answered, this.judges]) list.length = 0;
   }
@@ -113,11 +125,16 @@ export class Monitors {
   private listen(listener: Listener): void {
     this.all.push(listener);
     if (listener.monitor.onReturn !== undefined) this.answered.push(listener);
-    for (const [name, hear] of Object.entries(listener.monitor.facts ?? {})) add(this.hearers, name, { listener, hear });
-    for (const [type, hear] of Object.entries(listener.monitor.messages ?? {})) add(this.observers, type, { listener, hear });
-    for (const [goal, hear] of Object.entries(listener.monitor.goals ?? {}))
-      add(this.reached, goal, { listener, hear: (_data: never, source) => hear(source) });
-    this.observesMessages = this.observers.size > 0;
+    for (const [name, callback] of Object.entries(listener.monitor.facts ?? {}))
+      add(this.factHooks, name, { listener, callback });
+    for (const [type, callback] of Object.entries(listener.monitor.messages ?? {}))
+      add(this.sendHooks, type, { listener, callback });
+    for (const [goal, callback] of Object.entries(listener.monitor.goals ?? {}))
+      add(this.goalHooks, goal, { listener, callback: (_data: never, source) => callback(source) });
+    for (const [type, callback] of Object.entries(listener.monitor.receives ?? {}))
+      add(this.receiveHooks, type, { listener, callback });
+    this.observesReceipts = this.receiveHooks.size > 0;
+    this.observesMessages = this.sendHooks.size > 0;
   }
 
   /** Whether a monitor judges the end of the run, however long that takes. */
@@ -132,8 +149,8 @@ export class Monitors {
 
   /** Monitors that observed nothing by now. Those that only follow crashes, restarts and the heal are not among them. */
   silentChecks(): readonly SilentCheck[] {
-    return this.invariants.flatMap(({ name, monitor: { facts = {}, messages = {}, goals = {}, onReturn } }) => {
-      const [factNames, types, goalNames] = [Object.keys(facts), Object.keys(messages), Object.keys(goals)];
+    return this.invariants.flatMap(({ name, monitor: { facts = {}, messages = {}, receives = {}, goals = {}, onReturn } }) => {
+      const [factNames, types, goalNames] = [Object.keys(facts), Object.keys({ ...messages, ...receives }), Object.keys(goals)];
       const waitsFor = [...factNames, ...types, ...goalNames];
       const observed =
         factNames.some((fact) => this.statedFacts.has(fact)) ||
@@ -146,41 +163,71 @@ export class Monitors {
 
   message(message: unknown, from: NodeId, to: NodeId, atMs: Ms): void {
     const type = (message as { readonly type?: string } | null)?.type ?? "";
-    const observers = this.observers.get(type);
+    const observers = this.sendHooks.get(type);
     if (observers === undefined) return;
     this.observedMessages.add(type);
     const sending = { from, to, atMs };
-    for (const { listener, hear } of observers) {
+    for (const { listener, callback } of observers) {
       try {
-        hear(message as never, sending);
+        callback(message as never, sending);
       } catch (error) {
         this.threw(listener, `a message of ${from}`, error);
       }
     }
   }
 
+  /** A node is about to handle a message. Returns what is to be passed to `handled`, if anything. */
+  receive(type: string, message: unknown, receiving: Receiving): Afterwards[] | undefined {
+    const receivers = this.receiveHooks.get(type);
+    if (receivers === undefined) return undefined;
+    this.observedMessages.add(type);
+    let afterwards: Afterwards[] | undefined;
+    for (const { listener, callback } of receivers) {
+      try {
+        const check = callback(message as never, receiving);
+        if (typeof check !== "function") continue;
+        afterwards ??= [];
+        afterwards.push({ listener, check: check as () => void });
+      } catch (error) {
+        this.threw(listener, `a message to ${receiving.to}`, error);
+      }
+    }
+    return afterwards;
+  }
+
+  /** The node has handled the message, and all its effects are applied. */
+  handled(node: NodeId, afterwards: readonly Afterwards[]): void {
+    for (const { listener, check } of afterwards) {
+      try {
+        check();
+      } catch (error) {
+        this.threw(listener, `a message to ${node}`, error);
+      }
+    }
+  }
+
   fact(name: string, data: unknown, source: () => FactSource): void {
     this.statedFacts.add(name);
-    this.hear(this.hearers.get(name), data, source, "fact", name);
+    this.callHooks(this.factHooks.get(name), data, source, "fact", name);
   }
 
   goal(name: string, source: () => FactSource): void {
     this.reachedGoals.add(name);
-    this.hear(this.reached.get(name), undefined, source, "goal", name);
+    this.callHooks(this.goalHooks.get(name), undefined, source, "goal", name);
   }
 
-  private hear(
-    hearers: readonly Hearer<FactSource>[] | undefined,
+  private callHooks(
+    hooks: readonly Hook<FactSource>[] | undefined,
     data: unknown,
     source: () => FactSource,
     kind: string,
     name: string,
   ): void {
-    if (hearers === undefined) return;
+    if (hooks === undefined) return;
     const from = source();
-    for (const { listener, hear } of hearers) {
+    for (const { listener, callback } of hooks) {
       try {
-        hear(data as never, from);
+        callback(data as never, from);
       } catch (error) {
         this.threw(listener, `the ${kind} "${name}" of ${from.node}`, error);
       }
@@ -188,28 +235,28 @@ export class Monitors {
   }
 
   node(what: "onStart" | "onCrash" | "onRestart" | "onClientCrash" | "onClientRestart" | "onWipe", node: NodeId): void {
-    this.tell(`${what} of ${node}`, (monitor) => monitor[what]?.(node));
+    this.notify(`${what} of ${node}`, (monitor) => monitor[what]?.(node));
   }
 
   returned(what: () => Returned): void {
     if (this.answered.length === 0) return;
     this.returnedOnce = true;
     const returned = what();
-    this.tell(`onReturn of ${returned.request}`, (monitor) => monitor.onReturn?.(returned), this.answered);
+    this.notify(`onReturn of ${returned.request}`, (monitor) => monitor.onReturn?.(returned), this.answered);
   }
 
   heal(atMs: Ms, away: ReadonlySet<NodeId>): void {
-    this.tell("onHeal", (monitor) => monitor.onHeal?.(atMs, away));
+    this.notify("onHeal", (monitor) => monitor.onHeal?.(atMs, away));
   }
 
   /** `excused`: what monitors still wait for need not happen in this run. */
   end(atMs: Ms, excused = false): void {
-    this.tell("end", (monitor) => {
+    this.notify("end", (monitor) => {
       if (monitor.awaits === undefined || (!excused && monitor.awaits())) monitor.end?.(atMs);
     });
   }
 
-  private tell(what: string, call: (monitor: Monitor) => void, listeners: readonly Listener[] = this.all): void {
+  private notify(what: string, call: (monitor: Monitor) => void, listeners: readonly Listener[] = this.all): void {
     for (const listener of listeners) {
       try {
         call(listener.monitor);
