@@ -41,7 +41,7 @@ check: [linearizable, invariants]
 const busy = `
 description: five Raft nodes, busy
 protocol: raft
-options: { pre-vote: false, check-quorum: true, sticky-leader: false, reads: index, snapshot-every: 0, membership: joint }
+options: { pre-vote: false, check-quorum: true, sticky-leader: false, reads: index, snapshot-every: 0, membership: joint, batch: 64 }
 nodes: 5
 clients: 4
 workload:

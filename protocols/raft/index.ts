@@ -9,7 +9,8 @@ import { invariants, leader } from "./invariants.ts";
 import { keyValue } from "./key-value.ts";
 import { mutants } from "./mutants.ts";
 import { orders, Raft } from "./raft.ts";
-import { raftOptions } from "./settings.ts";
+import { rules } from "./rules/index.ts";
+import { batchOption, raftOptions } from "./settings.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 export type { Host, HostedRaft } from "./hosted.ts";
@@ -63,7 +64,7 @@ export const raft: Protocol = {
   roles: [{ name: "server", default: 5, min: 1, spares: true }],
   workloads: ["key-value", "register"],
   client: { target: "leader", tryMs: 300, timeoutMs: 1500, retry: true },
-  options: raftOptions,
+  options: { ...raftOptions, batch: batchOption },
   orders,
   ignoresWallClock: true,
   /**
@@ -73,7 +74,7 @@ export const raft: Protocol = {
   tolerates: (servers) => ({ wiped: 0, damaged: Math.ceil(servers / 2) - 1 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
   create: raftOver(keyValue),
-  invariants,
+  invariants: [...invariants, ...rules],
   selectors: { leader },
   goals: raftGoals,
   mutants,

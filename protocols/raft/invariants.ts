@@ -2,7 +2,7 @@
 
 import type { FactSource, Invariant, Monitor, NodeId, Selector } from "../../harness/protocol.ts";
 import { lemmas } from "./lemmas.ts";
-import { type Fact, type Installed, type Log, Logs, name, type Recovered } from "./logs-of-facts.ts";
+import { type Fact, type Installed, type Log, name, type Recovered, withLogs } from "./logs-of-facts.ts";
 
 export const electionSafety: Invariant = {
   name: "election safety",
@@ -88,51 +88,45 @@ export const leaderAppendOnly: Invariant = {
 export const logMatching: Invariant = {
   name: "log matching",
   states: "If two logs contain an entry with the same index and term, the logs are identical up to that entry (§5.3).",
-  monitor(_cluster, fail) {
-    const logs = new Logs();
-    const follow = logs.follow();
-    /** By term and index: the server that stated the entry first, and the entry before it. */
-    const first = new Map<number, { node: NodeId; entry: Fact; before: Fact | undefined }>();
-    const check = (node: NodeId, entry: Fact, before: Fact | undefined): void => {
-      const key = entry.term * 2 ** 26 + entry.index;
-      const known = first.get(key);
-      if (known === undefined) {
-        first.set(key, { node, entry, before });
-        return;
-      }
-      const which = `entry ${entry.index} of term ${entry.term}`;
-      if (known.entry.request !== entry.request)
-        fail(`${which} is ${name(known.entry)} in ${known.node}'s log and ${name(entry)} in ${node}'s.`, "different-entries", {
-          entry: which,
-          otherRequest: name(known.entry),
-          otherNode: known.node,
-          request: name(entry),
-          node,
-        });
-      else if (known.before?.term !== before?.term)
-        fail(
-          `${which} follows ${name(known.before)} in ${known.node}'s log and ${name(before)} in ${node}'s.`,
-          "different-predecessors",
-          { entry: which, otherPrevious: name(known.before), otherNode: known.node, previous: name(before), node },
-        );
-    };
-    return {
-      ...follow,
-      facts: {
-        ...follow.facts,
-        appended(entry: Fact, { node }: FactSource) {
-          const log = logs.of(node);
-          check(node, entry, log.at(entry.index - 1));
-          log.append(entry);
+  monitor: (cluster, fail) =>
+    withLogs(cluster, (logs) => {
+      /** By term and index: the server that stated the entry first, and the entry before it. */
+      const first = new Map<number, { node: NodeId; entry: Fact; before: Fact | undefined }>();
+      const check = (node: NodeId, entry: Fact, before: Fact | undefined): void => {
+        const key = entry.term * 2 ** 26 + entry.index;
+        const known = first.get(key);
+        if (known === undefined) {
+          first.set(key, { node, entry, before });
+          return;
+        }
+        const which = `entry ${entry.index} of term ${entry.term}`;
+        if (known.entry.request !== entry.request)
+          fail(`${which} is ${name(known.entry)} in ${known.node}'s log and ${name(entry)} in ${node}'s.`, "different-entries", {
+            entry: which,
+            otherRequest: name(known.entry),
+            otherNode: known.node,
+            request: name(entry),
+            node,
+          });
+        else if (known.before?.term !== before?.term)
+          fail(
+            `${which} follows ${name(known.before)} in ${known.node}'s log and ${name(before)} in ${node}'s.`,
+            "different-predecessors",
+            { entry: which, otherPrevious: name(known.before), otherNode: known.node, previous: name(before), node },
+          );
+      };
+      return {
+        facts: {
+          appended(entry: Fact, { node }: FactSource) {
+            check(node, entry, logs.of(node).at(entry.index - 1));
+          },
+          recovered(recovered: Recovered, { node }: FactSource) {
+            const { snapshot, entries } = recovered;
+            for (let i = 0; i < entries.length; i += 1) check(node, entries[i]!, i === 0 ? snapshot : entries[i - 1]);
+          },
         },
-        recovered(recovered: Recovered, { node }: FactSource) {
-          const { snapshot, entries } = recovered;
-          for (let i = 0; i < entries.length; i += 1) check(node, entries[i]!, i === 0 ? snapshot : entries[i - 1]);
-          logs.of(node).replace(recovered);
-        },
-      },
-    };
-  },
+      };
+    }),
 };
 
 /**
@@ -143,54 +137,51 @@ export const logMatching: Invariant = {
 export const leaderCompleteness: Invariant = {
   name: "leader completeness",
   states: "An entry committed in a term is in the logs of the leaders of all later terms (§5.4).",
-  monitor(_cluster, fail) {
-    const logs = new Logs();
-    const follow = logs.follow();
-    /** By index - 1. */
-    const committed: ({ entry: Fact; term: number; by: NodeId } | undefined)[] = [];
-    const elections: { node: NodeId; term: number; log: Log }[] = [];
-    const judge = (index: number, leader: { node: NodeId; term: number; log: Log }): void => {
-      const { log } = leader;
-      // Entries inside a snapshot cannot be compared, except the last one.
-      const at = Math.max(index, log.first - 1);
-      const commitment = committed[at - 1];
-      if (commitment === undefined || (commitment.term >= leader.term && at > index)) return;
-      const { entry, term, by } = commitment;
-      const held = log.at(at);
-      if (held?.term === entry.term && (held.request === undefined || held.request === entry.request)) return;
-      const has = held === undefined ? `ended at ${log.lastIndex}` : `held ${name(held)} there`;
-      fail(
-        `${by} committed entry ${at}, ${name(entry)}, in term ${term}; ${leader.node}, elected in term ${leader.term}, ${has}.`,
-        "missing-at-later-leader",
-        { by, index: at, entry: name(entry), term, leader: leader.node, leaderTerm: leader.term, has },
-      );
-    };
-    return {
-      ...follow,
-      facts: {
-        ...follow.facts,
-        committed({ index, term }: { index: number; term: number }, { node }: FactSource) {
-          const log = logs.of(node);
-          const last = Math.min(index, log.lastIndex);
-          for (let i = committed.length + 1; i <= last; i += 1) {
-            const entry = i < log.first ? undefined : log.at(i);
-            committed.push(entry === undefined ? undefined : { entry, term, by: node });
-          }
-          // This leader has an older term, so the entries were already committed in that term.
-          for (let i = last; i >= log.first && (committed[i - 1]?.term ?? term) > term; i -= 1)
-            committed[i - 1] = { entry: log.at(i)!, term, by: node };
-          if (index <= committed.length) for (const leader of elections) if (leader.term > term) judge(index, leader);
+  monitor: (cluster, fail) =>
+    withLogs(cluster, (logs) => {
+      /** By index - 1. */
+      const committed: ({ entry: Fact; term: number; by: NodeId } | undefined)[] = [];
+      const elections: { node: NodeId; term: number; log: Log }[] = [];
+      const judge = (index: number, leader: { node: NodeId; term: number; log: Log }): void => {
+        const { log } = leader;
+        // Entries inside a snapshot cannot be compared, except the last one.
+        const at = Math.max(index, log.first - 1);
+        const commitment = committed[at - 1];
+        if (commitment === undefined || (commitment.term >= leader.term && at > index)) return;
+        const { entry, term, by } = commitment;
+        const held = log.at(at);
+        if (held?.term === entry.term && (held.request === undefined || held.request === entry.request)) return;
+        const has = held === undefined ? `ended at ${log.lastIndex}` : `held ${name(held)} there`;
+        fail(
+          `${by} committed entry ${at}, ${name(entry)}, in term ${term}; ${leader.node}, elected in term ${leader.term}, ${has}.`,
+          "missing-at-later-leader",
+          { by, index: at, entry: name(entry), term, leader: leader.node, leaderTerm: leader.term, has },
+        );
+      };
+      return {
+        facts: {
+          committed({ index, term }: { index: number; term: number }, { node }: FactSource) {
+            const log = logs.of(node);
+            const last = Math.min(index, log.lastIndex);
+            for (let i = committed.length + 1; i <= last; i += 1) {
+              const entry = i < log.first ? undefined : log.at(i);
+              committed.push(entry === undefined ? undefined : { entry, term, by: node });
+            }
+            // This leader has an older term, so the entries were already committed in that term.
+            for (let i = last; i >= log.first && (committed[i - 1]?.term ?? term) > term; i -= 1)
+              committed[i - 1] = { entry: log.at(i)!, term, by: node };
+            if (index <= committed.length) for (const leader of elections) if (leader.term > term) judge(index, leader);
+          },
+          leader({ term }: { term: number }, { node }: FactSource) {
+            const leader = { node, term, log: logs.of(node).copy() };
+            elections.push(leader);
+            let last = committed.length;
+            while (last > 0 && (committed[last - 1]?.term ?? term) >= term) last -= 1;
+            if (last > 0) judge(last, leader);
+          },
         },
-        leader({ term }: { term: number }, { node }: FactSource) {
-          const leader = { node, term, log: logs.of(node).copy() };
-          elections.push(leader);
-          let last = committed.length;
-          while (last > 0 && (committed[last - 1]?.term ?? term) >= term) last -= 1;
-          if (last > 0) judge(last, leader);
-        },
-      },
-    };
-  },
+      };
+    }),
 };
 
 export const stateMachineSafety: Invariant = {

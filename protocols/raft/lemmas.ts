@@ -8,7 +8,7 @@ import { electorates } from "./configuration.ts";
 import { lemmasOfChanges } from "./lemmas-of-changes.ts";
 import { lemmasOfReads } from "./lemmas-of-reads.ts";
 import { lemmasOfReplication } from "./lemmas-of-replication.ts";
-import { type Fact, type Installed, Logs, name, type Recovered } from "./logs-of-facts.ts";
+import { type Fact, type Installed, Logs, name, type Recovered, withLogs } from "./logs-of-facts.ts";
 import { withMembers } from "./members-of-facts.ts";
 import type { AppendEntries, InstallSnapshot, RequestVote, RequestVoteResponse } from "./messages.ts";
 
@@ -46,38 +46,37 @@ export const upToDateCandidates: Invariant = {
   name: "votes for up-to-date logs",
   lemma: true,
   states: "A server votes only for a candidate whose log is at least as up-to-date as its own (§5.4.1).",
-  monitor(_cluster, fail) {
-    const logs = new Logs();
-    const requests = new Map<NodeId, RequestVote>();
-    return {
-      ...logs.follow(),
-      messages: {
-        RequestVote(request: RequestVote, { from: node }: Sending) {
-          requests.set(node, request);
-          const { lastLogIndex, lastLogTerm } = request;
-          const { lastIndex, lastTerm } = logs.of(node);
-          if (lastLogTerm > lastTerm || (lastLogTerm === lastTerm && lastLogIndex > lastIndex))
+  monitor: (cluster, fail) =>
+    withLogs(cluster, (logs) => {
+      const requests = new Map<NodeId, RequestVote>();
+      return {
+        messages: {
+          RequestVote(request: RequestVote, { from: node }: Sending) {
+            requests.set(node, request);
+            const { lastLogIndex, lastLogTerm } = request;
+            const { lastIndex, lastTerm } = logs.of(node);
+            if (lastLogTerm > lastTerm || (lastLogTerm === lastTerm && lastLogIndex > lastIndex))
+              fail(
+                `${node} asked for votes with entry ${lastLogIndex} of term ${lastLogTerm}, but its log ends with entry ${lastIndex} of term ${lastTerm}.`,
+                "overstated-log",
+                { node, lastIndex, lastTerm, lastLogIndex, lastLogTerm },
+              );
+          },
+          RequestVoteResponse({ term, granted }: RequestVoteResponse, { from: node, to: candidate }: Sending) {
+            const request = requests.get(candidate);
+            if (!granted || request?.term !== term) return;
+            const { lastLogIndex, lastLogTerm } = request;
+            const { lastIndex, lastTerm } = logs.of(node);
+            if (lastLogTerm > lastTerm || (lastLogTerm === lastTerm && lastLogIndex >= lastIndex)) return;
             fail(
-              `${node} asked for votes with entry ${lastLogIndex} of term ${lastLogTerm}, but its log ends with entry ${lastIndex} of term ${lastTerm}.`,
-              "overstated-log",
-              { node, lastIndex, lastTerm, lastLogIndex, lastLogTerm },
+              `${node}, whose log ends with entry ${lastIndex} of term ${lastTerm}, voted in term ${term} for ${candidate}, whose log ends with entry ${lastLogIndex} of term ${lastLogTerm}.`,
+              "outdated-candidate",
+              { node, candidate, term, lastIndex, lastTerm, lastLogIndex, lastLogTerm },
             );
+          },
         },
-        RequestVoteResponse({ term, granted }: RequestVoteResponse, { from: node, to: candidate }: Sending) {
-          const request = requests.get(candidate);
-          if (!granted || request?.term !== term) return;
-          const { lastLogIndex, lastLogTerm } = request;
-          const { lastIndex, lastTerm } = logs.of(node);
-          if (lastLogTerm > lastTerm || (lastLogTerm === lastTerm && lastLogIndex >= lastIndex)) return;
-          fail(
-            `${node}, whose log ends with entry ${lastIndex} of term ${lastTerm}, voted in term ${term} for ${candidate}, whose log ends with entry ${lastLogIndex} of term ${lastLogTerm}.`,
-            "outdated-candidate",
-            { node, candidate, term, lastIndex, lastTerm, lastLogIndex, lastLogTerm },
-          );
-        },
-      },
-    };
-  },
+      };
+    }),
 };
 
 export const electedByMajority: Invariant = {

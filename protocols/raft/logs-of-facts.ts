@@ -1,6 +1,7 @@
 /** The servers' logs, as invariants know them from facts. */
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
+import { sharedAmongMonitors } from "./shared-monitor.ts";
 
 /** An entry in a fact. */
 export interface Fact {
@@ -116,6 +117,9 @@ export class Logs {
     } satisfies Monitor;
   }
 }
+
+/** A monitor that knows the logs of the servers that are up. */
+export const withLogs = sharedAmongMonitors(() => new Logs());
 
 export function name(entry: Fact | undefined): string {
   if (entry === undefined) return "nothing";

@@ -1,9 +1,10 @@
 /** The members of the cluster as each server knows them, as invariants learn them from facts. */
 
-import type { ClusterView, FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
+import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { type Configuration, electorates, parseMembers } from "./configuration.ts";
 import { type Fact, Logs, type Recovered } from "./logs-of-facts.ts";
 import { majority } from "./quorum.ts";
+import { sharedAmongMonitors } from "./shared-monitor.ts";
 
 /** The logs with the configuration that each server uses: the latest in its log, committed or not (§6). */
 export class Members {
@@ -54,12 +55,12 @@ export class Members {
     return undefined;
   }
 
-  follow() {
+  follow(): Monitor {
     const { facts } = this.logs.follow();
     const look = ({ request }: Fact): void => {
       this.changed ||= parseMembers(request) !== undefined;
     };
-    return {
+    const own = {
       ...facts,
       // A crash may fall between an entry and the fact "configured", so the entries themselves count.
       appended: (entry: Fact, source: FactSource): void => {
@@ -78,31 +79,9 @@ export class Members {
         if (configuration !== undefined && index > (this.applied.at(-1)?.index ?? 0)) this.applied.push({ index, configuration });
       },
     };
+    return { facts: own };
   }
 }
 
-const ofRun = new WeakMap<ClusterView, Members>();
-
-/**
- * A monitor that knows members and logs. All monitors of a run share them, as following every entry of every log is most of their work. The first
- * monitor does that, so they are up to date whenever any monitor hears a fact.
- */
-export function withMembers(cluster: ClusterView, create: (members: Members) => Monitor): Monitor {
-  const known = ofRun.get(cluster);
-  if (known !== undefined) return create(known);
-  const members = new Members(cluster.nodes);
-  ofRun.set(cluster, members);
-  const monitor = create(members);
-  const facts = { ...monitor.facts };
-  for (const [name, follow] of Object.entries(members.follow())) {
-    const own = facts[name];
-    facts[name] =
-      own === undefined
-        ? follow
-        : (data, source) => {
-            follow(data, source);
-            own(data, source);
-          };
-  }
-  return { ...monitor, facts };
-}
+/** A monitor that knows members and logs. */
+export const withMembers = sharedAmongMonitors((cluster) => new Members(cluster.nodes));

@@ -16,7 +16,6 @@ import type {
   Node,
   NodeId,
   Selector,
-  Sending,
 } from "../../harness/protocol.ts";
 import { InnerContext } from "./inner-context.ts";
 
@@ -169,14 +168,26 @@ export function selectorOf(part: string, selector: Selector): Selector {
   };
 }
 
-type Hears<Source> = (data: never, source: Source) => void;
+type Hook<Source> = (data: never, source: Source) => unknown;
 
 /** Goals and answers to clients are not passed on, as they may be another component's. */
 function listeningTo(part: string, { goals: _goals, onReturn: _onReturn, ...monitor }: Monitor): Monitor {
-  const facts = Object.entries<Hears<FactSource>>(monitor.facts ?? {}).map(([name, hear]) => [`${part}/${name}`, hear] as const);
-  const messages = Object.entries<Hears<Sending>>(monitor.messages ?? {}).map(([type, hear]) => {
-    const unwrap = ({ content }: WrappedMessage, sending: Sending): void => hear(content as never, sending);
-    return [`${part}/${type}`, unwrap] as const;
-  });
-  return { ...monitor, facts: Object.fromEntries(facts), messages: Object.fromEntries(messages) };
+  const facts = Object.entries<Hook<FactSource>>(monitor.facts ?? {}).map(([name, hook]) => [`${part}/${name}`, hook] as const);
+  const { messages = {}, receives = {} } = monitor;
+  return {
+    ...monitor,
+    facts: Object.fromEntries(facts),
+    messages: unwrapFor(part, messages),
+    receives: unwrapFor(part, receives),
+  };
+}
+
+/** Hooks for the wrapped messages of a component, which pass their content on. */
+function unwrapFor<Source>(part: string, hooks: Readonly<Record<string, Hook<Source>>>): Record<string, Hook<Source>> {
+  return Object.fromEntries(
+    Object.entries(hooks).map(([type, hook]) => [
+      `${part}/${type}`,
+      ({ content }: WrappedMessage, source: Source) => hook(content as never, source),
+    ]),
+  );
 }

@@ -7,9 +7,6 @@ import type { AppendEntries, AppendEntriesResponse, Entry } from "./messages.ts"
 import type { Progress } from "./quorum.ts";
 import { reachedBy } from "./quorum.ts";
 
-/** The maximum number of entries in one AppendEntries. */
-const batch = 64;
-
 export abstract class Replication<State, Op> extends Election<State, Op> {
   // Volatile state on leaders.
   /** The servers to which the leader sends entries. */
@@ -257,7 +254,7 @@ export abstract class Replication<State, Op> extends Election<State, Op> {
   protected abstract sendSnapshot(follower: Progress): void;
 
   protected mostEntries(): number {
-    return batch;
+    return this.settings.batch;
   }
 
   private appendEntriesFrom(next: number): AppendEntries {

@@ -46,7 +46,15 @@ export const raftOptions = {
   },
 } as const satisfies Readonly<Record<string, OptionSpec>>;
 
+/** An option of Raft itself. Protocols that are built on it keep the default. */
+export const batchOption = {
+  default: 64,
+  vary: [2],
+  doc: "The maximum number of entries in one AppendEntries; at least one is sent.",
+} as const satisfies OptionSpec;
+
 export interface Settings {
+  readonly batch: number;
   readonly heartbeat: Ms;
   readonly electionTimeout: { readonly min: Ms; readonly max: Ms };
   readonly preVote: boolean;
@@ -65,6 +73,7 @@ export function settingsOf(options: Options): Settings {
   const electionTimeout = options["election-timeout"] as { min: Ms; max: Ms };
   const leases = set("reads") === "lease";
   return {
+    batch: Math.max(1, Math.floor(Number(options["batch"] ?? batchOption.default))),
     heartbeat: options["heartbeat"] as Ms,
     electionTimeout,
     preVote: set("pre-vote") === true,

@@ -14,6 +14,7 @@ export class Story {
   readonly violations: string[] = [];
   private readonly monitor: Monitor;
   private atMs = 0;
+  private resumedAtMs = 0;
 
   constructor(invariant: Invariant, cluster: Partial<ClusterView>) {
     this.monitor = invariant.monitor({ nodes: [], spares: [], role: () => "server", ...cluster }, (sentence) =>
@@ -31,6 +32,30 @@ export class Story {
   }
   send(from: string, to: string, message: { readonly type: string; readonly [field: string]: unknown }): this {
     this.monitor.messages?.[message.type]?.(message as never, { from, to, atMs: this.atMs });
+    return this;
+  }
+  /** `handler`: what the receiver does about the message. */
+  receive(
+    from: string,
+    to: string,
+    message: { readonly type: string; readonly [field: string]: unknown },
+    handler: (story: this) => void = () => {},
+  ): this {
+    const { atMs } = this;
+    const check = this.monitor.receives?.[message.type]?.(message as never, {
+      from,
+      to,
+      atMs,
+      elapsedMs: atMs,
+      punctualMs: atMs - this.resumedAtMs,
+    });
+    handler(this);
+    if (typeof check === "function") check();
+    return this;
+  }
+  /** All nodes were paused until now. */
+  resume(): this {
+    this.resumedAtMs = this.atMs;
     return this;
   }
   /** `invokedAtMs`: when the client asked; default: now. */

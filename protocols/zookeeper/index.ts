@@ -6,6 +6,7 @@ import { guarantees } from "./guarantees.ts";
 import { invariants, leader } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
 import { right } from "./nodes.ts";
+import { quorumsAnswer } from "./quorums.ts";
 
 export const zookeeper: Protocol = {
   name: "zookeeper",
@@ -36,7 +37,7 @@ export const zookeeper: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
   ...nodesOf(right),
-  invariants: [...invariants, ...guarantees, noLostWrite],
+  invariants: [...invariants, ...guarantees, noLostWrite, quorumsAnswer],
   selectors: { leader, holder },
   goals: [
     "joined a running ensemble",

@@ -1,0 +1,45 @@
+/** Lets the monitors of a run share what they learn, as following every entry and every message is most of their work. */
+
+import type { ClusterView, Monitor } from "../../harness/protocol.ts";
+
+type Hooks<Source> = Readonly<Record<string, (data: never, source: Source) => unknown>>;
+
+/** Both sets of hooks, those of `first` first. Checks that they return for afterwards are kept. */
+function chain<Source>(first: Hooks<Source> = {}, second: Hooks<Source> = {}): Hooks<Source> {
+  const hooks = { ...first, ...second };
+  for (const [name, before] of Object.entries(first)) {
+    const after = second[name];
+    if (after === undefined) continue;
+    hooks[name] = (data, source) => {
+      const one = before(data, source);
+      const other = after(data, source);
+      if (typeof one !== "function") return other;
+      return typeof other === "function" ? () => [one(), other()] : one;
+    };
+  }
+  return hooks;
+}
+
+/**
+ * Returns a function that creates monitors with one shared value for each run. The first monitor keeps it up to date, by the `facts`, `receives`
+ * and `onCrash` of its `follow()`, so it is current whenever any monitor is called.
+ */
+export function sharedAmongMonitors<Shared extends { follow(): Monitor }>(createShared: (cluster: ClusterView) => Shared) {
+  const ofRun = new WeakMap<ClusterView, Shared>();
+  return (cluster: ClusterView, create: (shared: Shared) => Monitor): Monitor => {
+    const known = ofRun.get(cluster);
+    if (known !== undefined) return create(known);
+    const shared = createShared(cluster);
+    ofRun.set(cluster, shared);
+    const [first, own] = [shared.follow(), create(shared)];
+    return {
+      ...own,
+      facts: chain(first.facts, own.facts),
+      receives: chain(first.receives, own.receives),
+      onCrash(node) {
+        first.onCrash?.(node);
+        own.onCrash?.(node);
+      },
+    };
+  };
+}
