@@ -179,7 +179,7 @@ export abstract class Election<State, Op> extends Server<State, Op> {
    * Raises the term only if a majority would vote for this server, so a server that was cut off does not disturb the cluster when
    * it returns.
    */
-  private startPreVote(): void {
+  protected startPreVote(): void {
     this.leader = undefined;
     this.resetElectionTimer();
     this.preVotes = new Set();

@@ -173,12 +173,17 @@ export abstract class Replication<State, Op> extends Election<State, Op> {
 
   /** If a majority holds an entry of this term, that entry and all before it are committed. */
   protected advanceCommit(): void {
-    this.own.match = this.log.lastIndex;
-    const index = this.reached((server) => server.match);
+    const index = this.storedByQuorum();
     if (index <= this.commitIndex || !this.mayCommit(index)) return;
     this.commitIndex = index;
     this.ctx.fact("committed", { index, term: this.currentTerm });
     this.applyCommitted();
+  }
+
+  /** The leader's own copy counts only where it is a member (§6). */
+  protected storedByQuorum(): number {
+    this.own.match = this.log.lastIndex;
+    return this.reached((server) => server.match);
   }
 
   /** §5.4.2: an entry of an older term may be on a majority and still be overwritten by a later leader. */

@@ -142,6 +142,32 @@ class TransferNeverGivenUp extends Wrong {
   }
 }
 
+/** As in etcd, the first answer of a server stands until the tally is reset, and a majority of refusals resets it. */
+class RefusalsOutliveTheElection extends Wrong {
+  private readonly refused = new Set<NodeId>();
+
+  protected override startElection(transfer = false): void {
+    this.refused.clear();
+    super.startElection(transfer);
+  }
+  protected override onRequestVoteResponse(from: NodeId, response: RequestVoteResponse): void {
+    if (response.term === this.currentTerm && !response.granted) this.refused.add(from);
+    if (this.refused.size >= this.quorum(this.configurations.latest.servers.length)) this.refused.clear();
+    super.onRequestVoteResponse(from, response);
+  }
+  protected override onPreVoteResponse(from: NodeId, response: PreVoteResponse): void {
+    if (this.role !== "candidate" || !this.refused.has(from)) super.onPreVoteResponse(from, response);
+  }
+}
+
+class PreVoteDeletesTheVote extends Wrong {
+  protected override startPreVote(): void {
+    this.votedFor = null;
+    this.persistBallot();
+    super.startPreVote();
+  }
+}
+
 export const electionMutants: readonly Mutant[] = [
   wrong(
     "vote-not-persisted",
@@ -242,5 +268,17 @@ export const electionMutants: readonly Mutant[] = [
     "A transfer of leadership has no time limit, so a leader whose successor does not take over goes on leading without accepting writes (openraft issue 1747, hashicorp/raft pull request 493).",
     TransferNeverGivenUp,
     handsOver,
+  ),
+  wrong(
+    "refusals-outlive-the-election",
+    undefined,
+    "A candidate keeps the refusals of its last election when it starts a pre-vote, so after a split vote a bare majority never elects a leader (etcd pull request 8346).",
+    RefusalsOutliveTheElection,
+  ),
+  wrong(
+    "pre-vote-deletes-the-vote",
+    undefined,
+    "A server deletes its vote when it starts a pre-vote, although its term stays the same, so it can vote twice in that term (canonical/raft issue 196).",
+    PreVoteDeletesTheVote,
   ),
 ];

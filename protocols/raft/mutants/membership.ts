@@ -3,6 +3,7 @@
 import type { Mutant, NodeId, Request } from "../../../harness/protocol.ts";
 import type { Configuration } from "../configuration.ts";
 import type { InstallSnapshot, PreVote, RequestVote } from "../messages.ts";
+import { reachedBy } from "../quorum.ts";
 import { Wrong, wrong } from "./wrong.ts";
 
 class SwitchesInOneStep extends Wrong {
@@ -63,6 +64,25 @@ class NewcomersDoNotVote extends Wrong {
   }
   protected override onPreVote(from: NodeId, request: PreVote): void {
     if (this.mayStand()) super.onPreVote(from, request);
+  }
+}
+
+class InstallsWithoutMembers extends Wrong {
+  protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
+    const { lastApplied } = this;
+    const known = this.configurations.at(lastApplied);
+    super.onInstallSnapshot(from, message);
+    if (this.lastApplied > lastApplied) this.configurations.compact(this.lastApplied, known);
+  }
+}
+
+class RemovedLeaderCountsItself extends Wrong {
+  protected override storedByQuorum(): number {
+    const stored = this.electorates().map((servers) => {
+      const copies = this.followers.filter(({ id }) => servers.includes(id)).map(({ match }) => match);
+      return reachedBy(this.quorum(servers.length), [this.log.lastIndex, ...copies]);
+    });
+    return Math.min(...stored);
   }
 }
 
@@ -129,6 +149,20 @@ export const membershipMutants: readonly Mutant[] = [
     undefined,
     "A server that does not know yet that it is a member answers no candidate, so no leader is elected if its vote is needed (raft-rs issue 57).",
     NewcomersDoNotVote,
+    members,
+  ),
+  wrong(
+    "installs-without-members",
+    undefined,
+    "A follower installs a snapshot but ignores the members in it, so it counts majorities among former members (cubefs pull request 4039).",
+    InstallsWithoutMembers,
+    members,
+  ),
+  wrong(
+    "removed-leader-counts-itself",
+    undefined,
+    "A leader counts its own copy even among members that it does not belong to, so it commits entries that a majority of them lacks (RedisLabs/raft pull request 13).",
+    RemovedLeaderCountsItself,
     members,
   ),
 ];

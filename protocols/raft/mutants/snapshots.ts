@@ -1,8 +1,9 @@
 /** Mutants of snapshots. */
 
-import type { Mutant } from "../../../harness/protocol.ts";
+import type { Mutant, NodeId } from "../../../harness/protocol.ts";
 import type { Configuration } from "../configuration.ts";
-import type { Entry, SavedState, Snapshot } from "../messages.ts";
+import type { AppendEntriesResponse, Entry, InstallSnapshot, SavedState, Snapshot } from "../messages.ts";
+import type { Progress } from "../quorum.ts";
 import type { Saved } from "../snapshots.ts";
 import { Wrong, wrong } from "./wrong.ts";
 
@@ -69,6 +70,51 @@ class ConflictSurvivesSnapshot extends Wrong {
   }
 }
 
+/** Snapshots have no response of their own here, so the one that the leader would ignore is not sent. */
+class SnapshotRefusalUnheard extends Wrong {
+  protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
+    if (!this.isOutdated(message.term)) super.onInstallSnapshot(from, message);
+  }
+}
+
+class SnapshotSentOnce extends Wrong {
+  /** The index of the snapshot that a follower has not acknowledged yet. */
+  private readonly awaited = new Map<Progress, number>();
+
+  protected override sendSnapshot(follower: Progress): void {
+    if (this.awaited.has(follower)) {
+      // As in etcd, a heartbeat compares no logs.
+      const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: null, leaderCommit: 0 };
+      this.ctx.send(follower.id, { type: "AppendEntries", term: this.currentTerm, ...nothing, round: this.roundUnderWay() });
+      return;
+    }
+    this.awaited.set(follower, this.log.base.index);
+    super.sendSnapshot(follower);
+  }
+  protected override onAccepted(follower: Progress, response: AppendEntriesResponse): void {
+    if (response.index < (this.awaited.get(follower) ?? 0)) return;
+    this.awaited.delete(follower);
+    super.onAccepted(follower, response);
+  }
+}
+
+class FirstEntriesAppendedAgain extends Wrong {
+  protected override store(prevLogIndex: number, entries: readonly Entry[]): void {
+    const { base, lastIndex } = this.log;
+    if (prevLogIndex > 0 || base.index === 0) super.store(prevLogIndex, entries);
+    else this.append(entries.map((entry) => ({ ...entry, index: lastIndex + entry.index })));
+  }
+}
+
+class LongerLogRefusesSnapshot extends Wrong {
+  protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
+    const { term, snapshot, round } = message;
+    const index = snapshot.lastIncludedIndex;
+    if (this.isOld(snapshot) || index >= this.log.lastIndex) super.onInstallSnapshot(from, message);
+    else if (this.obeys(from, term, index)) this.answer(from, false, index, this.commitIndex, round);
+  }
+}
+
 export const snapshotMutants: readonly Mutant[] = [
   wrong(
     "sessions-not-in-snapshot",
@@ -120,6 +166,34 @@ export const snapshotMutants: readonly Mutant[] = [
     undefined,
     "A follower installs a snapshot but keeps a log that conflicts with it, so it rejects the entries after the snapshot and is sent the snapshot again and again (hashicorp/raft issue 697).",
     ConflictSurvivesSnapshot,
+    snapshots,
+  ),
+  wrong(
+    "snapshot-refusal-unheard",
+    undefined,
+    "A leader does not learn the higher term of a follower that refuses its snapshot, so with pre-vote or sticky leaders that follower never catches up (cubefs pull request 4039).",
+    SnapshotRefusalUnheard,
+    snapshots,
+  ),
+  wrong(
+    "snapshot-sent-once",
+    undefined,
+    "A leader sends only heartbeats until its snapshot is acknowledged, so a follower that crashes while receiving it gets nothing more from that leader (dgraph pull request 2707).",
+    SnapshotSentOnce,
+    snapshots,
+  ),
+  wrong(
+    "first-entries-appended-again",
+    undefined,
+    "A follower that has taken a snapshot appends the entries of a late AppendEntries with prevLogIndex 0 to the end of its log, so the logs diverge (RedisLabs/raft issue 49, first bug).",
+    FirstEntriesAppendedAgain,
+    snapshots,
+  ),
+  wrong(
+    "longer-log-refuses-snapshot",
+    undefined,
+    "A follower refuses a snapshot that ends before its own log does, even if that log conflicts with it, so it stays behind until the leader takes a longer one (RedisLabs/raft issue 49, second bug).",
+    LongerLogRefusesSnapshot,
     snapshots,
   ),
 ];

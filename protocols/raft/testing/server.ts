@@ -1,6 +1,6 @@
 /** One server of five in a state that a test describes, with its fake ctx. */
 
-import type { NodeId, Options, Request } from "../../../harness/protocol.ts";
+import type { Mutant, NodeId, Options, Request } from "../../../harness/protocol.ts";
 import { type KeyValueOp, keyValue, type Store } from "../key-value.ts";
 import type { AppendEntries, Entry } from "../messages.ts";
 import { Raft } from "../raft.ts";
@@ -18,6 +18,8 @@ export interface Described {
   readonly spares?: number;
   /** Beside the two that every Raft has. */
   readonly options?: Options;
+  /** Runs in the place of the correct server. */
+  readonly mutant?: Mutant;
 }
 
 export interface Server {
@@ -56,7 +58,8 @@ function boot(disk: FakeDisk, described: Described): Server {
   const peers = Array.from({ length: servers - 1 }, (_, i) => `n${i + 2}`);
   const ctx = new FakeContext("n1", peers, disk);
   ctx.spares = Array.from({ length: spares }, (_, i) => `n${servers + i + 1}`);
-  const node = new Raft(ctx, { ...options, ...described.options }, keyValue);
+  const all = { ...options, ...described.options };
+  const node = (described.mutant?.create(ctx, all) as Server["node"] | undefined) ?? new Raft(ctx, all, keyValue);
   node.onStart();
   return { ctx, node, described };
 }
