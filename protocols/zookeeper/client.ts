@@ -93,7 +93,7 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
 
   private *closeBarrier(hold: number): Recipe<Outcome> {
     try {
-      if (!(yield* barrier.close(() => this.handle.session))) return ok(false);
+      if (!(yield* this.tryToClose())) return ok(false);
       yield { wait: "time", ms: hold };
       yield* barrier.open();
       return ok(true);
@@ -101,6 +101,10 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
       if (!isError(error, "SessionExpired")) throw error;
       return { kind: "info", reason: "the session expired, and the barrier opened with it" };
     }
+  }
+
+  protected tryToClose(): Recipe<boolean> {
+    return barrier.close(() => this.handle.session);
   }
 
   // ---- Running the program --------------------------------------------------------------------------------------

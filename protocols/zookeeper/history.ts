@@ -22,7 +22,7 @@ export function recoverable(found: readonly (Entry | Torn)[]): readonly Entry[] 
 
 export class History {
   private readonly disk: Disk;
-  private entries: Entry[] = [];
+  protected entries: Entry[] = [];
 
   constructor(disk: Disk) {
     this.disk = disk;
@@ -79,7 +79,7 @@ export class History {
     this.entries.length = length;
   }
 
-  private get file(): Log<Entry> {
+  protected get file(): Log<Entry> {
     return this.disk.log<Entry>(FILE);
   }
 }

@@ -2,17 +2,20 @@
 
 import type { ClientContext, Mutant, NodeId, Options } from "../../harness/protocol.ts";
 import { mutantOf } from "../locking/index.ts";
+import { barrierPath } from "./barrier.ts";
 import { Client } from "./client.ts";
 import type { FromClient, Watch, WatchedEvent } from "./client-messages.ts";
 import type { Learner } from "./discovery.ts";
 import { Handle } from "./handle.ts";
+import { History } from "./history.ts";
 import { directory, type Held, Lock } from "./lock.ts";
 import type { Diff, Entry, Message, NewLeader, Revalidate } from "./messages.ts";
 import { right } from "./nodes.ts";
-import { call, getChildren, getData, isError, type Recipe, untilAnswered } from "./recipe.ts";
+import { compareRecency } from "./peer.ts";
+import { call, create, getChildren, getData, isError, type Recipe, untilAnswered } from "./recipe.ts";
 import { type Connection, Server } from "./server.ts";
 import type { Path, SessionId, Tree, Txn } from "./tree.ts";
-import { noZxid, type Zxid } from "./zxid.ts";
+import { epochOf, noZxid, type Zxid } from "./zxid.ts";
 
 class KeepsItsTail extends Server {
   protected override sendTrunc(): void {}
@@ -171,7 +174,8 @@ class LogsProposalsOfTheOldLeader extends Server {
   }
 }
 
-class GivesItsSessionUp extends Client {
+/** For mutants in which a client can outlive the session of its znode without hearing of it. */
+class QueuesAgain extends Client {
   protected override readonly lock = new (class extends Lock {
     /** Queues again when the old znode has just been deleted. */
     override *acquire(owner: string): Recipe<Held> {
@@ -184,7 +188,9 @@ class GivesItsSessionUp extends Client {
       return (yield* untilAnswered(() => getData(path)))?.czxid ?? noZxid;
     }
   })();
+}
 
+class GivesItsSessionUp extends QueuesAgain {
   protected override newHandle(ctx: ClientContext<FromClient>, options: Options): Handle {
     return new (class extends Handle {
       protected override sessionToResume(): SessionId | null {
@@ -246,6 +252,78 @@ class WaitsForTheDeleted extends Client {
       yield { wait: "event", path: before };
     }
   })();
+}
+
+class ReplacesSessions extends Server {
+  override onMessage(from: NodeId, message: Message | FromClient): void {
+    super.onMessage(from, message.type === "connect" ? { ...message, session: null } : message);
+  }
+}
+
+class DisownsItsBarrier extends Client {
+  protected override *tryToClose(): Recipe<boolean> {
+    try {
+      yield* untilAnswered(() => create(barrierPath, null, { ephemeral: true }));
+      return true;
+    } catch (error) {
+      if (!isError(error, "NodeExists")) throw error;
+      return false;
+    }
+  }
+}
+
+class JoinsOnlyEqualVotes extends Server {
+  protected override joinEnsemble(leader: NodeId): void {
+    const said = this.heard.get(leader);
+    if (said?.state !== "LEADING") return;
+    const members = [...this.heard.values()].filter(({ state, vote }) => state !== "LOOKING" && vote.leader === leader);
+    const equal = members.filter(({ round, vote }) => round === said.round && compareRecency(vote, said.vote) === 0);
+    if (!this.isQuorum(equal.length)) return;
+    // As in ZooKeeper, a server that joins takes over the ensemble's round.
+    this.round = said.round;
+    super.joinEnsemble(leader);
+  }
+}
+
+class RefusesHistoryAheadOfEpoch extends Server {
+  protected override recover(): void {
+    super.recover();
+    if (epochOf(this.history.lastZxid) > this.currentEpoch) throw new Error("the current epoch is older than the last zxid");
+  }
+}
+
+class HistoryInTwoSteps extends History {
+  remember(entries: readonly Entry[]): void {
+    this.entries.push(...entries);
+  }
+  write(entries: readonly Entry[]): void {
+    for (const entry of entries) this.file.append(entry);
+  }
+  override truncate(length: number): void {
+    // The file may be shorter than the copy in memory.
+    const kept = this.entries.slice(0, length);
+    super.truncate(Math.min(length, this.file.length));
+    this.entries = kept;
+  }
+}
+
+class InterruptedSyncStaysInMemory extends Server {
+  protected override readonly history: HistoryInTwoSteps = new HistoryInTwoSteps(this.ctx.disk);
+  private unwritten: readonly Entry[] = [];
+
+  protected override follow(leader: NodeId): void {
+    this.unwritten = [];
+    super.follow(leader);
+  }
+  protected override onDiff({ entries }: Diff): void {
+    this.history.remember(entries);
+    this.unwritten = entries;
+  }
+  protected override onNewLeader(leader: NodeId, message: NewLeader): void {
+    this.history.write(this.unwritten);
+    this.ctx.disk.sync();
+    super.onNewLeader(leader, message);
+  }
 }
 
 const withParts = mutantOf(right);
@@ -415,5 +493,30 @@ export const mutants: readonly Mutant[] = [
     "lock-waits-for-the-deleted",
     { client: WaitsForTheDeleted },
     "The lock recipe waits for the znode before its own even if that was deleted before the watch was set, so no event ever comes (Helix pull request 44).",
+  ),
+  withParts(
+    "session-replaced-silently",
+    { server: ReplacesSessions, client: QueuesAgain },
+    "A server gives a client that connects again a new session without calling the old one expired, so the client relies on a lock whose znode ends with the old session (ClickHouse issue 116690).",
+  ),
+  withParts(
+    "barrier-disowns-its-znode",
+    { client: DisownsItsBarrier },
+    "After a ConnectionLoss the barrier recipe creates its znode again and takes NodeExists for a failure, so its own znode keeps the barrier closed for as long as the session lives (CURATOR-330, for the double barrier).",
+  ),
+  withParts(
+    "joins-only-equal-votes",
+    { server: JoinsOnlyEqualVotes },
+    "A server joins a running ensemble only if a quorum agrees on the round, epoch and zxid of its vote too, so it stays out while a follower has elected the same leader in another round (ZOOKEEPER-1732, ZOOKEEPER-1818).",
+  ),
+  withParts(
+    "refuses-history-ahead-of-epoch",
+    { server: RefusesHistoryAheadOfEpoch },
+    "A server refuses to start if its history is of a later epoch than its currentEpoch, so a crash between storing the two keeps it down for good (ZOOKEEPER-2354).",
+  ),
+  withParts(
+    "interrupted-sync-stays-in-memory",
+    { server: InterruptedSyncStaysInMemory },
+    "A follower that loses its leader before NEWLEADER keeps what it was sent in memory only, and reports it to the next leader, so a later crash loses transactions that it has acknowledged (ZOOKEEPER-3642, for a snapshot).",
   ),
 ];

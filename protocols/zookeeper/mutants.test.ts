@@ -1,0 +1,136 @@
+import { expect, it } from "vitest";
+import type { Mutant } from "../../harness/protocol.ts";
+import { FakeContext, FakeDisk } from "../locking/testing/fake-context.ts";
+import type { Call } from "./client-messages.ts";
+import { zookeeper } from "./index.ts";
+import { mutants } from "./mutants.ts";
+import type { Server } from "./server.ts";
+import { zxidOf } from "./zxid.ts";
+
+type Variant = Pick<Mutant, "create" | "createClient">;
+
+/** The decision that a mutant gets wrong: a story, and what comes of it with the right nodes and with the wrong ones. */
+interface Difference {
+  readonly mutant: string;
+  story(variant: Variant): unknown;
+  readonly right: unknown;
+  readonly wrong: unknown;
+}
+
+const options = { tick: 100, "init-limit": 1_000, "sync-limit": 500, "session-timeout": 2_000, try: 150 };
+const servers = ["server1", "server2", "server3"];
+const zxid = zxidOf(1, 1);
+
+function started({ create }: Variant, disk = new FakeDisk()): { ctx: FakeContext; node: Server } {
+  const ctx = new FakeContext("server1", disk, servers);
+  const node = create(ctx, options) as Server;
+  node.onStart();
+  return { ctx, node };
+}
+
+/** Hears that server3 leads since round 2, and that server2 has elected it in `round`. */
+function meetEnsemble(node: Server, round = 2): void {
+  const vote = { leader: "server3", currentEpoch: 0, lastZxid: 0 };
+  node.onMessage("server2", { type: "NOTIFICATION", vote, round, state: "FOLLOWING" });
+  node.onMessage("server3", { type: "NOTIFICATION", vote, round: 2, state: "LEADING" });
+}
+
+/** A follower that has received one transaction, and waits for NEWLEADER. */
+function synchronising(variant: Variant): { ctx: FakeContext; node: Server } {
+  const { ctx, node } = started(variant);
+  meetEnsemble(node);
+  node.onMessage("server3", { type: "LEADERINFO", epoch: 1, attempt: 1 });
+  node.onMessage("server3", {
+    type: "DIFF",
+    entries: [{ index: 1, zxid, txn: { f: "createSession", client: "c1" }, origin: null }],
+  });
+  return { ctx, node };
+}
+
+const differences: readonly Difference[] = [
+  {
+    mutant: "session-replaced-silently",
+    story(variant) {
+      const { ctx, node } = synchronising(variant);
+      node.onMessage("server3", { type: "NEWLEADER", epoch: 1 });
+      node.onMessage("server3", { type: "UPTODATE", committed: zxid });
+      node.onMessage("c1", { type: "connect", attempt: 2, session: zxid, seen: zxid, watches: [] });
+      return ctx.told.at(-1);
+    },
+    right: expect.stringContaining("server3 <- REVALIDATE"),
+    wrong: expect.stringContaining("server3 <- REQUEST 0"),
+  },
+  {
+    mutant: "barrier-disowns-its-znode",
+    story(variant) {
+      const ctx = new FakeContext("c1", new FakeDisk(), servers);
+      const client = variant.createClient!(ctx, options, {}, zookeeper.client);
+      client.onRequest!({ id: "c1#1", client: "c1", serial: 1, op: { f: "close", hold: 300 } });
+      client.onMessage("server1", { type: "connected", attempt: 1_001, connection: 1, session: zxid });
+      client.onMessage("server1", { type: "closed", connection: 1 });
+      // The znode was created before the connection broke.
+      const results: Record<string, object> = { create: { error: "NodeExists" }, sync: {}, getData: { znode: { owner: zxid } } };
+      const calls: Call[] = [];
+      ctx.send = (_to, message) => calls.push(message as Call);
+      client.onMessage("server2", { type: "connected", attempt: 1_002, connection: 2, session: zxid });
+      for (const { cxid, op } of calls)
+        client.onMessage("server2", {
+          type: "answer",
+          connection: 2,
+          cxid,
+          zxid,
+          result: results[op.f],
+          lastEvent: 0,
+          events: [],
+        });
+      return ctx.told.at(-1);
+    },
+    right: "timer next 300ms",
+    wrong: "reply c1#1 false",
+  },
+  {
+    mutant: "joins-only-equal-votes",
+    story(variant) {
+      return [2, 1].map((round) => {
+        const { node } = started(variant);
+        meetEnsemble(node, round);
+        return (node.inspect() as { state: string }).state;
+      });
+    },
+    right: ["FOLLOWING", "FOLLOWING"],
+    wrong: ["FOLLOWING", "LOOKING"],
+  },
+  {
+    mutant: "refuses-history-ahead-of-epoch",
+    story(variant) {
+      const { ctx } = synchronising(variant);
+      try {
+        started(variant, ctx.disk);
+        return "starts";
+      } catch (error) {
+        return (error as Error).message;
+      }
+    },
+    right: "starts",
+    wrong: "the current epoch is older than the last zxid",
+  },
+  {
+    mutant: "interrupted-sync-stays-in-memory",
+    story(variant) {
+      const { ctx, node } = synchronising(variant);
+      node.onDisconnect("server3");
+      meetEnsemble(node);
+      node.onMessage("server3", { type: "LEADERINFO", epoch: 2, attempt: 2 });
+      node.onMessage("server3", { type: "NEWLEADER", epoch: 2 });
+      expect(ctx.told.at(-1)).toBe(`server3 <- ACK ${zxid}`);
+      return started(variant, ctx.disk).node.inspect();
+    },
+    right: expect.objectContaining({ lastZxid: zxid }),
+    wrong: expect.objectContaining({ lastZxid: 0 }),
+  },
+];
+
+it.each(differences)("$mutant differs in one decision", ({ mutant, story, right, wrong }) => {
+  expect(story(zookeeper)).toEqual(right);
+  expect(story(mutants.find(({ name }) => name === mutant)!)).toEqual(wrong);
+});
