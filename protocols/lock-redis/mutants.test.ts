@@ -108,6 +108,39 @@ const differences: readonly Difference[] = [
     right: "c1 <- refused c1#1.1 4",
     wrong: "c1 <- accepted c1#1.1",
   },
+  {
+    mutant: "watchdog-never-restarts",
+    of: "whether it extends the next lease after it has lost one",
+    story(parts) {
+      const client = new Client(parts).asked({ extend: true }).granted().timerRings("extend");
+      client.hears({ type: "not-yours", owner: "c1#1.1" }).hears({ type: "released", owner: "c1#1.1" });
+      client.asked({ extend: true }).granted(2).did();
+      return client
+        .timerRings("extend")
+        .did()
+        .some((line) => line.includes("extend-if-mine"));
+    },
+    right: true,
+    wrong: false,
+  },
+  {
+    mutant: "retry-enters-twice",
+    of: "whether one release frees a lock that was asked for twice",
+    story: (parts) => answer(new RedisServer(parts).set("c1#1.1").set("c1#1.1").delete("c1#1.1").set("c2#1.1")),
+    right: "c2 <- granted c2#1.1 2",
+    wrong: "c2 <- taken c2#1.1",
+  },
+  {
+    mutant: "retry-enters-twice",
+    of: "whether it asks twice, and extends what its release has left",
+    story(parts) {
+      const left = { type: "released", owner: "c1#1.1", stillHeld: true } as const;
+      const did = new Client(parts).asked({}).timerRings().granted().timerRings().hears(left).did();
+      return ["set-nx", "extend-if-mine"].map((type) => did.filter((line) => line.includes(type)).length);
+    },
+    right: [1, 0],
+    wrong: [2, 1],
+  },
 ];
 
 /** The classes that a mutant puts in the place of the right ones. */

@@ -15,7 +15,7 @@ import {
   type Write,
 } from "../locking/index.ts";
 import { RedisClient } from "./client.ts";
-import type { FromRedis } from "./messages.ts";
+import type { FromRedis, ToRedis } from "./messages.ts";
 import { single } from "./nodes.ts";
 import { type Grant, Redis } from "./redis.ts";
 
@@ -135,6 +135,82 @@ class ExtendsWhatItGaveUp extends RedisClient {
   }
 }
 
+class WatchdogNeverRestarts extends RedisClient {
+  private stopped = false;
+  /** The owner whose latest extension has no answer yet. */
+  private unanswered: Owner | undefined;
+
+  protected override sendExtend(current: CurrentOperation): void {
+    if (this.unanswered === current.owner) this.stopped = true;
+    this.unanswered = current.owner;
+    if (!this.stopped) super.sendExtend(current);
+  }
+  protected override extended(current: CurrentOperation, nth: number): void {
+    this.unanswered = undefined;
+    super.extended(current, nth);
+  }
+  protected override lost(current: CurrentOperation): void {
+    if (current.phase === "holding") this.stopped = true;
+    super.lost(current);
+  }
+}
+
+/** Redisson's lock: its owner may enter it again, and must release it as often. */
+class ReentrantRedis extends Redis {
+  private reentries = 0;
+
+  protected override grant(grant: Grant): void {
+    this.reentries = 0;
+    super.grant(grant);
+  }
+  protected override onTaken(from: NodeId, owner: Owner, leaseMs: Ms): void {
+    if (this.held?.owner === owner) {
+      this.reentries += 1;
+      this.tell(this.held);
+    } else super.onTaken(from, owner, leaseMs);
+  }
+  override onMessage(from: NodeId, message: ToRedis): void {
+    if (message.type === "delete-if-mine" && this.held?.owner === message.owner && this.reentries > 0) {
+      this.reentries -= 1;
+      const answer = { type: "released", owner: message.owner, stillHeld: true } as const;
+      this.ctx.send(from, answer);
+    } else super.onMessage(from, message);
+  }
+}
+
+/** Repeats an unanswered request once. Its watchdog runs on if a release leaves the lock held. */
+class RepeatsItsRequest extends RedisClient {
+  private readonly repeated = new Map<Owner, Ms>();
+
+  protected override onSilence(current: CurrentOperation): void {
+    if (this.repeated.has(current.owner)) super.onSilence(current);
+    else {
+      this.repeated.set(current.owner, current.leaseMs);
+      this.sendAcquire(current);
+      this.ctx.setTimer("next", this.tryMs);
+    }
+  }
+  protected override onLockMessage(from: NodeId, message: FromRedis): void {
+    const { owner, type } = message;
+    if (this.repeated.has(owner)) {
+      // Only the first answer to the request is read.
+      if (type === "granted" && (this.current?.owner !== owner || this.current.phase !== "asking")) return;
+      if (type === "not-yours") this.ctx.cancelTimer(`renew ${owner}`);
+      if ("stillHeld" in message) this.renew(owner);
+    }
+    super.onLockMessage(from, message);
+  }
+  override onTimer(name: string): void {
+    if (name.startsWith("renew ")) this.renew(name.slice("renew ".length));
+    else super.onTimer(name);
+  }
+  private renew(owner: Owner): void {
+    const leaseMs = this.repeated.get(owner)!;
+    this.ctx.send(this.redis(), { type: "extend-if-mine", owner, leaseMs, nth: 0 });
+    this.ctx.setTimer(`renew ${owner}`, leaseMs / 3);
+  }
+}
+
 const mutant = mutantOf(single);
 
 export const mutants: readonly Mutant[] = [
@@ -199,5 +275,15 @@ export const mutants: readonly Mutant[] = [
     "token-forgotten",
     { resource: ForgetsItsToken },
     "The resource keeps the newest token in memory only, so after a restart it accepts writes of old holders.",
+  ),
+  mutant(
+    "watchdog-never-restarts",
+    { client: WatchdogNeverRestarts },
+    "After an extension was refused or not answered, the stopped watchdog stays registered, so the client extends no later lease and works on while another one has the lock (redisson issues 2515, 3714).",
+  ),
+  mutant(
+    "retry-enters-twice",
+    { redis: ReentrantRedis, client: RepeatsItsRequest },
+    "A request that is repeated after a time-out enters the reentrant lock twice, so one release does not free it and the watchdog extends it for ever (redisson issues 1966, 4822).",
   ),
 ];
