@@ -1,6 +1,7 @@
 /** Kafka: the partitions of a topic, replicated by leaders and their in-sync replicas. */
 
 import type { Protocol } from "../../harness/protocol.ts";
+import { caughtUp } from "./caught-up.ts";
 import { invariants } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
 import { client, server } from "./nodes.ts";
@@ -28,7 +29,7 @@ export const kafka: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   create: (ctx, options) => server(ctx, options),
   createClient: (ctx, options, _settings, policy) => client(ctx, options, policy),
-  invariants,
+  invariants: [...invariants, caughtUp],
   selectors,
   goals: [
     "second leader elected",

@@ -29,7 +29,8 @@ export class RedisClient<To = never> extends LockClient<ToRedis | To, FromRedis>
     switch (message.type) {
       case "granted":
         if (current.phase === "asking") this.granted(current, message);
-        else this.sendReleaseFor(message.owner);
+        // A holder that released on a duplicate of its grant would go on without the lock.
+        else if (current.phase !== "holding" && current.phase !== "writing") this.sendReleaseFor(message.owner);
         break;
       case "taken":
         if (current.phase === "asking") this.wait(current);

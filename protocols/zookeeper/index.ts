@@ -2,6 +2,7 @@
 
 import type { Protocol } from "../../harness/protocol.ts";
 import { holder, nodesOf, noLostWrite } from "../locking/index.ts";
+import { caughtUp } from "./caught-up.ts";
 import { guarantees } from "./guarantees.ts";
 import { invariants, leader } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
@@ -37,7 +38,7 @@ export const zookeeper: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
   ...nodesOf(right),
-  invariants: [...invariants, ...guarantees, noLostWrite, quorumsAnswer],
+  invariants: [...invariants, ...guarantees, noLostWrite, quorumsAnswer, caughtUp],
   selectors: { leader, holder },
   goals: [
     "joined a running ensemble",

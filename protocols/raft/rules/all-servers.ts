@@ -9,7 +9,7 @@ export const termsAreFollowed: Invariant = {
   name: "terms are followed",
   lemma: true,
   states:
-    "A server adopts the higher term of any message except a pre-vote, and its responses carry its current term (Figure 2, thesis §9.6).",
+    "A server adopts the higher term of any message except a pre-vote, and stops leading. It rejects leaders of lower terms, and its responses carry its current term (Figure 2, thesis §9.6).",
   monitor: (cluster, fail) =>
     withKnowledge(cluster, (known) => {
       known.onHigherTerm = (server, message, from) => {
@@ -24,9 +24,32 @@ export const termsAreFollowed: Invariant = {
               "wrong-term",
               { node, type, term, from, own },
             );
+          else if (type !== "PreVote" && server.followers !== undefined)
+            fail(`${node} still leads after ${type} for the higher term ${term} from ${from}.`, "still-leads", {
+              node,
+              type,
+              term,
+              from,
+            });
         };
       };
-      const respond = ({ type, term }: Message, { from: node }: Sending): void => {
+      let response: Message | undefined;
+      known.onOldLeader = ({ id: node, term: own }, { type, term }, from) => {
+        response = undefined;
+        return () => {
+          if (response?.type !== "AppendEntriesResponse" || response.success)
+            fail(`${node} is in term ${own}, but did not reject ${type} of term ${term} from ${from}.`, "old-leader", {
+              node,
+              type,
+              term,
+              from,
+              own,
+            });
+        };
+      };
+      const respond = (message: Message, { from: node }: Sending): void => {
+        response = message;
+        const { type, term } = message;
         const own = known.of(node).term;
         if (term !== own)
           fail(`${node} sent ${type} with term ${term}, but it is in term ${own}.`, "foreign-term", { node, type, term, own });

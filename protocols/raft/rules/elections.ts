@@ -126,6 +126,51 @@ export const electionsHaveReasons: Invariant = {
     }),
 };
 
+export const majoritiesWin: Invariant = {
+  name: "majorities win",
+  lemma: true,
+  states:
+    "A candidate leads as soon as it has the votes of a majority, and starts its election as soon as it has their pre-votes, unless it has heard from a leader meanwhile (Figure 2, candidates; thesis §9.6).",
+  monitor: (cluster, fail) =>
+    withKnowledge(cluster, (known, members) => {
+      /** By server: its latest request, how many messages of leaders it had received by then, and who has granted it. */
+      const rounds = new Map<
+        NodeId,
+        { readonly request: RequestVote | PreVote; readonly fromLeaders: number; readonly voters: Set<NodeId> }
+      >();
+      const ask = (request: RequestVote | PreVote, { from }: Sending): void => {
+        if (rounds.get(from)?.request !== request)
+          rounds.set(from, { request, fromLeaders: known.of(from).fromLeaders, voters: new Set([from]) });
+      };
+      const count = (type: string, term: number, { from, to: node }: Receiving): unknown => {
+        const [round, server] = [rounds.get(node), known.of(node)];
+        if (round?.request.type !== type || round.request.term !== term) return undefined;
+        if (round.fromLeaders !== server.fromLeaders || server.term !== (type === "PreVote" ? term - 1 : term)) return undefined;
+        round.voters.add(from);
+        if (members.lacking(node, (voter) => round.voters.has(voter)) !== undefined) return undefined;
+        return () => {
+          if (rounds.get(node) === round)
+            fail(
+              `a majority has granted ${node}'s ${type} for term ${term}, but ${node} did not act on it.`,
+              "majority-ignored",
+              { node, type, term },
+            );
+        };
+      };
+      return {
+        facts: { leader: (_: object, { node }: FactSource) => void rounds.delete(node) },
+        messages: { RequestVote: ask, PreVote: ask },
+        receives: {
+          RequestVoteResponse: ({ term, granted }: RequestVoteResponse, receiving: Receiving) =>
+            granted && count("RequestVote", term, receiving),
+          PreVoteResponse: ({ asked, granted }: PreVoteResponse, receiving: Receiving) =>
+            granted && count("PreVote", asked, receiving),
+        },
+        onCrash: (node) => void rounds.delete(node),
+      };
+    }),
+};
+
 export const silenceStartsElections: Invariant = {
   name: "silence starts elections",
   lemma: true,

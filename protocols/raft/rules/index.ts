@@ -7,7 +7,7 @@
 
 import type { Invariant } from "../../../harness/protocol.ts";
 import { appliedInOrder, termsAreFollowed } from "./all-servers.ts";
-import { electionsHaveReasons, silenceStartsElections, votesHaveReasons } from "./elections.ts";
+import { electionsHaveReasons, majoritiesWin, silenceStartsElections, votesHaveReasons } from "./elections.ts";
 import { commitsAreAcknowledged, leadersKeepWorking, oneChangeAtATime, writesAreAppended } from "./leaders.ts";
 
 export const rules: readonly Invariant[] = [
@@ -15,6 +15,7 @@ export const rules: readonly Invariant[] = [
   appliedInOrder,
   votesHaveReasons,
   electionsHaveReasons,
+  majoritiesWin,
   silenceStartsElections,
   commitsAreAcknowledged,
   leadersKeepWorking,

@@ -23,6 +23,8 @@ export class KnownServer {
   now: Ms = 0;
   /** When it last heard from a leader. The start counts too, as it may have heard from one just before. */
   heardLeaderAt: Ms = 0;
+  /** How often it has heard from a leader. */
+  fromLeaders = 0;
   checkedAt: Ms = 0;
 
   constructor(id: NodeId) {
@@ -37,6 +39,8 @@ export class Knowledge {
   readonly settings: Settings;
   /** Called before a server handles a message of a higher term. Returns what to check afterwards. */
   onHigherTerm: ((server: KnownServer, message: Message, from: NodeId) => unknown) | undefined = undefined;
+  /** The same for a message from a leader of a lower term. */
+  onOldLeader: ((server: KnownServer, message: Message, from: NodeId) => unknown) | undefined = undefined;
   /** Checks of what a server must have done by now. */
   readonly deadlines: ((server: KnownServer, punctualMs: Ms) => void)[] = [];
   private readonly servers = new Map<NodeId, KnownServer>();
@@ -75,7 +79,9 @@ export class Knowledge {
     const other = (message: Message, receiving: Receiving): unknown => compareTerms(this.arrive(receiving), message, receiving);
     const fromLeader = (message: Message, receiving: Receiving): unknown => {
       const server = this.arrive(receiving);
-      if (message.term >= server.term) server.heardLeaderAt = server.now;
+      if (message.term < server.term) return this.onOldLeader?.(server, message, receiving.from);
+      server.heardLeaderAt = server.now;
+      server.fromLeaders += 1;
       return compareTerms(server, message, receiving);
     };
     const fromFollower = (response: AppendEntriesResponse, receiving: Receiving): unknown => {

@@ -35,6 +35,20 @@ describe("terms are followed", () => {
     expect(sticky.at(1300).receive("n1", "n2", vote).violations).toHaveLength(1);
   });
 
+  it("demands that a leader steps down for a higher term", () => {
+    const raises = (s: Story): Story => s.fact("n1", "term", { term: 2 });
+    expect(leading(rule).receive("n2", "n1", vote, (s) => raises(s).fact("n1", "stepped-down")).violations).toEqual([]);
+    expect(leading(rule).receive("n2", "n1", vote, raises).violations).toEqual(only("still leads"));
+  });
+
+  it("demands that an old leader is rejected, neither obeyed nor ignored", () => {
+    const hears = (handler: (s: Story) => void): string[] =>
+      adopts(story(rule)).receive("n1", "n2", heartbeat, handler).violations;
+    expect(hears((s) => s.send("n2", "n1", { ...ack, term: 2, success: false }))).toEqual([]);
+    expect(hears((s) => s.send("n2", "n1", { ...ack, term: 2 }))).toEqual(only("did not reject"));
+    expect(hears(() => {})).toEqual(only("did not reject"));
+  });
+
   it("refuses a response with another term than the sender's", () => {
     expect(adopts(story(rule)).send("n2", "n1", ack).violations).toEqual(only("but it is in term 2"));
   });
@@ -99,6 +113,24 @@ describe("elections have reasons", () => {
     const leads = (term: number) =>
       given({ type: "RequestVoteResponse", term, granted: true }).fact("n1", "leader", { term: 2 }).violations;
     expect([leads(2), leads(1)]).toEqual([[], only("only 1 of 3")]);
+  });
+});
+
+describe("majorities win", () => {
+  const asks = (request: typeof vote, term: number): Story =>
+    story("majorities win").fact("n1", "term", { term }).send("n1", "n2", request);
+  const granted = { type: "RequestVoteResponse", term: 2, granted: true };
+  const preGranted = { type: "PreVoteResponse", term: 1, asked: 2, granted: true };
+
+  it("demands the next step after a majority of votes or pre-votes", () => {
+    expect(asks(vote, 2).receive("n2", "n1", granted, (s) => s.fact("n1", "leader", { term: 2 })).violations).toEqual([]);
+    expect(asks(preVote, 1).receive("n2", "n1", preGranted, (s) => s.send("n1", "n2", vote)).violations).toEqual([]);
+    expect(asks(vote, 2).receive("n2", "n1", granted).violations).toEqual(only("did not act"));
+    expect(asks(preVote, 1).receive("n2", "n1", preGranted).violations).toEqual(only("did not act"));
+  });
+
+  it("demands nothing once a leader was heard", () => {
+    expect(asks(preVote, 1).receive("n3", "n1", heartbeat).receive("n2", "n1", preGranted).violations).toEqual([]);
   });
 });
 
