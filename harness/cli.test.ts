@@ -221,7 +221,7 @@ describe("seedquake check", () => {
     const args = ["check", file("many.jsonl", many), "--model", file("slow.mjs", slow).replace(/^/, "./"), "--timeout", "100ms"];
     const { status, out } = await seedquake(...args);
     expect(status).toBe(3);
-    expect(out).toContain("its time was up");
+    expect(out).toContain("it ran out of time");
   });
 
   it("prints one object a file with --json, and nothing else", async () => {

@@ -104,8 +104,7 @@ export function byForm<O extends Operation>(
     get reason() {
       const { says, culprit, order } = work();
       const where = formatOperation(culprit, model);
-      const ends =
-        order === undefined || says.includes(where) ? "" : `; the first answer that nothing explains is that of ${where}`;
+      const ends = order === undefined || says.includes(where) ? "" : `; the first unexplained answer belongs to ${where}`;
       return `${head}${says}${ends}.`;
     },
     get culprit() {
@@ -147,7 +146,7 @@ function contradictedIn(rest: readonly (readonly number[])[], search: Searching)
     const searched = search(among);
     if (searched.verdict === "invalid") return searched.finding();
   }
-  throw new Error("A search called something invalid, and now it does not. This is a bug; please report it.");
+  throw new Error("Two searches disagree on whether the history is invalid. This is a bug; please report it.");
 }
 
 function picked<T>(items: readonly T[], order: Int32Array): readonly T[] {
@@ -196,8 +195,8 @@ function proved<O extends Operation>(core: readonly O[], culprit: O, model: Mode
   const until = core.map((one) => (one.returned <= culprit.returned ? one : pending(one)));
   if (bruteForce(core, model) && bruteForce(until, model)) {
     throw new Error(
-      `The ${countOf(core.length, "operation")} found to contradict each other do not, says brute force: ` +
-        `${core.map((operation) => formatOperation(operation, model)).join("; ")}. This is a bug of the checker of "${model.name}"; please report it.`,
+      `Brute force finds a valid order for the ${countOf(core.length, "operation")} reported as contradictory: ` +
+        `${core.map((operation) => formatOperation(operation, model)).join("; ")}. This is a bug in the checker for "${model.name}"; please report it.`,
     );
   }
   return core;

@@ -143,18 +143,18 @@ describe("recorded times", () => {
   it("are said to count when the lines stand in another order; an index counts more", () => {
     const all = events(inTurn);
     expect(remarks(read(asJsonLines(all), "register"), "")).toEqual([
-      "The order is that of the recorded times; the lines are in a different order.",
+      "Events are ordered by the recorded times; the lines are in a different order.",
     ]);
     const indexed = all.map((event, index) => ({ ...event, index }));
     expect(verdict(asJsonLines(indexed), "register")).toBe("invalid");
     expect(remarks(read(asJsonLines(indexed), "register"), "")).toEqual([
-      "The order is that of the index; the recorded times give a different order.",
+      "Events are ordered by the index; the recorded times give a different order.",
     ]);
     const shuffled = [...indexed].reverse();
     expect(verdict(asJsonLines(shuffled), "register")).toBe("invalid");
     expect(remarks(read(asJsonLines(shuffled), "register"), "")).toEqual([
-      "The order is that of the index; the lines are in a different order.",
-      "The order is that of the index; the recorded times give a different order.",
+      "Events are ordered by the index; the lines are in a different order.",
+      "Events are ordered by the index; the recorded times give a different order.",
     ]);
     expect(verdict(asJsonLines(all), "register", undefined, { order: "lines" })).toBe("invalid");
   });
@@ -162,13 +162,13 @@ describe("recorded times", () => {
   it("that some events lack leave it to the lines, which is said where the other times contradict these", () => {
     const text = asJsonLines(events("0>write:1@100 0<1@200 0>write:2@500 0<2@600 1>read@300 1<1"));
     expect(remarks(read(text, "register"), "")).toEqual([
-      "The order is that of the lines, because 1 event has no time; the other times give a different order.",
+      "Events are ordered by the lines, because 1 event has no time; the other times give a different order.",
     ]);
     expect(() => read(text, "register", { order: "time" })).toThrow(
-      "expected a time for each event, as --order time says, found none",
+      "expected a time for each event, as --order time requires, found none",
     );
     expect(() => read(text, "register", { order: "index" })).toThrow(
-      "expected an index for each event, as --order index says, found none",
+      "expected an index for each event, as --order index requires, found none",
     );
   });
 
@@ -338,7 +338,7 @@ describe("the near cause", () => {
     ["register", "0>write:1 0<false 0>read 0<1", /^process 0, "write 1" .* but it answered false: it did not happen\.$/],
     ["register", '0>write:"01" 0< 0>read 0<1', /one is a number, the other a string/],
     ["register", '0>write:"abc" 0< 0>read 0<"abc "', /they differ in white space only/],
-    ["register", '0>write:"Abc" 0< 0>read 0<"abc"', /they differ in capital letters only/],
+    ["register", '0>write:"Abc" 0< 0>read 0<"abc"', /they differ only in letter case/],
     ["register", '0>write:"\u00e9" 0< 0>read 0<"e\u0301"', /the same letters in two Unicode forms/],
     ["lock", '0>acquire:"a" 0<1 0>release:"a" 0<"a" 1>acquire:"b" 1<1', /If 0 and 1 mean no and yes here, record false and true/],
   ])("%s: %s", (model, shorthand, sentence) => {

@@ -32,7 +32,7 @@ export function judgeRecorded(
   if (order !== undefined && keepsProcessOrder(order)) return result;
   const { engine, steps } = result;
   const reason =
-    "undecided, because the recorded times are too coarse: several processes went on to their next operations at the very same time, and the answers can be explained in some orders of these and not in others. Record finer times, or an index.";
+    "undecided, because the recorded times are too coarse: several processes started their next operations at exactly the same time, and only some orders of these events explain the answers. Record finer times, or an index.";
   return { verdict: "unknown", reason, engine, steps, operations: operations.length };
 }
 

@@ -248,7 +248,7 @@ function undecided(frontier: Frontier, part: readonly Operation[], model: Model)
   ];
   const where =
     stuck === undefined
-      ? `${countOf(all.length, "crashed operation")} of ${part.length} in all may take effect until the end`
+      ? `${countOf(all.length, "crashed operation")} (of ${part.length} operations) may take effect at any later time`
       : `no order that was tried explains ${formatOperation(stuck, model)}` +
         (others.length === 0 ? "" : `, which ${others.join(" and ")} ${crashed + returning === 2 ? "overlaps" : "overlap"}`);
   return `undecided, because ${frontier.exhausted} (${frontier.steps} steps): ${where}. Allow more time, memory or steps, or let fewer operations crash on one key.`;

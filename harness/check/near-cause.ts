@@ -146,7 +146,7 @@ function differenceOf(value: unknown, other: unknown): string | undefined {
   if (typeof value !== "string" || typeof other !== "string") return undefined;
   if (value.normalize() === other.normalize()) return "the same letters in two Unicode forms. Normalize both (NFC).";
   if (oneSpaced(value) === oneSpaced(other)) return "they differ in white space only.";
-  return value.toLowerCase() === other.toLowerCase() ? "they differ in capital letters only." : undefined;
+  return value.toLowerCase() === other.toLowerCase() ? "they differ only in letter case." : undefined;
 }
 
 /** 1, "1" and "01" */
@@ -187,7 +187,7 @@ function initialCandidates(suspect: Recorded, invalid: Invalid): readonly unknow
 function tokensOfNoAndYes({ history, modelName }: Invalid): string | undefined {
   const tokens = history.operations.map(({ output }) => output).filter((output) => typeof output === "number");
   if (modelName !== "lock" || tokens.length === 0 || tokens.some((token) => token > 1)) return undefined;
-  return "A number that an acquire answers is its fencing token, and each must be greater than the last. If 0 and 1 mean no and yes here, record false and true.";
+  return "A number returned by an acquire is its fencing token, and each must be greater than the last. If 0 and 1 mean no and yes here, record false and true.";
 }
 
 interface Fields {

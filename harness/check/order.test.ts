@@ -26,13 +26,13 @@ it.each([
     "two open operations of one process",
     [read(0, 0, 3), read(1, 1, 2), read(0, 2.5 * 2, 9), read(0, 4, 7)],
     "Process 0 invoked an operation at position 5 while its previous one was open (it returned only at position 7);" +
-      ' a process has at most one open operation, and a client goes on under a new process after an "info".',
+      ' a process has at most one open operation, and a client continues as a new process after an "info".',
   ],
   [
     "a process that goes on after an operation that never returned",
     [read(0, 0, Infinity, "info"), read(0, 2, 3)],
     "Process 0 invoked an operation at position 2 while its previous one was open (it never returned);" +
-      ' a process has at most one open operation, and a client goes on under a new process after an "info".',
+      ' a process has at most one open operation, and a client continues as a new process after an "info".',
   ],
   [
     "two events in one place",
@@ -45,14 +45,14 @@ it.each([
     'Operation 0 (process 0, invoked at position 0) is "ok" but never returned; an operation without a return must be "info".',
   ],
   [
-    "a position that is no whole number",
+    "a position that is not a whole number",
     [read(0, 0, 1), read(0, 2, 2.5)],
-    "Operation 1 (process 0, invoked at position 2) has a position that is no whole number (returned: 2.5).",
+    "Operation 1 (process 0, invoked at position 2) has a position that is not a whole number (returned: 2.5).",
   ],
   [
     "a position that is no number",
     [read(0, Number.NaN, 1)],
-    "Operation 0 (process 0, invoked at position NaN) has a position that is no whole number (returned: 1).",
+    "Operation 0 (process 0, invoked at position NaN) has a position that is not a whole number (returned: 1).",
   ],
 ])("%s is refused", (_, history, sentence) => {
   expect(() => checkLinearizable(history as never, register)).toThrow(new HistoryError(sentence));

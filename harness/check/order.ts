@@ -22,7 +22,7 @@ export function inOrder<O extends Operation>(history: readonly O[]): readonly O[
     const operation = history[i]!;
     const { invoked, returned } = operation;
     if (!Number.isSafeInteger(invoked) || (returned !== Infinity && !Number.isSafeInteger(returned))) {
-      throw new HistoryError(`${named(operation, i)} has a position that is no whole number (returned: ${returned}).`);
+      throw new HistoryError(`${named(operation, i)} has a position that is not a whole number (returned: ${returned}).`);
     }
     if (returned <= invoked) {
       throw new HistoryError(`${named(operation, i)} returned at position ${returned}, before it was invoked.`);
@@ -75,7 +75,7 @@ function refuseOverlaps(ordered: readonly Operation[]): void {
       const until = since === Infinity ? "never returned" : `returned only at position ${since}`;
       throw new HistoryError(
         `Process ${operation.process} invoked an operation at position ${operation.invoked} while its previous one was open` +
-          ` (it ${until}); a process has at most one open operation, and a client goes on under a new process after an "info".`,
+          ` (it ${until}); a process has at most one open operation, and a client continues as a new process after an "info".`,
       );
     }
     free.set(operation.process, operation.returned);

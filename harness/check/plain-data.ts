@@ -13,7 +13,7 @@ export function plainData(value: unknown): unknown {
       return value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : String(value);
     case "function":
     case "symbol":
-      throw new TypeError(`a history holds plain data, and not a ${typeof value}`);
+      throw new TypeError(`a history can hold only plain data, not a ${typeof value}`);
     case "object":
       return value === null ? null : plainObject(value);
     default:

@@ -72,7 +72,9 @@ describe("a recorder of histories", () => {
       [1, 2],
       { total: "9007199254740993", at: { x: "NaN" }, raw: "é" },
     ]);
-    expect(() => history.invoke("ben", { f: "write", value: () => 1 })).toThrow("a history holds plain data, and not a function");
+    expect(() => history.invoke("ben", { f: "write", value: () => 1 })).toThrow(
+      "a history can hold only plain data, not a function",
+    );
   });
 
   it("has the clients' names in its sentences", () => {

@@ -60,7 +60,7 @@ export class HistoryRecorder {
     const open = this.busy.get(client);
     if (open !== undefined) {
       throw new Error(
-        `${client} invokes "${asked.f}" while its "${open}" is open: a client has one open operation at most; give concurrent operations a client each`,
+        `${client} invokes "${asked.f}" while its "${open}" is open: a client has one open operation at most; give each concurrent operation its own client`,
       );
     }
     const process = this.processOf(client);

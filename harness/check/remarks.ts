@@ -36,7 +36,7 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
       : []),
     ...(refused.length > 0
       ? [
-          `${countOf(refused.length, "operation")} that answered false, which a correct object never does here: taken as not having happened`,
+          `${countOf(refused.length, "operation")} that answered false, which a correct object never does here: treated as not having happened`,
         ]
       : []),
     ...(faults.length > 0 ? [countOf(faults.length, "event") + " of the nemesis"] : []),
@@ -52,19 +52,19 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
     ...(left.length > 0 ? [`Not judged: ${left.join("; ")}.`] : []),
     ...(abandoned > 0
       ? [
-          `${countOf(abandoned, "operation")} of unknown outcome stayed open while the process went on, as a new client: each may take effect until the end.`,
+          `${countOf(abandoned, "operation")} of unknown outcome stayed open while the process continued as a new client: each may take effect at any later time.`,
         ]
       : []),
     ...[...noAnswers].map(
       ([f, no]) => `The answers ${no === 0 ? "0 and 1" : 'null and "OK"'} to "${f}" were read as no and yes.`,
     ),
     ...(order.differs
-      ? [`The order is that of the ${order.by === "index" ? "index" : "recorded times"}; the lines are in a different order.`]
+      ? [`Events are ordered by the ${order.by === "index" ? "index" : "recorded times"}; the lines are in a different order.`]
       : []),
-    ...(order.timesDiffer === true ? ["The order is that of the index; the recorded times give a different order."] : []),
+    ...(order.timesDiffer === true ? ["Events are ordered by the index; the recorded times give a different order."] : []),
     ...(order.untimed !== undefined
       ? [
-          `The order is that of the lines, because ${countOf(order.untimed, "event")} ${order.untimed === 1 ? "has" : "have"} no time; the other times give a different order.`,
+          `Events are ordered by the lines, because ${countOf(order.untimed, "event")} ${order.untimed === 1 ? "has" : "have"} no time; the other times give a different order.`,
         ]
       : []),
   ];

@@ -188,7 +188,7 @@ export class Search {
     if (this.steps >= course.troubleAfter) this.#takeTrouble(course.foresight);
     for (let turn = 1; ; turn++) {
       if (this.#settle()) return this.#ended("valid", "");
-      if (turn % 64 === 0 && course.stop?.() === true) return this.#ended("unknown", "its time was up");
+      if (turn % 64 === 0 && course.stop?.() === true) return this.#ended("unknown", "it ran out of time");
       if (this.#states!.bytes > course.stateBytes) return this.#ended("unknown", "the states of the model took too much memory");
       const window = this.#window;
       const state = this.#state;
@@ -514,14 +514,14 @@ export class Search {
   #changed(operation: number): Error {
     return new Error(
       `The model "${this.#model?.name}" calls "${this.#words(operation)}" read-only, but its step changed the state` +
-        " (or made an equal state that is no plain data; then give the model a key).",
+        " (or returned an equal state that is not plain data; in that case give the model a key).",
     );
   }
 
   #contradicts(operation: number): Error {
     return new Error(
       `The model "${this.#model?.name}" contradicts itself: the step of "${this.#words(operation)}" begins or ends in` +
-        " another state than its `needs` or `sets` says.",
+        " a state other than the one that `needs` or `sets` declares.",
     );
   }
 

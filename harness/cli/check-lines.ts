@@ -107,7 +107,7 @@ function verdictExplained(judgement: Judgement, model: Model, witness: boolean):
   const lines = [`  ${visible(reason)}`];
   if (verdict === "valid" && witness) {
     const order = judgement.witness?.();
-    if (order === undefined) lines.push("", "  To work out an order takes too long.");
+    if (order === undefined) lines.push("", "  Computing an order would take too long.");
     else lines.push("", "  One order that explains every answer:", ...operationLines(order, model));
   }
   if (verdict !== "invalid") return lines;

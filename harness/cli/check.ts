@@ -39,9 +39,9 @@ export const add: Add = (cli, end) => {
     .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
     .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
     .addOption(new Option("--format <name>", "the format of the files").choices(["auto", ...formatNames]).default("auto"))
-    .option("--initial <value>", "what the object holds at first, instead of the model's own")
+    .option("--initial <value>", "the object's initial value (default: the model's)")
     .addOption(
-      new Option("--columns <role=name,...>", "which field or column holds what, where its name does not show it").argParser(
+      new Option("--columns <role=name,...>", "the meaning of fields or columns whose names are not recognised").argParser(
         chosenFields,
       ),
     )
@@ -57,7 +57,7 @@ export const add: Add = (cli, end) => {
         "where the real-time order comes from; default: the first of these that all events have",
       ).choices(["index", "time", "lines"]),
     )
-    .option("--json", "one JSON object a file, and nothing else")
+    .option("--json", "print only JSON, one object per file")
     .addOption(
       new Option("--timeout <duration>", "after this time the verdict on a file is unknown")
         .argParser(duration)
@@ -114,7 +114,7 @@ function chosenFields(text: string): ChosenFields {
     const [, role, name] = /^\s*([a-z]+)\s*=\s*(.+?)\s*$/.exec(pair) ?? [];
     if (!roles.includes(role as Role))
       throw new InvalidArgumentError(
-        `--columns takes pairs such as f=action,process=who; found "${pair}". What can be named: ${roles.join(", ")}.`,
+        `--columns takes pairs such as f=action,process=who; found "${pair}". The possible keys are: ${roles.join(", ")}.`,
       );
     chosen[role as Role] = name!;
   }

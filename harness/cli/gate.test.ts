@@ -49,7 +49,7 @@ describe("--bail", () => {
   it("ends the suite at the first scenario that is not as expected, and tells what did not run", async () => {
     const { status, out } = await run("suite", "--bail");
     expect(status).toBe(1);
-    expect(out).toContain("1 scenario not run: the suite ended before, at a scenario that was not as expected (--bail)");
+    expect(out).toContain("1 scenario not run: the suite stopped at an earlier scenario with an unexpected result (--bail)");
     expect(out).toMatch(/2 scenarios: 1 as expected, 1 not found;/);
     expect((JSON.parse(read("reports/summary.json")) as { notRun: unknown }).notRun).toEqual([
       { file: "suite/c.yaml", name: "suite/c" },

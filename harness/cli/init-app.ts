@@ -70,7 +70,7 @@ export default defineApp({
       body: JSON.stringify({ by: op.value }),
       signal,
     });
-    // After an error nobody knows whether the operation took place; after \`throw new NotDone()\` it did not.
+    // An error means that the outcome is unknown; \`throw new NotDone()\` means that the operation did not happen.
     if (!response.ok) throw new Error(\`status \${response.status}\`);
   },
 });

@@ -28,8 +28,8 @@ export const add: Add = (cli) => {
     .command("init")
     .description("set up a new project, or add what an existing one lacks")
     .argument("[folder]", "the folder of the project; created if necessary", ".")
-    .option("--package <path>", "the seedquake package that it uses: a tarball of `npm pack`, or a folder (default: this one)")
-    .option("--app <entry>", "write an app and a scenario for the server that starts in this file, into the project that is here")
+    .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
+    .option("--app <entry>", "add an app and a scenario to the current project, for the server with this entry file")
     .addHelpText(
       "after",
       `

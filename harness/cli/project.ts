@@ -85,7 +85,8 @@ function existing(folder: Folder, tarball: string): Project {
   const before = folder.read("package.json");
   const text = before.replace(/^\uFEFF/, "");
   const manifest = JSON.parse(text) as Manifest | null;
-  if (typeof manifest !== "object" || manifest === null || Array.isArray(manifest)) throw new SyntaxError("it holds no object");
+  if (typeof manifest !== "object" || manifest === null || Array.isArray(manifest))
+    throw new SyntaxError("it does not contain a JSON object");
   const texts = new Map<string, string>();
   const added: string[] = [];
   const notes: string[] = [];
@@ -116,7 +117,7 @@ function existing(folder: Folder, tarball: string): Project {
 
   const workflow = template["seedquake.yml"]!;
   if (folder.isInsideRepository || folder.has(".gitlab-ci.yml") || ["yarn.lock", "pnpm-lock.yaml", "bun.lock"].some(folder.has))
-    notes.push("for the gate in CI, see node_modules/seedquake/docs/ci.md");
+    notes.push("to set up CI, see node_modules/seedquake/docs/ci.md");
   else if (!folder.has(workflow)) texts.set(workflow, textOf("seedquake.yml"));
   return { texts, needsPackage: !isInstalled, added, notes };
 }

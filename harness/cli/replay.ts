@@ -150,7 +150,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     writeRun(flags.out, reported, how);
     out(`report ${inFolder(how.out, reported.folder, "report.html")}`);
     if (traced.digest !== bare.digest) {
-      complain(`internal error in seedquake: the run has another digest with its trace (${traced.digest})`);
+      complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`);
       return exit.ours;
     }
     const mutation = flags.mutation === undefined ? undefined : parseMutation(flags.mutation);

@@ -34,7 +34,7 @@ export class Status {
       what:
         phase === "shrink"
           ? shrinkingText(runs, of, smaller)
-          : `${timed ? runs : `${runs}/${of}`} runs, ${Math.round(speed)} a second, ${violations} violations, ${left} left`,
+          : `${timed ? runs : `${runs}/${of}`} runs, ${Math.round(speed)} per second, ${violations} violations, ${left} left`,
     };
     if (!this.shown) this.bar.start(total, value, payload);
     else {
@@ -50,9 +50,9 @@ export class Status {
   }
 }
 
-/** "making failures smaller: 1 of 3 done; 640 runs so far, 5 operations and 1 fault left" */
+/** "shrinking failures: 1 of 3 done; 640 runs so far, 5 operations and 1 fault left" */
 export function shrinkingText(done: number, of: number, [first]: Progress["smaller"] = []): string {
-  const text = `making failures smaller: ${done} of ${of} done`;
+  const text = `shrinking failures: ${done} of ${of} done`;
   if (first === undefined) return text;
   return `${text}; ${count(first.runs, "run")} so far, ${count(first.operations, "operation")} and ${count(first.faults, "fault")} left`;
 }

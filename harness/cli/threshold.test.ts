@@ -58,7 +58,7 @@ describe("seedquake threshold", () => {
     const { status, out } = await seedquake("threshold", nap, "--case", "fenced", ...args);
     expect([status, out]).toEqual([
       3,
-      expect.stringContaining("no threshold: every value of nap.for from 1s to 8s holds (3 runs a value)") as unknown,
+      expect.stringContaining("no threshold: every value of nap.for from 1s to 8s holds (3 runs per value)") as unknown,
     ]);
   });
 
@@ -79,7 +79,7 @@ describe("seedquake diff", () => {
     const { status, out } = await seedquake("diff", nap, "--seed", "2");
     expect(status).toBe(1);
     expect(out).toMatch(/^nap\.article, seed 2: .* \d+ records.* \d+\.\d+ ms:\n {2}right {2,}.*\n {2}setnx-expire-del {2}/);
-    expect(out).toContain("\nled to by");
+    expect(out).toContain("\ncaused by");
     expect(readFileSync(join(folder, "reports", "diff-nap.article-2", "diff.txt"), "utf8")).toContain("in the end\n");
   });
 

@@ -56,7 +56,7 @@ export const add: Add = (cli, end) => {
     .requiredOption("--over <path>", "the amount to vary, e.g. nap.for, skewed.drift, workload.lease, options.heartbeat")
     .option("--from <value>", "the lowest value to try (default: found by halving the scenario's own)")
     .option("--to <value>", "the highest value to try (default: found by doubling)")
-    .option("--precision <value>", "how close to determine the threshold (default: 1% of it)")
+    .option("--precision <value>", "the precision of the threshold (default: 1% of it)")
     .addOption(new Option("--runs <n>", "the number of runs for each value, instead of the scenario's own").argParser(count(1)))
     .addOption(
       new Option("--seed <n>", "the first seed, the same for each value, or `random`").argParser(seed).default(usualSeed),

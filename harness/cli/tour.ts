@@ -28,7 +28,7 @@ export interface Stop {
 export const stops: readonly Stop[] = [
   {
     title: "A correct protocol passes",
-    says: "Raft replicates a key-value store on five servers, and its leader is cut off together with one of the clients. Every run draws other times and operations from its seed, and every history is checked for linearizability.",
+    says: "Raft replicates a key-value store on five servers, and its leader is cut off together with one of the clients. Every run draws different times and operations from its seed, and every history is checked for linearizability.",
     args: ["run", "scenarios/raft-partitioned-leader.yaml", "--case", "right", "--runs", "40"],
     status: exit.asExpected,
   },
@@ -46,7 +46,7 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "Node programs run unchanged in the simulator",
-    says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note is stored twice. A worker that was asleep does a job that another one has done. The corrected program of each passes.",
+    says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note is stored twice. A worker that was asleep does a job that another one has done. The fixed version of each program passes.",
     args: ["run", "scenarios/apps"],
     status: exit.asExpected,
   },

@@ -22,8 +22,8 @@ export function table({ mutants, strategies, cells, cap }: Comparison): readonly
     summed(cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy));
   const campaigns = Math.max(0, ...cells.map(({ campaign }) => campaign + 1));
   const lines = [
-    `Runs until a mutant is found: median / 95th percentile of ${campaigns} campaigns (median seconds of one thread), each stopped at ${cap} runs and counted as that.`,
-    "Seconds hold what a strategy needs to get ready; its few dry runs do not count as runs.",
+    `Runs until a mutant is found: median / 95th percentile of ${campaigns} campaigns (median seconds of one thread). A campaign stops at ${cap} runs and then counts as ${cap}.`,
+    "The seconds include a strategy's setup; its few dry runs do not count as runs.",
     "",
     `| mutant | ${strategies.join(" | ")} | check | after shrinking |`,
     `|---|${strategies.map(() => "---:|").join("")}---|---|`,
@@ -62,7 +62,7 @@ function ratios({ mutants, strategies, cells }: Comparison): readonly string[] {
       const means = times(mean(({ meanRuns }) => meanRuns));
       // Times below the clock's resolution are rounded up to it.
       const seconds = times(mean(({ medianSeconds }) => Math.max(0.001, medianSeconds)));
-      return `${strategy} against ${yardstick}, geometric mean over ${count(both.length, "mutant")}: ${medians} runs by the medians, ${means} by the runs for each find, ${seconds} seconds.`;
+      return `${strategy} against ${yardstick}, geometric mean over ${count(both.length, "mutant")}: ${medians} runs (median), ${means} runs per find, ${seconds} seconds.`;
     });
 }
 

@@ -5,11 +5,11 @@ import type { Quantiles } from "../run/histogram.ts";
 import type { CampaignMetrics, RunMetrics } from "../run/metrics.ts";
 import { count, percent } from "./text.ts";
 
-/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages for each answer, 2% lost, 1% cut" */
+/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per answer, 2% lost, 1% cut" */
 export function campaignCosts({ metrics, operations }: Campaign): string {
   const { sent, lost, cut } = metrics.messages;
   const answers = operations.ok + operations.fail;
-  const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages for each answer`;
+  const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages per answer`;
   return [...lengths(metrics, metrics.unavailable.max), [each, ...shares(sent, { lost, cut })].join(", ")].join("; ");
 }
 
@@ -19,7 +19,7 @@ export function runCosts(metrics: RunMetrics): string {
   const { again, redirected } = metrics.requests;
   const asked = [
     count(metrics.requests.sent, "request"),
-    ...(again === 0 ? [] : [`${again} asked again`]),
+    ...(again === 0 ? [] : [`${again} retried`]),
     ...(redirected === 0 ? [] : [`${redirected} redirected`]),
   ];
   const posted = [count(sent, "message"), ...shares(sent, { lost, cut, doubled })];

@@ -32,10 +32,10 @@ export function diffLines(where: string, left: Side, right: Side, found: Differe
   }
   const width = Math.max(left.name.length, right.name.length);
   const lineFor = ({ name, run }: Side, record: TraceRecord | undefined): string =>
-    `  ${name.padEnd(width)}  ${record === undefined ? "(its run is over)" : recordLine(record, operationWords(run, words))}`;
+    `  ${name.padEnd(width)}  ${record === undefined ? "(this run has ended)" : recordLine(record, operationWords(run, words))}`;
   const fromUs = Math.min(found.left?.atUs ?? Number.POSITIVE_INFINITY, found.right?.atUs ?? Number.POSITIVE_INFINITY);
   const lines = [
-    `${title} are the same for ${count(found.same, "record")}, and part at ${ms(fromUs)} ms:`,
+    `${title} are the same for ${count(found.same, "record")}, and diverge at ${ms(fromUs)} ms:`,
     lineFor(left, found.left),
     lineFor(right, found.right),
     ...placeLines(left, right, found, words),
@@ -44,16 +44,16 @@ export function diffLines(where: string, left: Side, right: Side, found: Differe
   const own = (side: Side, records: readonly TraceRecord[]): string[] =>
     records.map((record) => `  ${recordLine(record, operationWords(side.run, words))}`);
   const [one, other] = [own(left, chains[0]), own(right, chains[1])];
-  if (one.join("\n") === other.join("\n")) lines.push(...(one.length === 0 ? [] : ["led to by", ...one]));
+  if (one.join("\n") === other.join("\n")) lines.push(...(one.length === 0 ? [] : ["caused by", ...one]));
   else {
-    if (one.length > 0) lines.push(`led to by, in ${left.name}`, ...one);
-    if (other.length > 0) lines.push(`led to by, in ${right.name}`, ...other);
+    if (one.length > 0) lines.push(`caused by (in ${left.name})`, ...one);
+    if (other.length > 0) lines.push(`caused by (in ${right.name})`, ...other);
   }
   for (const [side, records] of [
     [left, found.follows.left],
     [right, found.follows.right],
   ] as const) {
-    lines.push(`from there on, only in ${side.name}${records.length === 0 ? ": nothing that was stated or answered" : ""}`);
+    lines.push(`from there on, only in ${side.name}${records.length === 0 ? ": no facts or answers" : ""}`);
     const left = records.length - following.first - following.last;
     if (left <= 1) lines.push(...own(side, records));
     else {
@@ -77,7 +77,7 @@ function placeLines(one: Side, other: Side, { left, right }: Difference, words: 
   if (shown(one, left) !== shown(other, right)) return [];
   const all = places(left, right);
   return [
-    "there they differ in",
+    "fields that differ",
     ...all.slice(0, mostPlaces).map((place) => {
       const [a, b] = apart(valueText(place.left), valueText(place.right));
       return `  ${visible(place.path)}: ${a} in ${one.name}, ${b} in ${other.name}`;

@@ -67,7 +67,7 @@ export function github(suite: Suite, setting: Setting): string {
       command(
         "notice",
         { file: fromRoot(baseline!.file, setting), title: "fixed, or not found with these seeds" },
-        `${knownInWords(entry)}; \`seedquake run --baseline ${quoted(baseline!.file)} --update-baseline\` takes it out`,
+        `${knownInWords(entry)}; \`seedquake run --baseline ${quoted(baseline!.file)} --update-baseline\` removes it`,
       ),
     ),
   ];

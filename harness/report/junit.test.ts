@@ -154,7 +154,7 @@ it("passes over a failure that the baseline knows, and tells it all the same", (
   const [found] = casesOf(root)[1]!.children;
   expect([found!.name, found!.attributes["message"]]).toEqual([
     "skipped",
-    `known by scenarios/baseline.json: ${failure.violation.sentence}`,
+    `listed in scenarios/baseline.json: ${failure.violation.sentence}`,
   ]);
 });
 

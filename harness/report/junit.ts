@@ -59,7 +59,7 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
     return [{ name: "system-out", text: `${failures.map((failure) => found(campaign, failure)).join("\n")}\n\n${text}` }];
   }
   const first = verdict === "violation" || verdict === "interrupted" ? failures[0]?.violation : undefined;
-  const known = standing(campaign, setting) === "known" ? `known by ${setting.baseline!.file}: ` : "";
+  const known = standing(campaign, setting) === "known" ? `listed in ${setting.baseline!.file}: ` : "";
   const attributes = { type: first?.check ?? verdict, message: `${known}${first?.sentence ?? reason}` };
   return [{ name: outcome, attributes, text: text === "" ? reason : text }];
 }

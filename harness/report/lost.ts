@@ -46,7 +46,7 @@ function occasion(record: TraceRecord): string {
     case "deliver":
       return `${node}'s receipt of ${messageName(record.channel, record.message)} from ${record.from}`;
     case "drop":
-      return `the end of ${messageName(record.channel, record.message)} on its way to ${node}`;
+      return `the loss of ${messageName(record.channel, record.message)} on its way to ${node}`;
     case "timer":
       return `${node}'s timer ${visible(record.name)}`;
     case "fact":

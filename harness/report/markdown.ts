@@ -75,12 +75,12 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
       [
         replayOf(reported, out),
         `${asFound(reported)}   # as found`,
-        ...(smaller === undefined ? [] : [`${smaller}   # goes on making it smaller`]),
+        ...(smaller === undefined ? [] : [`${smaller}   # continue shrinking`]),
       ],
       "sh",
     ),
     "",
-    `The whole story: ${plain(inFolder(out, reported.folder, "report.html"))}`,
+    `Full report: ${plain(inFolder(out, reported.folder, "report.html"))}`,
     "",
   ];
 }

@@ -74,7 +74,7 @@ export function scoreSentence({ planned, mutations }: Score): string {
       : `the scenario catches ${caught} of ${count(of, "mutation")}, ${percent(caught, of)}`,
   ];
   if (equivalent > 0) parts.push(`${equivalent} ${equivalent === 1 ? "is" : "are"} equivalent`);
-  if (unreached > 0) parts.push(`${unreached} never ${unreached === 1 ? "comes" : "come"} into play`);
+  if (unreached > 0) parts.push(`${unreached} ${unreached === 1 ? "was" : "were"} never triggered`);
   if (mutations.length < planned) parts.push(`${planned - mutations.length} of ${planned} are still to be tried`);
   return parts.join("; ");
 }
@@ -107,7 +107,7 @@ export function scoreLines(score: Score): string[] {
     ),
     ...section("equivalent", those("equivalent").map(mutationSentence)),
     ...section(
-      "never in play",
+      "never triggered",
       those("unreached").map((one) => `${mutationSentence(one)}: no run triggered it`),
     ),
     ...section("never executed", neverExecuted),
@@ -145,7 +145,7 @@ export function scoreMarkdown(score: Score): string {
       }),
     ),
     ...list("Equivalent", those("equivalent").map(mutationSentence)),
-    ...list("Never in play", those("unreached").map(mutationSentence)),
+    ...list("Never triggered", those("unreached").map(mutationSentence)),
     ...list("Never executed", neverExecuted.toSorted(byPlace)),
   ];
   return `${lines.join("\n")}\n`;

@@ -119,7 +119,7 @@ export function heading({ origin, scenario, run, failure }: ReportedRun, headlin
       `digest ${digest}`,
     ].join(", "),
     ...(failure !== undefined && endedEarly(failure)
-      ? [`made smaller: ${sizes(failure)}; \`seedquake run\` of the counterexample.yaml beside this goes on from there`]
+      ? [`partly shrunk: ${sizes(failure)}; to continue, pass the counterexample.yaml in this folder to \`seedquake run\``]
       : []),
   ];
 }

@@ -48,7 +48,7 @@ export interface Setting extends Collecting {
   readonly breaks: (scenario: Scenario) => string | undefined;
   /** The nodes that the protocol's selectors pointed at during a run. Absent if the protocol is unknown. */
   readonly holders?: (scenario: Scenario, trace: readonly TraceRecord[], endUs: number) => readonly Held[];
-  /** The same run with the right code, where the scenario has a mutant or a planted bug; absent or undefined where there is none. */
+  /** The same run with the correct code, where the scenario has a mutant or a planted bug; absent or undefined where there is none. */
   readonly right?: (scenario: Scenario, seed: number) => TracedRun | undefined;
   /** The lines around a place in the source ("protocols/raft/log.ts:87"); undefined where it cannot be read. */
   readonly source?: (site: string) => SourceLines | undefined;

@@ -21,11 +21,11 @@ export function isGood(stands: Standing): boolean {
 /** Why scenarios did not get their turn. */
 export function whyNotRun({ interrupted }: Suite): string {
   return interrupted
-    ? "not run: the suite was interrupted before"
-    : "not run: the suite ended before, at a scenario that was not as expected (--bail)";
+    ? "not run: the suite was interrupted"
+    : "not run: the suite stopped at an earlier scenario with an unexpected result (--bail)";
 }
 
-/** "12 scenarios not run: the suite was interrupted before", where there are any. */
+/** "12 scenarios not run: the suite was interrupted", where there are any. */
 export function notRunLine(suite: Suite): string[] {
   const { notRun = [] } = suite;
   return notRun.length === 0 ? [] : [`${count(notRun.length, "scenario")} ${whyNotRun(suite)}`];
@@ -36,9 +36,9 @@ export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[]
   if (baseline === undefined) return [];
   const { file, known, fixed } = baseline;
   return [
-    ...(known.size === 0 ? [] : [`known by ${file}, and no reason to fail: ${count(known.size, "scenario")}`]),
+    ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
     ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(knownInWords(entry))}`),
-    ...(fixed.length === 0 ? [] : [`run with --update-baseline to take ${fixed.length === 1 ? "it" : "them"} out of ${file}`]),
+    ...(fixed.length === 0 ? [] : [`run with --update-baseline to remove ${fixed.length === 1 ? "it" : "them"} from ${file}`]),
   ];
 }
 

@@ -21,5 +21,5 @@ export function sizes(failure: Failure): string {
     step(before.faults, after.faults, "fault"),
     `in ${count(shrinkRuns, "run")}`,
   ].join(", ");
-  return endedEarly(failure) ? `${all} (not the smallest: its budget was spent)` : all;
+  return endedEarly(failure) ? `${all} (not minimal: the shrinking budget ran out)` : all;
 }

@@ -55,7 +55,7 @@ export function tap(suite: Suite, setting: Setting): string {
     const stands = standing(campaign, setting);
     const ok = stands === "as expected" || stands === "interrupted";
     const directive =
-      stands === "known" ? " # TODO known by the baseline" : stands === "interrupted" ? " # SKIP interrupted" : "";
+      stands === "known" ? " # TODO listed in the baseline" : stands === "interrupted" ? " # SKIP interrupted" : "";
     const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${described(fullName(campaign.scenario))}${directive}`;
     return ok && campaign.failures.length === 0 ? [line] : [line, ...diagnostics(campaign, reported, setting)];
   });

@@ -50,13 +50,13 @@ export function thresholdSentences(report: ThresholdReport): string[] {
     const { all, least, most } = threshold;
     if (all === "hold" && !tried.some(({ outcome }) => outcome === "holds"))
       return [
-        `no threshold: ${amount.path.split(".")[0]} had no effect in any run, from ${text(least)} to ${text(most)} (${count(runs, "run")} a value); widen the range with --from and --to, or run more with --runs`,
+        `no threshold: ${amount.path.split(".")[0]} had no effect in any run, from ${text(least)} to ${text(most)} (${count(runs, "run")} per value); widen the range with --from and --to, or run more with --runs`,
       ];
     const range = `from ${text(least)} to ${text(most)}`;
     return [
       all === "hold"
-        ? `no threshold: every value of ${amount.path} ${range} holds (${count(runs, "run")} a value); widen the range with --from and --to, or run more with --runs`
-        : `no threshold: every value of ${amount.path} ${range} fails; it is something else that breaks this scenario, or the range is to be widened with --from and --to`,
+        ? `no threshold: every value of ${amount.path} ${range} holds (${count(runs, "run")} per value); widen the range with --from and --to, or run more with --runs`
+        : `no threshold: every value of ${amount.path} ${range} fails; either something else breaks this scenario, or the range is too narrow: widen it with --from and --to`,
     ];
   }
   const { holds, fails, odd } = threshold;
@@ -100,7 +100,7 @@ function stretches({ amount, tried }: ThresholdReport): string[] {
     least === most ? `${outcome} at ${text(least)}` : `${outcome} from ${text(least)} to ${text(most)}`,
   );
   const left = said.length - 2 * eachEnd;
-  return left <= 1 ? said : [...said.slice(0, eachEnd), `turns ${left} more times`, ...said.slice(-eachEnd)];
+  return left <= 1 ? said : [...said.slice(0, eachEnd), `changes ${left} more times`, ...said.slice(-eachEnd)];
 }
 
 /** The table: values in order of size, what came of each. */

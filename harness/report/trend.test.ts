@@ -73,14 +73,14 @@ describe("the differences of two commits", () => {
     expect(trendDifferences(first, now)).toEqual([
       `${scenario}: violation -> as expected, failover.p95 900ms -> 1.8s (+100%), messages 11.43 -> 10 (-13%), 1 figure by less than 5%`,
     ]);
-    expect(trendDifferences(first, later({}))).toEqual([`${scenario}: other runs, with the same figures`]);
+    expect(trendDifferences(first, later({}))).toEqual([`${scenario}: different runs with the same figures`]);
   });
 
   it("name scenarios that came and went, and other seeds", () => {
     const { abd: _gone, ...rest } = first.scenarios;
     expect(trendDifferences({ ...first, scenarios: rest }, first)).toEqual(["abd: new: as expected"]);
     expect(trendDifferences(first, { ...first, baseSeed: 7, scenarios: rest })).toEqual([
-      "the seeds are others: 401 then, 7 now",
+      "the base seeds differ: 401 then, 7 now",
       "abd: did not run",
     ]);
   });

@@ -119,7 +119,7 @@ export function trendDifferences(before: TrendLine, now: TrendLine): string[] {
     return changes.length === 0 ? [] : [`${name}: ${changes.join(", ")}`];
   });
   if (told.length === 0) return [`nothing differs in ${count(names.length, "scenario")}`];
-  const seeds = before.baseSeed === now.baseSeed ? [] : [`the seeds are others: ${before.baseSeed} then, ${now.baseSeed} now`];
+  const seeds = before.baseSeed === now.baseSeed ? [] : [`the base seeds differ: ${before.baseSeed} then, ${now.baseSeed} now`];
   return [...seeds, ...told];
 }
 
@@ -143,7 +143,7 @@ function changesOf(before: Point | undefined, now: Point | undefined): string[] 
       .map(({ name, was, is }) => `${name} ${amount(name, was)} -> ${amount(name, is)}${share(was, is)}`),
     ...(small === 0 ? [] : [`${count(small, "figure")} by less than ${worthTelling * 100}%`]),
     // The runs differ, but their figures are equal.
-    ...(figures.length === 0 && before.verdict === now.verdict ? ["other runs, with the same figures"] : []),
+    ...(figures.length === 0 && before.verdict === now.verdict ? ["different runs with the same figures"] : []),
   ];
 }
 

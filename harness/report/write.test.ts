@@ -66,7 +66,7 @@ describe("writing reports", () => {
     const files = everything(out);
     const command = `npx seedquake run ${setting.out}/${folder}/counterexample.yaml`;
     for (const name of ["summary.md", "junit.xml", `${folder}/story.txt`, `${folder}/timeline.txt`])
-      expect(files[name], name).toContain("212 runs (not the smallest: its budget was spent)");
+      expect(files[name], name).toContain("212 runs (not minimal: the shrinking budget ran out)");
     for (const name of ["summary.md", "junit.xml", `${folder}/report.html`]) expect(files[name], name).toContain(command);
     expect(files[`${folder}/story.txt`]).toContain("`seedquake run` of the counterexample.yaml beside this goes on from there");
   });

@@ -112,7 +112,7 @@ function refuseForeign(target: string): void {
   const names = readdirSync(target);
   if (names.length > 0 && !names.includes("trace.jsonl")) {
     throw new ReportError(
-      `The report "${target}" cannot be written: there is a folder of that name which is no report (it has no trace.jsonl); move it away, or name another folder with --out.`,
+      `The report "${target}" cannot be written: there is a folder of that name which is not a report (it has no trace.jsonl); move it away, or name another folder with --out.`,
       "reports-folder",
     );
   }

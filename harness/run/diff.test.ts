@@ -44,10 +44,10 @@ describe("the difference between two runs", () => {
     const words = workloads.find(({ name }) => name === "key-value")!;
     const lines = diffLines("right, seed 4", { name: "right", run: good }, { name: "local-reads", run: bad }, found, words);
     expect(lines[0]).toBe(
-      `right, seed 4: right and local-reads are the same for ${found.same} records, and part at ${(found.right!.atUs / 1_000).toFixed(3)} ms:`,
+      `right, seed 4: right and local-reads are the same for ${found.same} records, and diverge at ${(found.right!.atUs / 1_000).toFixed(3)} ms:`,
     );
     expect(lines[2]).toMatch(/^ {2}local-reads {2}\d+\.\d+ ms {2}n\d -> c\d answer ok {2}\(protocols\/raft\//);
-    expect(lines).toContain("led to by");
+    expect(lines).toContain("caused by");
     expect(lines.at(-2)).toBe("  right        valid");
   });
 
@@ -73,7 +73,7 @@ describe("the difference between two runs", () => {
       const write = (last: object) => record(1, { kind: "write", record: "state", value: { view: 7, log: log(last) } });
       const text = lines(write({ id: "c1#4", client: "c1" }), write({ id: "c3#6", client: "c1", late: true }));
       expect(text.slice(3, 6)).toEqual([
-        "there they differ in",
+        "fields that differ",
         "  value.log[30].id: c1#4 in right, c3#6 in wrong",
         "  value.log[30].late: nothing in right, true in wrong",
       ]);
@@ -91,7 +91,7 @@ describe("the difference between two runs", () => {
     });
 
     it("is not repeated where the lines show it, and found where no line ever would", () => {
-      expect(lines(fact(1, "a"), fact(1, "b"))).not.toContain("there they differ in");
+      expect(lines(fact(1, "a"), fact(1, "b"))).not.toContain("fields that differ");
       expect(lines(fact(1, "a", { cause: 0 }), fact(1, "a", { cause: 1 }))[4]).toBe("  cause: 0 in right, 1 in wrong");
     });
   });

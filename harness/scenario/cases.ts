@@ -252,7 +252,7 @@ function faultsChanged(base: Layer, changes: Keys, at: Path, report: Report): La
   return Object.entries(changes).reduce((layer, [name, fields]) => {
     const i = items.findIndex((item) => isMap(item) && item["name"] === name);
     if (i < 0) {
-      const meant = names.length === 0 ? 'give the fault that you mean a "name"' : didYouMean(name, names);
+      const meant = names.length === 0 ? 'add a "name" to the fault that you want to change' : didYouMean(name, names);
       report([...at, name], "unknown-name", `no fault in this file is named "${name}"; ${meant}`, "key");
       return layer;
     }

@@ -51,11 +51,7 @@ const clientKeys = z.strictObject({
     "coordinator",
   ).optional(),
   try: doc(duration, "How long a client waits for an answer before it tries again.", "300ms").optional(),
-  timeout: doc(
-    duration,
-    "After this time a client gives up. It does not know then whether its operation happened.",
-    "1500ms",
-  ).optional(),
+  timeout: doc(duration, "After this time a client gives up. The outcome of its operation is then unknown.", "1500ms").optional(),
   retry: doc(
     z.boolean(),
     "Whether a client sends the request again, with the same request id, after a try without an answer.",

@@ -298,7 +298,7 @@ test("every key of a file", () => {
     cases
       3:8: cases: expected a map of cases such as { right: { expect: valid } }, found a list.
       3:15: cases.a.protocol: a case cannot change "protocol"; write a separate scenario file for that.
-      3:25: cases.a.faults.nap: no fault in this file is named "nap"; give the fault that you mean a "name".
+      3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
       3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, expect, reach, require, limits, runs, strategy.

@@ -114,7 +114,7 @@ test("a case that is wrong is told where it stands, and what is wrong in the fil
     4:19: cases.other.protocol: a case cannot change "protocol"; write a separate scenario file for that.
     4:17: cases.one.cases: a case cannot change "cases"; write a separate scenario file for that.
     5:27: cases.one.faults.npa: no fault in this file is named "npa"; did you mean "nap"?
-    5:27: cases.one.faults.crash: no fault in this file is named "crash"; give the fault that you mean a "name".
+    5:27: cases.one.faults.crash: no fault in this file is named "crash"; add a "name" to the fault that you want to change.
     5:32: cases.one.faults.nap: expected the keys of the fault that change, such as { for: 2s }, found the text "3s".
     5:39: cases.one.faults.nap.for: the range 3s..1s is reversed; did you mean 1s..3s?
     5:42: cases.one.faults.nap.every: a fault has only one of the keys at, every, when, before, after, found at and every; remove one of them.

@@ -11,7 +11,7 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
   failover: "From the first effect of a fault to the next answered operation",
   unavailable: "The longest time of a run in which operations were open and none was answered",
   latency: "From an operation's invocation to its ok",
-  messages: "Messages of a run for each answered operation",
+  messages: "Messages of a run per answered operation",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;

@@ -90,7 +90,7 @@ runs: 500
 | value | examples | meaning |
 |---|---|---|
 | duration | \`250us\`, \`500ms\`, \`1.5s\`, \`2m\` | virtual time |
-| range | \`1s..3s\` | each run draws a value from it, evenly |
+| range | \`1s..3s\` | each run draws a value from it uniformly |
 | share | \`20%\`, \`0.5%\` | |
 
 These commands help to write one:
@@ -143,7 +143,7 @@ const regressions = (
 ).properties!;
 
 const network = `
-The servers of a protocol exchange either datagrams, which may be lost, doubled and reordered, or messages over streams: connections on which they arrive in order.`;
+The servers of a protocol exchange either datagrams, which may be lost, duplicated and reordered, or messages over streams: connections on which they arrive in order.`;
 
 const limits = `
 \`limits: { failover.p95: 2s, unavailable: 3s, messages: 40 }\`. A scenario that exceeds a limit fails. All times are virtual, so there is no measurement noise.

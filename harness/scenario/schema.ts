@@ -121,7 +121,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     options: doc(z.record(z.string(), z.union([z.boolean(), z.number(), z.string()])), "Options of the protocol.").optional(),
     env: doc(
       z.record(z.string(), z.union([z.boolean(), z.number(), z.string()])),
-      "Environment variables of the app's servers. They win over those in the app's file.",
+      "Environment variables of the app's servers. They override those in the app's file.",
       { FSYNC: "off" },
     ).optional(),
     nodes: nodes.optional(),
@@ -144,7 +144,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     expect: expect.optional(),
     require: doc(
       z.strictObject({
-        answered: doc(share, "The least share of operations that must be answered, over all runs.", "80%").optional(),
+        answered: doc(share, "The minimum share of operations that must be answered, over all runs.", "80%").optional(),
       }),
       "What the runs must show. Otherwise the result is inconclusive.",
       { answered: "80%" },
@@ -227,7 +227,7 @@ export function ownOptions(fault: Fault): readonly string[] {
 
 /** The schema of an item under `faults:` for one fault. */
 export const faultSchema = cached(({ word, doc, effect, lasts, schema }: Fault) => {
-  if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${word}" is no z.strictObject({ ... })`);
+  if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${word}" is not a z.strictObject({ ... })`);
   const { for: lasting, ...moment } = envelope;
   const added: Partial<typeof envelope> = lasts === "for" ? { ...moment, for: lasting } : moment;
   return schema.extend(added).meta({ description: `${doc} Its effect: ${effect}.`, not: { anyOf: pairs } });

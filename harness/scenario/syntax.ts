@@ -16,7 +16,7 @@ export function syntaxFlaws(text: string, errors: readonly YAMLError[], at: (off
   const [offset] = first.pos;
   const fence = /^\s*```.*$/m.exec(text);
   if (fence !== null)
-    return [{ ...at(fence.index), code: "yaml", message: "this line marks code in Markdown and is no YAML; remove it" }];
+    return [{ ...at(fence.index), code: "yaml", message: "this line is a Markdown code fence, not YAML; remove it" }];
   const line = lineAt(text, offset);
   const likely = oddSpace(line) ?? joinedKey(line);
   if (likely !== undefined) return [{ ...at(offset), code: "yaml", message: likely }];

@@ -64,7 +64,7 @@ type Item = Readonly<Record<string, unknown>>;
 /** The same fault, named by its path in scenarios. The fault itself still sees its own name. */
 function named(fault: Fault, name: string): Fault {
   const { word, schema } = fault;
-  if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${word}" is no z.strictObject({ ... })`);
+  if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${word}" is not a z.strictObject({ ... })`);
   const { [word]: target, ...options } = schema.shape as Record<string, z.ZodType>;
   const swapped = (item: unknown, from: string, to: string): Item => {
     const { [from]: aim, ...rest } = item as Item;

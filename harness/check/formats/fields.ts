@@ -193,7 +193,8 @@ function refuseSlips(unused: readonly string[], chosen: ChosenFields, line: numb
   const words = areOperations ? others.flatMap((role) => byRole.get(role)!.flat()).filter((word) => word.length > 4) : [];
   for (const name of unused) {
     const meant = closest(name, missing) ?? words.find((word) => isOneSlip(plainName(name), word));
-    if (meant !== undefined) throw new FormatError(line, `a field called "${meant}", or none like it`, `"${name}"; rename it`);
+    if (meant !== undefined)
+      throw new FormatError(line, `a field called "${meant}", or a clearly different name`, `"${name}"; rename it`);
   }
 }
 

@@ -46,11 +46,11 @@ export function realTimeOrder(events: readonly Placed[], wanted?: OrderedBy): Re
   if (wanted === "index")
     throw new FormatError(
       without?.event.line ?? 0,
-      "an index for each event, as --order index says",
+      "an index for each event, as --order index requires",
       without === undefined ? "one index twice" : "none",
     );
   if (without === undefined) return orderedByTime(events);
-  if (wanted === "time") throw new FormatError(without.event.line, "a time for each event, as --order time says", "none");
+  if (wanted === "time") throw new FormatError(without.event.line, "a time for each event, as --order time requires", "none");
   const untimed = events.filter(({ event }) => event.at === undefined).length;
   return { ...byLines, ...(stepsBack(events) && { untimed }) };
 }

@@ -21,7 +21,7 @@ function readCounter(operations: readonly Operation[], model: Model): Columns | 
     const { input, output } = operations[i]!;
     const { f, value } = input as { readonly f: string; readonly value?: unknown };
     if (f === "add") {
-      if (!Number.isSafeInteger(value)) return "an amount is no whole number";
+      if (!Number.isSafeInteger(value)) return "an amount is not a whole number";
       if (value === 0) continue;
       if (amount !== 0 && value !== amount) return "different amounts are added";
       amount = value as number;
@@ -76,7 +76,7 @@ function noSum(one: number): Finding {
 }
 
 function tooMuch(one: number): Finding {
-  return invalid([one], (say) => `${say(one)}, but all additions that had begun by then give less`, true);
+  return invalid([one], (say) => `${say(one)}, but the additions that had begun by then add up to less`, true);
 }
 
 /** A sum that had been passed: by what a read before it showed, and the additions that began after that read and completed. */
@@ -103,7 +103,7 @@ function tooLittle(one: number, { size, kind, x, inv, ret, events }: Columns): F
     (say) =>
       since < 0
         ? `${say(one)}, but more had been added when it began, last by ${say(adds.at(-1) ?? one)}`
-        : `${say(one)}, but ${say(since)} had completed before it began, and nothing was taken away since`,
+        : `${say(one)}, but ${say(since)} had completed before it began, and nothing was subtracted since`,
     true,
   );
 }
@@ -178,7 +178,7 @@ function readFetchAdd(operations: readonly Operation[], model: Model): Columns |
   for (let i = 0; i < size; i++) {
     const { input, output, outcome } = operations[i]!;
     const { value } = input as { readonly value?: unknown };
-    if (!Number.isSafeInteger(value) || value === 0) return "an amount is 0 or no whole number";
+    if (!Number.isSafeInteger(value) || value === 0) return "an amount is 0 or not a whole number";
     if (amount !== 0 && value !== amount) return "different amounts are added";
     amount = value as number;
     kind[i] = outcome === "ok" ? ANSWERED : FETCH;
@@ -335,7 +335,7 @@ function decideIds({ size, kind, a, ids, ret }: Columns): Finding {
   }
   if (worst === undefined) return VALID;
   const [one, other] = worst;
-  return invalid([one, other], (say) => `${say(other)}, but ${say(one)} was given the same`);
+  return invalid([one, other], (say) => `${say(other)}, but ${say(one)} got the same identifier`);
 }
 
 /** Whatever the order: all that returned, as it was invoked. */

@@ -9,7 +9,7 @@ const PROPOSE = 1;
 
 function readConsensus(operations: readonly Operation[], model: { readonly init: unknown }): Columns | string {
   const size = operations.length;
-  if (model.init !== null) return "something is decided from the start";
+  if (model.init !== null) return "the initial state already has a decision";
   const kind = new Uint8Array(size).fill(PROPOSE);
   const a = new Int32Array(size);
   const b = new Int32Array(size).fill(-1);
@@ -44,7 +44,7 @@ function decideConsensus({ size, kind, a, b, inv, ret, end }: Columns): Finding 
   }
   if (other < 0) return VALID;
   const own = (value: number) => a.findIndex((one, i) => kind[i] !== 0 && one === value);
-  return invalid([first, other, proposal, own(b[other]!)], (say) => `${say(other)}, but ${say(first)} got another decision`);
+  return invalid([first, other, proposal, own(b[other]!)], (say) => `${say(other)}, but ${say(first)} got a different decision`);
 }
 
 /** `winner` first (none when it is -1), `before` it what it must not have happened for yet, then the rest of what returned. */
@@ -99,7 +99,7 @@ const UNSET = 5;
 
 function readWriteOnce(operations: readonly Operation[], model: { readonly init: unknown }): Columns | string {
   const size = operations.length;
-  if (model.init !== null) return "something is written from the start";
+  if (model.init !== null) return "the initial state already has a value";
   const kind = new Uint8Array(size);
   const a = new Int32Array(size);
   const numbers = new Numbers(size);
@@ -107,7 +107,7 @@ function readWriteOnce(operations: readonly Operation[], model: { readonly init:
     const { input, output } = operations[i]!;
     const { f, value } = input as { readonly f: string; readonly value?: unknown };
     if (f === "write") {
-      if (value === null) return "a value is null, which also stands for none";
+      if (value === null) return "a value is null, which also means unwritten";
       kind[i] = output === true ? FIRST : output === false ? SECOND : WRITE;
       a[i] = numbers.of(value);
     } else if (output !== undefined) {
@@ -129,7 +129,7 @@ function decideWriteOnce({ size, kind, a, inv, ret, end }: Columns): Finding {
     if (what === FIRST) {
       if (winner >= 0) {
         const rival = winner;
-        return invalid([rival, i], (say) => `${say(i)}, but ${say(rival)} was the first, too`);
+        return invalid([rival, i], (say) => `${say(i)}, but ${say(rival)} also succeeded as the first write`);
       }
       winner = i;
     }
@@ -154,7 +154,7 @@ function decideWriteOnce({ size, kind, a, inv, ret, end }: Columns): Finding {
       return invalid([after, reader], (say) => `${say(reader < 0 ? after : reader)}, but no write can have been the first`);
   } else if (reader >= 0 && a[winner] !== a[reader]) {
     const source = a.findIndex((one, n) => one === a[reader] && (kind[n] === WRITE || kind[n] === SECOND));
-    return invalid([winner, reader, source], (say) => `${say(reader)}, but ${say(winner)} was the first`);
+    return invalid([winner, reader, source], (say) => `${say(reader)}, but ${say(winner)} was the first write`);
   }
   const [first, last] = [winner, unset];
   if (inv[first]! > ret[after]!) {

@@ -76,7 +76,7 @@ export function chained({ size, kind, a, ids, inv, ret, end, from, list }: Colum
       (say) =>
         latest === without
           ? `${say(done)} had completed before ${say(latest)} began, which does not show it`
-          : `${say(done)} had completed before ${say(latest)} began, but ${say(without)} shows only the second`,
+          : `${say(done)} had completed before ${say(latest)} began, but ${say(without)} shows the later element without the earlier one`,
       true,
     );
   }

@@ -32,7 +32,7 @@ export function readItems(operations: readonly Operation[], put: string, ordered
       a[i] = numbers.of(value);
       if (value === null) return "a value is null, which also means empty";
       if (x === undefined) continue;
-      if (typeof value !== "number" || Number.isNaN(value)) return "values are no numbers";
+      if (typeof value !== "number" || Number.isNaN(value)) return "the values are not numbers";
       x[i] = value;
     } else if (outcome === "info") {
       kind[i] = LOST;
@@ -102,7 +102,7 @@ export function itemsOf({ size, kind, a, ids, inv, ret, end }: Columns): Items |
 }
 
 function impossible({ kind, a, inv, ret }: Pick<Columns, "kind" | "a" | "inv" | "ret">, taker: number, source: number): Finding {
-  if (source < 0) return invalid([taker], (say) => `${say(taker)}, but nothing put that in`);
+  if (source < 0) return invalid([taker], (say) => `${say(taker)}, but nothing inserted that value`);
   if (ret[taker]! < inv[source]!) {
     return invalid([taker, source], (say) => `${say(taker)} had returned before ${say(source)} was invoked`);
   }
@@ -112,7 +112,7 @@ function impossible({ kind, a, inv, ret }: Pick<Columns, "kind" | "a" | "inv" | 
   }
   return invalid(
     [source, other, taker],
-    (say) => `${say(taker)}, but ${say(other)} took it out, too, and it was put in only once`,
+    (say) => `${say(taker)}, but ${say(other)} also removed that value, which was inserted only once`,
   );
 }
 

@@ -87,8 +87,8 @@ function surplus({ size, kind, inv, ret, events }: Columns, one: number, done: U
       others.length === 0
         ? `${say(one)}, but the lock was free, and no acquire had begun`
         : apart === 0
-          ? `${say(one)}, but ${say(others[0]!)} had completed, and no ${those.slice(0, -1)} that may lie between them had begun`
-          : `${say(one)}, but by then ${others.length} other ${these} had completed that began after all but ${countOf(apart, those.slice(0, -1))}, which is too few to lie between them`,
+          ? `${say(one)}, but ${say(others[0]!)} had completed, and no ${those.slice(0, -1)} had begun that could come between them`
+          : `${say(one)}, but by then ${others.length} other ${these} had completed, and only ${countOf(apart, those.slice(0, -1))} could come between them, which is too few`,
     enough,
   );
 }

@@ -31,9 +31,9 @@ function read(operations: readonly Operation[]): Columns | string {
       continue;
     }
     if (output === undefined) continue;
-    if (!Array.isArray(output)) return "a read answered no list";
+    if (!Array.isArray(output)) return "a read did not return a list";
     x[i] = offset ?? 0;
-    if (!Number.isSafeInteger(x[i]) || x[i]! < 0) return "an offset is no whole number";
+    if (!Number.isSafeInteger(x[i]) || x[i]! < 0) return "an offset is not a whole number";
     kind[i] = READ;
     if (list.length < length + output.length) {
       const wider = new Int32Array(Math.max(2 * list.length, length + output.length));
@@ -125,7 +125,7 @@ function decide(columns: Columns): Finding {
     if (shown === 0 && x![i]! > 0) {
       // It starts at or beyond the end, whatever the end is.
       if (x![i]! < top) empty.push(i);
-      else if (unplaced > 0 && x![i]! < appends) return uncovered("a read starts beyond all that is known");
+      else if (unplaced > 0 && x![i]! < appends) return uncovered("a read starts after the last known offset");
       continue;
     }
     const length = x![i]! + shown;
@@ -147,7 +147,7 @@ function decide(columns: Columns): Finding {
   const late = (one: number, cause: number): Finding =>
     invalid(
       [one, cause, proof(one), proof(cause)],
-      (say) => `${say(one)} stands after ${say(cause)} in the log, but had completed before it began`,
+      (say) => `${say(one)} comes after ${say(cause)} in the log, but had completed before it began`,
       true,
     );
   let latest = -1;
@@ -163,7 +163,7 @@ function decide(columns: Columns): Finding {
     let one = valueAt[length] === -1 ? -1 : append[valueAt[length]!]!;
     if (one < 0) {
       // No read shows this position: a crashed append got it, or, without offsets, any.
-      if (unplaced > 0) return uncovered("nobody read some positions, and appends have no offsets");
+      if (unplaced > 0) return uncovered("some positions were never read, and appends have no offsets");
       while (crashed < size && !(kind[crashed] === APPEND && ret[crashed] === end && place[a[crashed]!] === -1)) crashed++;
       const hurry = soonest[length]!;
       if (crashed === size || (hurry >= 0 && inv[crashed]! > ret[hurry]!)) {

@@ -63,7 +63,7 @@ export function missed(columns: Columns, values: Values): Finding {
       const after = around.find((one) => one >= 0 && inv[one] === s[value])!;
       return invalid(
         seen(columns, values, [i, after, ...around]),
-        (say) => `${say(i)}, but ${say(after)} says that this value was there all that time`,
+        (say) => `${say(i)}, but ${say(after)} shows that the register held this value the whole time`,
       );
     }
     doubtful = i;

@@ -91,12 +91,12 @@ function smaller(columns: Columns, items: Items, taker: number, item: number, fr
   const involved = chain.flatMap((other) => [put[other]!, take[other]!]);
   return invalid([taker, put[item]!, ...involved], (say) =>
     chain.length === 1
-      ? `${say(taker)}, but the smaller value of ${say(put[first]!)} was inside all that time`
-      : `${say(taker)}, but at each moment something smaller was inside, first what ${say(put[first]!)} put in`,
+      ? `${say(taker)}, but the smaller value of ${say(put[first]!)} was in the queue the whole time`
+      : `${say(taker)}, but the queue always held a smaller value, starting with that of ${say(put[first]!)}`,
   );
 }
 
-const HELPED = "a delete-min crashed, and may have taken what is in the way";
+const HELPED = "a delete-min crashed, and may have removed the blocking value";
 
 /**
  * When crashed takes may have helped, only the answers that are wrong without them matter, and what may be in the way of those,

@@ -48,7 +48,7 @@ function overtaken({ put, take }: Items, first: number, second: number): Finding
   const [into, out, later, sooner] = [put[first]!, take[first]!, put[second]!, take[second]!];
   return invalid([into, out, later, sooner], (say) =>
     out < 0
-      ? `${say(sooner)}, but ${say(into)} had completed before ${say(later)} began, and its value had not come out`
+      ? `${say(sooner)}, but ${say(into)} had completed before ${say(later)} began, and its value had not been dequeued`
       : `${say(sooner)} had completed before ${say(out)} began, but ${say(into)} had completed before ${say(later)} began`,
   );
 }
@@ -59,8 +59,8 @@ export function notEmpty(empty: number, from: number, to: number, { put, take, e
   const first = chain[0]!;
   return invalid([empty, ...chain.flatMap((item) => [put[item]!, take[item]!])], (say) =>
     chain.length === 1
-      ? `${say(empty)} found nothing, but what ${say(put[first]!)} put in was inside all that time`
-      : `${say(empty)} found nothing, but at each moment something was inside, first what ${say(put[first]!)} put in`,
+      ? `${say(empty)} found nothing, but the value of ${say(put[first]!)} was in the queue the whole time`
+      : `${say(empty)} found nothing, but the queue always held a value, starting with that of ${say(put[first]!)}`,
   );
 }
 
@@ -148,7 +148,7 @@ export function neverEmpty({ size, kind, inv, ret }: Columns, items: Items, empt
   return invalid(
     involved,
     (say) =>
-      `${say(empty)} found nothing, but at each moment more was inside than dequeues whose answer is not known can have taken`,
+      `${say(empty)} found nothing, but the queue always held more values than the dequeues with unknown answers could have removed`,
   );
 }
 
@@ -164,11 +164,12 @@ function matched(columns: Columns, items: Items): readonly (readonly [take: numb
     const { item, overtaker, deadline } = stuck[n]!;
     if (n < lost.length && inv[lost[n]!]! < deadline) continue;
     const [later, out] = [put[overtaker]!, take[overtaker]!];
-    const helpers = n === 0 ? "" : `, and only ${countOf(n, "dequeue")} had begun that could have taken it or others like it`;
+    const helpers =
+      n === 0 ? "" : `, and only ${countOf(n, "dequeue")} had begun that could have removed it or the other overtaken values`;
     return invalid(
       [...stuck.slice(0, n + 1).map((one) => put[one.item]!), later, out, ...lost.slice(0, n)],
       (say) =>
-        `${say(out)}, but ${say(put[item]!)} had completed before ${say(later)} began, and its value had not come out${helpers}`,
+        `${say(out)}, but ${say(put[item]!)} had completed before ${say(later)} began, and its value had not been dequeued${helpers}`,
       true,
     );
   }

@@ -47,7 +47,7 @@ function read(operations: readonly Operation[]): Columns | string {
         break;
       case "read": {
         if (output === undefined) break;
-        if (!Array.isArray(output)) return "a read answered no list";
+        if (!Array.isArray(output)) return "a read did not return a list";
         kind[i] = READ;
         if (list.length < length + output.length) {
           const wider = new Int32Array(Math.max(2 * list.length, length + output.length));
@@ -195,8 +195,8 @@ function elements(columns: Columns): Finding {
     if (until !== -1 && ret[i]! >= inv[until]!) continue;
     return invalid([i, seen, source, until, gone, after], (say) =>
       until === -1
-        ? `${say(i)}, but it was there since ${say(seen)}, and nothing removed it`
-        : `${say(i)}, but it was there since ${say(seen)} at the latest, up to ${say(until)}`,
+        ? `${say(i)}, but the element had been in the set since ${say(seen)}, and nothing removed it`
+        : `${say(i)}, but the element was in the set at least from ${say(seen)} until ${say(until)}`,
     );
   }
   if (rest === 0) return VALID;

@@ -29,10 +29,7 @@ function judge(columns: Columns, items: Items): Finding {
   if (stuck.length === 0) return VALID;
   const pops = stuck.filter((i) => i >= 0 && kind[i] !== PUT);
   const example = pops.length === 0 ? stuck[0]! : pops.reduce((one, other) => (ret[other]! < ret[one]! ? other : one));
-  return invalid(
-    stuck,
-    (say) => `${say(example)}, but whatever the order, something that must come out first still lies above it`,
-  );
+  return invalid(stuck, (say) => `${say(example)}, but in every possible order another value is still above it on the stack`);
 }
 
 /**
@@ -82,7 +79,7 @@ function obstructed(columns: Columns): Obstacle | undefined {
   return { items: all.filter((item) => stuck[item] === 1 && left(item)), before };
 }
 
-const HELPED = "a pop crashed, and may have taken what is in the way";
+const HELPED = "a pop crashed, and may have removed the blocking value";
 
 function decide(columns: Columns): Finding {
   return withLost(columns, judge, (_, items) => decidedByTrying(columns, restOfAll(columns, items), obstructed, HELPED));

@@ -36,7 +36,7 @@ interface Transactions extends Columns {
 
 function read(operations: readonly Operation[]): Transactions | string {
   const size = operations.length;
-  if (!operations.every(answersLists)) return "a read answered no list";
+  if (!operations.every(answersLists)) return "a read did not return a list";
   const kind = new Uint8Array(size);
   const values = new ValuesByKey();
   const keys = new Map<string, number>();
@@ -163,7 +163,7 @@ function precedenceOf(columns: Transactions): Built | Finding {
   const writer = new Int32Array(ids).fill(-1);
   for (let i = 0; i < size; i++) {
     if (kind[i] === DONE && transactions[x![i]!]!.isBroken)
-      return invalid([i], (say) => `${say(i)} reads what contradicts its own steps`, true);
+      return invalid([i], (say) => `${say(i)} has a read that contradicts its own steps`, true);
     for (const { appended } of of(i)) {
       for (const value of appended) {
         if (writer[value] !== -1) return uncovered("values repeat");
@@ -209,7 +209,7 @@ function precedenceOf(columns: Transactions): Built | Finding {
       if (!holds(values, at, appended))
         return invalid(
           [known!.shownBy, one],
-          (say) => `${say(known!.shownBy)} shows ${keys[key]} with a part of what ${say(one)} did`,
+          (say) => `${say(known!.shownBy)} shows ${keys[key]} with only part of what ${say(one)} appended`,
         );
       for (const value of appended) version[value] = count;
       isSeen[one] = 1;
@@ -227,7 +227,7 @@ function precedenceOf(columns: Transactions): Built | Finding {
       const [before, after] = [base.at(-1), values[base.length]];
       if (before !== undefined && after !== undefined && version[before] === version[after]) {
         const one = writer[before]!;
-        return invalid([i, one], (say) => `${say(i)} shows ${keys[key]} with a part of what ${say(one)} did`, true);
+        return invalid([i, one], (say) => `${say(i)} shows ${keys[key]} with only part of what ${say(one)} appended`, true);
       }
       if (before !== undefined) precedence.add(writer[before]!, i, "saw", key);
       if (after !== undefined) precedence.add(i, writer[after]!, "missed", key);

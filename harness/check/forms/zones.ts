@@ -47,7 +47,7 @@ function read(operations: readonly Operation[], model: Model): Columns | string 
         b[i] = numbers.of(to);
         continue;
       default:
-        return `"${f}" makes values of values`;
+        return `"${f}" derives the new value from the old one`;
     }
   }
   return { size, kind, a, b, ids: numbers.count, ...ranked(operations) };
@@ -72,7 +72,7 @@ function decide(columns: Columns): Finding {
       const since = zone === 0 ? before : `since ${say(earliest[zone]!)}`;
       const overtaken = [earliest[other]!, latest[other]!, writer[other]!].filter((one) => one >= 0);
       const within = overtaken.find((one) => ret[one]! < s[zone]! && one !== latest[zone]) ?? overtaken[0]!;
-      return `${say(latest[zone]!)} needs a value that was there ${since}, but ${say(within)} says that another value was there in between, and nothing wrote the old one again`;
+      return `${say(latest[zone]!)} needs a value that was there ${since}, but ${say(within)} shows that another value was there in between, and nothing wrote the old one again`;
     });
   }
   return values.misses === 0 ? VALID : missed(columns, values);
@@ -98,7 +98,7 @@ function backwards(columns: Columns, values: Values, late: number, root: number)
   const cut = since.length > 12 ? since.slice(-12) : since;
   return invalid(seen(columns, values, [late, cause, ...cut]), (say) =>
     kind[late] === READ && writer[target] === cause
-      ? `${say(late)} had returned before ${say(cause)} was invoked, which alone wrote that value`
+      ? `${say(late)} had returned before ${say(cause)} was invoked, the only operation that wrote that value`
       : `${say(late)} shows that a value had been replaced by then, but ${say(cause)}, invoked afterwards, still found it`,
   );
 }
@@ -132,7 +132,7 @@ function circle(columns: Columns, values: Values): Finding {
     if (at !== 0 && reached[at] === 2) {
       return invalid(
         seen(columns, values, path),
-        (say) => `${say(path[0]!)} found a value that only came from what it set itself`,
+        (say) => `${say(path[0]!)} found a value that can only result from its own write`,
       );
     }
     for (const link of path) reached[b[link]!] = 1;

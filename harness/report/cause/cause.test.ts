@@ -41,7 +41,7 @@ describe("the cause of a violation", () => {
     expect(cause.steps.at(-1)!.text).toBe("mutual-exclusion is violated");
   });
 
-  it("says what the right code does where the two runs first differ", () => {
+  it("says what the correct code does where the two runs first differ", () => {
     expect(cause.departure).toMatchObject({ node: "redis", wrong: [] });
     expect(cause.departure!.right.join()).toMatch(/^writes lock .*syncs its disk$/);
   });
@@ -75,7 +75,7 @@ describe("changes of state", () => {
     expect(all.get(12)).toMatchObject([{ field: "vote", before: undefined, after: "n3", setAt: 9 }]);
   });
 
-  it("leave out what the right code loses too, if anything else is lost", () => {
+  it("leave out what the correct code loses too, if anything else is lost", () => {
     const wrong = [
       state(1, { vote: null, role: "follower" }, true),
       state(5, { vote: "n2", role: "leader" }),

@@ -1,4 +1,4 @@
-/** Why a run went wrong: a headline, the few events that led there with what they changed, and what the right code does. */
+/** Why a run went wrong: a headline, the few events that led there with what they changed, and what the correct code does. */
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
@@ -19,11 +19,11 @@ const mostAnswers = 4;
 export interface Cause {
   readonly headline: string;
   readonly steps: readonly CauseStep[];
-  /** Where a mutant's run departs from that of the right code. */
+  /** Where a mutant's run departs from that of the correct code. */
   readonly departure?: Departure;
 }
 
-/** Undefined when nothing was violated. `right`: the same plan and seed with the right code. */
+/** Undefined when nothing was violated. `right`: the same plan and seed with the correct code. */
 export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause | undefined {
   const said = headline(run, words);
   if (said === undefined) return undefined;

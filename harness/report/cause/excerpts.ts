@@ -24,7 +24,7 @@ export function excerptsOf({ steps, departure }: Cause, source: (site: string) =
   if (departure?.sites.wrong !== undefined && departure.wrong.length > 0)
     marks.push({ site: departure.sites.wrong, says: `here ${departure.node || "the run"} ${departure.wrong[0]}` });
   if (departure?.sites.right !== undefined && departure.right.length > 0)
-    marks.push({ site: departure.sites.right, says: `the right code: ${departure.node || "the run"} ${departure.right[0]}` });
+    marks.push({ site: departure.sites.right, says: `the correct code: ${departure.node || "the run"} ${departure.right[0]}` });
   marks.push(...steps.flatMap((step) => (step.weight === "fault" ? (step.marks ?? []) : [])));
   marks.push(...(steps.findLast(({ weight }) => weight === "operation")?.marks ?? []));
   const sites = new Set<string>();

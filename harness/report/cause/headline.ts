@@ -75,7 +75,7 @@ export function standsTwice(history: readonly RecordedOperation[], { output }: R
   });
   if (found === undefined) return undefined;
   const [stands, asked] = [timesOf(found, texts), timesOf(found, written)];
-  return `it holds ${visible(found)} ${timesInWords(stands)}, which was asked for ${timesInWords(asked)}`;
+  return `it holds ${visible(found)} ${timesInWords(stands)}, but that value was submitted ${timesInWords(asked)}`;
 }
 
 /** "10 ms earlier", where one moment is meant. Without "that," the reader takes "just before" for the beginning of a clause. */

@@ -19,7 +19,7 @@ const known = new WeakMap<TracedRun, Cause | undefined>();
 export function causeFor({ scenario, run, folder }: ReportedRun, setting: Setting): Cause | undefined {
   if (run.violation === undefined) return undefined;
   if (!known.has(run)) {
-    const right = partOf(setting, `${folder}, the run with the right code`, () => setting.right?.(scenario, run.seed));
+    const right = partOf(setting, `${folder}, the run with the correct code`, () => setting.right?.(scenario, run.seed));
     const words = setting.words(scenario.workload.name);
     known.set(
       run,

@@ -18,7 +18,7 @@ const catalogue = { protocols, workloads, faults };
 const kept = join(import.meta.dirname, "..", "..", "testing", "released", "counterexamples");
 const source = (site: string) => ({ first: Math.max(1, Number(site.split(":")[1]) - 1), lines: ["before", "here", "after"] });
 
-/** The headline, the steps and the right code as one line, and the places in the source. */
+/** The headline, the steps and the correct code as one line, and the places in the source. */
 function told(name: string): { readonly text: string; readonly places: readonly string[] } {
   const file = `${name}.yaml`;
   const scenario = loadScenario(readFileSync(join(kept, file), "utf8"), file, catalogue);
@@ -43,7 +43,7 @@ describe("the cause", () => {
     const { text, places } = told("mutants-raft-vote-not-persisted-50");
     expect(text).toMatch(/crashes .*\[votedFor n\d -> null\]/);
     expect(text).toMatch(/with it, n\d writes ballot with votedFor n\d .*; here it writes ballot with votedFor null/);
-    expect(text).toContain("With the right code nothing is violated.");
+    expect(text).toContain("With the correct code nothing is violated.");
     expect(places[0]).toMatch(/^protocols\/raft\/mutants\/election\.ts:\d+, here n\d writes ballot/);
   });
 
@@ -51,10 +51,10 @@ describe("the cause", () => {
     const { text, places } = told("two-phase-commit-dies-knowing.tells-before-it-logs-1");
     expect(text).toMatch(/coordinator +crashes in its handler of message vote, after \d of \d effects/);
     expect(text).toMatch(/with it, coordinator appends to log .*; here it does not\./);
-    expect(places.join("\n")).toMatch(/, the right code: coordinator appends to log/);
+    expect(places.join("\n")).toMatch(/, the correct code: coordinator appends to log/);
   });
 
-  it("of a timer that is set too short is the time for which the right code sets it", () => {
+  it("of a timer that is set too short is the time for which the correct code sets it", () => {
     expect(told("mutants-floodset-one-round.one-delay-a-round-1").text).toMatch(
       /with it, n1 sets its round d1 timer for 28\.000 ms .*; here it sets its round d1 timer for 22\.000 ms/,
     );

@@ -9,7 +9,7 @@ import type { CauseStep } from "./step.ts";
 
 const styles: Partial<Record<CauseStep["weight"], Style>> = { violation: "red", fault: "yellow" };
 
-/** The events that led to the violation, a time and a node each, and what the right code does differently. */
+/** The events that led to the violation, a time and a node each, and what the correct code does differently. */
 export function causeLines({ steps, departure }: Cause, width: number, paint: Paint): string[] {
   const timeWidth = Math.max(0, ...steps.map(({ atUs }) => ms(atUs).length));
   const whoWidth = Math.max(0, ...steps.map(({ who }) => who.length));
@@ -23,14 +23,14 @@ export function causeLines({ steps, departure }: Cause, width: number, paint: Pa
   return departure === undefined ? lines : [...lines, "", ...wrapped(departureSentence(departure), "", "", width)];
 }
 
-/** "The right code first differs at 192.188 ms, on RequestVote from n1: with it, n2 writes ballot (server.ts:32); here it does not." */
+/** "The correct code first differs at 192.188 ms, on RequestVote from n1: with it, n2 writes ballot (server.ts:32); here it does not." */
 export function departureSentence({ node, atUs, occasion, right, wrong, sites, mends }: Departure): string {
   const who = node === "" ? "the run" : node;
   const when = `at ${ms(atUs)} ms${occasion === "" ? "" : `, ${occasion}`}`;
   const withIt = right.length === 0 ? "does nothing more" : `${listed(right)}${place(sites.right)}`;
   const here = wrong.length === 0 ? "does not" : `${listed(wrong)}${place(sites.wrong)}`;
-  const end = mends ? " With the right code nothing is violated." : "";
-  return `The right code first differs ${when}: with it, ${who} ${withIt}; here it ${here}.${end}`;
+  const end = mends ? " With the correct code nothing is violated." : "";
+  return `The correct code first differs ${when}: with it, ${who} ${withIt}; here it ${here}.${end}`;
 }
 
 function listed(deeds: readonly string[]): string {

@@ -18,7 +18,7 @@ export interface Departure {
   readonly wrong: readonly string[];
   /** The lines of the source that do so. */
   readonly sites: { readonly right?: string; readonly wrong?: string };
-  /** Whether the right code ends without a violation. */
+  /** Whether the correct code ends without a violation. */
   readonly mends: boolean;
 }
 

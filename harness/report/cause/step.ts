@@ -112,7 +112,7 @@ function handled(record: TraceRecord): string | undefined {
   // The messages of an app mostly have one name, and differ only in what they say.
   const shown = isSegment(record.message) ? detail.replace(/(?<=^.{80}).+/u, "...") : detail.length > longestDetail ? "" : detail;
   const said = shown === "" ? "" : ` {${shown}}`;
-  const again = typeof firstSentUs === "number" ? `, who had sent the same at ${ms(firstSentUs)} ms` : "";
+  const again = typeof firstSentUs === "number" ? `, which had sent the same message at ${ms(firstSentUs)} ms` : "";
   return `receives ${typeof name === "string" ? visible(name) : "a message"}${said} from ${record.from}${again}`;
 }
 

@@ -73,7 +73,7 @@ export const contract: Group = {
         "Every send, write, timer and fact of a handler is an effect. A handler with this many usually has a loop that does not end.",
       todo: [
         "`seedquake replay <scenario> --seed <seed>` names the handler. Look for a loop in it that calls ctx.",
-        "If there is so much to do, do a part, and the rest after `ctx.setTimer(name, 0)`.",
+        "If the work really is that large, split it, and continue after `ctx.setTimer(name, 0)`.",
       ],
     },
     {
@@ -112,7 +112,7 @@ export const contract: Group = {
       means: "The cluster has no node with this name, so the call is a mistake in the code, and not a lost message.",
       causes: [
         "names put together from numbers",
-        "a request's client taken for its sender",
+        "a request's client mistaken for its sender",
         "a scenario with fewer nodes than the code assumes",
       ],
       todo: ["Take names from ctx.peers, ctx.nodes(role), or from the message's sender."],
@@ -122,7 +122,8 @@ export const contract: Group = {
       title: "ctx.sometimes was called with a goal that the protocol does not list",
       patterns: [/called ctx\.sometimes\(.+which is not among the protocol's goals/],
       example: 'n1 called ctx.sometimes("snapshot sent"), which is not among the protocol\'s goals (second leader elected)',
-      means: "A protocol lists its goals (`goals: [...]`). So a goal that is never reached differs from one that is misspelt.",
+      means:
+        "A protocol lists its goals (`goals: [...]`), so that a misspelt goal is not mistaken for one that was never reached.",
       todo: ["Add it to the protocol's `goals`, or correct its spelling."],
     },
     {
@@ -132,14 +133,14 @@ export const contract: Group = {
       example: "election safety threw at fact leader of n1: TypeError: Cannot read properties of undefined (reading 'term')",
       means: "The invariant itself has a bug, so nothing can be said about what it checks.",
       causes: [
-        "a fact that is stated with other fields than the monitor reads",
-        "a fact restated in onStart that the monitor hears for the first time",
+        "a fact that lacks a field that the monitor reads",
+        "a fact restated in onStart that the monitor sees for the first time",
       ],
       todo: ["Correct the invariant. It must accept facts in every order, and facts that are stated again after a restart."],
     },
     {
       code: "monitor-keys",
-      title: "an invariant's monitor has nothing that is called",
+      title: "an invariant's monitor has no callbacks",
       patterns: [/the monitor of .+ returned .+, so it would observe nothing/],
       example:
         'the monitor of "unique numbers" returned only given, so it would observe nothing; expected at least one of facts, messages, goals',

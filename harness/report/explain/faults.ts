@@ -3,7 +3,7 @@
 import type { Group } from "./explanation.ts";
 
 export const faults: Group = {
-  title: "Faults and whom they strike",
+  title: "Faults and their targets",
   explanations: [
     {
       code: "fault-item",
@@ -32,7 +32,7 @@ export const faults: Group = {
     },
     {
       code: "sides",
-      title: "a partition that separates nobody",
+      title: "a partition does not separate any nodes",
       patterns: [
         /this puts every server on one side/,
         /cannot (?:be|stand) on both sides/,
@@ -48,7 +48,7 @@ export const faults: Group = {
     },
     {
       code: "links",
-      title: "a link is not written as one",
+      title: "a link is malformed",
       patterns: [
         /is not a (?:link|connection); write all of them as|is a link, and a connection has no direction;/,
         /has no connection to itself/,
@@ -62,7 +62,7 @@ export const faults: Group = {
     },
     {
       code: "moment",
-      title: "a moment is not written as one",
+      title: "a moment is malformed",
       patterns: [
         /expected a moment \(one of .+\) with its name/,
         /expected any, as .+ has no name/,
@@ -71,7 +71,7 @@ export const faults: Group = {
       example:
         "scenarios/mine.yaml:8:13: faults[0].before: expected a moment (one of send, receive, write ...) with its name, such as { send: AppendEntries }, found none",
       means:
-        "Under `when`, `before` and `after`, a fault waits for something that a node does: it sends a message of some type, writes a record, syncs, answers, or states a fact. `by` says which node, and `nth` which time, from 1. For what has no name (sync, effect), write `any`.",
+        "Under `when`, `before` and `after`, a fault waits for something that a node does: it sends a message of some type, writes a record, syncs, answers, or states a fact. `by` says which node, and `nth` which occurrence, counted from 1. For moments without a name (sync, effect), write `any`.",
       todo: ["`seedquake points <scenario>` lists the moments of a run, as they are written in a scenario."],
     },
     {
@@ -102,7 +102,7 @@ export const faults: Group = {
     },
     {
       code: "resubmit",
-      title: "this protocol does not allow a request to come twice",
+      title: "this protocol does not allow duplicate requests",
       patterns: [
         /so resubmit (?:does not apply|means nothing to it)/,
         /does not say that it applies a request once that comes twice/,
@@ -110,12 +110,12 @@ export const faults: Group = {
       example:
         "scenarios/mine.yaml:7:5: faults[0]: this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does",
       means:
-        "`resubmit` sends a client's request a second time. This is fair only if the protocol says that it applies each request once. Otherwise a write that happens twice is no bug.",
+        "`resubmit` sends a client's request a second time. This is fair only if the protocol says that it applies each request once. Otherwise a write that happens twice is not a bug.",
       todo: ["Remove the item, or write `clients: { retry: true }` if the protocol recognises repeated requests."],
     },
     {
       code: "swizzle-order",
-      title: "`release` names other nodes than `swizzle`",
+      title: "`release` and `swizzle` name different nodes",
       patterns: [/expected the same nodes as under swizzle in another order/],
       example:
         "scenarios/mine.yaml:8:5: faults[0].release: expected the same nodes as under swizzle in another order, found n1 and n4; write all of n1, n2, n3",

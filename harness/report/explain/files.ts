@@ -25,7 +25,7 @@ export const files: Group = {
     },
     {
       code: "reports-folder",
-      title: "a report cannot be written to its place",
+      title: "a report cannot be written",
       patterns: [
         / cannot be written: .+; (?:mend|correct) that, or (?:name|choose) another folder with/,
         /The report ".*" cannot be written/,
@@ -66,14 +66,14 @@ export const files: Group = {
     },
     {
       code: "kept-lines",
-      title: "a file that seedquake adds lines to has other contents",
+      title: "a file that seedquake appends to has unexpected contents",
       patterns: [
         /expected a line as `seedquake trend` writes it/,
         /expected a line of JSON, found something else; the file was changed/,
       ],
       example: "trend.jsonl:14: expected a line as `seedquake trend` writes it, found another; name another file with --file",
       means:
-        "The trend and the journal have one JSON object a line. A line here is different, so the file is another one, or was edited. Nothing is added to it.",
+        "The trend and the journal have one JSON object per line. A line of this file does not match, so it is the wrong file or was edited. Nothing is added to it.",
       todo: ["Restore the file from git, or name another one."],
     },
     {
@@ -91,7 +91,7 @@ export const files: Group = {
       example:
         "scenarios/mine.yaml:3: there is no file ./queue.ts; it was looked for at ./scenarios/queue.ts and at ./queue.ts. Correct the path, or run a counterexample in the folder where it was found",
       means:
-        "Protocols, workloads, faults and checks of your own are named by a path relative to the scenario, which begins with ./ or ../; a counterexample names them from the folder in which the command was typed that found it. They are bundled with what they import (TypeScript is fine, types are not checked) and loaded before any run; an error in them is yours, with its place.",
+        "Protocols, workloads, faults and checks of your own are named by a path relative to the scenario, which begins with `./` or `../`. In a counterexample, paths are relative to the working directory of the command that found it. The files are bundled with their imports (TypeScript is fine, types are not checked) and loaded before any run. An error in them is reported with its location.",
       todo: ["Correct the path or the line that the message names; `npx tsc --noEmit` finds wrong types."],
     },
     {

@@ -21,10 +21,10 @@ export const histories: Group = {
       example:
         'history.jsonl:3: expected one JSON object a line ({"process":0,"type":"invoke","f":"read","value":null}), found [1,2]',
       means:
-        "Histories are JSON (one object a line, or an array), CSV, Jepsen's EDN and text logs, or the key-value logs of Porcupine; any of them may be packed with gzip. The format is recognised by the first lines. One line that cannot be read refuses the whole file: a history with a line left out is another history.",
+        "Histories are JSON (one object per line, or an array), CSV, Jepsen's EDN and text logs, or the key-value logs of Porcupine; any of them may be packed with gzip. The format is recognised by the first lines. If one line cannot be read, the whole file is rejected, because skipping a line could change the verdict.",
       todo: [
         "Name the format if the wrong one was recognised: `seedquake check FILE --model NAME --format csv`.",
-        "Name the fields or columns that are called otherwise: `--columns f=action,process=host`.",
+        "Map fields or columns that have other names: `--columns f=action,process=host`.",
       ],
     },
     {
@@ -43,9 +43,9 @@ export const histories: Group = {
       ],
       example: 'history.jsonl:8: expected an operation of the model cas-register (read, write, cas), found "append"',
       means:
-        "Each event says who (process), what (f, value), and its type: invoke for the call, then ok, fail (it did not happen) or info (it may have happened). Which operations and values there are depends on the model. One that it does not know cannot be judged.",
+        "Each event says who (process), what (f, value), and its type: invoke for the call, then ok, fail (it did not happen) or info (it may have happened). The model defines the valid operations and values. Others cannot be judged.",
       todo: [
-        "`seedquake check --help` lists the models; one of your own is `--model ./model.ts`.",
+        "`seedquake check --help` lists the models; to use your own, pass `--model ./model.ts`.",
         "Record an answer that means an error as fail or info, not as an ok with another value.",
       ],
     },
@@ -63,7 +63,7 @@ export const histories: Group = {
       example:
         "history.jsonl:9: expected the read that process 3 invoked in line 4 to return first, found that it invokes a write; give each thread a process of its own, and record info for a call without an answer",
       means:
-        "A process does one thing at a time: invoke, then ok, fail or info. It may go on after info; the unfinished operation may then still take effect at any later time. The times of one process never run backwards. A history that breaks these rules was recorded or merged wrongly, and a verdict on it would mean nothing.",
+        "A process does one thing at a time: invoke, then ok, fail or info. It may continue after info; the unfinished operation may then still take effect at any later time. The times of one process never run backwards. A history that breaks these rules was recorded or merged wrongly, and a verdict on it would mean nothing.",
       causes: [
         "several threads that share a process number",
         "a call without an answer, after which no info was recorded",

@@ -30,7 +30,7 @@ export const outcomes: Group = {
     },
     {
       code: "invariant",
-      title: "something that must always hold did not",
+      title: "an invariant was violated",
       patterns: [
         new RegExp(`^(?!.*\\b(?:${named}) is violated).*\\S is violated(?!, as expected)`),
         new RegExp(`violates (?!(?:${named}):)\\S.*?:`),
@@ -145,7 +145,7 @@ export const outcomes: Group = {
       ],
       example: "the fault crash-1 was planned 200 times, but never had an effect: the campaign shows nothing about it",
       means:
-        "A fault counts only if it changed something: a partition that stopped a message, a crash of a node that was running, a lost write that had not been synced, a wrong clock that somebody read. This fault changed nothing in any run. A pass would say that the protocol survives a fault that it never met.",
+        "A fault counts only if it changed something: a partition that stopped a message, a crash of a node that was running, a lost write that had not been synced, a wrong clock that a node read. This fault changed nothing in any run. A pass would say that the protocol survives a fault that it never met.",
       causes: [
         "the fault begins after the clients have finished, or hits a node that does nothing",
         "it waits for a moment (`when:`, `before:`, `after:`) that never comes",
@@ -220,7 +220,7 @@ export const outcomes: Group = {
       patterns: [/the fault model was exceeded:/],
       example: "the fault model was exceeded: the fault equivocate-1 was beyond what raft claims to tolerate",
       means:
-        "Faults such as equivocate, replay and corrupt make a node send wrong messages. Most protocols only claim to survive crashes. A violation under such a fault is reported, but it is no bug of the protocol. Protocols that tolerate lies list them in `bears`.",
+        "Faults such as equivocate, replay and corrupt make a node send wrong messages. Most protocols only claim to survive crashes. A violation under such a fault is reported, but it is not a bug in the protocol. Protocols that tolerate lies list them in `bears`.",
       todo: [
         "To test the protocol by its own claims, remove this fault.",
         "If your protocol should tolerate it, list it in the protocol's `bears`. Violations then count as bugs.",
@@ -261,7 +261,7 @@ export const outcomes: Group = {
       title: "the scenario does not begin to fail anywhere in the range",
       patterns: [/no threshold: every value of/],
       example:
-        "no threshold: every value of nap.for from 0s to 10s holds (50 runs a value); widen the range with --from and --to, or run more with --runs",
+        "no threshold: every value of nap.for from 0s to 10s holds (50 runs per value); widen the range with --from and --to, or run more with --runs",
       means:
         "`threshold` halves a range to find the value at which the scenario begins to fail. Both ends of the range gave the same result. So this value does not matter, the threshold is outside the range, or there were too few runs to see it.",
       todo: [

@@ -10,7 +10,7 @@ export const runs: Group = {
   explanations: [
     {
       code: "run-too-long",
-      title: "a run was stopped: too many events, or too many messages under way",
+      title: "a run was stopped: too many events, or too many messages in flight",
       patterns: [/the run did not end within .+ events/, /more than .+ messages and timers were under way at once/],
       example: "the run did not end within 2000000 events; the last one was at n2",
       means:
@@ -57,7 +57,7 @@ export const runs: Group = {
       patterns: [/interrupted: finishing what is under way/, /interrupted after .+ of .+ runs/],
       example: "interrupted after 40 of 200 runs, without a violation until then",
       means:
-        "Somebody pressed Ctrl-C, or the CI server ended the job (exit 130). The reports contain what had been run, and a journal beside them makes it possible to continue.",
+        "Ctrl-C was pressed, or the CI server ended the job (exit 130). The reports contain what had been run, and a journal beside them makes it possible to continue.",
       todo: [
         "Repeat the command with `--resume`. It continues from there, and the result is the same as without the interruption.",
       ],
@@ -97,7 +97,7 @@ export const runs: Group = {
       means:
         "Handlers run one at a time, from beginning to end, and what they do through ctx takes effect when they return. A call from a promise, a callback or a constructor has no place in that order. A node that restarts after a crash gets a new ctx; the old one is invalid.",
       causes: [
-        "an async handler, or a promise that nobody waits for",
+        "an async handler, or a promise that is not awaited",
         "a callback that was passed to a library",
         "ctx used in the constructor; use onStart",
       ],

@@ -29,7 +29,7 @@ export const scenario: Group = {
       means:
         "A scenario is YAML. Keys of one map begin in the same column, and what belongs to a key is two spaces further in. Text that contains a colon or a quotation mark needs quotation marks. Only the first mistake is reported, because most others follow from it. Tags and several documents in one file are not allowed.",
       todo: [
-        "`seedquake fmt <file>` brings what can be read into one layout; comments stay.",
+        "`seedquake fmt <file>` formats a file once it is valid YAML, and keeps its comments.",
         "`seedquake schema > scenario.schema.json` lets an editor underline such lines while you type.",
       ],
     },
@@ -101,7 +101,7 @@ export const scenario: Group = {
         places,
       causes: [
         "a duration or a percentage without its unit",
-        "a number in quotes, which YAML takes for text",
+        "a number in quotes, which YAML reads as text",
         "a list where one value is meant, or the other way round",
       ],
       todo: ["Write it as the sentence shows; docs/scenarios.md has an example of every key."],
@@ -150,13 +150,13 @@ export const scenario: Group = {
         "Protocols, workloads, faults, checks, goals, mutants, nodes and cases have names, and this one does not exist. The message suggests the nearest name, or lists the possible ones.",
       causes: [
         "a misspelt name",
-        "a name of another protocol: goals, options, roles and mutants are each protocol's own",
+        "a name from another protocol: each protocol has its own goals, options, roles and mutants",
         "n6 in a cluster of five, or c4 of three clients",
       ],
       todo: [
         "`seedquake list` shows protocols with their mutants, workloads and faults.",
         "`seedquake points <scenario>` shows what can be named as a moment.",
-        "What is yours is named by its path: `protocol: ./mine.ts`.",
+        "Refer to your own code by its path: `protocol: ./mine.ts`.",
       ],
     },
     {
@@ -211,7 +211,7 @@ export const scenario: Group = {
     },
     {
       code: "explicit",
-      title: "an explicit scenario has other rules than a drawn one",
+      title: "explicit and randomised scenarios allow different keys",
       patterns: [
         /nothing is drawn in an explicit scenario/,
         /an explicit scenario \(format: 1\) (?:is one run|also has)/,
@@ -249,7 +249,7 @@ export const scenario: Group = {
       means:
         "Each protocol states how many servers of which role it needs, and which roles may have spares. Faults such as `minority` also need enough servers.",
       todo: [
-        "protocols/README.md lists the roles of each protocol, with the least number of each.",
+        "protocols/README.md lists the roles of each protocol, with the minimum number of nodes for each.",
         "Several roles: `nodes: { coordinator: 1, participant: 3 }`.",
       ],
     },

@@ -22,7 +22,7 @@ export const usage: Group = {
       ],
       example: "there is no option --sede; did you mean --seed?",
       means:
-        "Each command refuses options and arguments that it does not know. Ignoring them would run something else than you asked for.",
+        "Each command refuses options and arguments that it does not know. Ignoring them would run something other than what you asked for.",
       todo: ["`seedquake <command> --help` shows all options, with examples."],
     },
     {
@@ -169,7 +169,7 @@ export const usage: Group = {
         "`--changed` and `trend` ask git which files differ and which commit is checked out. CI servers often clone only the newest commit, so the start of the branch is missing.",
       todo: [
         "`git fetch --unshallow`, or a full clone in CI (`fetch-depth: 0` for GitHub's checkout).",
-        "Write paths before the options. Behind `--changed`, a path is taken for a commit.",
+        "Write paths before the options. After `--changed`, a path is read as a commit.",
       ],
     },
     {

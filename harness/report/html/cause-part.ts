@@ -1,4 +1,4 @@
-/** The cause of a violation as a page shows it: the steps, the right code beside the wrong one, and the source around what happened. */
+/** The cause of a violation as a page shows it: the steps, the correct code beside the wrong one, and the source around what happened. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Cause } from "../cause/index.ts";

@@ -24,7 +24,7 @@ function escaped(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }
 
-const missing = "This page needs its script, and this seedquake was built without it: type npm run build.";
+const missing = "This page needs a script that is missing from this build of seedquake: run npm run build.";
 
 export function htmlDocument(page: Page, { script, style }: PageParts): string {
   // Nothing is loaded from anywhere, whatever a protocol's texts may say.
@@ -42,7 +42,7 @@ export function htmlDocument(page: Page, { script, style }: PageParts): string {
 </head>
 <body>
 <div id="page">${script === "" ? missing : ""}</div>
-<noscript>This page draws itself with a script, and scripts are switched off here. story.txt and timeline.txt beside it tell the same in plain text.</noscript>
+<noscript>This page needs JavaScript, which is disabled. For a plain-text report, see story.txt and timeline.txt in the same folder.</noscript>
 <script type="application/json" id="data">${embedded(page)}</script>
 <script>${script.replaceAll("</script", "<\\/script")}</script>
 </body>

@@ -14,7 +14,7 @@ export const htmlFile: RunFile = {
 
 export const htmlReporter: Reporter = {
   name: "html",
-  doc: "every scenario on one page, with the way to each failure's own",
+  doc: "every scenario on one page, with a link to each failure's page",
   file: "index.html",
   render: (suite, setting) => htmlDocument(suitePage(suite, setting), setting.page),
 };

@@ -61,7 +61,7 @@ export interface Links {
 export interface PageCause {
   readonly headline: string;
   readonly steps: readonly StoryStep[];
-  /** Where the right code does something else. */
+  /** Where the correct code does something else. */
   readonly departure?: Departure;
 }
 

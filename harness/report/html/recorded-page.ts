@@ -43,7 +43,7 @@ export function recordedPage({ file, model, operations, faults, result }: Record
       ["decided by", engine],
       ...(left === 0
         ? []
-        : [["not drawn", `${count(left, "operation")}: a page has room for ${mostOperations}`] as [string, string]]),
+        : [["not drawn", `${count(left, "operation")}: a page shows at most ${mostOperations}`] as [string, string]]),
     ],
     commands: [],
     endUs: ends.reduce((most, end) => Math.max(most, end), 0),

@@ -196,7 +196,7 @@ describe("the page of a suite", () => {
       { ...suite, notRun: [{ ...scenario, name: "zab", case: "calm", file: "scenarios/zab.yaml" }] },
       setting,
     );
-    expect(notRun?.why).toBe("not run: the suite ended before, at a scenario that was not as expected (--bail)");
+    expect(notRun?.why).toBe("not run: the suite stopped at an earlier scenario with an unexpected result (--bail)");
     expect(notRun?.scenarios.map(({ name, file }) => [name, file])).toEqual([["zab.calm", "scenarios/zab.yaml"]]);
   });
 

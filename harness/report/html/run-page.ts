@@ -97,7 +97,7 @@ function about(reported: ReportedRun, setting: Setting): [string, string][] {
       : [["mutant", `${origin.mutant}${breaks === undefined ? "" : `: ${visible(breaks)}`}`] as [string, string]]),
     ["checks", origin.check.join(", ")],
     [
-      failure === undefined ? "size" : failure.minimal ? "made small" : "made smaller",
+      failure === undefined ? "size" : failure.minimal ? "shrunk" : "partly shrunk",
       [
         small(before?.nodes, scenario.servers.length, "node"),
         small(before?.clients, scenario.clients.length, "client"),
@@ -112,7 +112,7 @@ function about(reported: ReportedRun, setting: Setting): [string, string][] {
 
 function smallness({ minimal, shrinkRuns }: Failure): string {
   if (minimal) return ": no operation and no fault can be left out";
-  return shrinkRuns === 0 ? "" : ": not the smallest, as its budget was spent";
+  return shrinkRuns === 0 ? "" : ": not minimal, because the shrinking budget ran out";
 }
 
 function commands(reported: ReportedRun, { out }: Setting): { what: string; command: string }[] {
@@ -121,8 +121,8 @@ function commands(reported: ReportedRun, { out }: Setting): { what: string; comm
   const smaller = smallerOf(reported, out);
   return [
     replay,
-    { what: "the run as it was found", command: asFound(reported) },
-    ...(smaller === undefined ? [] : [{ what: "goes on making it smaller", command: smaller }]),
+    { what: "the run before shrinking", command: asFound(reported) },
+    ...(smaller === undefined ? [] : [{ what: "continue shrinking", command: smaller }]),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Right beside wrong: what each of them does at the first event at which the right code does something else. */
+/** Right beside wrong: what each of them does at the first event at which the correct code does something else. */
 
 import type { JSX } from "preact";
 import type { PageCause, SourceFile } from "../html/model.ts";
@@ -25,7 +25,7 @@ export function Beside({ departure, sources, verdict, onStep }: Props): JSX.Elem
   );
   return (
     <section id="beside" aria-labelledby="beside-title">
-      <h3 id="beside-title">Where the right code does something else</h3>
+      <h3 id="beside-title">Where the correct code behaves differently</h3>
       <p>
         <button type="button" class="link" onClick={() => onStep(n)}>
           {ms(atUs)} ms
@@ -35,7 +35,7 @@ export function Beside({ departure, sources, verdict, onStep }: Props): JSX.Elem
       </p>
       <div class="beside">
         {side("this run", wrong, sites.wrong, verdict, "invalid")}
-        {side("the right code", right, sites.right, mends ? "nothing is violated" : "something is violated there too", "valid")}
+        {side("the correct code", right, sites.right, mends ? "nothing is violated" : "something is violated there too", "valid")}
       </div>
     </section>
   );

@@ -207,7 +207,7 @@ export function AxisButtons({
   readonly onAxis: (axis: keyof Axes) => void;
 }): JSX.Element {
   return (
-    <fieldset class="group" aria-label="axis of time">
+    <fieldset class="group" aria-label="time axis">
       <button type="button" aria-pressed={axis === "events"} onClick={() => onAxis("events")}>
         by events
       </button>

@@ -55,8 +55,8 @@ const looks: Readonly<Record<Look, string>> = {
   doubled: ", which arrives twice",
   lost: ", which is lost",
   cut: ", which is cut off",
-  dropped: ", which nobody takes",
-  flying: ", which is still under way at the end",
+  dropped: ", which is dropped on arrival",
+  flying: ", which is still in flight at the end",
 };
 
 const whys = {
@@ -85,19 +85,25 @@ export function sentence(record: TraceRecord, view: View, operations: Operations
     case "deliver": {
       const look = view.messageOf.get(record.n)?.arrivals.find(({ n }) => n === record.n)?.look;
       const late =
-        look === "late" ? ", late" : look === "held" ? ", which was held back" : look === "doubled" ? ", which was doubled" : "";
+        look === "late"
+          ? ", late"
+          : look === "held"
+            ? ", which was held back"
+            : look === "doubled"
+              ? ", which was duplicated"
+              : "";
       return `${node} gets ${messageName(record.channel, record.message)} from ${record.from}${late}`;
     }
     case "drop":
-      return `${messageName(record.channel, record.message)} from ${record.from} comes to ${node}, but ${whys[record.why]}`;
+      return `${messageName(record.channel, record.message)} from ${record.from} reaches ${node}, but ${whys[record.why]}`;
     case "connect":
       return `${node} is connected to ${record.peer}`;
     case "disconnect":
-      return `${node} hears that its connection to ${record.peer} is gone (${record.why})`;
+      return `${node} learns that its connection to ${record.peer} is gone (${record.why})`;
     case "order":
       return `${node} ${orderText(record.order)}`;
     case "timer":
-      return record.name === "" ? `${node} goes on` : `${node}: the timer "${record.name}" is due`;
+      return record.name === "" ? `${node} continues` : `${node}: the timer "${record.name}" is due`;
     case "write":
       return `${node} writes the record "${record.record}"`;
     case "append":

@@ -158,11 +158,11 @@ export function DiagramSection(props: Props): JSX.Element {
       />
       {left > 0 && (
         <p>
-          The first {left} events are not drawn: a page has room for the last {view.records.length}. trace.jsonl has them all.
+          The first {left} events are not drawn: the page shows only the last {view.records.length}. trace.jsonl has them all.
         </p>
       )}
       <details>
-        <summary>what the signs mean</summary>
+        <summary>legend</summary>
         <Legend />
       </details>
       <details open={isChoosing} onToggle={(event) => setChoosing(event.currentTarget.open)}>
@@ -287,7 +287,7 @@ function Legend(): JSX.Element {
   );
   const tip = <path d="M44 7 L36 3 L36 11 Z" />;
   return (
-    <div class="legend" role="note" aria-label="what the signs mean">
+    <div class="legend" role="note" aria-label="legend">
       {arrow(
         "delivered",
         "message",

@@ -38,7 +38,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
         <>
           <p>
             {found.messages} messages, {found.writes} disk writes, {found.records.length} events at {found.nodes.join(", ")}, from{" "}
-            {ms(found.fromUs)} to {ms(found.toUs)} ms. The diagram shows nothing else now.
+            {ms(found.fromUs)} to {ms(found.toUs)} ms. The diagram now shows only these.
           </p>
           <ol class="links followed">
             {found.records.slice(0, most).map((n) => {

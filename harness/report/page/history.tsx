@@ -84,7 +84,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
         </p>
       )}
       {operations.length === 0 ? (
-        <p class="faint">No client asked for anything.</p>
+        <p class="faint">No client invoked an operation.</p>
       ) : (
         <>
           <div class="toolbar">
@@ -131,15 +131,16 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
             </p>
           )}
           <p class="faint">
-            A filled bar was answered, a dashed one failed, a dashed one open to the right nobody knows of.
+            Filled bar: answered. Dashed: failed. Dashed and open to the right: outcome unknown.
             {judged !== undefined &&
               judged.order.length > 0 &&
-              " Ticks joined by a line: where each may have taken effect, one after the other."}
-            {judged?.verdict === "invalid" && " Red with a cross: what cannot be placed. Red and dashed: what it contradicts."}
+              " Ticks joined by a line: when each operation may have taken effect."}
+            {judged?.verdict === "invalid" &&
+              " Red with a cross: the operation that fits no order. Red and dashed: the operations that it contradicts."}
           </p>
           <div aria-live="polite" class="panel">
             {current === undefined ? (
-              <p class="faint">Choose an operation to read it here.</p>
+              <p class="faint">Select an operation to see its details.</p>
             ) : (
               <>
                 <ReportedRun history={history} place={cursor!} />
@@ -186,7 +187,7 @@ function ReportedRun({ history, place }: { readonly history: PageHistory; readon
       <span class="faint">
         {client ?? `process ${process}`}, {time(fromUs)} to {toUs === null ? "the end" : time(toUs)}, {id}
         {point >= 0 && `; number ${point + 1} in the order, and then the state is ${history.judged!.order[point]!.state}`}
-        {place === history.judged?.culprit && "; no order gets past it"}
+        {place === history.judged?.culprit && "; no order explains its answer"}
       </span>
     </span>
   );

@@ -25,9 +25,9 @@ export function Holders({
   return (
     <figure class="chart">
       <figcaption>
-        who it was <span class="faint">({told})</span>
+        selected nodes <span class="faint">({told})</span>
       </figcaption>
-      <svg viewBox={`0 0 ${all} ${tall}`} role="img" aria-label={`who it was over time; ${told}`}>
+      <svg viewBox={`0 0 ${all} ${tall}`} role="img" aria-label={`selected nodes over time; ${told}`}>
         <Bands faults={faults} x={x} height={tall - below} />
         {rows.map(([selector, spans], row) => (
           <g key={selector}>
@@ -78,9 +78,9 @@ export function Holders({
   );
 }
 
-/** "3 changes, none for 412 ms" */
+/** "3 changes, vacant for 412 ms" */
 function changes(spans: NonNullable<RunPage["held"]>): string {
   const times = spans.filter(({ node }, i) => i > 0 && spans[i - 1]!.node !== node).length;
   const gaps = spans.reduce((sum, { fromUs }, i) => sum + Math.max(0, fromUs - (spans[i - 1]?.toUs ?? 0)), 0);
-  return `${times === 0 ? "no change" : times === 1 ? "1 change" : `${times} changes`}${gaps === 0 ? "" : `, none for ${figure(gaps / 1000)} ms`}`;
+  return `${times === 0 ? "no change" : times === 1 ? "1 change" : `${times} changes`}${gaps === 0 ? "" : `, vacant for ${figure(gaps / 1000)} ms`}`;
 }

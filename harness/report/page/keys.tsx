@@ -7,7 +7,7 @@ const keys = [
   ["← →", "from event to event"],
   ["↑ ↓", "from node to node"],
   ["[ ]", "from step to step of the story"],
-  ["Enter, Esc", "show only what an event has to do with, and everything again"],
+  ["Enter, Esc", "show only related events, show all events"],
   ["+ - 0", "zoom in, out, show all"],
   ["Page Up, Page Down", "earlier, later"],
   ["Ctrl and wheel, two fingers", "zoom"],
@@ -31,7 +31,7 @@ export function Keys(): JSX.Element {
       </button>
       <dialog ref={dialog} aria-label="keys">
         <table class="necessity">
-          <caption>Keys of the diagram</caption>
+          <caption>Keyboard shortcuts</caption>
           <tbody>
             {keys.map(([key, what]) => (
               <tr key={key}>

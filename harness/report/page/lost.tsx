@@ -23,7 +23,7 @@ export function LostFigure({ lost, faults, endUs, onStep }: Props): JSX.Element 
   const path = shares.map(({ atUs, share }, i) => `${i === 0 ? "M" : "L"}${x(atUs)} ${y(share)}`).join(" ");
   return (
     <figure class="chart futures">
-      <figcaption>When it was lost: how many runs fail if they continue from here with other random choices</figcaption>
+      <figcaption>Point of no return: how many runs fail if they continue from here with other random choices</figcaption>
       <p>{sentence}</p>
       <svg viewBox={`0 0 ${wide} ${high}`} role="img" aria-label={sentence}>
         <Bands faults={faults.filter(({ fromUs }) => fromUs <= untilUs)} x={x} top={top} height={high - top - below} />
@@ -38,7 +38,7 @@ export function LostFigure({ lost, faults, endUs, onStep }: Props): JSX.Element 
         <path class="steps bad" d={path} />
         {shares.map(({ atUs, failed, of, share }, i) => (
           <circle key={i} class="bad" cx={x(atUs)} cy={y(share)} r={3}>
-            <title>{`${failed} of ${of} runs fail that continue from ${ms(atUs)} ms`}</title>
+            <title>{`${failed} of ${of} runs fail when continued from ${ms(atUs)} ms`}</title>
           </circle>
         ))}
       </svg>

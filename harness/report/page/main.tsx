@@ -56,7 +56,7 @@ function Whole({ page }: { readonly page: Page }): JSX.Element {
         <label class="theme">
           <span class="hidden">colours</span>
           <select value={theme} onChange={(event) => choose(event.currentTarget.value as Theme)}>
-            <option value="system">as the system</option>
+            <option value="system">system</option>
             <option value="light">light</option>
             <option value="dark">dark</option>
           </select>

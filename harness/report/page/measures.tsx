@@ -42,7 +42,7 @@ export function MeasuresSection({
   const perAnswer = metrics === undefined || answers.length === 0 ? undefined : metrics.messages.sent / answers.length;
   return (
     <section aria-label="measures">
-      <p class="faint">{page.diagram === undefined ? "As it was recorded" : "In virtual time"}; bands are faults.</p>
+      <p class="faint">{page.diagram === undefined ? "In recorded time" : "In virtual time"}; bands are faults.</p>
       <dl class="figures">
         <Figure
           name="answered"
@@ -55,11 +55,11 @@ export function MeasuresSection({
         {metrics?.latency.max !== undefined && (
           <Figure name="latency, highest" value={`${figure(metrics.latency.max / 1000)} ms`} />
         )}
-        {metrics !== undefined && <Figure name="longest without an answer" value={`${figure(metrics.unavailable / 1000)} ms`} />}
+        {metrics !== undefined && <Figure name="longest outage" value={`${figure(metrics.unavailable / 1000)} ms`} />}
         {metrics !== undefined && <Figure name="messages" value={String(metrics.messages.sent)} />}
-        {perAnswer !== undefined && <Figure name="messages for each answer" value={figure(perAnswer)} />}
+        {perAnswer !== undefined && <Figure name="messages per answer" value={figure(perAnswer)} />}
         {metrics !== undefined && <Figure name="lost or cut off" value={String(metrics.messages.lost + metrics.messages.cut)} />}
-        {metrics !== undefined && <Figure name="asked again" value={String(metrics.requests.again)} />}
+        {metrics !== undefined && <Figure name="retries" value={String(metrics.requests.again)} />}
         {metrics !== undefined && <Figure name="redirected" value={String(metrics.requests.redirected)} />}
       </dl>
       <div class="charts">
@@ -70,13 +70,13 @@ export function MeasuresSection({
           series={[
             { name: "each answer", cls: "dot", look: "dots", points: answers },
             {
-              name: "half are below",
+              name: "p50",
               cls: "one",
               look: "steps",
               points: per(({ p50 }) => (p50 === undefined ? undefined : p50 / 1000)),
             },
             {
-              name: "95 % are below",
+              name: "p95",
               cls: "two",
               look: "steps",
               points: per(({ p95 }) => (p95 === undefined ? undefined : p95 / 1000)),
@@ -86,7 +86,7 @@ export function MeasuresSection({
         <Chart
           {...common}
           title="throughput"
-          unit="answers a second"
+          unit="answers per second"
           series={[
             {
               name: "answers",
@@ -99,7 +99,7 @@ export function MeasuresSection({
         <Chart
           {...common}
           title="availability"
-          unit="% of what ended was answered"
+          unit="% of finished operations"
           series={[
             {
               name: "answered",
@@ -112,7 +112,7 @@ export function MeasuresSection({
         <Chart
           {...common}
           title="messages"
-          unit="a second"
+          unit="per second"
           series={[
             {
               name: "sent",
@@ -130,7 +130,7 @@ export function MeasuresSection({
         />
         <Chart
           {...common}
-          title="messages for each answer"
+          title="messages per answer"
           unit="messages"
           series={[
             {
@@ -144,11 +144,11 @@ export function MeasuresSection({
         {slots.some(({ retries, redirects }) => retries + redirects > 0) && (
           <Chart
             {...common}
-            title="asked again"
+            title="retries"
             unit="times"
             series={[
               {
-                name: "the same server or another",
+                name: "to any server",
                 cls: "one",
                 look: "bars",
                 points: per(({ retries }) => retries || undefined),
@@ -162,7 +162,7 @@ export function MeasuresSection({
             key={name}
             {...common}
             title={name}
-            unit="as nodes said"
+            unit="as reported by nodes"
             series={[...Map.groupBy(all, ({ node }) => node)].map(([node, own], i) => ({
               name: node,
               cls: ["one", "two", "three"][i % 3]!,
@@ -175,7 +175,7 @@ export function MeasuresSection({
       {page.held !== undefined && <Holders held={page.held} faults={faults} endUs={endUs} />}
       {silent.length > 0 && (
         <p>
-          Nobody was answered, though somebody asked:{" "}
+          Outages (operations were open, but none was answered):{" "}
           {silent.map(({ fromUs, toUs }) => `${figure(fromUs / 1000)} to ${figure(toUs / 1000)} ms`).join("; ")}.
         </p>
       )}

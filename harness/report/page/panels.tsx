@@ -53,11 +53,7 @@ export function EventPanel({
       </p>
       <Contents content={contentOf(record)} />
       {record.site !== undefined && (
-        <Source
-          sources={sources}
-          site={record.site}
-          {...(record.kind === "crash" ? { note: "did not take effect any more" } : {})}
-        />
+        <Source sources={sources} site={record.site} {...(record.kind === "crash" ? { note: "prevented by the crash" } : {})} />
       )}
       <h4>what led to it</h4>
       {causes.length === 0 ? <p class="faint">no event of the trace led to it</p> : <ol class="links">{causes.map(item)}</ol>}
@@ -137,7 +133,7 @@ export function FlightPanel({ view, operations, cursor, onCursor }: Props): JSX.
   );
   return (
     <section class="panel" aria-labelledby="flight-title">
-      <h3 id="flight-title">Under way: {under.length}</h3>
+      <h3 id="flight-title">In flight: {under.length}</h3>
       <ul class="links">
         {under.slice(0, 30).map(({ send, arrivals, look }) => {
           const last = arrivals.at(-1);
@@ -151,7 +147,7 @@ export function FlightPanel({ view, operations, cursor, onCursor }: Props): JSX.
                   {last === undefined
                     ? look === "held"
                       ? "held to the end"
-                      : "never seen again"
+                      : "never arrives"
                     : `${last.taken ? "arrives" : "is dropped"} in ${(last.atUs - atUs) / 1000} ms`}
                   )
                 </span>

@@ -23,10 +23,10 @@ export function Parts({ page, onStep }: Props): JSX.Element {
         </Fold>
       )}
       {necessity.length > 0 && (
-        <Fold id="parts" title="What it takes" note={`${needed} of ${necessity.length} parts are needed`}>
+        <Fold id="parts" title="What the failure needs" note={`${needed} of ${necessity.length} parts are needed`}>
           <div class="scroll">
             <table class="necessity">
-              <caption>Each part left out on its own</caption>
+              <caption>The result of removing one part at a time</caption>
               <thead>
                 <tr>
                   <th scope="col">part</th>
@@ -50,7 +50,7 @@ export function Parts({ page, onStep }: Props): JSX.Element {
         </Fold>
       )}
       {noReturn !== undefined && (
-        <Fold id="lost" title="When it was lost" note={noReturn.sentence}>
+        <Fold id="lost" title="Point of no return" note={noReturn.sentence}>
           <LostFigure lost={noReturn} faults={faults} endUs={endUs} onStep={onStep} />
         </Fold>
       )}

@@ -109,7 +109,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           </p>
         )}
         {page.missing !== undefined && (
-          <p>Missing here, as seedquake failed to make it: {page.missing.join(", ")}. The command that ran said why.</p>
+          <p>seedquake could not generate these parts: {page.missing.join(", ")}. See the command's output for the reason.</p>
         )}
       </header>
       {view !== undefined && axes !== undefined && (
@@ -186,7 +186,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
         </Fold>
       )}
       {view !== undefined && (
-        <Fold id="flight" title="Messages under way at this moment">
+        <Fold id="flight" title="Messages in flight at this moment">
           <FlightPanel view={view} operations={operations} cursor={cursor} onCursor={goTo} />
         </Fold>
       )}

@@ -79,7 +79,7 @@ class Mirror implements Node<Message, Operation> {
 /** What must hold, stated over facts and never over the fields of nodes. */
 const everywhere: Invariant = {
   name: "acknowledged is everywhere",
-  states: "When a client is told that its write is kept, every server has it, or a later one, on its disk.",
+  states: "When a write is acknowledged, every server has that write or a later one on its disk.",
   monitor(cluster, fail) {
     const versions = new Map<NodeId, number>();
     return {
@@ -113,7 +113,7 @@ class ReadsAnywhere extends Mirror {
 
 export const protocol: Protocol = {
   name: "mirror",
-  description: "a register that every server keeps, behind one that answers",
+  description: "a register that every server stores and one server serves",
   paper: "none: a first protocol of your own",
   transport: "datagram",
   roles: [{ name: "server", default: 3, min: 2 }],
@@ -125,12 +125,12 @@ export const protocol: Protocol = {
   mutants: [
     {
       name: "answers-early",
-      breaks: "It acknowledges a write that one server has not kept yet.",
+      breaks: "It acknowledges a write that one server has not stored yet.",
       create: (ctx) => new AnswersEarly(ctx),
     },
     {
       name: "reads-anywhere",
-      breaks: "It reads from servers that have not heard of the last write yet.",
+      breaks: "It reads from servers that have not received the last write yet.",
       create: (ctx) => new ReadsAnywhere(ctx),
     },
   ],
