@@ -216,7 +216,7 @@ runs: 5
   });
 
   it("that throw, do not compile, export nothing or are not there, are told with their own place", async () => {
-    const told = async (name: string, text: string, alone = false): Promise<string> => {
+    const errorOf = async (name: string, text: string, alone = false): Promise<string> => {
       all();
       file(name, text);
       const args = ["run", "own/own.yaml", "--grep", "stale", "--out", "wrong", ...one];
@@ -225,17 +225,17 @@ runs: 5
       return `${out}${err}`;
     };
     expect(
-      await told(
+      await errorOf(
         "code/copies.ts",
         copies.replace("this.value = message.value;", "this.value = (message as any).no.where;"),
         true,
       ),
     ).toMatch(/n\d threw in message copy: TypeError: .* \(code\/copies\.ts:18\)/);
-    expect(await told("code/few.ts", "let 1x;\n")).toMatch(/^code\/few\.ts:1:\d+: this cannot be bundled: .*"x"/);
-    expect(await told("code/few.ts", `${few}throw new Error("not today");\n`)).toContain("code/few.ts:9:7: not today");
-    expect(await told("code/few.ts", "export const fewer = 1;\n")).toMatch(/^\.\/code\/few\.ts: .*\bfewer\b/);
-    expect(await told("code/few.ts", few.replace("export const", "const"))).toContain("write `export const invariant`");
-    expect(await told("own/own.yaml", scenario.replace("../code/last.ts", "./last.ts"))).toMatch(
+    expect(await errorOf("code/few.ts", "let 1x;\n")).toMatch(/^code\/few\.ts:1:\d+: this cannot be bundled: .*"x"/);
+    expect(await errorOf("code/few.ts", `${few}throw new Error("not today");\n`)).toContain("code/few.ts:9:7: not today");
+    expect(await errorOf("code/few.ts", "export const fewer = 1;\n")).toMatch(/^\.\/code\/few\.ts: .*\bfewer\b/);
+    expect(await errorOf("code/few.ts", few.replace("export const", "const"))).toContain("write `export const invariant`");
+    expect(await errorOf("own/own.yaml", scenario.replace("../code/last.ts", "./last.ts"))).toMatch(
       /^own\/own\.yaml:3: .*\.\/own\/last\.ts.* \.\/last\.ts/,
     );
   });

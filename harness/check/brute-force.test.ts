@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bruteForce } from "./brute-force.ts";
 import { judgeFew } from "./few.ts";
-import { Frontier, type Patience } from "./frontier.ts";
+import { type EscalationThreshold, Frontier } from "./frontier.ts";
 import type { Operation } from "./history.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import type { Model } from "./model.ts";
@@ -15,7 +15,7 @@ import { modes } from "./testing/comparing.ts";
 import { objection, upTo } from "./testing/explains.ts";
 import { queue } from "./testing/models.ts";
 import { timeline } from "./testing/timeline.ts";
-import { troubleOf } from "./trouble.ts";
+import { findFirstInvalidReturn } from "./trouble.ts";
 
 const value = fc.integer({ min: 0, max: 2 });
 const read = fc.constant({ f: "read" as const });
@@ -52,7 +52,7 @@ function stepBoth(state: Record<string, null>, input: { readonly key: string }, 
 
 const judgeable = (history: readonly Operation[], model: Model): readonly Operation[] =>
   history.filter(({ outcome, input }) => outcome !== "fail" && !(outcome === "info" && model.readOnly?.(input)));
-const judgedBy = (patience: Patience, history: readonly Operation[], model: Model): boolean =>
+const judgedBy = (patience: EscalationThreshold, history: readonly Operation[], model: Model): boolean =>
   new Frontier(patience).judge(judgeable(history, model), model, unlimited) === "valid";
 
 const unlimited = { steps: 1e7, configurations: 1e6 };
@@ -105,7 +105,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
           const frontier = new Frontier(patience);
           const operations = judgeable(history, model);
           if (frontier.judge(operations, model, unlimited) === "valid") return "valid";
-          const { culprit, doomed, states } = troubleOf(
+          const { culprit, doomed, states } = findFirstInvalidReturn(
             frontier,
             operations,
             model,
@@ -138,7 +138,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
         fc.pre(history.length > 0 && checkLinearizable(history, model).verdict === "valid");
         const chosen = history[which % history.length]!;
         const others = history.filter((operation) => operation !== chosen);
-        const wider = ranked(others, {
+        const wider = renumberPositions(others, {
           ...chosen,
           process: 1000,
           invoked: chosen.invoked - earlier - 0.5,
@@ -248,7 +248,7 @@ function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
 }
 
 /** The history with `changed`, which may stand between positions, and all positions renumbered. */
-function ranked<In>(others: readonly Operation<In>[], changed: Operation<In>): readonly Operation<In>[] {
+function renumberPositions<In>(others: readonly Operation<In>[], changed: Operation<In>): readonly Operation<In>[] {
   const all = [...others, changed];
   const positions = all.flatMap(({ invoked, returned }) => [invoked, returned]).filter(Number.isFinite);
   const rank = new Map(positions.sort((a, b) => a - b).map((position, i) => [position, i]));

@@ -3,13 +3,13 @@
 import { bruteForce } from "./brute-force.ts";
 import { minimalCore } from "./core.ts";
 import { Names } from "./fingerprint.ts";
-import { type Columns, type Form, type Invalid, invalid, type Searching } from "./forms/form.ts";
+import { type Columns, type Form, type Invalid, invalid, type SubsetSearch } from "./forms/form.ts";
 import { locate } from "./forms/judge.ts";
 import { Frontier, type Limits } from "./frontier.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 import { countOf, formatOperation, listStates } from "./sentences.ts";
-import { pending, type Trouble, troubleOf } from "./trouble.ts";
+import { asPending, type FirstInvalidReturn, findFirstInvalidReturn } from "./trouble.ts";
 
 /** An explanation: worked out when one of these is first read, for it takes longer than the verdict. */
 export interface Contradiction<O extends Operation> {
@@ -31,7 +31,7 @@ const HELP = { steps: 20_000, configurations: 10_000 };
 const SHORT = 200;
 
 /** @param frontier has just judged `part` invalid; it is not to be used elsewhere until the explanation has been read */
-export function bySearch<O extends Operation>(
+export function explainBySearch<O extends Operation>(
   frontier: Frontier,
   part: readonly O[],
   model: Model,
@@ -39,14 +39,14 @@ export function bySearch<O extends Operation>(
   limits: Limits,
 ): Contradiction<O> {
   const names = new Names();
-  const trouble = once(() => troubleOf(frontier, part, model, limits, names));
-  const core = once(() => {
+  const trouble = memoize(() => findFirstInvalidReturn(frontier, part, model, limits, names));
+  const core = memoize(() => {
     const { culprit, doomed } = trouble();
-    return proved(minimalCore(part, culprit, model, CORE_STEPS, doomed, names), culprit, model);
+    return verifyCore(minimalCore(part, culprit, model, CORE_STEPS, doomed, names), culprit, model);
   });
   return {
     get reason() {
-      return `${head}${sentence(part, trouble(), model)}.`;
+      return `${head}${describeContradiction(part, trouble(), model)}.`;
     },
     get culprit() {
       return trouble().culprit;
@@ -60,7 +60,11 @@ export function bySearch<O extends Operation>(
   };
 }
 
-function sentence<O extends Operation>(part: readonly O[], { culprit, doomed, states }: Trouble<O>, model: Model): string {
+function describeContradiction<O extends Operation>(
+  part: readonly O[],
+  { culprit, doomed, states }: FirstInvalidReturn<O>,
+  model: Model,
+): string {
   const around = part.filter(
     (other) =>
       other !== culprit && other.invoked < culprit.returned && (other.outcome === "info" || other.returned > culprit.invoked),
@@ -75,7 +79,7 @@ function sentence<O extends Operation>(part: readonly O[], { culprit, doomed, st
 }
 
 /** Where a part goes wrong, as far as its closed form, or a search of what that leaves over, can tell. */
-interface Found<O extends Operation> extends Pick<Trouble<O>, "culprit" | "order"> {
+interface Location<O extends Operation> extends Pick<FirstInvalidReturn<O>, "culprit" | "order"> {
   readonly says: string;
   /** These contradict each other by themselves. */
   readonly among: readonly O[];
@@ -84,7 +88,7 @@ interface Found<O extends Operation> extends Pick<Trouble<O>, "culprit" | "order
 }
 
 /** @param found what the form says of all columns; undefined when searches found some of these `rest` contradictory */
-export function byForm<O extends Operation>(
+export function explainByForm<O extends Operation>(
   form: Form,
   columns: Columns,
   found: Invalid | undefined,
@@ -93,12 +97,12 @@ export function byForm<O extends Operation>(
   head: string,
   rest: readonly (readonly number[])[] = [],
 ): Contradiction<O> {
-  const work = once(() => placed(form, columns, found, part, model, rest));
-  const core = once(() => {
+  const work = memoize(() => locateContradiction(form, columns, found, part, model, rest));
+  const core = memoize(() => {
     const { among, culprit, final } = work();
-    if (final || among.length > SEARCHABLE) return proved(among, culprit, model);
+    if (final || among.length > SEARCHABLE) return verifyCore(among, culprit, model);
     const steps = Math.min(CORE_STEPS, Math.ceil((100 * CORE_STEPS) / among.length ** 2));
-    return proved(minimalCore(among, culprit, model, steps), culprit, model);
+    return verifyCore(minimalCore(among, culprit, model, steps), culprit, model);
   });
   return {
     get reason() {
@@ -119,29 +123,29 @@ export function byForm<O extends Operation>(
   };
 }
 
-function placed<O extends Operation>(
+function locateContradiction<O extends Operation>(
   form: Form,
   columns: Columns,
   found: Invalid | undefined,
   part: readonly O[],
   model: Model,
   rest: readonly (readonly number[])[],
-): Found<O> {
-  const known = found ?? contradictedIn(rest, searching(part, model, THOROUGH)(columns));
-  const site = locate(form, columns, known, searching(part, model, HELP), found === undefined);
+): Location<O> {
+  const known = found ?? findContradictionIn(rest, createSearch(part, model, THOROUGH)(columns));
+  const site = locate(form, columns, known, createSearch(part, model, HELP), found === undefined);
   const { finding, culprit: at, order } = site;
   const culprit = part[at]!;
   if (order === undefined && part.length <= SHORT) {
-    const searched = searchedUntil(part, culprit, model);
+    const searched = searchUpToCulprit(part, culprit, model);
     if (searched !== undefined) return searched;
   }
   const says = finding.why((operation) => formatOperation(part[operation]!, model));
   const among = finding.witness.map((i) => part[i]!);
-  return { culprit, order: order && picked(part, order), says, among, final: finding.final };
+  return { culprit, order: order && pickInOrder(part, order), says, among, final: finding.final };
 }
 
 /** The contradiction that a search has found in one of the parts that were left to it. */
-function contradictedIn(rest: readonly (readonly number[])[], search: Searching): Invalid {
+function findContradictionIn(rest: readonly (readonly number[])[], search: SubsetSearch): Invalid {
   for (const among of rest) {
     const searched = search(among);
     if (searched.verdict === "invalid") return searched.finding();
@@ -149,14 +153,14 @@ function contradictedIn(rest: readonly (readonly number[])[], search: Searching)
   throw new Error("Two searches disagree on whether the history is invalid. This is a bug; please report it.");
 }
 
-function picked<T>(items: readonly T[], order: Int32Array): readonly T[] {
+function pickInOrder<T>(items: readonly T[], order: Int32Array): readonly T[] {
   const some = new Array<T>(order.length);
   for (let n = 0; n < order.length; n++) some[n] = items[order[n]!]!;
   return some;
 }
 
 /** Searches operations as they were at the end of some columns: those that had not returned by then are open. */
-function searching(part: readonly Operation[], model: Model, limits: Limits): (columns: Columns) => Searching {
+function createSearch(part: readonly Operation[], model: Model, limits: Limits): (columns: Columns) => SubsetSearch {
   return ({ ret, end }) =>
     (some) => {
       const judged: Operation[] = [];
@@ -164,7 +168,7 @@ function searching(part: readonly Operation[], model: Model, limits: Limits): (c
       for (const i of some) {
         const operation = part[i]!;
         if (ret[i] === end && model.readOnly?.(operation.input)) continue;
-        judged.push(ret[i] === end ? pending(operation) : operation);
+        judged.push(ret[i] === end ? asPending(operation) : operation);
         numbers.push(i);
       }
       const frontier = new Frontier();
@@ -172,7 +176,7 @@ function searching(part: readonly Operation[], model: Model, limits: Limits): (c
       if (verdict === "valid") return { verdict, order: frontier.order().map((n) => numbers[n]!) };
       if (verdict === "unknown") return { verdict };
       const finding = () => {
-        const words = sentence(judged, troubleOf(frontier, judged, model, limits), model);
+        const words = describeContradiction(judged, findFirstInvalidReturn(frontier, judged, model, limits), model);
         return invalid(numbers, () => words);
       };
       return { verdict, finding };
@@ -180,19 +184,19 @@ function searching(part: readonly Operation[], model: Model, limits: Limits): (c
 }
 
 /** Up to the culprit, by search alone: where it goes wrong, and an order of all before. Undefined when that takes too long. */
-function searchedUntil<O extends Operation>(part: readonly O[], culprit: O, model: Model): Found<O> | undefined {
+function searchUpToCulprit<O extends Operation>(part: readonly O[], culprit: O, model: Model): Location<O> | undefined {
   const until = part.filter(({ invoked }) => invoked < culprit.returned);
   const frontier = new Frontier();
   if (frontier.judge(until, model, HELP) !== "invalid") return undefined;
-  const trouble = troubleOf(frontier, until, model, HELP);
+  const trouble = findFirstInvalidReturn(frontier, until, model, HELP);
   if (trouble.order === undefined) return undefined;
-  return { ...trouble, says: sentence(until, trouble, model), among: until, final: false };
+  return { ...trouble, says: describeContradiction(until, trouble, model), among: until, final: false };
 }
 
 /** The core itself, after brute force has found no order for it, when it is small enough for that. */
-function proved<O extends Operation>(core: readonly O[], culprit: O, model: Model): readonly O[] {
+function verifyCore<O extends Operation>(core: readonly O[], culprit: O, model: Model): readonly O[] {
   if (core.length > PROVABLE) return core;
-  const until = core.map((one) => (one.returned <= culprit.returned ? one : pending(one)));
+  const until = core.map((one) => (one.returned <= culprit.returned ? one : asPending(one)));
   if (bruteForce(core, model) && bruteForce(until, model)) {
     throw new Error(
       `Brute force finds a valid order for the ${countOf(core.length, "operation")} reported as contradictory: ` +
@@ -202,7 +206,7 @@ function proved<O extends Operation>(core: readonly O[], culprit: O, model: Mode
   return core;
 }
 
-function once<T>(work: () => T): () => T {
+function memoize<T>(work: () => T): () => T {
   let done: { readonly value: T } | undefined;
   return () => {
     done ??= { value: work() };

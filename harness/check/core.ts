@@ -6,7 +6,7 @@ import { Names } from "./fingerprint.ts";
 import { Frontier } from "./frontier.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
-import { pending } from "./trouble.ts";
+import { asPending } from "./trouble.ts";
 
 /** How many of the nearest operations are looked through for those that together explain an answer. */
 const NEAREST = 24;
@@ -46,7 +46,7 @@ export function minimalCore<O extends Operation>(
 ): readonly O[] {
   if (doomed) return operations.filter((operation) => operation === culprit);
   const budget = new Budget(model, steps);
-  const narrowing = new Narrowing(operations, culprit, budget, names);
+  const narrowing = new CoreReducer(operations, culprit, budget, names);
   narrowing.free();
   narrowing.close();
   return narrowing.kept;
@@ -87,7 +87,7 @@ class Budget {
 }
 
 /** A core on its way. */
-class Narrowing<O extends Operation> {
+class CoreReducer<O extends Operation> {
   /** In order of invocation. */
   kept: readonly O[];
   readonly #operations: readonly O[];
@@ -106,7 +106,7 @@ class Narrowing<O extends Operation> {
     this.#operations = operations;
     this.#culprit = culprit;
     this.#budget = budget;
-    this.#judged = until(operations, culprit, budget.model);
+    this.#judged = operationsAtCulprit(operations, culprit, budget.model);
     this.kept = [...this.#judged.keys()];
     this.#entries = [{ state: budget.model.init, used: new Set() }];
     this.#since = [...this.#judged];
@@ -144,7 +144,7 @@ class Narrowing<O extends Operation> {
       const earlier = this.#operations.filter((other) => !closure.includes(other) && other.invoked < answered.returned);
       const enough = (some: readonly O[]) => this.#explained(answered, [...closure, ...some]);
       const one = this.#distinct(earlier).findLast((other) => !this.#budget.spent && enough([other]));
-      closure.push(...(one === undefined ? fewest(earlier.slice(-NEAREST), enough) : [one]));
+      closure.push(...(one === undefined ? minimizeItems(earlier.slice(-NEAREST), enough) : [one]));
     }
     this.kept = closure.sort((a, b) => a.invoked - b.invoked);
     if (this.#budget.spent) return;
@@ -199,7 +199,7 @@ class Narrowing<O extends Operation> {
       const history: Operation[] = [];
       for (const [operation, judged] of this.#since) {
         if (used.has(judged)) continue;
-        const freely = bound.has(operation) && operation.invoked >= this.#cut ? undefined : freed(judged, model);
+        const freely = bound.has(operation) && operation.invoked >= this.#cut ? undefined : relaxOperation(judged, model);
         if (freely === "gone") continue;
         if (freely !== undefined) optional.add(freely);
         history.push(freely ?? judged);
@@ -216,7 +216,7 @@ class Narrowing<O extends Operation> {
   /** True when some of these, in whatever order, can bring about the answer of this operation. */
   #explained(answered: O, among: readonly O[]): boolean {
     if (answered.outcome !== "ok") return true;
-    return this.#budget.judge([...without(among, answered).map(anytime), answered]) === "valid";
+    return this.#budget.judge([...without(among, answered).map(relaxTiming), answered]) === "valid";
   }
 }
 
@@ -224,29 +224,33 @@ class Narrowing<O extends Operation> {
  * What there was when the culprit returned, and how it is judged: what was invoked later cannot have helped, and what
  * returned later was merely pending then.
  */
-function until<O extends Operation>(operations: readonly O[], culprit: Operation, model: Model): ReadonlyMap<O, Operation> {
+function operationsAtCulprit<O extends Operation>(
+  operations: readonly O[],
+  culprit: Operation,
+  model: Model,
+): ReadonlyMap<O, Operation> {
   const judged = new Map<O, Operation>();
   for (const operation of operations) {
     if (operation.invoked > culprit.returned) break;
     const returned = operation.outcome === "ok" && operation.returned <= culprit.returned;
-    if (returned || !model.readOnly?.(operation.input)) judged.set(operation, returned ? operation : pending(operation));
+    if (returned || !model.readOnly?.(operation.input)) judged.set(operation, returned ? operation : asPending(operation));
   }
   return judged;
 }
 
-function freed(operation: Operation, model: Model): Operation | "gone" {
+function relaxOperation(operation: Operation, model: Model): Operation | "gone" {
   const { process, input, output, outcome, invoked, returned } = operation;
   if (outcome === "info") return operation;
   return model.readOnly?.(input, output) ? "gone" : { process, input, invoked, returned, outcome, output: undefined };
 }
 
 /** May have happened whenever, or never. */
-function anytime(operation: Operation): Operation {
-  return { ...pending(operation), invoked: Number.NEGATIVE_INFINITY };
+function relaxTiming(operation: Operation): Operation {
+  return { ...asPending(operation), invoked: Number.NEGATIVE_INFINITY };
 }
 
 /** No more of `items` than are needed for `enough`, earlier ones left out first; none when not even all are enough. */
-function fewest<T>(items: readonly T[], enough: (some: readonly T[]) => boolean): readonly T[] {
+function minimizeItems<T>(items: readonly T[], enough: (some: readonly T[]) => boolean): readonly T[] {
   if (!enough(items)) return [];
   let needed = items;
   for (const item of items) {

@@ -7,7 +7,7 @@ import type { Model } from "./model.ts";
 export const FEW = 8;
 
 /** As Frontier judges, in a number of model steps. */
-export interface Judged {
+export interface Judgement {
   readonly valid: boolean;
   readonly steps: number;
 }
@@ -16,7 +16,7 @@ export interface Judged {
  * Is there an order of at most `FEW` operations? Crashed ones may have happened; those in `optional` may have taken effect within
  * their time or not at all.
  */
-export function judgeFew(operations: readonly Operation[], model: Model, optional?: ReadonlySet<Operation>): Judged {
+export function judgeFew(operations: readonly Operation[], model: Model, optional?: ReadonlySet<Operation>): Judgement {
   let must = 0;
   // By operation: those that must have been linearized before it, and those that must not.
   const before: number[] = [];

@@ -21,12 +21,12 @@ export function fingerprint(value: unknown): string | undefined {
       return undefined;
   }
   if (value === null) return "null";
-  if (Array.isArray(value)) return list("[", value, "]");
-  if (value instanceof Map) return list("map(", [...value].flat(1), ")");
-  if (value instanceof Set) return list("set(", [...value], ")");
+  if (Array.isArray(value)) return fingerprintList("[", value, "]");
+  if (value instanceof Map) return fingerprintList("map(", [...value].flat(1), ")");
+  if (value instanceof Set) return fingerprintList("set(", [...value], ")");
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return undefined;
-  return fields(value as Readonly<Record<string, unknown>>);
+  return fingerprintFields(value as Readonly<Record<string, unknown>>);
 }
 
 /** The names of what operations asked for, each worked out once: equal for equal inputs. What has no fingerprint is like nothing else. */
@@ -44,7 +44,7 @@ export class Names {
   }
 }
 
-function list(open: string, items: readonly unknown[], close: string): string | undefined {
+function fingerprintList(open: string, items: readonly unknown[], close: string): string | undefined {
   let text = open;
   for (let i = 0; i < items.length; i++) {
     const item = fingerprint(items[i]);
@@ -54,7 +54,7 @@ function list(open: string, items: readonly unknown[], close: string): string | 
   return text + close;
 }
 
-function fields(record: Readonly<Record<string, unknown>>): string | undefined {
+function fingerprintFields(record: Readonly<Record<string, unknown>>): string | undefined {
   let text = "{";
   for (const name of Object.keys(record).sort()) {
     const field = fingerprint(record[name]);

@@ -2,7 +2,7 @@
 
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
-import { type Course, NONE_OPTIONAL, Search } from "./search.ts";
+import { NONE_OPTIONAL, Search, type SearchOptions } from "./search.ts";
 
 /** How far a judgement may go. */
 export interface Limits {
@@ -17,14 +17,14 @@ export interface Limits {
 }
 
 /** When more trouble is taken: after `base` steps and `each` for every operation. Any values give the same verdicts. */
-export interface Patience {
+export interface EscalationThreshold {
   /** Before the patient search takes over from the greedy one, when operations crashed. */
   readonly greedy: { readonly base: number; readonly each: number };
   /** Before a search looks for equal operations, and looks ahead. */
   readonly plain: { readonly base: number; readonly each: number };
 }
 
-const PATIENCE: Patience = { greedy: { base: 64, each: 16 }, plain: { base: 64, each: 4 } };
+const PATIENCE: EscalationThreshold = { greedy: { base: 64, each: 16 }, plain: { base: 64, each: 4 } };
 
 /** How far a search got in a history that it calls invalid. */
 export interface Reach {
@@ -52,12 +52,12 @@ export class Frontier {
   /** Why the verdict is "unknown": "it took too many steps". */
   exhausted = "";
   readonly #search = new Search();
-  readonly #patience: Patience;
-  #course: Course | undefined;
+  readonly #patience: EscalationThreshold;
+  #course: SearchOptions | undefined;
   /** What the judgement could have spent. */
   #steps = 0;
 
-  constructor(patience: Patience = PATIENCE) {
+  constructor(patience: EscalationThreshold = PATIENCE) {
     this.#patience = patience;
   }
 
@@ -93,7 +93,7 @@ export class Frontier {
     this.exhausted = "too many operations are open at once";
     if (!search.prepare(operations, model, optional)) return "unknown";
     const hasty = search.windows.crashes > 0 ? Math.min(limits.steps, greedy.base + greedy.each * total) : limits.steps;
-    const course: Course = {
+    const course: SearchOptions = {
       patient: false,
       horizon: search.windows.count,
       foresight: Math.max(0, search.windows.count - (foreseeing ? 0 : 1)),
@@ -134,7 +134,12 @@ export class Frontier {
     const { doomed } = search;
     const { blocking, count, crashes } = search.windows;
     if (doomed < count) {
-      const course: Course = { ...this.#course!, patient: crashes > 0, troubleAfter: 0, steps: search.steps + this.#steps };
+      const course: SearchOptions = {
+        ...this.#course!,
+        patient: crashes > 0,
+        troubleAfter: 0,
+        steps: search.steps + this.#steps,
+      };
       if (search.run({ ...course, horizon: doomed, foresight: doomed }) === "valid") {
         return { culprit: blocking[doomed]!, order: search.orderOfAll(), doomed: true };
       }

@@ -5,7 +5,7 @@ import { HistoryReader, initialState, type Reading, type RecordedHistory } from 
 import { judgeRecorded } from "./judge-recorded.ts";
 import type { Model } from "./model.ts";
 import { models } from "./models/registry.ts";
-import { nearCause } from "./near-cause.ts";
+import { findLikelyCause } from "./near-cause.ts";
 import { remarks } from "./remarks.ts";
 import { asEdn, asJsonLines, events } from "./testing/shorthand.ts";
 
@@ -305,7 +305,13 @@ describe("Jepsen's rules", () => {
 describe("the near cause", () => {
   function cause(shorthand: string, model: string): string | undefined {
     const history = read(asJsonLines(events(shorthand)), model);
-    return nearCause(judgeRecorded(history, models[model]!), history, models[model]!, model, (value) => `--initial ${value}`);
+    return findLikelyCause(
+      judgeRecorded(history, models[model]!),
+      history,
+      models[model]!,
+      model,
+      (value) => `--initial ${value}`,
+    );
   }
 
   it.each([

@@ -1,6 +1,6 @@
 /** The verdict on a recorded history: that of the checker, unless the history shows nothing or its clocks were too coarse. */
 
-import type { Recorded, RecordedHistory } from "./formats/index.ts";
+import type { FileOperation, RecordedHistory } from "./formats/index.ts";
 import { checkLinearizable, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { isAnswered } from "./remarks.ts";
@@ -16,9 +16,9 @@ export function judgeRecorded(
   history: RecordedHistory,
   model: Model,
   budget: LinearizabilityBudget = {},
-): LinearizabilityResult<Recorded> {
+): LinearizabilityResult<FileOperation> {
   const { operations, loose } = history;
-  if (!isAnswered(history)) return unanswered(history);
+  if (!isAnswered(history)) return unansweredResult(history);
   const strict = checkLinearizable(operations, model, budget);
   if (strict.verdict === "valid" && !operations.some(({ outcome }) => outcome === "ok"))
     return {
@@ -26,7 +26,7 @@ export function judgeRecorded(
       reason: `no operation succeeded, so there is nothing to explain: ${countOf(history.failed.length, "operation")} failed.`,
     };
   if (loose === undefined || strict.verdict !== "invalid") return strict;
-  const result = restored(checkLinearizable(loose, model, budget), operations);
+  const result = restoreOperations(checkLinearizable(loose, model, budget), operations);
   if (result.verdict !== "valid") return result;
   const order = result.witness?.();
   if (order !== undefined && keepsProcessOrder(order)) return result;
@@ -36,7 +36,7 @@ export function judgeRecorded(
   return { verdict: "unknown", reason, engine, steps, operations: operations.length };
 }
 
-function unanswered({ operations, failed, nilReads, refused }: RecordedHistory): LinearizabilityResult<Recorded> {
+function unansweredResult({ operations, failed, nilReads, refused }: RecordedHistory): LinearizabilityResult<FileOperation> {
   const lost = failed.length + refused.length;
   const parts = [
     ...(operations.length > 0 ? [`${countOf(operations.length, "operation")} without a known outcome`] : []),
@@ -48,8 +48,11 @@ function unanswered({ operations, failed, nilReads, refused }: RecordedHistory):
 }
 
 /** The result with the history's own operations. The process of a loose operation is its place among them. */
-function restored(result: LinearizabilityResult<Recorded>, operations: readonly Recorded[]): LinearizabilityResult<Recorded> {
-  const own = ({ process }: Recorded): Recorded => operations[process]!;
+function restoreOperations(
+  result: LinearizabilityResult<FileOperation>,
+  operations: readonly FileOperation[],
+): LinearizabilityResult<FileOperation> {
+  const own = ({ process }: FileOperation): FileOperation => operations[process]!;
   const { verdict, engine, steps, part } = result;
   return {
     verdict,
@@ -70,7 +73,7 @@ function restored(result: LinearizabilityResult<Recorded>, operations: readonly 
 }
 
 /** True when the operations of each process come in the order in which it invoked them. */
-function keepsProcessOrder(order: readonly Recorded[]): boolean {
+function keepsProcessOrder(order: readonly FileOperation[]): boolean {
   const last = new Map<number, number>();
   for (const { process, invoked } of order) {
     if (invoked < (last.get(process) ?? -1)) return false;

@@ -5,7 +5,7 @@ import type { Operation } from "./history.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { type CasRegisterInput, casRegister, type KeyValueInput, keyValue, register, type Scalar } from "./models.ts";
-import { type Drawn, timeline } from "./testing/timeline.ts";
+import { type TimelineOperation, timeline } from "./testing/timeline.ts";
 
 /** A model that gives the search no hints and has no closed form, so that its budgets can be used up. */
 const bare: Model<unknown, CasRegisterInput, unknown> = {
@@ -15,8 +15,8 @@ const bare: Model<unknown, CasRegisterInput, unknown> = {
   ...(casRegister.describe && { describe: casRegister.describe }),
 };
 
-const judged = (drawing: string) => checkLinearizable(timeline(drawing), casRegister);
-const inWords = (operations: readonly Drawn[] | undefined) =>
+const judgeTimeline = (drawing: string) => checkLinearizable(timeline(drawing), casRegister);
+const inWords = (operations: readonly TimelineOperation[] | undefined) =>
   operations?.map(({ input, output }) => casRegister.describe?.(input, output));
 
 describe("a register accepts", () => {
@@ -83,7 +83,7 @@ describe("a register accepts", () => {
       `,
     ],
   ])("%s", (_, drawing) => {
-    const { verdict, reason } = judged(drawing);
+    const { verdict, reason } = judgeTimeline(drawing);
     expect(verdict, reason).toBe("valid");
   });
 });
@@ -131,13 +131,13 @@ describe("a register refuses, and shows the operations that contradict each othe
       ["write 1", "write 2", "read -> 1", "read -> 2"],
     ],
   ])("%s", (_, drawing, core) => {
-    const result = judged(drawing);
+    const result = judgeTimeline(drawing);
     expect(result.verdict).toBe("invalid");
     expect(inWords(result.core)).toEqual(core);
   });
 
   it("without the operations that do not matter", () => {
-    const result = judged(`
+    const result = judgeTimeline(`
       |write 9-|   |write 1-|  |read 1--------|  |write 2-|   |cas 2 to 3 no------|    |read 7-|
         |read nil----|    |read 1-|   |cas 1 to 4 no-|                |read 1-|
              |write 8-------------------------?
@@ -149,7 +149,7 @@ describe("a register refuses, and shows the operations that contradict each othe
 });
 
 describe("an invalid verdict", () => {
-  const times = (history: readonly Drawn[]): readonly Drawn[] =>
+  const times = (history: readonly TimelineOperation[]): readonly TimelineOperation[] =>
     history.map((one) => ({ ...one, invokedAtUs: one.invoked * 1000, returnedAtUs: one.returned * 1000 }));
   const stale = timeline(`
     |write 1-|  |write 2-|  |read 1-|

@@ -1,13 +1,13 @@
 /** The checker of linearizability: a history and a model in, a verdict and its reason out. */
 
-import { byForm, bySearch, type Contradiction } from "./contradiction.ts";
+import { type Contradiction, explainByForm, explainBySearch } from "./contradiction.ts";
 import type { Form } from "./forms/form.ts";
-import { grouped, judgeClosed } from "./forms/judge.ts";
+import { groupByKey, judgeClosed } from "./forms/judge.ts";
 import { formOf } from "./forms/registry.ts";
 import { Frontier, type Limits } from "./frontier.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
-import { inOrder } from "./order.ts";
+import { sortByInvocation } from "./order.ts";
 import { plainModel } from "./plain-model.ts";
 import { countOf, formatOperation } from "./sentences.ts";
 import { witnessOrder } from "./witness.ts";
@@ -80,7 +80,7 @@ export function checkLinearizable<O extends Operation>(
   budget: LinearizabilityBudget = {},
 ): LinearizabilityResult<O> {
   const model = plainModel(anyModel);
-  const parts = split(inOrder(history), model);
+  const parts = splitIntoParts(sortByInvocation(history), model);
   const limits: Limits = {
     steps: budget.steps ?? STEPS,
     configurations: budget.configurations ?? CONFIGURATIONS,
@@ -152,8 +152,8 @@ class Judge<O extends Operation> {
       return undefined;
     }
     if (finding.verdict === "invalid") {
-      const found = byForm(form, columns!, finding, part, model, head);
-      return refuted(found, { ...common, engine: form.name, steps: this.steps });
+      const found = explainByForm(form, columns!, finding, part, model, head);
+      return invalidResult(found, { ...common, engine: form.name, steps: this.steps });
     }
     const why = ` (${finding.why})`;
     if (this.#choice === "closed") {
@@ -162,13 +162,13 @@ class Judge<O extends Operation> {
     }
     if (finding.rest === undefined || columns === undefined) return this.#searched(part, head, common, why);
     this.#engines.add(form.name);
-    const groups = grouped(finding.rest, (i) => form.part?.(part[i]!.input) ?? "");
+    const groups = groupByKey(finding.rest, (i) => form.part?.(part[i]!.input) ?? "");
     let undecidedRest: LinearizabilityResult<O> | undefined;
     for (const rest of groups) {
       const some = rest.map((i) => part[i]!);
       const result = this.#searched(some, head, common, why);
       if (result?.verdict === "invalid") {
-        return refuted(byForm(form, columns, undefined, part, model, head, groups), {
+        return invalidResult(explainByForm(form, columns, undefined, part, model, head, groups), {
           ...common,
           engine: result.engine,
           steps: this.steps,
@@ -194,16 +194,16 @@ class Judge<O extends Operation> {
       this.#engines.add(`frontier${why}`);
       return undefined;
     }
-    const all: Common = { ...common, engine, steps: this.steps };
-    if (verdict === "unknown") return { verdict, reason: head + undecided(frontier, part, this.#model), ...all };
+    const all: CommonFields = { ...common, engine, steps: this.steps };
+    if (verdict === "unknown") return { verdict, reason: head + describeUndecided(frontier, part, this.#model), ...all };
     // The explanation needs it.
     this.#frontier = undefined;
-    return refuted(bySearch(frontier, part, this.#model, head, this.#limits), all);
+    return invalidResult(explainBySearch(frontier, part, this.#model, head, this.#limits), all);
   }
 }
 
 /** Each part of the explanation is computed when it is first read. */
-function refuted<O extends Operation>(found: Contradiction<O>, common: Common): LinearizabilityResult<O> {
+function invalidResult<O extends Operation>(found: Contradiction<O>, common: CommonFields): LinearizabilityResult<O> {
   return {
     ...common,
     verdict: "invalid",
@@ -223,7 +223,7 @@ function refuted<O extends Operation>(found: Contradiction<O>, common: Common): 
 }
 
 /** The independent parts, each in order of invocation, in order of their first operation. */
-function split<O extends Operation>(ordered: readonly O[], model: Model): ReadonlyMap<string, readonly O[]> {
+function splitIntoParts<O extends Operation>(ordered: readonly O[], model: Model): ReadonlyMap<string, readonly O[]> {
   const parts = new Map<string, O[]>();
   for (const operation of ordered) {
     if (operation.outcome === "fail") continue;
@@ -236,14 +236,14 @@ function split<O extends Operation>(ordered: readonly O[], model: Model): Readon
   return parts;
 }
 
-type Common = Pick<LinearizabilityResult, "part" | "engine" | "operations" | "steps">;
+type CommonFields = Pick<LinearizabilityResult, "part" | "engine" | "operations" | "steps">;
 
-function undecided(frontier: Frontier, part: readonly Operation[], model: Model): string {
+function describeUndecided(frontier: Frontier, part: readonly Operation[], model: Model): string {
   const { operation, returning, crashed } = frontier.stuck();
   const stuck = part[operation];
   const all = part.filter(({ outcome }) => outcome === "info");
   const others = [
-    ...(crashed > 0 ? [crowd(all.slice(0, crashed))] : []),
+    ...(crashed > 0 ? [describeCrashed(all.slice(0, crashed))] : []),
     ...(returning > 1 ? [countOf(returning - 1, "other operation")] : []),
   ];
   const where =
@@ -255,7 +255,7 @@ function undecided(frontier: Frontier, part: readonly Operation[], model: Model)
 }
 
 /** "14 crashed writes", or "14 crashed operations" when they are of several kinds. */
-function crowd(crashed: readonly Operation[]): string {
+function describeCrashed(crashed: readonly Operation[]): string {
   const names = new Set(
     crashed.map(({ input }) => (typeof input === "object" && input !== null ? (input as { f?: unknown }).f : undefined)),
   );

@@ -1,6 +1,6 @@
 /** The configurations that the search has visited, and the question whether a new one can still lead anywhere new. */
 
-import { grown } from "./windows.ts";
+import { growArray } from "./windows.ts";
 
 const NEXT = 0;
 const PARENT = 1;
@@ -64,7 +64,7 @@ export class Memo {
     }
     const entry = this.#end;
     this.#end += MASK + words;
-    if (entries.length < this.#end) entries = this.#entries = grown(entries, this.#end);
+    if (entries.length < this.#end) entries = this.#entries = growArray(entries, this.#end);
     entries[entry + NEXT] = this.#heads[bucket]!;
     entries[entry + PARENT] = parent;
     entries[entry + VIA] = via;

@@ -14,10 +14,10 @@ export const register: Model<Scalar, RegisterInput, unknown> = {
   name: "register",
   init: null,
   step: stepRegister,
-  readOnly: observes,
+  readOnly: isReadOnly,
   needs,
   sets,
-  describe: (input, output) => inWords(input, output, ""),
+  describe: (input, output) => describeRegisterOperation(input, output, ""),
 };
 
 /**
@@ -28,10 +28,10 @@ export const casRegister: Model<Scalar, CasRegisterInput, unknown> = {
   name: "cas-register",
   init: null,
   step: stepRegister,
-  readOnly: observes,
+  readOnly: isReadOnly,
   needs,
   sets,
-  describe: (input, output) => inWords(input, output, ""),
+  describe: (input, output) => describeRegisterOperation(input, output, ""),
 };
 
 /** Any number of independent cas registers, by key. */
@@ -40,10 +40,10 @@ export const keyValue: Model<Scalar, KeyValueInput, unknown> = {
   init: null,
   step: stepRegister,
   partition: (input) => input.key,
-  readOnly: observes,
+  readOnly: isReadOnly,
   needs,
   sets,
-  describe: (input, output) => inWords(input, output, ` ${input.key}`),
+  describe: (input, output) => describeRegisterOperation(input, output, ` ${input.key}`),
 };
 
 function stepRegister(state: Scalar, input: CasRegisterInput, output: unknown): Scalar | undefined {
@@ -60,7 +60,7 @@ function stepRegister(state: Scalar, input: CasRegisterInput, output: unknown): 
   }
 }
 
-function observes(input: CasRegisterInput, output?: unknown): boolean {
+function isReadOnly(input: CasRegisterInput, output?: unknown): boolean {
   return input.f === "read" || (input.f === "cas" && output === false);
 }
 
@@ -78,18 +78,18 @@ function isScalar(output: unknown): output is Scalar {
 }
 
 /** `where` is a key with a space before it, or nothing. */
-function inWords(input: CasRegisterInput, output: unknown, where: string): string {
+function describeRegisterOperation(input: CasRegisterInput, output: unknown, where: string): string {
   const answer = output === undefined ? "?" : JSON.stringify(output);
   switch (input.f) {
     case "read":
       return `read${where} -> ${answer}`;
     case "write":
-      return where === "" ? `write ${value(input.value)}` : `write${where} = ${value(input.value)}`;
+      return where === "" ? `write ${formatScalar(input.value)}` : `write${where} = ${formatScalar(input.value)}`;
     case "cas":
-      return `cas${where} ${value(input.from)} to ${value(input.to)} -> ${answer}`;
+      return `cas${where} ${formatScalar(input.from)} to ${formatScalar(input.to)} -> ${answer}`;
   }
 }
 
-function value(scalar: Scalar): string {
+function formatScalar(scalar: Scalar): string {
   return JSON.stringify(scalar);
 }

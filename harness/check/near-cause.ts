@@ -1,6 +1,6 @@
 /** Recognises an invalid verdict that probably comes from a mistake in the recording, not in the system. */
 
-import { initialState, type Recorded, type RecordedHistory } from "./formats/index.ts";
+import { type FileOperation, initialState, type RecordedHistory } from "./formats/index.ts";
 import { checkLinearizable, type LinearizabilityResult } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { formatOperation } from "./sentences.ts";
@@ -23,8 +23,8 @@ interface Invalid {
  * A sentence about the likeliest cause, or undefined: all would be explained if an operation had happened that is recorded as
  * not having happened; the answer is a value that was written in another type or spelling; or the object held something from the start.
  */
-export function nearCause(
-  result: LinearizabilityResult<Recorded>,
+export function findLikelyCause(
+  result: LinearizabilityResult<FileOperation>,
   history: RecordedHistory,
   model: Model,
   modelName: string,
@@ -34,7 +34,7 @@ export function nearCause(
   if (verdict !== "invalid" || culprit === undefined) return undefined;
   const invalid: Invalid = { history, model, modelName, initially };
   const suspects = [...new Set([culprit, ...core])];
-  const firstOf = (causeOf: typeof lostWrite): string | undefined => {
+  const firstOf = (causeOf: typeof explainByLostWrite): string | undefined => {
     for (const suspect of suspects) {
       const cause = causeOf(suspect, invalid);
       if (cause !== undefined) return cause;
@@ -42,16 +42,16 @@ export function nearCause(
     return undefined;
   };
   return (
-    firstOf(lostWrite) ??
-    firstOf(otherSpelling) ??
-    lostEffect(culprit, invalid) ??
-    firstOf(fromTheStart) ??
-    tokensOfNoAndYes(invalid)
+    firstOf(explainByLostWrite) ??
+    firstOf(explainBySpelling) ??
+    explainByLostEffect(culprit, invalid) ??
+    firstOf(explainByInitialValue) ??
+    explainByBooleanTokens(invalid)
   );
 }
 
 /** The operations on the same object up to the return of one, where those that had not returned by then are open. */
-function beforeReturn(suspect: Recorded, operations: readonly Recorded[], model: Model): readonly Recorded[] {
+function beforeReturn(suspect: FileOperation, operations: readonly FileOperation[], model: Model): readonly FileOperation[] {
   const part = model.partition?.(suspect.input);
   return operations.flatMap((one) => {
     if (one.invoked > suspect.returned || model.partition?.(one.input) !== part) return [];
@@ -59,11 +59,11 @@ function beforeReturn(suspect: Recorded, operations: readonly Recorded[], model:
   });
 }
 
-function open(operation: Recorded): Recorded {
+function open(operation: FileOperation): FileOperation {
   return { ...operation, outcome: "info", output: undefined, returned: Infinity };
 }
 
-function isExplained(operations: readonly Recorded[], model: Model): boolean {
+function isExplained(operations: readonly FileOperation[], model: Model): boolean {
   try {
     return checkLinearizable(operations, model, { steps: STEPS }).verdict === "valid";
   } catch {
@@ -72,14 +72,14 @@ function isExplained(operations: readonly Recorded[], model: Model): boolean {
 }
 
 /** The operations on the same object, invoked before one returned, that are recorded as not having happened. */
-function lostBefore(suspect: Recorded, { history, model }: Invalid): readonly Recorded[] {
+function lostBefore(suspect: FileOperation, { history, model }: Invalid): readonly FileOperation[] {
   const part = model.partition?.(suspect.input);
   return [...history.failed, ...history.refused].filter(
     (one) => one.invoked < suspect.returned && model.partition?.(one.input) === part,
   );
 }
 
-function lostSentence(lost: Recorded, { history, model }: Invalid): string {
+function lostSentence(lost: FileOperation, { history, model }: Invalid): string {
   const what = `${formatOperation(lost, model)} would explain that answer, but`;
   return history.failed.includes(lost)
     ? `${what} it is recorded as failed: it did not happen. After a time-out or a lost connection, record "info" instead.`
@@ -87,7 +87,7 @@ function lostSentence(lost: Recorded, { history, model }: Invalid): string {
 }
 
 /** The answer shows a value that only an operation wrote that did not happen. */
-function lostWrite(suspect: Recorded, invalid: Invalid): string | undefined {
+function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
   const lost = lostBefore(suspect, invalid);
   if (lost.length === 0) return undefined;
   const written = valuesBefore(suspect, invalid);
@@ -99,7 +99,7 @@ function lostWrite(suspect: Recorded, invalid: Invalid): string | undefined {
 }
 
 /** An order explains all answers up to this one if an operation took effect that did not happen. */
-function lostEffect(suspect: Recorded, invalid: Invalid): string | undefined {
+function explainByLostEffect(suspect: FileOperation, invalid: Invalid): string | undefined {
   const { history, model } = invalid;
   const lost = lostBefore(suspect, invalid).filter(({ input }) => model.readOnly?.(input) !== true);
   if (lost.length === 0) return undefined;
@@ -116,14 +116,14 @@ function lostEffect(suspect: Recorded, invalid: Invalid): string | undefined {
   return found && lostSentence(found, invalid);
 }
 
-function valuesBefore(suspect: Recorded, { history, model }: Invalid): ReadonlySet<unknown> {
+function valuesBefore(suspect: FileOperation, { history, model }: Invalid): ReadonlySet<unknown> {
   const part = model.partition?.(suspect.input);
-  const isNear = (one: Recorded): boolean => one.invoked < suspect.returned && model.partition?.(one.input) === part;
+  const isNear = (one: FileOperation): boolean => one.invoked < suspect.returned && model.partition?.(one.input) === part;
   return new Set(history.operations.filter(isNear).flatMap(writtenBy));
 }
 
 /** The answer shows a value that was written in another type or spelling. */
-function otherSpelling(suspect: Recorded, invalid: Invalid): string | undefined {
+function explainBySpelling(suspect: FileOperation, invalid: Invalid): string | undefined {
   const written = valuesBefore(suspect, invalid);
   for (const value of seenBy(suspect)) {
     if (written.has(value)) continue;
@@ -145,7 +145,7 @@ function differenceOf(value: unknown, other: unknown): string | undefined {
       : undefined;
   if (typeof value !== "string" || typeof other !== "string") return undefined;
   if (value.normalize() === other.normalize()) return "the same letters in two Unicode forms. Normalize both (NFC).";
-  if (oneSpaced(value) === oneSpaced(other)) return "they differ in white space only.";
+  if (collapseSpaces(value) === collapseSpaces(other)) return "they differ in white space only.";
   return value.toLowerCase() === other.toLowerCase() ? "they differ only in letter case." : undefined;
 }
 
@@ -155,12 +155,12 @@ function isOneNumber(value: unknown, other: unknown): boolean {
   return isNumeral(value) && isNumeral(other) && Number(value) === Number(other);
 }
 
-function oneSpaced(text: string): string {
+function collapseSpaces(text: string): string {
   return text.trim().replace(/\s+/g, " ");
 }
 
 /** The initial value that explains all answers up to this one. */
-function fromTheStart(suspect: Recorded, invalid: Invalid): string | undefined {
+function explainByInitialValue(suspect: FileOperation, invalid: Invalid): string | undefined {
   const { history, model, modelName, initially } = invalid;
   const candidates = initialCandidates(suspect, invalid);
   const before = candidates.length === 0 ? [] : beforeReturn(suspect, history.operations, model);
@@ -175,7 +175,7 @@ function fromTheStart(suspect: Recorded, invalid: Invalid): string | undefined {
   return undefined;
 }
 
-function initialCandidates(suspect: Recorded, invalid: Invalid): readonly unknown[] {
+function initialCandidates(suspect: FileOperation, invalid: Invalid): readonly unknown[] {
   if (invalid.modelName === "mutex") return ["locked"];
   if (invalid.modelName === "lock") return [(suspect.input as { readonly owner: unknown }).owner];
   const written = valuesBefore(suspect, invalid);
@@ -184,7 +184,7 @@ function initialCandidates(suspect: Recorded, invalid: Invalid): readonly unknow
 }
 
 /** Fencing tokens that are all 0 or 1, where these may mean no and yes. */
-function tokensOfNoAndYes({ history, modelName }: Invalid): string | undefined {
+function explainByBooleanTokens({ history, modelName }: Invalid): string | undefined {
   const tokens = history.operations.map(({ output }) => output).filter((output) => typeof output === "number");
   if (modelName !== "lock" || tokens.length === 0 || tokens.some((token) => token > 1)) return undefined;
   return "A number returned by an acquire is its fencing token, and each must be greater than the last. If 0 and 1 mean no and yes here, record false and true.";
@@ -197,7 +197,7 @@ interface Fields {
 }
 
 /** The values that an operation puts in. */
-function writtenBy({ input }: Recorded): readonly unknown[] {
+function writtenBy({ input }: FileOperation): readonly unknown[] {
   const { f, value, to } = (typeof input === "object" && input !== null ? input : {}) as Fields;
   if (f === "cas") return [to];
   if (f === "txn" && Array.isArray(value))
@@ -206,7 +206,7 @@ function writtenBy({ input }: Recorded): readonly unknown[] {
 }
 
 /** The values that an answer shows to have been there. */
-function seenBy({ input, output, outcome }: Recorded): readonly unknown[] {
+function seenBy({ input, output, outcome }: FileOperation): readonly unknown[] {
   if (outcome !== "ok") return [];
   const { f, value } = (typeof input === "object" && input !== null ? input : {}) as Fields & { readonly from?: unknown };
   if (f === "cas") return output === true ? [(input as { readonly from: unknown }).from] : [];

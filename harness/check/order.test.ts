@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import type { Operation } from "./history.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import { register } from "./models.ts";
-import { HistoryError, inOrder } from "./order.ts";
+import { HistoryError, sortByInvocation } from "./order.ts";
 
 const read = (process: number, invoked: number, returned: number, outcome: Operation["outcome"] = "ok"): Operation => ({
   ...{ process, input: { f: "read" }, output: outcome === "ok" ? null : undefined, outcome },
@@ -60,7 +60,7 @@ it.each([
 
 it("a history in another order than that of invocation is put in order", () => {
   const history = [read(1, 5, 8), read(0, 0, 9), read(2, 3, 4)];
-  expect(inOrder(history).map(({ process }) => process)).toEqual([0, 2, 1]);
+  expect(sortByInvocation(history).map(({ process }) => process)).toEqual([0, 2, 1]);
 });
 
 it("an info that knows when its client gave up lets the process go on, and stays open all the same", () => {

@@ -13,7 +13,7 @@ export class HistoryError extends Error {
  * @throws HistoryError when an operation returned before it was invoked, when a process has two operations open at once,
  * when two events share a position, when a position is no whole number, or when an "ok" or "fail" never returned.
  */
-export function inOrder<O extends Operation>(history: readonly O[]): readonly O[] {
+export function sortByInvocation<O extends Operation>(history: readonly O[]): readonly O[] {
   const positions = new Float64Array(2 * history.length);
   let count = 0;
   let sorted = true;
@@ -22,14 +22,14 @@ export function inOrder<O extends Operation>(history: readonly O[]): readonly O[
     const operation = history[i]!;
     const { invoked, returned } = operation;
     if (!Number.isSafeInteger(invoked) || (returned !== Infinity && !Number.isSafeInteger(returned))) {
-      throw new HistoryError(`${named(operation, i)} has a position that is not a whole number (returned: ${returned}).`);
+      throw new HistoryError(`${nameOperation(operation, i)} has a position that is not a whole number (returned: ${returned}).`);
     }
     if (returned <= invoked) {
-      throw new HistoryError(`${named(operation, i)} returned at position ${returned}, before it was invoked.`);
+      throw new HistoryError(`${nameOperation(operation, i)} returned at position ${returned}, before it was invoked.`);
     }
     if (returned === Infinity && operation.outcome !== "info") {
       throw new HistoryError(
-        `${named(operation, i)} is "${operation.outcome}" but never returned; an operation without a return must be "info".`,
+        `${nameOperation(operation, i)} is "${operation.outcome}" but never returned; an operation without a return must be "info".`,
       );
     }
     positions[count++] = invoked;
@@ -82,6 +82,6 @@ function refuseOverlaps(ordered: readonly Operation[]): void {
   }
 }
 
-function named(operation: Operation, index: number): string {
+function nameOperation(operation: Operation, index: number): string {
   return `Operation ${index} (process ${operation.process}, invoked at position ${operation.invoked})`;
 }

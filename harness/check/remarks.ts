@@ -9,7 +9,7 @@ export function isAnswered({ operations, failed, nilReads }: RecordedHistory): b
 }
 
 /** What was not judged, as numbers: for programs. */
-export interface NotJudged {
+export interface UnjudgedCounts {
   readonly nilReads: number;
   readonly refused: number;
   readonly nemesis: number;
@@ -17,7 +17,7 @@ export interface NotJudged {
   readonly unusedFields: Readonly<Record<string, number>>;
 }
 
-export function notJudged({ nilReads, refused, faults, unreadLines, unusedFields }: RecordedHistory): NotJudged {
+export function countUnjudged({ nilReads, refused, faults, unreadLines, unusedFields }: RecordedHistory): UnjudgedCounts {
   return {
     nilReads,
     refused: refused.length,

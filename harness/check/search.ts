@@ -8,10 +8,10 @@ import type { Operation } from "./history.ts";
 import { Memo } from "./memo.ts";
 import type { Model } from "./model.ts";
 import { States } from "./states.ts";
-import { grown, Windows } from "./windows.ts";
+import { growArray, Windows } from "./windows.ts";
 
 /** How a search goes about it. None of it changes a verdict, but a shorter horizon asks a smaller question. */
-export interface Course {
+export interface SearchOptions {
   /** Crashed operations: tried last at every turn (false), or by how many are used, fewest first (true). */
   readonly patient: boolean;
   /** How many windows have to be passed. */
@@ -59,7 +59,7 @@ export class Search {
   readonly #memo = new Memo();
   #model: Model | undefined;
   #states: States | undefined;
-  #course: Course | undefined;
+  #course: SearchOptions | undefined;
   #horizon = 0;
 
   // The current configuration, and the entry that it came from.
@@ -171,7 +171,7 @@ export class Search {
     return kept < 1 << 21;
   }
 
-  run(course: Course): "valid" | "invalid" | "unknown" {
+  run(course: SearchOptions): "valid" | "invalid" | "unknown" {
     const { windows } = this;
     const memo = this.#memo;
     this.#course = course;
@@ -329,7 +329,7 @@ export class Search {
   }
 
   #push(entry: number, what: number, state: number): void {
-    if (this.#agenda.length < this.#top + 3) this.#agenda = grown(this.#agenda, this.#top + 3);
+    if (this.#agenda.length < this.#top + 3) this.#agenda = growArray(this.#agenda, this.#top + 3);
     this.#agenda[this.#top] = entry;
     this.#agenda[this.#top + 1] = what;
     this.#agenda[this.#top + 2] = state;

@@ -40,13 +40,13 @@ export class States {
     const known = numbers.get(name);
     if (known !== undefined) return known;
     numbers.set(name, this.values.length);
-    this.bytes += 64 + size(state) + (name === state ? 0 : size(name));
+    this.bytes += 64 + estimateBytes(state) + (name === state ? 0 : estimateBytes(name));
     return this.values.push(state) - 1;
   }
 }
 
 /** About how many bytes a value takes, without what is nested in it. */
-function size(value: unknown): number {
+function estimateBytes(value: unknown): number {
   if (typeof value === "string") return value.length;
   if (typeof value !== "object" || value === null) return 0;
   if (Array.isArray(value)) return 8 * value.length;

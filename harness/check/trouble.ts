@@ -7,7 +7,7 @@ import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 
 /** The first return up to which a history is invalid, whatever those that are open then might have answered. */
-export interface Trouble<O extends Operation> {
+export interface FirstInvalidReturn<O extends Operation> {
   readonly culprit: O;
   /** An order that explains all before it; undefined when a budget ended before it was sure that this is the first place. */
   readonly order: readonly O[] | undefined;
@@ -18,7 +18,7 @@ export interface Trouble<O extends Operation> {
 }
 
 /** The operation as it was before it returned: its answer and its effect are unknown. */
-export function pending(operation: Operation): Operation {
+export function asPending(operation: Operation): Operation {
   return { ...operation, outcome: "info", output: undefined, returned: Infinity };
 }
 
@@ -31,20 +31,20 @@ export function pending(operation: Operation): Operation {
  * @param names may be shared with what looks at the same operations
  * @param fresh makes the searches that judge beginnings of the history
  */
-export function troubleOf<O extends Operation>(
+export function findFirstInvalidReturn<O extends Operation>(
   frontier: Frontier,
   operations: readonly O[],
   model: Model,
   limits: Limits,
   names = new Names(),
   fresh: () => Frontier = () => new Frontier(),
-): Trouble<O> {
+): FirstInvalidReturn<O> {
   const reach = frontier.reach();
   const culprit = operations[reach.culprit]!;
   let order: readonly O[] | undefined = reach.order.map((i) => operations[i]!);
   if (reach.doomed && !operations.some((other) => mightSet(other, culprit, model)))
     return { culprit, order, doomed: true, states: [] };
-  const near = confirmed(operations, culprit, model, limits, names);
+  const near = confirmLocally(operations, culprit, model, limits, names);
   if (near !== undefined) return { culprit, order, doomed: false, states: near };
   const returning = operations
     .filter(({ outcome, returned }) => outcome === "ok" && returned >= culprit.returned)
@@ -52,10 +52,10 @@ export function troubleOf<O extends Operation>(
   const unsure = { culprit, order: undefined, doomed: false, states: [] };
   let low = -1;
   let high = returning.length;
-  let found: Until<O> | undefined;
+  let found: PrefixVerdict<O> | undefined;
   for (let width = 1, next = 0; high - low > 1; width *= 2) {
     const at = Math.min(next, high - 1);
-    const judged = judgedUntil(fresh(), operations, returning[at]!.returned, model, limits);
+    const judged = judgePrefix(fresh(), operations, returning[at]!.returned, model, limits);
     if (judged.verdict === "unknown") return unsure;
     if (judged.verdict === "valid") {
       low = at;
@@ -79,7 +79,7 @@ const MUCH = 8;
  * Mostly the last few operations contradict each other whatever came before them. Then that need not be searched again. The states
  * are those at the culprit's return, if they are few; undefined when the last few are not enough.
  */
-function confirmed<O extends Operation>(
+function confirmLocally<O extends Operation>(
   operations: readonly O[],
   culprit: O,
   model: Model,
@@ -97,7 +97,7 @@ function confirmed<O extends Operation>(
       const operation = operations[i]!;
       const returned = operation.outcome === "ok" && operation.returned <= culprit.returned;
       if (!returned && model.readOnly?.(operation.input)) continue;
-      const judged = returned ? operation : pending(operation);
+      const judged = returned ? operation : asPending(operation);
       if (judged.invoked < moment) past.push(judged);
       if (judged.returned > moment) since.push(judged);
     }
@@ -136,7 +136,7 @@ function mightSet({ invoked, returned, outcome, input, output }: Operation, culp
   return model.readOnly?.(input, output) === true && !model.readOnly(input);
 }
 
-interface Until<O extends Operation> {
+interface PrefixVerdict<O extends Operation> {
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly order?: readonly O[];
   readonly doomed?: boolean;
@@ -144,20 +144,20 @@ interface Until<O extends Operation> {
 }
 
 /** Judges a history up to a return, where what had not returned by then may answer anything. */
-function judgedUntil<O extends Operation>(
+function judgePrefix<O extends Operation>(
   frontier: Frontier,
   operations: readonly O[],
   last: number,
   model: Model,
   limits: Limits,
-): Until<O> {
+): PrefixVerdict<O> {
   const judged: Operation[] = [];
   const among: O[] = [];
   for (const operation of operations) {
     if (operation.invoked > last) break;
     const returned = operation.outcome === "ok" && operation.returned <= last;
     if (!returned && model.readOnly?.(operation.input)) continue;
-    judged.push(returned ? operation : pending(operation));
+    judged.push(returned ? operation : asPending(operation));
     among.push(operation);
   }
   const verdict = frontier.judge(judged, model, limits, undefined, false);

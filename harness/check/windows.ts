@@ -82,7 +82,7 @@ export class Windows {
       returned[i] = operation.returned;
       const length = to - from;
       if (to + length + 1 > MOST_OPEN) return false;
-      if (this.open.length < to + length + 1) this.open = grown(this.open, to + length + 1);
+      if (this.open.length < to + length + 1) this.open = growArray(this.open, to + length + 1);
       if (shared) {
         this.open.copyWithin(to, from, to);
         from = to;
@@ -119,7 +119,7 @@ export class Windows {
 }
 
 /** A copy with room for at least `size` entries, and for twice as many as before. */
-export function grown(array: Int32Array, size: number): Int32Array<ArrayBuffer> {
+export function growArray(array: Int32Array, size: number): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(Math.max(size, 2 * array.length));
   larger.set(array);
   return larger;

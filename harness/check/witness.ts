@@ -1,7 +1,7 @@
 /** Finds an order within real time that explains a whole valid history. Computed on request. */
 
-import type { Form, Searching } from "./forms/form.ts";
-import { explained } from "./forms/judge.ts";
+import type { Form, SubsetSearch } from "./forms/form.ts";
+import { findVerifiedOrder } from "./forms/judge.ts";
 import { Frontier, type Limits } from "./frontier.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
@@ -24,7 +24,7 @@ export function witnessOrder<O extends Operation>(
   const placed: { readonly operation: O; readonly at: number }[] = [];
   for (const part of parts) {
     const order =
-      (part.length < SMALL ? undefined : byForm(part, model, form, limits)) ?? searched(frontier, part, model, limits);
+      (part.length < SMALL ? undefined : orderByForm(part, model, form, limits)) ?? orderBySearch(frontier, part, model, limits);
     if (order === undefined) return undefined;
     let at = Number.NEGATIVE_INFINITY;
     for (const number of order) {
@@ -36,11 +36,16 @@ export function witnessOrder<O extends Operation>(
   return placed.sort((one, other) => one.at - other.at).map(({ operation }) => operation);
 }
 
-function searched(frontier: Frontier, part: readonly Operation[], model: Model, limits: Limits): readonly number[] | undefined {
+function orderBySearch(
+  frontier: Frontier,
+  part: readonly Operation[],
+  model: Model,
+  limits: Limits,
+): readonly number[] | undefined {
   return frontier.judge(part, model, limits) === "valid" ? frontier.order() : undefined;
 }
 
-function byForm(
+function orderByForm(
   part: readonly Operation[],
   model: Model,
   form: Form | undefined,
@@ -48,10 +53,10 @@ function byForm(
 ): (ArrayLike<number> & Iterable<number>) | undefined {
   const columns = form?.read(part, model);
   if (form === undefined || columns === undefined || typeof columns === "string") return undefined;
-  const search: Searching = (some) => {
+  const search: SubsetSearch = (some) => {
     const operations = some.map((i) => part[i]!);
-    const order = searched(new Frontier(), operations, model, limits);
+    const order = orderBySearch(new Frontier(), operations, model, limits);
     return order === undefined ? { verdict: "unknown" } : { verdict: "valid", order: order.map((n) => some[n]!) };
   };
-  return explained(form, columns, search);
+  return findVerifiedOrder(form, columns, search);
 }

@@ -29,7 +29,7 @@ export function membersOf(file: string): readonly string[] {
     });
 }
 
-function real(path: string): string {
+function realPath(path: string): string {
   return existsSync(path) ? realpathSync(path) : resolve(path);
 }
 
@@ -48,13 +48,13 @@ export async function dependenciesOf(given: readonly string[], builtIn?: string)
     );
     const folders = builtIn === undefined ? [] : textsOf(text).map((name) => join(builtIn, name));
     const protocols = folders.filter((folder) => indexOf(folder) !== undefined);
-    return { file, own: own.map(real), protocols: protocols.map(real) };
+    return { file, own: own.map(realPath), protocols: protocols.map(realPath) };
   });
   const entries = new Set(direct.flatMap(({ own, protocols }) => [...own, ...protocols.map((folder) => indexOf(folder)!)]));
   const imports = await importsOf([...entries].filter((entry) => existsSync(entry)));
   const alone = new Map(
     direct.map(({ file, own, protocols }) => {
-      const on = new Set([real(file), ...protocols.map((folder) => `${folder}${sep}`)]);
+      const on = new Set([realPath(file), ...protocols.map((folder) => `${folder}${sep}`)]);
       const follow = (path: string): void => {
         if (on.has(path)) return;
         on.add(path);
@@ -99,8 +99,8 @@ async function importsOf(entries: readonly string[]): Promise<ReadonlyMap<string
   for (const metafile of graphs) {
     for (const [path, { imports }] of Object.entries(metafile?.inputs ?? {})) {
       found.set(
-        real(path),
-        imports.filter(({ external }) => external !== true).map((one) => real(one.path)),
+        realPath(path),
+        imports.filter(({ external }) => external !== true).map((one) => realPath(one.path)),
       );
     }
   }

@@ -1,7 +1,15 @@
 /** The options --baseline and --update-baseline: the baseline is read before the run, and written after it on request. */
 
 import { existsSync } from "node:fs";
-import { against, baselineText, isKnown, type Known, knownInWords, readBaseline, updated } from "../report/baseline.ts";
+import {
+  type BaselineEntry,
+  baselineText,
+  compareWithBaseline,
+  describeBaselineEntry,
+  isKnown,
+  readBaseline,
+  updateBaseline,
+} from "../report/baseline.ts";
 import type { Campaign } from "../run/campaign.ts";
 import { readText, writeText } from "../run/load.ts";
 import { fullName } from "../scenario/index.ts";
@@ -18,7 +26,7 @@ export interface BaselineFlags {
 export class Gate {
   private readonly file: string | undefined;
   private readonly bail: boolean;
-  private entries: readonly Known[] = [];
+  private entries: readonly BaselineEntry[] = [];
 
   /** Reads it. @throws UsageError, BaselineError */
   constructor({ baseline, updateBaseline, bail, shard }: BaselineFlags) {
@@ -41,8 +49,8 @@ export class Gate {
   }
 
   /** The comparison with the baseline, for reports. */
-  setting(campaigns: readonly Campaign[]): { readonly baseline?: ReturnType<typeof against> } {
-    return this.file === undefined ? {} : { baseline: against(this.file, campaigns, this.entries, this.bail) };
+  setting(campaigns: readonly Campaign[]): { readonly baseline?: ReturnType<typeof compareWithBaseline> } {
+    return this.file === undefined ? {} : { baseline: compareWithBaseline(this.file, campaigns, this.entries, this.bail) };
   }
 
   /** Whether the campaign is as expected, or its failures are in the baseline. */
@@ -58,9 +66,9 @@ export class Gate {
   /** Writes the baseline and returns the changes as lines. */
   update(campaigns: readonly Campaign[]): string[] {
     const file = this.file!;
-    const before = new Set(this.entries.map(knownInWords));
-    const entries = updated(this.entries, campaigns);
-    const after = new Set(entries.map(knownInWords));
+    const before = new Set(this.entries.map(describeBaselineEntry));
+    const entries = updateBaseline(this.entries, campaigns);
+    const after = new Set(entries.map(describeBaselineEntry));
     writeText(file, baselineText(entries));
     this.entries = entries;
     const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);

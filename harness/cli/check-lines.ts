@@ -1,15 +1,15 @@
 /** What `seedquake check` says: a verdict on a recorded history in lines, for people and for programs. */
 
-import type { Recorded, RecordedHistory } from "../check/formats/index.ts";
+import type { FileOperation, RecordedHistory } from "../check/formats/index.ts";
 import type { LinearizabilityResult, Model } from "../check/index.ts";
-import { nearCause } from "../check/near-cause.ts";
-import { notJudged, remarks } from "../check/remarks.ts";
-import { describeOperation, formatLines, milliseconds } from "../check/sentences.ts";
+import { findLikelyCause } from "../check/near-cause.ts";
+import { countUnjudged, remarks } from "../check/remarks.ts";
+import { describeOperation, formatLines, formatMilliseconds } from "../check/sentences.ts";
 import type { Paint } from "../report/index.ts";
 import { count, visible } from "../report/text.ts";
 
 /** A verdict on a recorded history. */
-export type Judgement = LinearizabilityResult<Recorded>;
+export type Judgement = LinearizabilityResult<FileOperation>;
 
 /** A verdict with what it was given on. */
 export interface Judged {
@@ -45,7 +45,7 @@ export function jsonLine(file: string, ms: number, judged: Judged, withWitness: 
   const { judgement, history, model, modelName } = judged;
   const { verdict, operations, engine, reason } = judgement;
   const order = withWitness && verdict === "valid" ? judgement.witness?.() : undefined;
-  const cause = nearCause(judgement, history, model, modelName, commandLine.initial);
+  const cause = findLikelyCause(judgement, history, model, modelName, commandLine.initial);
   return JSON.stringify({
     file,
     model: model.name,
@@ -56,7 +56,7 @@ export function jsonLine(file: string, ms: number, judged: Judged, withWitness: 
     reason,
     ...(cause !== undefined && { cause }),
     order: history.order.by,
-    notJudged: notJudged(history),
+    notJudged: countUnjudged(history),
     ...(verdict === "invalid" && {
       conflicting: judgement.core?.map((operation) => asJson(operation, model)),
       longestPrefix: judgement.longestPrefix?.map(({ line }) => line),
@@ -65,13 +65,13 @@ export function jsonLine(file: string, ms: number, judged: Judged, withWitness: 
   });
 }
 
-function asJson(operation: Recorded, model: Model): object {
+function asJson(operation: FileOperation, model: Model): object {
   const { line, returnedLine, process, client, input, output, outcome } = operation;
   return {
     line,
     ...(returnedLine !== undefined && { returnedLine }),
     process: client ?? process,
-    operation: inWords(operation, model),
+    operation: operationText(operation, model),
     input,
     outcome,
     ...(outcome === "ok" && { output }),
@@ -96,13 +96,13 @@ const SHOWN = 10;
  */
 export function explanation(judged: Judged, witness = false, switches = commandLine): readonly string[] {
   const { judgement, history, model, modelName } = judged;
-  const lines = verdictExplained(judgement, model, witness);
-  const cause = nearCause(judgement, history, model, modelName, switches.initial);
+  const lines = explainVerdict(judgement, model, witness);
+  const cause = findLikelyCause(judgement, history, model, modelName, switches.initial);
   const notes = [...(cause === undefined ? [] : [cause]), ...remarks(history, switches.nil)];
   return notes.length === 0 ? lines : [...lines, "", ...notes.map((note) => `  ${visible(note)}`)];
 }
 
-function verdictExplained(judgement: Judgement, model: Model, witness: boolean): readonly string[] {
+function explainVerdict(judgement: Judgement, model: Model, witness: boolean): readonly string[] {
   const { verdict, reason } = judgement;
   const lines = [`  ${visible(reason)}`];
   if (verdict === "valid" && witness) {
@@ -123,21 +123,21 @@ function verdictExplained(judgement: Judgement, model: Model, witness: boolean):
   const last = longestPrefix?.at(-1);
   if (last !== undefined) {
     const place = last.line === 0 ? "" : ` (${formatLines(last.line, last.returnedLine)})`;
-    const end = `process ${visible(String(last.client ?? last.process))}: ${inWords(last, model)}${place}`;
+    const end = `process ${visible(String(last.client ?? last.process))}: ${operationText(last, model)}${place}`;
     lines.push("", `  The longest linearizable prefix has ${count(longestPrefix!.length, "operation")} and ends with ${end}.`);
   }
   return lines;
 }
 
 /** One operation a line, in columns: where it is written, when it was, who did what. */
-function operationLines(operations: readonly Recorded[], model: Model): readonly string[] {
+function operationLines(operations: readonly FileOperation[], model: Model): readonly string[] {
   const rows = operations.map((operation) => {
     const crashed = operation.outcome === "info" ? " (its outcome is unknown)" : "";
-    const words = `${inWords(operation, model)}${crashed}`;
+    const words = `${operationText(operation, model)}${crashed}`;
     const { line, returnedLine } = operation;
     return [
       line === 0 ? "" : formatLines(line, returnedLine),
-      interval(operation),
+      formatInterval(operation),
       `process ${visible(String(operation.client ?? operation.process))}`,
       words,
     ];
@@ -148,12 +148,12 @@ function operationLines(operations: readonly Recorded[], model: Model): readonly
   );
 }
 
-function inWords(operation: Recorded, model: Model): string {
+function operationText(operation: FileOperation, model: Model): string {
   return visible(describeOperation(operation, model));
 }
 
 /** "[812.000 ms, 830.000 ms]"; nothing when the history has no times. */
-function interval({ invokedAtUs, returnedAtUs }: Recorded): string {
+function formatInterval({ invokedAtUs, returnedAtUs }: FileOperation): string {
   if (invokedAtUs === undefined) return "";
-  return `[${milliseconds(invokedAtUs)}, ${milliseconds(returnedAtUs ?? Infinity)}]`;
+  return `[${formatMilliseconds(invokedAtUs)}, ${formatMilliseconds(returnedAtUs ?? Infinity)}]`;
 }

@@ -63,7 +63,7 @@ export const add: Add = (cli, end) => {
         .argParser(duration)
         .default(60_000, "60s"),
     )
-    .addOption(new Option("--memory <size>", "how much memory a search may use").argParser(bytes).default(2e9, "2GB"))
+    .addOption(new Option("--memory <size>", "how much memory a search may use").argParser(parseBytes).default(2e9, "2GB"))
     .addOption(
       new Option("--engine <which>", "use only the closed form, or only the search")
         .choices(["auto", "closed", "search"])
@@ -101,7 +101,7 @@ The forms of a history, the models and what is judged: docs/checking-histories.m
 
 const unitBytes: Readonly<Record<string, number>> = { KB: 1e3, MB: 1e6, GB: 1e9 };
 
-function bytes(text: string): number {
+function parseBytes(text: string): number {
   const [, number, unit] = /^(\d{1,6}(?:\.\d{1,3})?)\s?(KB|MB|GB)$/i.exec(text) ?? [];
   const found = Number(number) * (unitBytes[unit?.toUpperCase() ?? ""] ?? 0);
   if (!(found > 0)) throw new InvalidArgumentError(`--memory takes a size such as 500MB or 2GB; found "${text}".`);

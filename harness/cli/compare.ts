@@ -41,7 +41,7 @@ export async function compare(
   mkdirSync(join(flags.out, folder), { recursive: true });
   const ledger = join(flags.out, folder, "cells.jsonl");
   const byLabel = new Map(jobs.map((job) => [mutantLabel(job), job]));
-  const code = await ownCode(jobs);
+  const code = await digestUserCode(jobs);
   const under = ({ scenario }: MutantJob): string =>
     JSON.stringify([flags.seed, flags.runs, scenario, ...(code.get(scenario.file) ?? [])]);
   const cells = readLedger(ledger).filter((cell) => {
@@ -140,7 +140,7 @@ function readLedger(path: string): readonly Line[] {
 }
 
 /** For each scenario file the digest of the user files that it names. After a change of the code, its campaigns are measured again. */
-async function ownCode(jobs: readonly MutantJob[]): Promise<ReadonlyMap<string, readonly string[]>> {
+async function digestUserCode(jobs: readonly MutantJob[]): Promise<ReadonlyMap<string, readonly string[]>> {
   const files = [...new Set(jobs.map(({ scenario }) => scenario.file))];
   const bundles = files.map(async (file) => {
     const own = await bundleUserModules([file]);

@@ -7,7 +7,7 @@ import { ensureWritable, writePage } from "../report/write.ts";
 import { difference } from "../run/diff.ts";
 import { catalogueFor, readCases, readScenario } from "../run/load.ts";
 import { Pool } from "../run/pool.ts";
-import { type Catalogue, findMutant, fullName, mutantMeant, type Scenario } from "../scenario/index.ts";
+import { type Catalogue, findMutant, fullName, type Scenario, suggestMutant } from "../scenario/index.ts";
 import { type Add, registry } from "./command.ts";
 import { openScenario, scenarioDoc } from "./open-scenario.ts";
 import { count, outOption } from "./options.ts";
@@ -45,7 +45,7 @@ Examples:
     .action(async (file: string, other: string | undefined, flags: DiffFlags) => end(await diff(file, other, flags)));
 };
 
-interface Wanted {
+interface NamedScenario {
   readonly name: string;
   readonly scenario: Scenario;
 }
@@ -55,7 +55,7 @@ async function diff(what: string, otherWhat: string | undefined, given: DiffFlag
   const { file: other, case: ofOther } = otherWhat === undefined ? {} : openScenario(otherWhat);
   const flags = given.case.length > 0 ? given : { ...given, case: [ofFile, ofOther] };
   const catalogue = await catalogueFor(registry, other === undefined ? [file] : [file, other]);
-  const [left, right] = sides(file, other, flags, catalogue);
+  const [left, right] = chooseSides(file, other, flags, catalogue);
   const seeds = [left, right].map(({ scenario }) => scenario.explicit?.seed ?? flags.seed);
   if (seeds.includes(undefined))
     throw new UsageError(
@@ -88,7 +88,12 @@ async function diff(what: string, otherWhat: string | undefined, given: DiffFlag
 }
 
 /** The two runs to compare: the correct protocol and a mutant, or two scenarios. */
-function sides(file: string, other: string | undefined, flags: DiffFlags, catalogue: Catalogue): readonly [Wanted, Wanted] {
+function chooseSides(
+  file: string,
+  other: string | undefined,
+  flags: DiffFlags,
+  catalogue: Catalogue,
+): readonly [NamedScenario, NamedScenario] {
   const [first, second, ...more] = flags.case;
   if (more.length > 0) throw new UsageError(`--case: expected one case or two, found ${flags.case.length}`, "two-to-compare");
   if (other !== undefined || second !== undefined) {
@@ -110,7 +115,7 @@ function sides(file: string, other: string | undefined, flags: DiffFlags, catalo
       { name: names[0] === names[1] ? `${names[1]} (the other)` : names[1]!, scenario: b },
     ];
   }
-  const scenario = first === undefined ? usualCase(file, catalogue, flags.mutant) : readScenario(file, catalogue, first);
+  const scenario = first === undefined ? defaultCase(file, catalogue, flags.mutant) : readScenario(file, catalogue, first);
   const { mutant: own, ...right } = scenario;
   const wrong = flags.mutant === undefined ? own : mutantOf(scenario, flags.mutant, catalogue);
   if (wrong === undefined) {
@@ -126,7 +131,7 @@ function sides(file: string, other: string | undefined, flags: DiffFlags, catalo
 }
 
 /** The case with this mutant, or without a name the first case with any mutant; otherwise the case with the correct protocol. */
-function usualCase(file: string, catalogue: Catalogue, mutant: string | undefined): Scenario {
+function defaultCase(file: string, catalogue: Catalogue, mutant: string | undefined): Scenario {
   const all = readCases(file, catalogue);
   const fits = (one: Scenario): boolean => (mutant === undefined ? one.mutant !== undefined : one.mutant === mutant);
   const found =
@@ -139,6 +144,6 @@ function mutantOf({ protocol }: Scenario, wanted: string, catalogue: Catalogue):
   const { mutants } = catalogue.protocols.find(({ name }) => name === protocol)!;
   const found = findMutant(mutants, wanted);
   if (found === undefined)
-    throw new UsageError(`--mutant ${wanted}: ${protocol} has no such mutant; ${mutantMeant(wanted, mutants)}`, "unknown-name");
+    throw new UsageError(`--mutant ${wanted}: ${protocol} has no such mutant; ${suggestMutant(wanted, mutants)}`, "unknown-name");
   return found.name;
 }

@@ -28,15 +28,15 @@ Examples:
 
 function explain(words: readonly string[]): number {
   if (words.length === 0) {
-    for (const line of list()) out(line);
+    for (const line of listCodes()) out(line);
     return exit.asExpected;
   }
-  out(asked(words).map(page).join("\n\n"));
+  out(findExplanations(words).map(formatExplanation).join("\n\n"));
   return exit.asExpected;
 }
 
 /** The codes that were named, or those that match a pasted message. */
-function asked(words: readonly string[]): readonly Explanation[] {
+function findExplanations(words: readonly string[]): readonly Explanation[] {
   const known = words.map((word) => explanations.find(({ code }) => code === word.toLowerCase()));
   const named = known.filter((one) => one !== undefined);
   if (named.length === words.length) return named;
@@ -54,7 +54,7 @@ function asked(words: readonly string[]): readonly Explanation[] {
   );
 }
 
-function list(): string[] {
+function listCodes(): string[] {
   const longest = Math.max(...explanations.map(({ code }) => code.length));
   return groups.flatMap((group, i) => [
     ...(i === 0 ? [] : [""]),
@@ -63,7 +63,7 @@ function list(): string[] {
   ]);
 }
 
-function page({ code, title, means, causes = [], todo, example }: Explanation): string {
+function formatExplanation({ code, title, means, causes = [], todo, example }: Explanation): string {
   const items = (head: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : ["", head, ...all.flatMap((one) => wrapped(one, "  - ", "    ", width))];
   return [

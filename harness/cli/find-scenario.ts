@@ -13,7 +13,7 @@ export function findScenario(what: string, folder = "scenarios"): string {
   if (isYaml(what)) return openScenario(what).file;
   const stat = statSync(what, { throwIfNoEntry: false });
   if (stat === undefined || stat.isDirectory()) return harshOf(basename(resolve(what)), what, folder);
-  const naming = yamlFiles([dirname(what), folder]).filter((file) => names(file, what));
+  const naming = yamlFiles([dirname(what), folder]).filter((file) => refersTo(file, what));
   return naming.length === 0 ? harshOf(basename(dirname(resolve(what))), what, folder) : chooseScenario(naming, what);
 }
 
@@ -32,11 +32,11 @@ export function chooseScenario(scenarios: readonly string[], protocol: string): 
 
 /** The case with the correct protocol when there is exactly one, else the case that was named. */
 export function rightCase(file: string, catalogue: Catalogue, own: string | undefined): Scenario {
-  const right = own === undefined ? readCases(file, catalogue).filter(isRight) : [];
+  const right = own === undefined ? readCases(file, catalogue).filter(isCorrect) : [];
   return right.length === 1 ? right[0]! : readScenario(file, catalogue, own);
 }
 
-function isRight({ expect, mutant }: Scenario): boolean {
+function isCorrect({ expect, mutant }: Scenario): boolean {
   return expect.kind === "valid" && mutant === undefined;
 }
 
@@ -65,6 +65,6 @@ function yamlFiles(folders: readonly string[]): string[] {
   return [...new Map(found.map((file) => [realpathSync(file), file])).values()].sort();
 }
 
-function names(scenario: string, protocol: string): boolean {
+function refersTo(scenario: string, protocol: string): boolean {
   return ownPaths(readFileSync(scenario, "utf8")).some((written) => resolve(dirname(scenario), written) === resolve(protocol));
 }

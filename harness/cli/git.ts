@@ -10,7 +10,7 @@ function git(args: readonly string[], folder: string): string {
 }
 
 /** Undefined when the git command fails. */
-function asked(args: readonly string[], folder: string): string | undefined {
+function tryGit(args: readonly string[], folder: string): string | undefined {
   try {
     return git(args, folder).trim();
   } catch (error) {
@@ -23,7 +23,7 @@ function asked(args: readonly string[], folder: string): string | undefined {
 function rootOf(folder: string, why: string): string {
   let root: string | undefined;
   try {
-    root = asked(["rev-parse", "--show-toplevel"], folder);
+    root = tryGit(["rev-parse", "--show-toplevel"], folder);
   } catch {
     throw new UsageError(`${why}: expected the command \`git\`, found none; install git`, "git");
   }
@@ -32,10 +32,10 @@ function rootOf(folder: string, why: string): string {
 }
 
 function commitOf(ref: string, folder: string): string | undefined {
-  return asked(["rev-parse", "--verify", "--quiet", "--end-of-options", `${ref}^{commit}`], folder);
+  return tryGit(["rev-parse", "--verify", "--quiet", "--end-of-options", `${ref}^{commit}`], folder);
 }
 
-function list(text: string): string[] {
+function splitPaths(text: string): string[] {
   return text.split("\0").filter((path) => path !== "");
 }
 
@@ -57,11 +57,11 @@ export function changedFiles(folder: string, ref: string | undefined): readonly 
       "git",
     );
   }
-  const from = ref === undefined ? commit : (asked(["merge-base", commit, "HEAD"], folder) ?? commit);
+  const from = ref === undefined ? commit : (tryGit(["merge-base", commit, "HEAD"], folder) ?? commit);
   const changed = git(["diff", "--name-only", "--no-renames", "-z", from, "--"], root);
   const untracked = git(["ls-files", "--others", "--exclude-standard", "-z"], root);
   const real = realpathSync(root);
-  return [...new Set([...list(changed), ...list(untracked)])].map((path) => join(real, path));
+  return [...new Set([...splitPaths(changed), ...splitPaths(untracked)])].map((path) => join(real, path));
 }
 
 export interface Commit {
@@ -76,11 +76,11 @@ export interface Commit {
 /** The commit that is checked out. `apart`: the trend file, whose own changes do not count. */
 export function headCommit(folder: string, apart: string): Commit {
   const root = rootOf(folder, "seedquake trend");
-  const commit = asked(["log", "-1", "--format=%H%n%cI%n%s", "HEAD"], folder);
+  const commit = tryGit(["log", "-1", "--format=%H%n%cI%n%s", "HEAD"], folder);
   if (commit === undefined)
     throw new UsageError("seedquake trend: expected a commit to write a line for, found none in this repository", "git");
   const [hash = "", date = "", subject = ""] = commit.split("\n");
-  const changed = list(git(["diff", "--name-only", "--no-renames", "-z", "HEAD", "--"], root));
+  const changed = splitPaths(git(["diff", "--name-only", "--no-renames", "-z", "HEAD", "--"], root));
   const own = join(realpathSync(folder), apart);
   return { hash, date, subject, dirty: changed.some((path) => join(realpathSync(root), path) !== own) };
 }

@@ -9,7 +9,7 @@ class Bench {
   readonly failed: ((error: Error) => void)[] = [];
   open = true;
   readonly results: AsyncGenerator<string, void>;
-  private readonly told: string[] = [];
+  private readonly received: string[] = [];
   ended: Promise<string>;
 
   constructor(count: number, ahead: number) {
@@ -31,10 +31,10 @@ class Bench {
 
   private async take(): Promise<string> {
     try {
-      for await (const result of this.results) this.told.push(result);
-      return this.told.join(" ");
+      for await (const result of this.results) this.received.push(result);
+      return this.received.join(" ");
     } catch (error) {
-      return `${this.told.join(" ")}, then ${(error as Error).message}`;
+      return `${this.received.join(" ")}, then ${(error as Error).message}`;
     }
   }
 }

@@ -30,7 +30,7 @@ function project(name: string, files: Readonly<Record<string, string>>): string 
 
 describe("seedquake init", () => {
   it("writes a project with its own copy of the package, and says what to type next", () => {
-    const told = init(at("My First"), tarball);
+    const printed = init(at("My First"), tarball);
     expect(readdirSync(at("My First"), { recursive: true }).map(String).sort()).toEqual(
       [
         ...[
@@ -57,8 +57,8 @@ describe("seedquake init", () => {
       vitest: ours.vitest,
     });
     expect(readFileSync(at("My First/README.md"), "utf8")).toMatch(/^# my-first\n/);
-    expect(told.filter((line) => line.startsWith("wrote"))).toHaveLength(11);
-    expect(told).toContain("  npm install");
+    expect(printed.filter((line) => line.startsWith("wrote"))).toHaveLength(11);
+    expect(printed).toContain("  npm install");
   });
 
   it("keeps files that are there already", () => {

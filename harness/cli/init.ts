@@ -52,7 +52,7 @@ export function init(folder: string, from: string = fileURLToPath(packageFolder)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
   const staging = mkdtempSync(join(tmpdir(), "seedquake-init-"));
   try {
-    const packed = provide(from, staging);
+    const packed = provideTarball(from, staging);
     // It lies in the project, so that the project can be installed wherever it goes.
     const tarball = `vendor/${packed}`;
     const isNew = !existsSync(join(target, "package.json"));
@@ -73,7 +73,7 @@ export function init(folder: string, from: string = fileURLToPath(packageFolder)
       ...(written.length + added.length === 0 ? [`${folder}: nothing to add, the project has everything`] : []),
       ...notes.map((note) => `note: ${note}`),
       "",
-      ...next(target, { isNew, installs: needsPackage, hasExample: texts.has("scenarios/mirror.yaml") }),
+      ...nextSteps(target, { isNew, installs: needsPackage, hasExample: texts.has("scenarios/mirror.yaml") }),
     ];
   } catch (error) {
     if (error instanceof SyntaxError)
@@ -101,17 +101,18 @@ function isBelowRepository(folder: string): boolean {
 }
 
 /** Puts the package as a tarball into `into`; returns the tarball's name. */
-function provide(from: string, into: string): string {
+function provideTarball(from: string, into: string): string {
   const stat = statSync(from, { throwIfNoEntry: false });
   const wanted = `--package ${from}: expected a tarball of ${ourPackage.name}, or a folder with it`;
   if (stat === undefined) throw new UsageError(`${wanted}, found nothing`, "init");
   if (stat.isDirectory()) return pack(from, into, wanted);
-  if (!holdsUs(readFileSync(from))) throw new UsageError(`${wanted}, found another file; \`npm pack\` makes one`, "init");
+  if (!containsSeedquake(readFileSync(from)))
+    throw new UsageError(`${wanted}, found another file; \`npm pack\` makes one`, "init");
   copyFileSync(from, join(into, basename(from)));
   return basename(from);
 }
 
-function holdsUs(bytes: Buffer): boolean {
+function containsSeedquake(bytes: Buffer): boolean {
   try {
     return gunzipSync(bytes).includes(`"name": "${ourPackage.name}"`);
   } catch {
@@ -149,7 +150,7 @@ function nameOf(file: string): string | undefined {
 }
 
 /** `installs`: the project got the package just now. `hasExample`: the scenario that `init` writes where there is none. */
-function next(
+function nextSteps(
   target: string,
   { isNew, installs, hasExample }: { readonly isNew: boolean; readonly installs: boolean; readonly hasExample: boolean },
 ): string[] {

@@ -20,7 +20,7 @@ export function freshSeed(ledger: string, scenarios: readonly Scenario[]): numbe
 }
 
 /** Records the seeds of a campaign. Explicit scenarios and regressions have fixed seeds and are not recorded. */
-export function enter(ledger: string, { scenario, baseSeed, runs }: Campaign): void {
+export function recordSeeds(ledger: string, { scenario, baseSeed, runs }: Campaign): void {
   if (runs === 0 || scenario.explicit !== undefined || scenario.from !== undefined) return;
   const line: LedgerLine = { campaign: campaignKey(scenario), version: ourPackage.version, from: baseSeed, to: baseSeed + runs };
   appendFileSync(ledger, `${JSON.stringify(line)}\n`);

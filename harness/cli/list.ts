@@ -30,10 +30,10 @@ async function list(paths: string[], all: boolean): Promise<number> {
   const print = (head: Row, rows: readonly Row[]): void => {
     for (const line of tableLines(head, rows, width)) out(line);
   };
-  const protocols = ownFirst(catalogue.protocols, ({ name }) => name);
+  const protocols = sortUserPartsFirst(catalogue.protocols, ({ name }) => name);
   const listed = scenarios.filter(includes);
   const used = new Set(listed.map(({ protocol }) => protocol));
-  const isTold = ({ name }: Protocol): boolean => all || used.has(name);
+  const isListed = ({ name }: Protocol): boolean => all || used.has(name);
   print(
     ["SCENARIO", "CASE", "PROTOCOL", "EXPECTS", "DESCRIPTION"],
     listed.map((one) => [one.file, one.case ?? "", one.protocol, expectation(one), one.description]),
@@ -45,20 +45,20 @@ async function list(paths: string[], all: boolean): Promise<number> {
   print(
     ["MUTANT OF", "NAME", "ITS MISTAKE"],
     protocols
-      .filter(isTold)
+      .filter(isListed)
       .flatMap((protocol) =>
         protocol.mutants.map(({ name, id, breaks }) => [protocol.name, `${name}${id === undefined ? "" : ` (${id})`}`, breaks]),
       ),
   );
-  const untold = protocols.flatMap((protocol) => (isTold(protocol) ? [] : protocol.mutants)).length;
-  if (untold > 0) out(`${untold} mutants of protocols that no scenario here uses: seedquake list --all\n`);
+  const unlisted = protocols.flatMap((protocol) => (isListed(protocol) ? [] : protocol.mutants)).length;
+  if (unlisted > 0) out(`${unlisted} mutants of protocols that no scenario here uses: seedquake list --all\n`);
   print(
     ["WORKLOAD", "WHAT CLIENTS DO"],
-    ownFirst(catalogue.workloads, ({ name }) => name).map(({ name, doc }) => [name, doc]),
+    sortUserPartsFirst(catalogue.workloads, ({ name }) => name).map(({ name, doc }) => [name, doc]),
   );
   print(
     ["FAULT", "WHAT GOES WRONG"],
-    ownFirst(catalogue.faults, ({ word }) => word).map(({ word, doc }) => [word, doc]),
+    sortUserPartsFirst(catalogue.faults, ({ word }) => word).map(({ word, doc }) => [word, doc]),
   );
   for (const error of errors) complainAbout(error);
   return errors.length > 0 ? exit.usage : exit.asExpected;
@@ -69,7 +69,7 @@ function expectation({ expect }: Scenario): string {
 }
 
 /** The user's own parts are named by their path. */
-function ownFirst<T>(all: readonly T[], nameOf: (one: T) => string): readonly T[] {
+function sortUserPartsFirst<T>(all: readonly T[], nameOf: (one: T) => string): readonly T[] {
   const isOwn = (one: T): boolean => nameOf(one).startsWith(".");
   return [...all.filter(isOwn), ...all.filter((one) => !isOwn(one))];
 }

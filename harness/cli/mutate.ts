@@ -62,7 +62,7 @@ export const add: Add = (cli, end) => {
     )
     .addOption(new Option("--seed <n>", "first seed; `random` draws one").argParser(seed).default(usualSeed))
     .addOption(caseOption())
-    .addOption(new Option("--at-least <share>", "exit with 1 if fewer are caught, e.g. 80%").argParser(share))
+    .addOption(new Option("--at-least <share>", "exit with 1 if fewer are caught, e.g. 80%").argParser(parsePercentage))
     .option("--json", "print the score as JSON")
     .addOption(workersOption())
     .addOption(outOption())
@@ -79,7 +79,7 @@ Examples:
     .action(async (what: string, flags: MutateFlags) => end(await mutate(what, flags)));
 };
 
-function share(text: string): number {
+function parsePercentage(text: string): number {
   const ppm = parseShare(text);
   if (ppm === undefined)
     throw new InvalidArgumentError(
@@ -118,7 +118,7 @@ async function score(
     scenario.explicit === undefined
       ? (flags.runs ?? (scenario.expect.kind === "valid" ? Math.min(usualRuns, extent(scenario).runs) : extent(scenario).runs))
       : 1;
-  const stock = await surveyed(pool, scenario, baseSeed, runs, interrupted);
+  const stock = await runSurvey(pool, scenario, baseSeed, runs, interrupted);
   const wrong = stock.runs.find(({ verdict }) => verdict === "invalid");
   if (wrong !== undefined) {
     const { check, sentence } = wrong.violation!;
@@ -163,7 +163,7 @@ async function score(
     const timing = { wallMs: Math.round(savedAt - startedAt), workers: pool.size };
     writePage(join(folder, "score.json"), scoreJson(scoreNow(), key, timing));
   };
-  const bar = progress(planned.length, flags.json === true);
+  const bar = createProgressBar(planned.length, flags.json === true);
   const digests = new Map(stock.runs.map((run) => [run.seed, run.digest]));
   const waiting = planned.filter(({ id }) => !done.has(id));
   const next = async (): Promise<void> => {
@@ -204,7 +204,7 @@ async function score(
 const savingMs = 1_000;
 
 /** Runs the protocol without a mutation, up to the first invalid run. */
-async function surveyed(
+async function runSurvey(
   pool: Pool,
   scenario: Scenario,
   baseSeed: number,
@@ -256,7 +256,7 @@ function readInterrupted(path: string, key: string): readonly Outcome[] {
   }
 }
 
-function progress(total: number, silent: boolean): SingleBar | undefined {
+function createProgressBar(total: number, silent: boolean): SingleBar | undefined {
   if (silent || !process.stdout.isTTY || process.env["CI"] !== undefined) return undefined;
   const bar = new SingleBar({
     format: "{bar} {value}/{total} mutations, {caught} caught, {eta_formatted} left",

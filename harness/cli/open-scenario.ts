@@ -33,11 +33,11 @@ export function openScenario(what: string): OpenedScenario {
   if (stat !== undefined) {
     // Any other file of a report stands for the run that it describes.
     const beside = join(dirname(what), counterexample);
-    return { file: !isYaml(what) && existsSync(beside) ? tidy(beside) : what };
+    return { file: !isYaml(what) && existsSync(beside) ? normalizePath(beside) : what };
   }
-  const found = named(what);
+  const found = findByName(what);
   if (found !== undefined) return found;
-  throw new LoadError(`${what}: expected a scenario file, found nothing; ${nearest(what)}`, "no-such-file");
+  throw new LoadError(`${what}: expected a scenario file, found nothing; ${suggestFile(what)}`, "no-such-file");
 }
 
 /** The files of any number of arguments. `includes`: whether an argument chose this scenario, as a name may mean a single case. */
@@ -67,17 +67,17 @@ export function isYaml(path: string): boolean {
   return /\.ya?ml$/i.test(path);
 }
 
-function tidy(path: string): string {
+function normalizePath(path: string): string {
   return path.replaceAll("\\", "/");
 }
 
 function inFolder(folder: string): string {
   const own = join(folder, counterexample);
-  if (existsSync(own)) return tidy(own);
+  if (existsSync(own)) return normalizePath(own);
   const below = readdirSync(folder)
     .map((name) => join(folder, name, counterexample))
     .filter((file) => existsSync(file));
-  const all = (below.length > 0 ? below : scenariosBelow(folder)).map(tidy).sort();
+  const all = (below.length > 0 ? below : scenariosBelow(folder)).map(normalizePath).sort();
   if (all.length === 1) return all[0]!;
   if (all.length === 0)
     throw new LoadError(
@@ -98,10 +98,10 @@ function scenariosBelow(folder: string): string[] {
 }
 
 /** Finds "mutants/raft-figure-8", "lock-redis-nap.fenced" and "raft-harsh-408", as they are printed. */
-function named(what: string): OpenedScenario | undefined {
+function findByName(what: string): OpenedScenario | undefined {
   if (isYaml(what)) return undefined;
   const report = join(usualFolders.reports, what, counterexample);
-  if (existsSync(report)) return { file: tidy(report) };
+  if (existsSync(report)) return { file: normalizePath(report) };
   const fileOf = (name: string): string | undefined =>
     ["", `${usualFolders.scenarios}/`]
       .flatMap((folder) => [`${folder}${name}.yaml`, `${folder}${name}.yml`])
@@ -116,9 +116,9 @@ function named(what: string): OpenedScenario | undefined {
 }
 
 /** The file whose path or name is nearest to what was typed. */
-function nearest(what: string): string {
-  const known = [...new Set([dirname(what), usualFolders.scenarios].flatMap(scenariosNear))].map(tidy);
-  const byPath = closest(tidy(what), known);
+function suggestFile(what: string): string {
+  const known = [...new Set([dirname(what), usualFolders.scenarios].flatMap(scenariosNear))].map(normalizePath);
+  const byPath = closest(normalizePath(what), known);
   const sameName = known.find((file) => basename(file) === basename(what));
   const byName = closest(
     basename(what),

@@ -22,9 +22,9 @@ Examples:
   seedquake open --print`,
     )
     .action((folder: string, { print }: { print?: boolean }) => {
-      const page = newest(folder);
+      const page = findNewestPage(folder);
       out(page);
-      if (print !== true) show(page);
+      if (print !== true) openInBrowser(page);
       end(exit.asExpected);
     });
 };
@@ -33,7 +33,7 @@ Examples:
 const pages = ["index.html", "report.html"];
 
 /** The page that was written last, in the folder or in one of its subfolders. If several were written together, the suite's page. */
-export function newest(folder: string): string {
+export function findNewestPage(folder: string): string {
   const wanted = `${folder}: expected a folder with a report (index.html or report.html)`;
   const stat = statSync(folder, { throwIfNoEntry: false });
   if (stat === undefined) throw new UsageError(`${wanted}, found nothing; \`seedquake run\` writes one`, "no-report");
@@ -56,7 +56,7 @@ export function newest(folder: string): string {
 }
 
 /** Opens the page with the system's default program. */
-function show(page: string): void {
+function openInBrowser(page: string): void {
   const [command, ...args] =
     process.platform === "darwin"
       ? ["open", page]

@@ -42,14 +42,14 @@ export interface Project {
 
 /** `tarball`: the path of the seedquake package in the project. @throws SyntaxError when package.json is no JSON object */
 export function planProject(folder: Folder, name: string, tarball: string): Project {
-  return folder.has("package.json") ? existing(folder, tarball) : fresh(folder, name, tarball);
+  return folder.has("package.json") ? planAdditions(folder, tarball) : planNewProject(folder, name, tarball);
 }
 
 function textOf(from: string, name = ""): string {
   return readFileSync(new URL(`template/${from}`, import.meta.url), "utf8").replaceAll("{name}", name);
 }
 
-function fresh(folder: Folder, name: string, tarball: string): Project {
+function planNewProject(folder: Folder, name: string, tarball: string): Project {
   const dependencies = [
     [ourPackage.name, `file:${tarball}`],
     ...tools.map((tool) => [tool, ourPackage.devDependencies[tool]!] as const),
@@ -81,7 +81,7 @@ interface Manifest {
 }
 
 /** Neither tests nor tools: the project has its own. */
-function existing(folder: Folder, tarball: string): Project {
+function planAdditions(folder: Folder, tarball: string): Project {
   const before = folder.read("package.json");
   const text = before.replace(/^\uFEFF/, "");
   const manifest = JSON.parse(text) as Manifest | null;
@@ -104,7 +104,7 @@ function existing(folder: Folder, tarball: string): Project {
   if (!folder.has("scenarios")) {
     for (const path of ["scenarios/mirror.yaml", "scenarios/mirror.ts"]) texts.set(path, textOf(path));
     if (folder.has("tsconfig.json")) {
-      texts.set("scenarios/tsconfig.json", settingsBesideOthers());
+      texts.set("scenarios/tsconfig.json", scenariosTsconfig());
       notes.push("scenarios/ has its own tsconfig.json; if yours covers that folder too, add it to its `exclude`");
     }
   }
@@ -123,7 +123,7 @@ function existing(folder: Folder, tarball: string): Project {
 }
 
 /** TypeScript's settings for scenarios/ in a project with its own: they suit CommonJS packages as well, and need no other package. */
-function settingsBesideOthers(): string {
+function scenariosTsconfig(): string {
   const { compilerOptions } = JSON.parse(textOf("tsconfig.json")) as {
     readonly compilerOptions: Readonly<Record<string, unknown>>;
   };

@@ -70,12 +70,12 @@ Examples:
 };
 
 /** Whether the violation can be analysed: only in an explicit scenario, and only when the run is deterministic. */
-function explained({ explicit }: Scenario, { violation }: Run): boolean {
+function canAnalyse({ explicit }: Scenario, { violation }: Run): boolean {
   const { check } = violation ?? {};
   return explicit !== undefined && check !== undefined && check !== "determinism" && check !== "async";
 }
 
-function mutated(scenario: Scenario, mutation: string | undefined): Scenario {
+function withMutation(scenario: Scenario, mutation: string | undefined): Scenario {
   if (mutation === undefined) return scenario;
   if (parseMutation(mutation) === undefined) throw new UsageError(`--mutation ${mutation}: ${mutationExpected}`, "mutation-id");
   return { ...scenario, mutation };
@@ -84,7 +84,7 @@ function mutated(scenario: Scenario, mutation: string | undefined): Scenario {
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const { file, case: own = flags.case } = openScenario(what);
   const catalogue = await catalogueFor(registry, [file]);
-  const scenario = withStrategy(mutated(readScenario(file, catalogue, own), flags.mutation), flags.strategy);
+  const scenario = withStrategy(withMutation(readScenario(file, catalogue, own), flags.mutation), flags.strategy);
   const seed = scenario.explicit?.seed ?? flags.seed;
   if (seed === undefined)
     throw new UsageError(
@@ -109,7 +109,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
     const futures = flags.futures === undefined ? {} : { futures: flags.futures };
-    const why = explained(scenario, bare) ? await pool.why({ kind: "why", scenario, ...futures }) : {};
+    const why = canAnalyse(scenario, bare) ? await pool.why({ kind: "why", scenario, ...futures }) : {};
     // The folder gets its own name, so that the campaign's report is not overwritten.
     const reported = { ...alone, folder: `${alone.folder}.replay`, why };
     const shown =

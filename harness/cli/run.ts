@@ -21,7 +21,7 @@ import { destinations, reporterDoc } from "./destinations.ts";
 import { inTurn } from "./in-turn.ts";
 import { catchInterrupts } from "./interrupts.ts";
 import { changedSince, openJournals } from "./journals.ts";
-import { enter, freshSeed, ledgerOf } from "./ledger.ts";
+import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
 import { readCurrent } from "./measured.ts";
 import { openScenarios } from "./open-scenario.ts";
 import {
@@ -226,7 +226,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
         return exit.undecided;
       }
       campaigns.push(campaign);
-      if (shard === undefined) enter(ledger, campaign);
+      if (shard === undefined) recordSeeds(ledger, campaign);
       status.clear();
       if (terminal.live !== undefined)
         process.stdout.write(terminal.live.each(campaigns, reportedFailures(campaigns), settle(), look));

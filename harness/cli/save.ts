@@ -14,7 +14,7 @@ import { UsageError } from "./usage.ts";
 const suite = "scenarios/regressions.yaml";
 const folder = "regressions";
 
-export interface Saved {
+export interface SavedRegression {
   readonly file: string;
   readonly suite: string;
 }
@@ -44,7 +44,7 @@ export function saveRegression(
   explicit: Scenario,
   { violation, goals, was }: { readonly violation: Violation; readonly goals: Run["goals"]; readonly was: string },
   catalogue: Catalogue,
-): Saved {
+): SavedRegression {
   if (!/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
     throw new UsageError(
       `--save ${name}: expected a name of letters, digits, dots and dashes, such as issue-521`,

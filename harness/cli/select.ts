@@ -63,7 +63,7 @@ export async function select(all: readonly Scenario[], choice: Choice): Promise<
   if (only !== undefined) scenarios = scenarios.filter(({ file }) => only.includes(file));
   const { chosen } = choice;
   if (chosen !== undefined) scenarios = scenarios.filter((scenario) => chosen.some((name) => isNamed(scenario, name)));
-  if (choice.case !== undefined) scenarios = ofCase(scenarios, choice.case);
+  if (choice.case !== undefined) scenarios = filterByCase(scenarios, choice.case);
   if (grep !== undefined) {
     scenarios = scenarios.filter((scenario) => fullName(scenario).includes(grep));
     if (scenarios.length === 0)
@@ -74,12 +74,12 @@ export async function select(all: readonly Scenario[], choice: Choice): Promise<
   }
   if (changed !== undefined) {
     const ref = changed === true ? undefined : changed;
-    scenarios = await thoseChanged(scenarios, ref);
+    scenarios = await filterByChanges(scenarios, ref);
     const since = ref === undefined ? "the last commit" : ref;
     notes.push(
       scenarios.length === 0
         ? `no scenario is affected by the changes since ${since}, so none runs`
-        : `running ${of(scenarios, all)} affected by changes since ${since}`,
+        : `running ${formatSelection(scenarios, all)} affected by changes since ${since}`,
     );
   }
   if (choice.lastFailed === true || choice.failedFirst === true) {
@@ -96,13 +96,13 @@ export async function select(all: readonly Scenario[], choice: Choice): Promise<
       notes.push(`--last-failed: ${why}, so all scenarios run`);
     } else if (choice.lastFailed === true) {
       scenarios = bad;
-      notes.push(`running ${of(bad, all)} that failed last time`);
+      notes.push(`running ${formatSelection(bad, all)} that failed last time`);
     } else scenarios = [...bad, ...scenarios.filter((scenario) => !bad.includes(scenario))];
   }
   return { scenarios, notes };
 }
 
-function ofCase(all: readonly Scenario[], name: string): readonly Scenario[] {
+function filterByCase(all: readonly Scenario[], name: string): readonly Scenario[] {
   const found = all.filter((scenario) => isCase(scenario, name));
   if (found.length > 0) return found;
   const known = [...new Set(all.flatMap(({ case: own }) => own ?? []))];
@@ -114,11 +114,11 @@ function ofCase(all: readonly Scenario[], name: string): readonly Scenario[] {
   );
 }
 
-function of(some: readonly Scenario[], all: readonly Scenario[]): string {
+function formatSelection(some: readonly Scenario[], all: readonly Scenario[]): string {
   return `${some.length} of ${all.length} ${all.length === 1 ? "scenario" : "scenarios"}`;
 }
 
-async function thoseChanged(scenarios: readonly Scenario[], ref: string | undefined): Promise<readonly Scenario[]> {
+async function filterByChanges(scenarios: readonly Scenario[], ref: string | undefined): Promise<readonly Scenario[]> {
   const here = process.cwd();
   const changed = changedFiles(here, ref);
   // In seedquake's own repository the built-in protocols are sources that can change.

@@ -15,7 +15,7 @@ import { missingParts, paint } from "./terminal.ts";
 const widest = 120;
 
 /** The scenario's run without what was planted in it. */
-function rightRun(scenario: Scenario, seed: number, catalogue: Catalogue): TracedRun | undefined {
+function runCorrectProtocol(scenario: Scenario, seed: number, catalogue: Catalogue): TracedRun | undefined {
   const { mutant, mutation, ...right } = scenario;
   if (mutant === undefined && mutation === undefined) return undefined;
   return runTraced(prepare(right, catalogue), seed);
@@ -46,7 +46,7 @@ export function setting(catalogue: Catalogue, outDir: string, failures: Suite["c
       const protocol = catalogue.protocols.find(({ name }) => name === scenario.protocol);
       return protocol === undefined ? [] : holders(protocol, scenario, trace, endUs);
     },
-    right: (scenario, seed) => rightRun(scenario, seed, catalogue),
+    right: (scenario, seed) => runCorrectProtocol(scenario, seed, catalogue),
     source: (site) => sourceLines(site, own),
     ...(process.stdout.columns === undefined ? {} : { width: Math.min(process.stdout.columns, widest) }),
     missing: missingParts,

@@ -20,17 +20,17 @@ const servers: readonly Server[] = [
 
 /** "2/4", or "auto". @throws UsageError */
 export function readShard(text: string, env: Readonly<Record<string, string | undefined>>): Shard {
-  if (text === "auto") return ofServer(env);
+  if (text === "auto") return readCiShard(env);
   const [, index, of] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   const none = Number(index) > Number(of) && Number(of) > 0 ? `; there is no shard ${index} of ${of}` : "";
-  return checked(
+  return validateShard(
     Number(index),
     Number(of),
     `--shard ${text}: expected the number of this shard and of all shards, such as 2/4, or auto${none}`,
   );
 }
 
-function ofServer(env: Readonly<Record<string, string | undefined>>): Shard {
+function readCiShard(env: Readonly<Record<string, string | undefined>>): Shard {
   const server = servers.find(({ index }) => env[index] !== undefined);
   if (server === undefined) {
     const names = servers.map(({ index }) => index).join(", ");
@@ -46,10 +46,10 @@ function ofServer(env: Readonly<Record<string, string | undefined>>): Shard {
       "shards",
     );
   const message = `--shard auto: expected ${server.index} and ${server.of} to be an index (from ${server.from}) and a count, found "${index}" and "${of}"`;
-  return checked(/^\d+$/.test(index) ? Number(index) - server.from + 1 : Number.NaN, Number(of), message);
+  return validateShard(/^\d+$/.test(index) ? Number(index) - server.from + 1 : Number.NaN, Number(of), message);
 }
 
-function checked(index: number, of: number, otherwise: string): Shard {
+function validateShard(index: number, of: number, otherwise: string): Shard {
   if (!Number.isSafeInteger(index) || !Number.isSafeInteger(of) || index < 1 || of < 1 || index > of)
     throw new UsageError(otherwise, "shards");
   return { index, of };

@@ -5,7 +5,7 @@ import { folderName, inFolder, reportedFailures } from "../report/index.ts";
 import { replayOf } from "../report/reported-run.ts";
 import {
   type ThresholdReport,
-  type Tried,
+  type Trial,
   thresholdJson,
   thresholdSentences,
   thresholdText,
@@ -107,7 +107,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
   const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
   const campaign = (scenario: Scenario, shrink: "first" | "none"): Promise<Campaign> =>
     runCampaign(pool, scenario, catalogue, { baseSeed: flags.seed, runs, bail: true, shrink });
-  const tried: Tried[] = [];
+  const tried: Trial[] = [];
   try {
     const searching = search(space);
     let step = searching.next();
@@ -136,7 +136,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     await pool.close();
   }
 
-  async function tryAt(value: number): Promise<Tried> {
+  async function tryAt(value: number): Promise<Trial> {
     let scenario: Scenario;
     try {
       scenario = at(value).scenario;

@@ -72,17 +72,17 @@ async function tour(folder: string): Promise<number> {
     out(paint("bold", `${i === 0 ? "" : "\n"}${i + 1}. ${title}`));
     for (const line of wrapped(says, "", "", width)) out(line);
     out(`\n${paint("cyan", `$ npx seedquake ${typed.join(" ")}`)}`);
-    const came = await type(typed[0] === "run" ? [...typed, "--out", folder] : typed);
+    const came = await runCommand(typed[0] === "run" ? [...typed, "--out", folder] : typed);
     if (came !== expected) status = came === exit.asExpected ? exit.violation : came;
   }
   // They belong to the output above; only a tour that fails needs an explanation.
   if (status === exit.asExpected) takeProblems();
-  out(`\n${await rest(`${home}scenarios`)}`);
+  out(`\n${await describeFullSuite(`${home}scenarios`)}`);
   return status;
 }
 
 /** Runs a command line in this process; returns its exit status. */
-async function type(args: readonly string[]): Promise<number> {
+async function runCommand(args: readonly string[]): Promise<number> {
   let status: number = exit.asExpected;
   const cli = new Command("seedquake").exitOverride();
   for (const add of [addRun, addCheck])
@@ -94,7 +94,7 @@ async function type(args: readonly string[]): Promise<number> {
 }
 
 /** What a full run adds. */
-async function rest(folder: string): Promise<string> {
+async function describeFullSuite(folder: string): Promise<string> {
   const files = findScenarioFiles([folder]);
   const { scenarios } = readScenarios(files, await catalogueFor(registry, files));
   const runs = scenarios.reduce((sum, scenario) => sum + scenario.runs, 0);

@@ -55,7 +55,7 @@ export async function replayUntil(
   const whole = await inMacrotask(() => runTraced(prepared, seed));
   const moment = momentOf(until, whole);
   if (inspect !== undefined)
-    return inMacrotask(() => stopThere(inspect, (beat) => runTraced(prepared, seed, { beat }), moment, whole));
+    return inMacrotask(() => pauseInDebugger(inspect, (beat) => runTraced(prepared, seed, { beat }), moment, whole));
   const trace = whole.trace.filter(({ n }) => n <= moment.last);
   const words = setting(catalogue, "").words(scenario.workload.name);
   const { violation: _later, ...before } = whole;
@@ -81,7 +81,7 @@ function stateOf({ states }: TracedRun, node: string, last: number): Readonly<Re
 /** Compiled from text, so that a debugger shows this comment wherever it pauses. */
 const pause = new Function("// Step out until handle(). Its next call is the handler of this moment.\ndebugger;") as () => void;
 
-function stopThere(address: string | true, run: (beat: Beat) => TracedRun, moment: Moment, whole: TracedRun): number {
+function pauseInDebugger(address: string | true, run: (beat: Beat) => TracedRun, moment: Moment, whole: TracedRun): number {
   const [, host, port] = /^(?:(.+):)?(\d+)$/.exec(address === true ? "9229" : address) ?? [];
   if (port === undefined || Number(port) > 65_535)
     throw new UsageError(

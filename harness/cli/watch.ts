@@ -108,12 +108,12 @@ class FolderWatcher {
 }
 
 /** Waits until a running build is complete, or until the user quits. */
-async function built(queue: CauseQueue): Promise<void> {
+async function waitForBuild(queue: CauseQueue): Promise<void> {
   while (!builtLast.every((path) => existsSync(path)) && !queue.causes.includes("quit")) await after(quietMs);
 }
 
 /** Runs one round as a separate process. A new cause interrupts it. */
-async function round(args: readonly string[], queue: CauseQueue): Promise<{ readonly status: number; readonly cut: boolean }> {
+async function runRound(args: readonly string[], queue: CauseQueue): Promise<{ readonly status: number; readonly cut: boolean }> {
   const child = spawn(process.execPath, [program, ...args], { stdio: ["ignore", "inherit", "inherit"] });
   let cut = false;
   queue.onPut = () => {
@@ -146,7 +146,7 @@ export async function watch(paths: readonly string[], typed: readonly string[]):
   let unfinished: readonly string[] = [];
   try {
     for (let cause: Cause | "quit" = "all"; cause !== "quit"; cause = await queue.take()) {
-      await built(queue);
+      await waitForBuild(queue);
       const dependencies = await dependenciesOf(openScenarios(paths).files, builtIn);
       watcher.listen(foldersOf(dependencies, folders));
       const chosen = new Set([...nextRound(cause, dependencies, last), ...(typeof cause === "string" ? [] : unfinished)]);
@@ -155,10 +155,10 @@ export async function watch(paths: readonly string[], typed: readonly string[]):
       out(
         paint(
           "dim",
-          `\n-- ${last.length} of ${dependencies.size} ${dependencies.size === 1 ? "file" : "files"}: ${because(cause)}`,
+          `\n-- ${last.length} of ${dependencies.size} ${dependencies.size === 1 ? "file" : "files"}: ${describeCause(cause)}`,
         ),
       );
-      const ended = await round(roundArgs(typed, last), queue);
+      const ended = await runRound(roundArgs(typed, last), queue);
       status = ended.status;
       unfinished = ended.cut ? last : [];
       if (!ended.cut) out(paint("dim", "-- waiting for changes; Enter: run these again, a: run all, q: quit"));
@@ -172,7 +172,7 @@ export async function watch(paths: readonly string[], typed: readonly string[]):
   }
 }
 
-function because(cause: Cause): string {
+function describeCause(cause: Cause): string {
   if (cause === "all") return "all";
   if (cause === "same") return "repeated";
   const [first, ...others] = [...cause].map((path) => basename(path));

@@ -1,12 +1,21 @@
 import { describe, expect, it } from "vitest";
 import type { Campaign, Failure } from "../run/campaign.ts";
-import { against, baselineText, failuresOf, isKnown, type Known, knownInWords, readBaseline, updated } from "./baseline.ts";
+import {
+  type BaselineEntry,
+  baselineText,
+  compareWithBaseline,
+  describeBaselineEntry,
+  failuresOf,
+  isKnown,
+  readBaseline,
+  updateBaseline,
+} from "./baseline.ts";
 import { expected, violated as sample, scenario, valid } from "./testing/sample.ts";
 
 const file = "scenarios/baseline.json";
 const name = "mutants/raft-local-reads";
 const signature = "led to by an answer";
-const stale: Known = { scenario: name, verdict: "violation", check: "linearizable", signature };
+const stale: BaselineEntry = { scenario: name, verdict: "violation", check: "linearizable", signature };
 const failure: Failure = { ...sample.failures[0]!, signature };
 const violated: Campaign = { ...sample, failures: [failure] };
 
@@ -74,11 +83,11 @@ describe("a baseline knows a failure", () => {
 });
 
 describe("a suite against its baseline", () => {
-  const gone: Known = { ...stale, check: "invariant/election safety" };
-  const elsewhere: Known = { ...stale, scenario: "did not run" };
+  const gone: BaselineEntry = { ...stale, check: "invariant/election safety" };
+  const elsewhere: BaselineEntry = { ...stale, scenario: "did not run" };
 
   it("tells known from new, and what is fixed of the scenarios that ran", () => {
-    expect(against(file, [valid, violated], [stale, gone, elsewhere], false)).toEqual({
+    expect(compareWithBaseline(file, [valid, violated], [stale, gone, elsewhere], false)).toEqual({
       file,
       known: new Set([violated]),
       fixed: [gone],
@@ -86,15 +95,15 @@ describe("a suite against its baseline", () => {
   });
 
   it("calls nothing fixed that may only not have been reached", () => {
-    expect(against(file, [violated], [stale, gone], true).fixed).toEqual([]);
-    expect(against(file, [{ ...valid, scenario, verdict: "interrupted" }], [stale], false).fixed).toEqual([]);
+    expect(compareWithBaseline(file, [violated], [stale, gone], true).fixed).toEqual([]);
+    expect(compareWithBaseline(file, [{ ...valid, scenario, verdict: "interrupted" }], [stale], false).fixed).toEqual([]);
   });
 
   it("is written anew with what fails now; other scenarios and the user's notes stay, in one order", () => {
     const old = [{ ...stale, note: "issue 412" }, gone, elsewhere];
-    const now = updated(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
+    const now = updateBaseline(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
     expect(now).toEqual([elsewhere, { ...stale, note: "issue 412" }, { ...stale, check: "liveness" }]);
-    expect(updated(now.toReversed(), [])).toEqual(now);
+    expect(updateBaseline(now.toReversed(), [])).toEqual(now);
     expect(readBaseline(baselineText(now), file)).toEqual(now);
     const bare = now.map(({ signature: _story, ...rest }) => rest);
     expect(baselineText(bare)).toMatchInlineSnapshot(`
@@ -133,7 +142,7 @@ it("puts a failure in words", () => {
       { ...stale, signature: undefined },
       { ...stale, verdict: "not found" as const, signature: undefined },
       { scenario: "a", verdict: "unknown" as const },
-    ].map(knownInWords),
+    ].map(describeBaselineEntry),
   ).toEqual([
     `${name}: linearizable is violated (led to by an answer)`,
     `${name}: linearizable is violated`,

@@ -33,22 +33,22 @@ const known = z.strictObject({
 const schema = z.strictObject({ format: z.literal(format), failures: z.array(known) });
 
 /** One line of a baseline. */
-export type Known = z.output<typeof known>;
+export type BaselineEntry = z.output<typeof known>;
 
 /** The result of comparing a suite with its baseline. */
-export interface Against {
+export interface BaselineComparison {
   readonly file: string;
   /** Campaigns all of whose failures are known. */
   readonly known: ReadonlySet<Campaign>;
   /** Known failures that did not occur although their scenario ran. */
-  readonly fixed: readonly Known[];
+  readonly fixed: readonly BaselineEntry[];
 }
 
 /** A baseline that cannot be read; the message is a whole sentence. */
 export class BaselineError extends CodedError {}
 
 /** @throws BaselineError */
-export function readBaseline(text: string, file: string): readonly Known[] {
+export function readBaseline(text: string, file: string): readonly BaselineEntry[] {
   let data: unknown;
   try {
     data = JSON.parse(text);
@@ -69,7 +69,7 @@ export function readBaseline(text: string, file: string): readonly Known[] {
 }
 
 /** The baseline entries that this campaign needs to pass the gate. Empty if it is as expected or was interrupted. */
-export function failuresOf(campaign: Campaign): readonly Known[] {
+export function failuresOf(campaign: Campaign): readonly BaselineEntry[] {
   const { scenario, verdict, failures, figures } = campaign;
   const own = { scenario: fullName(scenario) };
   switch (verdict) {
@@ -79,7 +79,7 @@ export function failuresOf(campaign: Campaign): readonly Known[] {
     case "violation": {
       const found = failures
         .filter(({ violation }) => !isExpected(scenario, violation))
-        .map((failure) => ({ ...own, verdict, check: kindOf(failure.violation), ...signed(failure) }));
+        .map((failure) => ({ ...own, verdict, check: kindOf(failure.violation), ...signatureField(failure) }));
       const limits = scenario.limits
         .filter((limit) => (figures[limitName(limit)] ?? 0) > limit.most)
         .map((limit) => ({ ...own, verdict, check: `limit ${limitName(limit)}` }));
@@ -93,11 +93,11 @@ export function failuresOf(campaign: Campaign): readonly Known[] {
 }
 
 /** Two failures of one check may still be two bugs: their shrunk stories tell them apart. One that was not shrunk has no such story. */
-function signed({ signature, shrinkRuns }: Failure): { readonly signature?: string } {
+function signatureField({ signature, shrinkRuns }: Failure): { readonly signature?: string } {
   return shrinkRuns === 0 ? {} : { signature };
 }
 
-function covers(entry: Known, found: Known): boolean {
+function covers(entry: BaselineEntry, found: BaselineEntry): boolean {
   return (
     entry.scenario === found.scenario &&
     entry.verdict === found.verdict &&
@@ -107,7 +107,7 @@ function covers(entry: Known, found: Known): boolean {
 }
 
 /** Whether the campaign failed, and all its failures are known. */
-export function isKnown(campaign: Campaign, entries: readonly Known[]): boolean {
+export function isKnown(campaign: Campaign, entries: readonly BaselineEntry[]): boolean {
   const found = failuresOf(campaign);
   return found.length > 0 && found.every((failure) => entries.some((entry) => covers(entry, failure)));
 }
@@ -116,7 +116,12 @@ export function isKnown(campaign: Campaign, entries: readonly Known[]): boolean 
  * Compares a suite with its baseline. A failure counts as fixed only if its scenario ran to completion: it was neither
  * interrupted nor ended early (`bailed`) by another failure.
  */
-export function against(file: string, campaigns: readonly Campaign[], entries: readonly Known[], bailed: boolean): Against {
+export function compareWithBaseline(
+  file: string,
+  campaigns: readonly Campaign[],
+  entries: readonly BaselineEntry[],
+  bailed: boolean,
+): BaselineComparison {
   const fixed = entries.filter((entry) => {
     const ran = campaigns.filter(({ scenario }) => fullName(scenario) === entry.scenario);
     return (
@@ -133,7 +138,7 @@ export function against(file: string, campaigns: readonly Campaign[], entries: r
 }
 
 /** The baseline after this suite: what was found now, and what is known of scenarios that did not run to their end. Notes stay. */
-export function updated(entries: readonly Known[], campaigns: readonly Campaign[]): readonly Known[] {
+export function updateBaseline(entries: readonly BaselineEntry[], campaigns: readonly Campaign[]): readonly BaselineEntry[] {
   const ended = campaigns.filter(({ verdict }) => verdict !== "interrupted");
   const names = new Set(ended.map(({ scenario }) => fullName(scenario)));
   const found = ended.flatMap(failuresOf).map((failure) => {
@@ -145,12 +150,12 @@ export function updated(entries: readonly Known[], campaigns: readonly Campaign[
   return [...byKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, entry]) => entry);
 }
 
-function keyOf({ scenario, verdict, check = "", signature = "" }: Known): string {
+function keyOf({ scenario, verdict, check = "", signature = "" }: BaselineEntry): string {
   return JSON.stringify([scenario, verdict, check, signature]);
 }
 
 /** One failure a line, so that a merge of two branches' baselines seldom conflicts. */
-export function baselineText(entries: readonly Known[]): string {
+export function baselineText(entries: readonly BaselineEntry[]): string {
   const lines = entries.map(({ scenario, verdict, check, signature, note }) => {
     const fields = Object.entries({ scenario, verdict, check, signature, note }).filter(([, value]) => value !== undefined);
     return `    { ${fields.map(([key, value]) => `"${key}": ${JSON.stringify(value)}`).join(", ")} }`;
@@ -159,7 +164,7 @@ export function baselineText(entries: readonly Known[]): string {
 }
 
 /** "raft-harsh: linearizable is violated", "raft-harsh: inconclusive". */
-export function knownInWords({ scenario, verdict, check, signature }: Known): string {
+export function describeBaselineEntry({ scenario, verdict, check, signature }: BaselineEntry): string {
   const which = signature === undefined ? "" : ` (${signature})`;
   if (check === undefined) return `${scenario}: ${verdict}`;
   return verdict === "violation" ? `${scenario}: ${check} is violated${which}` : `${scenario}: ${check} is ${verdict}`;

@@ -15,7 +15,7 @@ import { everything, failure, scenario, setting, suite, valid, violated, withBas
 
 const suiteOf = (...campaigns: Campaign[]): Suite => ({ campaigns, baseSeed: 1, interrupted: false });
 const evil = "50%: a,b\r\n::set-output name=x::y\u001b[31m <img src=x> | `a` # ```";
-const told = (sentence: string): Campaign => ({
+const campaignSaying = (sentence: string): Campaign => ({
   ...violated,
   reason: sentence,
   failures: [{ ...failure, violation: { ...failure.violation, sentence } }],
@@ -23,7 +23,7 @@ const told = (sentence: string): Campaign => ({
 
 describe("GitHub's annotations", () => {
   it("stand on one line each, whatever a protocol says: nothing in a message can become a command or a property", () => {
-    const text = github(suiteOf({ ...told(evil), scenario: { ...scenario, name: "a:b,c" } }), setting);
+    const text = github(suiteOf({ ...campaignSaying(evil), scenario: { ...scenario, name: "a:b,c" } }), setting);
     expect(text.split("\n")).toHaveLength(2);
     expect(text).toContain(
       "::error file=scenarios/mutants/raft-local-reads.yaml,line=2,title=a%3Ab%2Cc%3A linearizable is violated::50%25: a,b%0D%0A::set-output",
@@ -50,7 +50,7 @@ describe("GitLab's Code Quality", () => {
 
   it("knows a failure again after other seeds, and tells another from it", () => {
     const [first] = findings(violated);
-    const later = { ...told("other words"), baseSeed: 9 };
+    const later = { ...campaignSaying("other words"), baseSeed: 9 };
     expect(findings(later)[0]!.fingerprint).toBe(first!.fingerprint);
     const other = { ...violated, failures: [{ ...failure, violation: { ...failure.violation, check: "liveness" } }] };
     expect(findings(other)[0]!.fingerprint).not.toBe(first!.fingerprint);
@@ -58,7 +58,7 @@ describe("GitLab's Code Quality", () => {
   });
 
   it("gives each bug of one check its own sentence", () => {
-    const failures = ["first", "second"].map((word) => ({ ...told(`the ${word} bug`).failures[0]!, signature: word }));
+    const failures = ["first", "second"].map((word) => ({ ...campaignSaying(`the ${word} bug`).failures[0]!, signature: word }));
     expect(codeQuality(suiteOf({ ...violated, failures }), setting)).toMatch(/the first bug.*the second bug/s);
   });
 
@@ -70,7 +70,7 @@ describe("GitLab's Code Quality", () => {
 
 describe("TAP", () => {
   it("keeps what is said apart from directives and lines of its own", () => {
-    const text = tap(suiteOf({ ...told(evil), scenario: { ...scenario, name: "a # SKIP b\\" } }), setting);
+    const text = tap(suiteOf({ ...campaignSaying(evil), scenario: { ...scenario, name: "a # SKIP b\\" } }), setting);
     expect(text).toContain("not ok 1 - a \\# SKIP b\\\\\n");
     const message = /^ {2}message: (.*)$/m.exec(text)![1]!;
     expect(JSON.parse(message)).toBe(evil);
@@ -83,13 +83,13 @@ describe("TAP", () => {
     if (spawnSync("prove", ["--version"]).status !== 0)
       skip("there is no prove on this machine: Debian has it in the package perl");
     const folder = mkdtempSync(join(tmpdir(), "seedquake-tap-"));
-    const proved = (one: Suite): number | null => {
+    const runProve = (one: Suite): number | null => {
       writeFileSync(join(folder, "suite.tap"), tap(one, withBaseline));
       return spawnSync("prove", ["--exec", "cat", join(folder, "suite.tap")]).status;
     };
     try {
       expect(
-        proved(
+        runProve(
           suiteOf(
             ...everything.campaigns.filter(
               (campaign) => campaign.verdict === "as expected" || withBaseline.baseline!.known.has(campaign),
@@ -97,8 +97,8 @@ describe("TAP", () => {
           ),
         ),
       ).toBe(0);
-      expect(proved(suiteOf())).toBe(0);
-      expect(proved(suite)).not.toBe(0);
+      expect(runProve(suiteOf())).toBe(0);
+      expect(runProve(suite)).not.toBe(0);
     } finally {
       rmSync(folder, { recursive: true });
     }
@@ -107,7 +107,7 @@ describe("TAP", () => {
 
 describe("Markdown", () => {
   it("shows what a protocol says as text: no tag, no cell, no end of a fence comes of it", () => {
-    const text = markdown(suiteOf(told(evil)), setting);
+    const text = markdown(suiteOf(campaignSaying(evil)), setting);
     expect(text).not.toContain("<img");
     const row = text.split("\n").find((line) => line.includes("violation"))!;
     expect(row.replace(/\\\|/g, "").split("|")).toHaveLength(8);

@@ -58,16 +58,16 @@ function ratios({ mutants, strategies, cells }: Comparison): readonly string[] {
       const both = pairs.filter(([a, b]) => a.campaigns > 0 && b.campaigns > 0);
       if (both.length === 0) return [];
       const mean = (of: (one: Summed) => number): number => geometricMean(both.map(([a, b]) => of(a) / of(b)));
-      const medians = times(mean(({ medianRuns }) => medianRuns));
-      const means = times(mean(({ meanRuns }) => meanRuns));
+      const medians = formatRatio(mean(({ medianRuns }) => medianRuns));
+      const means = formatRatio(mean(({ meanRuns }) => meanRuns));
       // Times below the clock's resolution are rounded up to it.
-      const seconds = times(mean(({ medianSeconds }) => Math.max(0.001, medianSeconds)));
+      const seconds = formatRatio(mean(({ medianSeconds }) => Math.max(0.001, medianSeconds)));
       return `${strategy} against ${yardstick}, geometric mean over ${count(both.length, "mutant")}: ${medians} runs (median), ${means} runs per find, ${seconds} seconds.`;
     });
 }
 
 /** "2.20 times fewer", "10.00 times more", or "as many" if the factor rounds to 1. */
-function times(ratio: number): string {
+function formatRatio(ratio: number): string {
   const [factor, word] = ratio < 1 ? [1 / ratio, "more"] : [ratio, "fewer"];
   return factor.toFixed(2) === "1.00" ? "as many" : `${factor.toFixed(2)} times ${word}`;
 }

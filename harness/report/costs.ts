@@ -10,7 +10,9 @@ export function campaignCosts({ metrics, operations }: Campaign): string {
   const { sent, lost, cut } = metrics.messages;
   const answers = operations.ok + operations.fail;
   const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages per answer`;
-  return [...lengths(metrics, metrics.unavailable.max), [each, ...shares(sent, { lost, cut })].join(", ")].join("; ");
+  return [...formatDurations(metrics, metrics.unavailable.max), [each, ...formatShares(sent, { lost, cut })].join(", ")].join(
+    "; ",
+  );
 }
 
 /** The costs of one run, including its clients' retries and redirects. */
@@ -22,25 +24,25 @@ export function runCosts(metrics: RunMetrics): string {
     ...(again === 0 ? [] : [`${again} retried`]),
     ...(redirected === 0 ? [] : [`${redirected} redirected`]),
   ];
-  const posted = [count(sent, "message"), ...shares(sent, { lost, cut, doubled })];
-  return [...lengths(metrics, metrics.unavailable), asked.join(", "), posted.join(", ")].join("; ");
+  const posted = [count(sent, "message"), ...formatShares(sent, { lost, cut, doubled })];
+  return [...formatDurations(metrics, metrics.unavailable), asked.join(", "), posted.join(", ")].join("; ");
 }
 
-function lengths({ latency }: Pick<CampaignMetrics | RunMetrics, "latency">, unavailable: number | undefined): string[] {
-  return [...answersAfter(latency), ...(unavailable === undefined ? [] : [`longest outage ${short(unavailable)}`])];
+function formatDurations({ latency }: Pick<CampaignMetrics | RunMetrics, "latency">, unavailable: number | undefined): string[] {
+  return [...formatLatency(latency), ...(unavailable === undefined ? [] : [`longest outage ${formatDuration(unavailable)}`])];
 }
 
-function answersAfter({ p50, p95, max }: Quantiles): string[] {
+function formatLatency({ p50, p95, max }: Quantiles): string[] {
   if (p50 === undefined || p95 === undefined || max === undefined) return [];
-  return [`latency p50 ${short(p50)}, p95 ${short(p95)}, max ${short(max)}`];
+  return [`latency p50 ${formatDuration(p50)}, p95 ${formatDuration(p95)}, max ${formatDuration(max)}`];
 }
 
-function shares(sent: number, parts: Readonly<Record<string, number>>): string[] {
+function formatShares(sent: number, parts: Readonly<Record<string, number>>): string[] {
   return Object.entries(parts).flatMap(([name, part]) => (part === 0 || sent === 0 ? [] : [`${percent(part, sent)} ${name}`]));
 }
 
 /** Three digits are enough to compare by: 950 us, 11.2 ms, 2.41 s. */
-function short(us: number): string {
+function formatDuration(us: number): string {
   const [value, unit] = us < 1_000 ? [us, "us"] : us < 1_000_000 ? [us / 1_000, "ms"] : [us / 1_000_000, "s"];
   const digits = value < 10 ? 2 : value < 100 ? 1 : 0;
   return `${Number(value.toFixed(digits))} ${unit}`;

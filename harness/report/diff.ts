@@ -6,7 +6,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { type OperationWords, operationWords } from "./operations.ts";
 import { judgedTrace } from "./reported-run.ts";
 import type { Words } from "./reporter.ts";
-import { count, cut, inWords, ms, visible } from "./text.ts";
+import { count, cut, formatData, ms, visible } from "./text.ts";
 import { cellOf, lineOf } from "./timeline-cells.ts";
 
 export interface Side {
@@ -79,7 +79,7 @@ function placeLines(one: Side, other: Side, { left, right }: Difference, words: 
   return [
     "fields that differ",
     ...all.slice(0, mostPlaces).map((place) => {
-      const [a, b] = apart(valueText(place.left), valueText(place.right));
+      const [a, b] = truncateAtDifference(valueText(place.left), valueText(place.right));
       return `  ${visible(place.path)}: ${a} in ${one.name}, ${b} in ${other.name}`;
     }),
     ...(all.length <= mostPlaces ? [] : [`  (${count(all.length - mostPlaces, "more place")})`]),
@@ -87,11 +87,11 @@ function placeLines(one: Side, other: Side, { left, right }: Difference, words: 
 }
 
 function valueText(value: unknown): string {
-  return value === undefined ? "nothing" : inWords(value);
+  return value === undefined ? "nothing" : formatData(value);
 }
 
 /** Truncates two texts so that their first difference stays visible. */
-function apart(left: string, right: string): readonly [string, string] {
+function truncateAtDifference(left: string, right: string): readonly [string, string] {
   let same = 0;
   while (same < Math.min(left.length, right.length) && left[same] === right[same]) same++;
   const from = same < longestValue / 2 ? 0 : same - longestValue / 4;

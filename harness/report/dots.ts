@@ -20,13 +20,13 @@ const signs: Readonly<Record<Standing, readonly [string, Style]>> = {
   interrupted: ["!", "yellow"],
 };
 
-function bad({ campaigns }: Suite, setting: Setting): Suite["campaigns"] {
+function failedCampaigns({ campaigns }: Suite, setting: Setting): Suite["campaigns"] {
   return campaigns.filter((campaign) => !isGood(standing(campaign, setting)));
 }
 
 function failures(suite: Suite, setting: Setting): string[] {
   const reported = reportedFailures(suite.campaigns);
-  const wrong = bad(suite, setting);
+  const wrong = failedCampaigns(suite, setting);
   const look: Look = { nameWidth: nameWidth(wrong.map(({ scenario }) => fullName(scenario))), short: true };
   return wrong.flatMap((campaign) => {
     const lines = campaignLines(campaign, reported, setting, look);

@@ -2,8 +2,8 @@
 
 import type { Campaign, Suite } from "../run/campaign.ts";
 import { fullName } from "../scenario/scenario.ts";
-import { knownInWords } from "./baseline.ts";
-import { quoted } from "./names.ts";
+import { describeBaselineEntry } from "./baseline.ts";
+import { shellQuote } from "./names.ts";
 import { replayOf, reportedFailures } from "./reported-run.ts";
 import type { Reporter, Setting } from "./reporter.ts";
 import { isGood, type Standing, standing, whyNotRun } from "./sentences.ts";
@@ -12,18 +12,18 @@ import { count } from "./text.ts";
 type Command = "error" | "warning" | "notice";
 
 /** As actions/toolkit writes a command's message. */
-function data(text: string): string {
+function escapeData(text: string): string {
   return text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
 }
 
 /** As actions/toolkit writes a command's properties. */
-function property(text: string): string {
-  return data(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+function escapeProperty(text: string): string {
+  return escapeData(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
 }
 
-function command(name: Command, properties: Readonly<Record<string, string | number>>, message: string): string {
-  const written = Object.entries(properties).map(([key, value]) => `${key}=${property(String(value))}`);
-  return `::${name}${written.length === 0 ? "" : ` ${written.join(",")}`}::${data(message)}`;
+function formatCommand(name: Command, properties: Readonly<Record<string, string | number>>, message: string): string {
+  const written = Object.entries(properties).map(([key, value]) => `${key}=${escapeProperty(String(value))}`);
+  return `::${name}${written.length === 0 ? "" : ` ${written.join(",")}`}::${escapeData(message)}`;
 }
 
 /** Known failures and interrupted campaigns are only warnings. */
@@ -51,7 +51,11 @@ export function github(suite: Suite, setting: Setting): string {
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
     ];
     const title = `${fullName(scenario)}: ${stands === "known" ? `known, ` : ""}${what}`;
-    return command(commandOf(stands), { file: fromRoot(scenario.file, setting), line: scenario.line, title }, message.join("\n"));
+    return formatCommand(
+      commandOf(stands),
+      { file: fromRoot(scenario.file, setting), line: scenario.line, title },
+      message.join("\n"),
+    );
   };
   const wrong = campaigns.filter((campaign) => standing(campaign, setting) !== "as expected");
   // GitHub shows the first ten of each step: what breaks the gate comes first.
@@ -62,16 +66,16 @@ export function github(suite: Suite, setting: Setting): string {
   const { baseline } = setting;
   const lines = [
     ...inOrder.map(lineOf),
-    ...(notRun.length === 0 ? [] : [command("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
+    ...(notRun.length === 0 ? [] : [formatCommand("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
     ...(baseline?.fixed ?? []).map((entry) =>
-      command(
+      formatCommand(
         "notice",
         { file: fromRoot(baseline!.file, setting), title: "fixed, or not found with these seeds" },
-        `${knownInWords(entry)}; \`seedquake run --baseline ${quoted(baseline!.file)} --update-baseline\` removes it`,
+        `${describeBaselineEntry(entry)}; \`seedquake run --baseline ${shellQuote(baseline!.file)} --update-baseline\` removes it`,
       ),
     ),
   ];
-  return `${lines.length === 0 ? command("notice", {}, `seedquake: ${count(campaigns.length, "scenario")} as expected`) : lines.join("\n")}\n`;
+  return `${lines.length === 0 ? formatCommand("notice", {}, `seedquake: ${count(campaigns.length, "scenario")} as expected`) : lines.join("\n")}\n`;
 }
 
 export const githubReporter: Reporter = {

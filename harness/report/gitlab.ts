@@ -3,7 +3,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import type { Campaign, Suite } from "../run/campaign.ts";
-import { failuresOf, type Known, knownInWords } from "./baseline.ts";
+import { type BaselineEntry, describeBaselineEntry, failuresOf } from "./baseline.ts";
 import { fromRoot } from "./github.ts";
 import { junit } from "./junit.ts";
 import type { Reporter, Setting } from "./reporter.ts";
@@ -13,7 +13,7 @@ import { json } from "./text.ts";
 type Severity = "info" | "minor" | "major" | "critical" | "blocker";
 
 /** Campaigns that prove nothing are minor, because they show no defect. Known failures get "info" instead. */
-const severities: Readonly<Record<Known["verdict"], Severity>> = {
+const severities: Readonly<Record<BaselineEntry["verdict"], Severity>> = {
   violation: "critical",
   "not found": "major",
   inconclusive: "minor",
@@ -24,7 +24,7 @@ const severities: Readonly<Record<Known["verdict"], Severity>> = {
  * Hashes the fields that identify a failure in a baseline. GitLab merges findings with equal fingerprints, also across
  * branches.
  */
-function fingerprint({ scenario, verdict, check = "", signature = "" }: Known): string {
+function fingerprint({ scenario, verdict, check = "", signature = "" }: BaselineEntry): string {
   return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature]))));
 }
 
@@ -37,7 +37,7 @@ function findings(campaign: Campaign, setting: Setting): object[] {
     const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
     const own = ofCheck.find(({ signature }) => signature === found.signature) ?? ofCheck[0];
     return {
-      description: `${knownInWords({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}`,
+      description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}`,
       check_name: `seedquake/${found.check ?? found.verdict}`,
       fingerprint: print,
       severity: known ? "info" : severities[found.verdict],

@@ -47,8 +47,8 @@ describe("history.jsonl", () => {
       { ...at, id: "o1", process: 0, outcome: "ok", output: false, invoked: 0, returned: 1 },
       { ...at, id: "o2", process: 1, outcome: "fail", output: undefined, invoked: 2, returned: 3, reason: "not the leader" },
     ];
-    const told = eventsOf({ ...run, history: operations, trace: [] }).filter(({ type }) => type !== "invoke");
-    expect(told).toEqual([
+    const completions = eventsOf({ ...run, history: operations, trace: [] }).filter(({ type }) => type !== "invoke");
+    expect(completions).toEqual([
       { process: 0, type: "fail", f: "cas", key: "x", value: [1, 2], time: 9000 },
       { process: 1, type: "fail", f: "cas", key: "x", value: [1, 2], time: 9000, error: "not the leader" },
     ]);

@@ -20,7 +20,7 @@ interface Event {
   readonly fault?: string;
 }
 
-interface Positioned {
+interface PositionedEvent {
   readonly position: number;
   readonly event: Event;
 }
@@ -28,7 +28,7 @@ interface Positioned {
 const ns = (us: number): number => us * 1000;
 
 /** The invocation, and the end where there is one: without it, the operation stays open to the end of the history. */
-function operationEvents(operation: RecordedOperation, words: Words): Positioned[] {
+function operationEvents(operation: RecordedOperation, words: Words): PositionedEvent[] {
   const { process, input, output, outcome, invoked, returned, invokedAtUs, returnedAtUs, infoAt, infoAtUs, reason } = operation;
   const line = (result: unknown, type: Event["type"] | undefined, atUs: number): Event => {
     const { f, key, value, ok } = words.history(input, result);

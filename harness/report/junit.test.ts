@@ -5,11 +5,11 @@ import { validateXML } from "xmllint-wasm";
 import type { Campaign, Suite } from "../run/campaign.ts";
 import { junit } from "./junit.ts";
 import { everything, expected, failure, scenario, setting, suite, valid, violated, withBaseline } from "./testing/sample.ts";
-import { wellFormed, type XmlNode } from "./testing/well-formed.ts";
+import { parseStrictXml, type XmlNode } from "./testing/well-formed.ts";
 import { xml } from "./xml.ts";
 
 const suiteOf = (...campaigns: Campaign[]): Suite => ({ campaigns, baseSeed: 1, interrupted: false });
-const rootOf = (...campaigns: Campaign[]): XmlNode => wellFormed(junit(suiteOf(...campaigns), setting));
+const rootOf = (...campaigns: Campaign[]): XmlNode => parseStrictXml(junit(suiteOf(...campaigns), setting));
 const casesOf = (root: XmlNode): XmlNode[] =>
   root.children.flatMap(({ children }) => children.filter(({ name }) => name === "testcase"));
 const propertiesOf = (testsuite: XmlNode): [string, string][] =>
@@ -125,9 +125,9 @@ describe("junit.xml", () => {
   it("is well-formed whatever a protocol says, and says it still", () => {
     const sentence = `<b> & "quotes" ]]> \u0000\u001b[31m\uffff\ud800 tab\t line\nbreak 鳥 \u{1f600}`;
     const root = rootOf({ ...violated, failures: [{ ...failure, violation: { ...failure.violation, sentence } }] });
-    const told = casesOf(root)[0]!.children[0]!;
-    expect(told.attributes["message"]).toBe(`<b> & "quotes" ]]> [31m tab\t line\nbreak 鳥 \u{1f600}`);
-    expect(told.text.startsWith(`<b> & "quotes" ]]> [31m tab\t line\nbreak 鳥 \u{1f600}\n`)).toBe(true);
+    const element = casesOf(root)[0]!.children[0]!;
+    expect(element.attributes["message"]).toBe(`<b> & "quotes" ]]> [31m tab\t line\nbreak 鳥 \u{1f600}`);
+    expect(element.text.startsWith(`<b> & "quotes" ]]> [31m tab\t line\nbreak 鳥 \u{1f600}\n`)).toBe(true);
   });
 });
 
@@ -149,7 +149,7 @@ describe("its schema", () => {
 
 it("passes over a failure that the baseline knows, and tells it all the same", () => {
   const known = { ...setting, baseline: { file: "scenarios/baseline.json", known: new Set([violated]), fixed: [] } };
-  const root = wellFormed(junit(suite, known));
+  const root = parseStrictXml(junit(suite, known));
   expect(root.attributes).toMatchObject({ failures: "0", errors: "0" });
   const [found] = casesOf(root)[1]!.children;
   expect([found!.name, found!.attributes["message"]]).toEqual([
@@ -171,8 +171,8 @@ describe("the reader of these tests", () => {
       '<a x="<"/>',
       "text",
     ];
-    for (const text of bad) expect(() => wellFormed(`<?xml version="1.0" encoding="UTF-8"?>\n${text}`), text).toThrow();
-    expect(() => wellFormed("<a/>")).toThrow("no XML declaration");
-    expect(wellFormed(xml({ name: "a", text: "&amp;" })).text).toBe("&amp;");
+    for (const text of bad) expect(() => parseStrictXml(`<?xml version="1.0" encoding="UTF-8"?>\n${text}`), text).toThrow();
+    expect(() => parseStrictXml("<a/>")).toThrow("no XML declaration");
+    expect(parseStrictXml(xml({ name: "a", text: "&amp;" })).text).toBe("&amp;");
   });
 });

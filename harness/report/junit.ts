@@ -64,7 +64,7 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   return [{ name: outcome, attributes, text: text === "" ? reason : text }];
 }
 
-function named(scenario: Scenario, time: string, shape: Shape): NonNullable<Element["attributes"]> {
+function testcaseAttributes(scenario: Scenario, time: string, shape: Shape): NonNullable<Element["attributes"]> {
   const file = shape === "with files" ? scenario.file : undefined;
   return { name: fullName(scenario), classname: `seedquake.${scenario.protocol}`, file, time };
 }
@@ -73,15 +73,15 @@ function testcase(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
   const { scenario, virtualUs } = campaign;
   return {
     name: "testcase",
-    attributes: named(scenario, seconds(virtualUs), shape),
+    attributes: testcaseAttributes(scenario, seconds(virtualUs), shape),
     children: resultOf(campaign, reported, setting),
   };
 }
 
-function leftOut(scenario: Scenario, suite: Suite, shape: Shape): Element {
+function skippedTestcase(scenario: Scenario, suite: Suite, shape: Shape): Element {
   const message = whyNotRun(suite);
   const children = [{ name: "skipped", attributes: { type: "not run", message } }];
-  return { name: "testcase", attributes: named(scenario, seconds(0), shape), children };
+  return { name: "testcase", attributes: testcaseAttributes(scenario, seconds(0), shape), children };
 }
 
 /**
@@ -131,7 +131,7 @@ export function junit(suite: Suite, setting: Setting, shape: Shape = "by the sch
       children: [
         properties(own, reported, setting),
         ...own.map((campaign) => testcase(campaign, reported, setting, shape)),
-        ...left.map((scenario) => leftOut(scenario, suite, shape)),
+        ...left.map((scenario) => skippedTestcase(scenario, suite, shape)),
       ],
     };
   });

@@ -5,7 +5,7 @@ import type { TracedRun } from "../run/run.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { judgedTrace } from "./reported-run.ts";
 import { type LogLevel, logLevels, type Paint, type RunFile, type Style } from "./reporter.ts";
-import { inWords, json, ms, visible } from "./text.ts";
+import { formatData, json, ms, visible } from "./text.ts";
 
 interface Entry {
   readonly level: LogLevel;
@@ -14,16 +14,16 @@ interface Entry {
 }
 
 /** Encodes bigints as all other report files do. pino would write numbers that cannot be read back exactly. */
-function readable(value: unknown): unknown {
+function encodeBigints(value: unknown): unknown {
   return value === undefined ? undefined : JSON.parse(json(value));
 }
 
 function entryOf(record: TraceRecord): Entry | undefined {
   switch (record.kind) {
     case "log":
-      return { level: "info", message: record.message, own: { data: readable(record.data) } };
+      return { level: "info", message: record.message, own: { data: encodeBigints(record.data) } };
     case "fact":
-      return { level: "info", message: record.name, own: { data: readable(record.data) } };
+      return { level: "info", message: record.name, own: { data: encodeBigints(record.data) } };
     case "goal":
       return { level: "debug", message: record.name, own: {} };
     case "crash":
@@ -76,14 +76,14 @@ const looks: Readonly<Record<LogLevel, Style>> = { debug: "dim", info: "green", 
  * virtual time.
  */
 export function prettyLog(run: TracedRun, level: LogLevel, paint: Paint): string[] {
-  const told = judgedTrace(run).flatMap((record) => {
+  const entries = judgedTrace(run).flatMap((record) => {
     const entry = entryOf(record);
     return entry === undefined || logLevels.indexOf(entry.level) < logLevels.indexOf(level) ? [] : [{ record, entry }];
   });
-  const width = Math.max(0, ...told.map(({ record }) => record.node.length));
-  return told.map(({ record, entry }) => {
+  const width = Math.max(0, ...entries.map(({ record }) => record.node.length));
+  return entries.map(({ record, entry }) => {
     const { level: own, message, own: more } = entry;
-    const rest = inWords("data" in more ? more.data : more);
+    const rest = formatData("data" in more ? more.data : more);
     const said = `${visible(message)}${rest === "{}" || rest === "undefined" ? "" : ` ${paint("dim", rest)}`}`;
     return `${ms(record.atUs).padStart(10)} ms  ${record.node.padEnd(width)}  ${paint(looks[own], own.toUpperCase().padEnd(5))}  ${said}`;
   });

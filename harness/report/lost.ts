@@ -22,25 +22,25 @@ export function noReturnSentence(noReturn: NoReturn | undefined, { trace }: Trac
   if (jump === undefined) {
     if (first === undefined || first.of === 0) return undefined;
     return isLost(first)
-      ? `No event decided it: with other random choices from the start, ${ofAll(first)} failed too.`
-      : `No single event decided it: with other random choices from the start, ${ofAll(first)} failed.`;
+      ? `No event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed too.`
+      : `No single event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed.`;
   }
   const record = trace[jump.n - 1];
-  const event = record === undefined ? "an event" : occasion(record);
+  const event = record === undefined ? "an event" : nameEvent(record);
   const how = isLost(jump.after) ? "Point of no return" : "Turning point";
-  return `${how}: ${event} at ${ms(jump.atUs)} ms. With other random choices from just before it, ${ofAll(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
+  return `${how}: ${event} at ${ms(jump.atUs)} ms. With other random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
 }
 
 function isLost({ failed, of }: Share): boolean {
   return failed >= of * lostFrom;
 }
 
-function ofAll({ failed, of }: Share): string {
+function formatFailedRuns({ failed, of }: Share): string {
   return `${failed} of ${count(of, "run")}`;
 }
 
 /** Names an event with a noun phrase: "n1's crash". */
-function occasion(record: TraceRecord): string {
+function nameEvent(record: TraceRecord): string {
   const { node } = record;
   switch (record.kind) {
     case "deliver":

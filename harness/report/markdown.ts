@@ -27,7 +27,7 @@ const marks: Readonly<Record<Standing, string>> = {
 };
 
 /** Escapes text for Markdown, including table cells. */
-function plain(text: string): string {
+function escapeMarkdown(text: string): string {
   return visible(text)
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")
@@ -35,7 +35,7 @@ function plain(text: string): string {
 }
 
 /** A code block whose fence is longer than any run of backticks inside it. */
-function fenced(lines: readonly string[], language: string): string[] {
+function codeBlock(lines: readonly string[], language: string): string[] {
   const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([run]) => run.length)));
   const fence = "`".repeat(longest + 1);
   return [`${fence}${language}`, ...lines, fence];
@@ -49,11 +49,11 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
     const faults = effective(campaign);
     return [
       `${marks[stands]} ${stands}`,
-      plain(fullName(scenario)),
+      escapeMarkdown(fullName(scenario)),
       String(runs),
       faults.planned === 0 ? "none" : `${faults.effective} of ${faults.planned}`,
       operations.asked === 0 ? "" : percent(operations.ok + operations.fail, operations.asked),
-      plain(reason),
+      escapeMarkdown(reason),
     ];
   });
   const head = ["verdict", "scenario", "runs", "faults with effect", "answered", "why"];
@@ -63,15 +63,15 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
 function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, { words, out }: Setting): string[] {
   const smaller = smallerOf(reported, out);
   return [
-    `### ${plain(fullName(campaign.scenario))}: ${plain(failure.violation.check)} is violated`,
+    `### ${escapeMarkdown(fullName(campaign.scenario))}: ${escapeMarkdown(failure.violation.check)} is violated`,
     "",
-    plain(failure.violation.sentence),
+    escapeMarkdown(failure.violation.sentence),
     "",
     `Seed ${failure.seed}; ${sizes(failure)}.`,
     "",
-    ...fenced(story(failure.run, words(failure.scenario.workload.name)), "text"),
+    ...codeBlock(story(failure.run, words(failure.scenario.workload.name)), "text"),
     "",
-    ...fenced(
+    ...codeBlock(
       [
         replayOf(reported, out),
         `${asFound(reported)}   # as found`,
@@ -80,7 +80,7 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
       "sh",
     ),
     "",
-    `Full report: ${plain(inFolder(out, reported.folder, "report.html"))}`,
+    `Full report: ${escapeMarkdown(inFolder(out, reported.folder, "report.html"))}`,
     "",
   ];
 }
@@ -107,7 +107,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     "",
     `${count(runs, "run")}, base seed ${baseSeed}${interrupted ? "; interrupted" : ""}.`,
     "",
-    ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${plain(note)}`), ""]),
+    ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
     ...(bad.length + known.length === 0 ? [] : [...table([...bad, ...known], setting), ""]),
     ...failures
       .slice(0, mostStories)

@@ -1,7 +1,7 @@
 /** What a message is called in a story or a timeline. */
 
 import type { Channel } from "../sim/model/trace.ts";
-import { fields, inWords, visible } from "./text.ts";
+import { fields, formatData, visible } from "./text.ts";
 
 function field(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
@@ -32,11 +32,11 @@ export function messageName(channel: Channel, message: unknown): string {
 export function messageDetail(channel: Channel, message: unknown): string {
   if (channel !== "message" || typeof message !== "object" || message === null || Array.isArray(message)) return "";
   const says = isSegment(message) ? String(field(message, "says") ?? "") : undefined;
-  const content = says === undefined ? message : sentAs(says);
+  const content = says === undefined ? message : parsePayload(says);
   if (content === undefined) return visible(says!);
   return fields(content)
     .filter(([key, value]) => key !== "type" || value !== field(message, "type"))
-    .map(([key, value]) => `${visible(key)} ${inWords(value)}`)
+    .map(([key, value]) => `${visible(key)} ${formatData(value)}`)
     .join(", ");
 }
 
@@ -58,7 +58,7 @@ export function isHandshake(message: unknown): boolean {
 }
 
 /** Parses a segment's payload if it is a JSON object. The segment's other fields belong to TCP. */
-function sentAs(bytes: unknown): object | undefined {
+function parsePayload(bytes: unknown): object | undefined {
   if (typeof bytes !== "string" || !bytes.startsWith("{")) return undefined;
   try {
     return JSON.parse(bytes) as object;

@@ -9,12 +9,12 @@ export interface MissingPart {
 }
 
 /** Collects them; without a list the first error is thrown. */
-export interface Collecting {
+export interface MissingPartSink {
   readonly missing?: MissingPart[];
 }
 
 /** What `make` makes, or undefined when it fails. */
-export function partOf<T>({ missing }: Collecting, part: string, make: () => T): T | undefined {
+export function partOf<T>({ missing }: MissingPartSink, part: string, make: () => T): T | undefined {
   if (missing === undefined) return make();
   try {
     return make();
@@ -26,7 +26,7 @@ export function partOf<T>({ missing }: Collecting, part: string, make: () => T):
 }
 
 /** "could not be written: raft-harsh-408/report.html (TypeError: ...)", a line each. */
-export function missingLines({ missing = [] }: Collecting): string[] {
+export function missingLines({ missing = [] }: MissingPartSink): string[] {
   return missing.map((one) => `could not be written: ${visible(one.part)} (${visible(messageOf(one))})`);
 }
 

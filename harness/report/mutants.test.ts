@@ -18,11 +18,11 @@ function row(campaign: Campaign, others: MutantRow["others"] = []): MutantRow {
   return { protocol: "raft", mutant, scenario: {} as MutantRow["scenario"], campaign, others };
 }
 
-const told = (one: MutantRow): readonly string[] => mutantLine(one, [one]).split(/ {2,}/);
+const cellsOf = (one: MutantRow): readonly string[] => mutantLine(one, [one]).split(/ {2,}/);
 
 it("tells how many runs found it, by which check, and how small it got", () => {
-  expect(told(row(found(27)))).toEqual(["raft forgets", "R02", "27", "election safety", "3", "1", "2", "1", "yes"]);
-  expect(told(row(missed(500)))).toEqual(["raft forgets", "R02", "not within 500"]);
+  expect(cellsOf(row(found(27)))).toEqual(["raft forgets", "R02", "27", "election safety", "3", "1", "2", "1", "yes"]);
+  expect(cellsOf(row(missed(500)))).toEqual(["raft forgets", "R02", "not within 500"]);
 });
 
 it("tells the median of several campaigns, and counts what was missed with all its runs", () => {
@@ -30,7 +30,7 @@ it("tells the median of several campaigns, and counts what was missed with all i
     { runs: 3, found: true },
     { runs: 5_000, found: false },
   ];
-  expect(told(row(found(27), others))[2]).toBe("27 (most 5000, 1 missed)");
+  expect(cellsOf(row(found(27), others))[2]).toBe("27 (most 5000, 1 missed)");
   expect(mutantSum([row(found(27), others)])).toBe(
     "1 of 1 mutant found; median 27 runs, most 27, by the medians of 3 campaigns each",
   );

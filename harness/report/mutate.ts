@@ -2,14 +2,14 @@
 
 import { byPlace, type Outcome, type Score, sumOf } from "../run/mutate.ts";
 import { fullName } from "../scenario/scenario.ts";
-import { quoted, replayCommand } from "./names.ts";
+import { replayCommand, shellQuote } from "./names.ts";
 import { count, cut, json, percent, visible } from "./text.ts";
 
 /** The two halves of a mutation's sentence: the mutated effect, and the change to it. */
 function describeMutation({ operator, name, places, through }: Outcome): readonly [subject: string, can: string] {
   const first = places[0]!;
-  const helper = through === undefined ? "" : ` (through ${near(through, first)})`;
-  const at = `at ${[first, ...places.slice(1).map((place) => near(place, first))].join(", ")}${helper}`;
+  const helper = through === undefined ? "" : ` (through ${shortenSite(through, first)})`;
+  const at = `at ${[first, ...places.slice(1).map((place) => shortenSite(place, first))].join(", ")}${helper}`;
   const known = name !== "" && name !== "*";
   const called = known ? `("${visible(name)}")` : "";
   const of = known ? ` of ${visible(name)}` : "";
@@ -44,7 +44,7 @@ function describeMutation({ operator, name, places, through }: Outcome): readonl
 const answers: Readonly<Record<string, string>> = { ok: "reply", fail: "fail", redirect: "redirect", info: "giveUp" };
 
 /** Shortens a source location by the folder that it shares with `other`. */
-function near(place: string, other: string): string {
+function shortenSite(place: string, other: string): string {
   const folder = other.slice(0, other.lastIndexOf("/") + 1);
   return place.startsWith(folder) ? place.slice(folder.length) : place;
 }
@@ -118,7 +118,7 @@ export function scoreLines(score: Score): string[] {
 
 /** The command that plays a run with a mutation. */
 function catchCommand({ scenario }: Score, { id, by }: Outcome): string {
-  return `${replayCommand(scenario.file, by?.seed, scenario.case)} --mutation ${quoted(id)}`;
+  return `${replayCommand(scenario.file, by?.seed, scenario.case)} --mutation ${shellQuote(id)}`;
 }
 
 export function scoreMarkdown(score: Score): string {

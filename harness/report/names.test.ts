@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { folderName, inFolder, quoted, replayCommand } from "./names.ts";
+import { folderName, inFolder, replayCommand, shellQuote } from "./names.ts";
 import { asFound, replayOf, reportedFailures, reportedRun } from "./reported-run.ts";
 import { failure, run, scenario, violated } from "./testing/sample.ts";
 
@@ -39,13 +39,13 @@ describe("the replay command", () => {
     expect(replayCommand("scenarios/a.yaml", 408)).toBe("npx seedquake replay scenarios/a.yaml --seed 408");
     expect(replayCommand("my scenarios/it's.yaml")).toBe(`npx seedquake replay 'my scenarios/it'\\''s.yaml'`);
     expect(replayCommand("-rf.yaml")).toBe("npx seedquake replay ./-rf.yaml");
-    expect(quoted("$(reboot)")).toBe("'$(reboot)'");
+    expect(shellQuote("$(reboot)")).toBe("'$(reboot)'");
   });
 
   it("names the counterexample of a failure, and the scenario with its seed as it was found", () => {
-    const told = [...reportedFailures([violated]).values()][0]!;
-    expect(replayOf(told, "reports/")).toBe("npx seedquake replay reports/mutants-raft-local-reads-408/counterexample.yaml");
-    expect(asFound(told)).toBe("npx seedquake replay scenarios/mutants/raft-local-reads.yaml --seed 408");
+    const reported = [...reportedFailures([violated]).values()][0]!;
+    expect(replayOf(reported, "reports/")).toBe("npx seedquake replay reports/mutants-raft-local-reads-408/counterexample.yaml");
+    expect(asFound(reported)).toBe("npx seedquake replay scenarios/mutants/raft-local-reads.yaml --seed 408");
   });
 
   it("gives no seed to an explicit scenario, which has its own", () => {

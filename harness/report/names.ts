@@ -3,13 +3,13 @@
 import { fullName, type Scenario } from "../scenario/scenario.ts";
 
 /** What a folder's name is made of. */
-export type Named = Pick<Scenario, "name" | "case">;
+export type NameParts = Pick<Scenario, "name" | "case">;
 
 /** Room for the seed and for a temporary name within the 255 bytes that file systems grant. */
 const longest = 100;
 
 /** "mutants/raft-vote-not-persisted", 408 -> "mutants-raft-vote-not-persisted-408": a name that every file system takes. */
-export function folderName(scenario: Named, seed: number | "mutate"): string {
+export function folderName(scenario: NameParts, seed: number | "mutate"): string {
   const safe = fullName(scenario)
     .replace(/[^\p{L}\p{N}._-]+/gu, "-")
     .replace(/^[.-]+/, "");
@@ -17,18 +17,18 @@ export function folderName(scenario: Named, seed: number | "mutate"): string {
 }
 
 /** Quotes a command-line word if it contains shell metacharacters. */
-export function quoted(word: string): string {
+export function shellQuote(word: string): string {
   return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /** A path as the argument of a command: never read as an option. */
 export function argument(path: string): string {
-  return quoted(path.startsWith("-") ? `./${path}` : path);
+  return shellQuote(path.startsWith("-") ? `./${path}` : path);
 }
 
 /** The command that repeats a run. An explicit scenario needs no seed, because it contains one. `own` is the case. */
 export function replayCommand(file: string, seed?: number, own?: string, strategy?: string): string {
-  const which = own === undefined ? "" : ` --case ${quoted(own)}`;
+  const which = own === undefined ? "" : ` --case ${shellQuote(own)}`;
   return `npx seedquake replay ${argument(file)}${which}${seed === undefined ? "" : ` --seed ${seed}`}${strategy === undefined ? "" : ` --strategy ${strategy}`}`;
 }
 

@@ -4,7 +4,7 @@ import type { OtherReport } from "./html/model.ts";
 import { visible } from "./text.ts";
 
 /** The fields that are read from a failure.json of any version. */
-interface Told {
+interface FailureFields {
   readonly seed?: unknown;
   readonly headline?: unknown;
   readonly scenario?: { readonly name?: unknown; readonly case?: unknown; readonly protocol?: unknown };
@@ -13,7 +13,7 @@ interface Told {
 
 /** `failure`: the text of its failure.json; a report of a valid run has none. What cannot be read is left out. */
 export function otherReport(folder: string, failure: string | undefined): OtherReport {
-  const { seed, headline, scenario, violation } = parsed(failure);
+  const { seed, headline, scenario, violation } = parseFailure(failure);
   const name = [scenario?.name, scenario?.case].filter((part) => typeof part === "string").join(".");
   const sentence = typeof headline === "string" ? headline : violation?.sentence;
   return {
@@ -25,7 +25,7 @@ export function otherReport(folder: string, failure: string | undefined): OtherR
   };
 }
 
-function parsed(text: string | undefined): Told {
+function parseFailure(text: string | undefined): FailureFields {
   try {
     const found: unknown = JSON.parse(text ?? "{}");
     return typeof found === "object" && found !== null ? found : {};

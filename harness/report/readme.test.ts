@@ -21,8 +21,8 @@ it("docs/report-files.md has a part for every file that is written", () => {
 });
 
 it("explains every field of failure.json, summary.json, history.jsonl, trace.jsonl and run.log", () => {
-  const told = reportedFailures(suite.campaigns).get(failure)!;
-  const text = (name: string): string => runFiles.find((file) => file.name === name)!.render(told, setting)!;
+  const reported = reportedFailures(suite.campaigns).get(failure)!;
+  const text = (name: string): string => runFiles.find((file) => file.name === name)!.render(reported, setting)!;
   const lines = (name: string): string[] =>
     text(name)
       .trimEnd()

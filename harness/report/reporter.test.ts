@@ -48,12 +48,12 @@ describe.each(reporters.filter(({ live }) => live !== undefined))("the live repo
 });
 
 describe.each(runFiles)("the file $name", ({ render }) => {
-  const told = reportedFailures(frozen(suite).campaigns).get(failure)!;
+  const reported = reportedFailures(frozen(suite).campaigns).get(failure)!;
 
   it("is a pure function of its run: the same bytes each time", () => {
-    const text = render(told, setting);
+    const text = render(reported, setting);
     expect(text).toMatch(/[^\n]\n$/);
-    expect(render(told, setting)).toBe(text);
+    expect(render(reported, setting)).toBe(text);
   });
 
   it("knows nothing of how long anything took", () => {

@@ -6,10 +6,10 @@ import type { TracedRun } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import type { Workload } from "../workloads/workload.ts";
-import type { Against } from "./baseline.ts";
+import type { BaselineComparison } from "./baseline.ts";
 import type { Detection, Scored } from "./confidence.ts";
 import type { OtherReport } from "./html/model.ts";
-import type { Collecting } from "./missing.ts";
+import type { MissingPartSink } from "./missing.ts";
 import type { ReportedRun } from "./reported-run.ts";
 
 /**
@@ -37,7 +37,7 @@ export interface SourceLines {
 }
 
 /** What a report needs to know beside the runs. */
-export interface Setting extends Collecting {
+export interface Setting extends MissingPartSink {
   /** The words of the workload of this name. */
   readonly words: (workload: string) => Words;
   /** An explicit scenario as the YAML that replays it. */
@@ -68,7 +68,7 @@ export interface Setting extends Collecting {
   /** What `seedquake mutate` has measured before. */
   readonly scored?: readonly Scored[];
   /** What the baseline knows of this suite; absent without one. */
-  readonly baseline?: Against;
+  readonly baseline?: BaselineComparison;
   /**
    * The working directory relative to the repository root, such as "tools/sim/". CI servers expect paths from the root.
    */

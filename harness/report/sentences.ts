@@ -2,7 +2,7 @@
 
 import type { Campaign, Failure, Suite } from "../run/campaign.ts";
 import { fruitlessRuns } from "../run/fruitless.ts";
-import { knownInWords } from "./baseline.ts";
+import { describeBaselineEntry } from "./baseline.ts";
 import type { Setting } from "./reporter.ts";
 import { count, visible } from "./text.ts";
 
@@ -37,7 +37,7 @@ export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[]
   const { file, known, fixed } = baseline;
   return [
     ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
-    ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(knownInWords(entry))}`),
+    ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(describeBaselineEntry(entry))}`),
     ...(fixed.length === 0 ? [] : [`run with --update-baseline to remove ${fixed.length === 1 ? "it" : "them"} from ${file}`]),
   ];
 }

@@ -9,7 +9,7 @@ export interface Accusation {
   readonly names: ReadonlySet<string>;
 }
 
-export interface Bearing {
+export interface RelevantLines {
   /** The violation, the facts and operations that its sentence speaks of, and the last facts of the nodes concerned. */
   readonly kept: ReadonlySet<StoryLine>;
   /**
@@ -20,14 +20,14 @@ export interface Bearing {
 }
 
 const isFact = ({ parts }: StoryLine): boolean => parts !== undefined;
-const sayingOf = ({ who, parts }: StoryLine): string => `${who} ${parts?.what}`;
+const factText = ({ who, parts }: StoryLine): string => `${who} ${parts?.what}`;
 
 /** The facts that share words with the sentence, most relevant first. Rarer words weigh more. */
-function mentioned(facts: readonly StoryLine[], sentence: ReadonlySet<string>): StoryLine[] {
-  const inCommon = facts.map((fact) => [...wordsOf(sayingOf(fact))].filter((word) => sentence.has(word)));
+function findMentionedFacts(facts: readonly StoryLine[], sentence: ReadonlySet<string>): StoryLine[] {
+  const inCommon = facts.map((fact) => [...wordsOf(factText(fact))].filter((word) => sentence.has(word)));
   const uses = new Map<string, number>();
   for (const word of inCommon.flat()) uses.set(word, (uses.get(word) ?? 0) + 1);
-  const told = new Set<string>();
+  const seen = new Set<string>();
   return (
     facts
       .map((fact, index) => ({ fact, index, weight: inCommon[index]!.reduce((sum, word) => sum + 1 / uses.get(word)!, 0) }))
@@ -36,7 +36,7 @@ function mentioned(facts: readonly StoryLine[], sentence: ReadonlySet<string>): 
       .sort((a, b) => b.weight - a.weight || b.index - a.index)
       .map(({ fact }) => fact)
       // A repeated fact, as after a restart, is shown only at its last occurrence.
-      .filter((fact) => !told.has(sayingOf(fact)) && told.add(sayingOf(fact)))
+      .filter((fact) => !seen.has(factText(fact)) && seen.add(factText(fact)))
   );
 }
 
@@ -52,7 +52,7 @@ function lastFacts(facts: readonly StoryLine[], nodes: readonly string[]): Story
 }
 
 /** The faults and operations that concern `nodes`, or all of them if `nodes` is empty. */
-function concerning(lines: readonly StoryLine[], nodes: readonly string[], names: ReadonlySet<string>): Set<StoryLine> {
+function linesAbout(lines: readonly StoryLine[], nodes: readonly string[], names: ReadonlySet<string>): Set<StoryLine> {
   const weighty = lines.filter((line) => line.rank === rank.fault || line.rank === rank.operation);
   if (nodes.length === 0) return new Set(weighty);
   const anyOf = (some: Iterable<string>, words: ReadonlySet<string>): boolean => [...some].some((name) => words.has(name));
@@ -66,8 +66,8 @@ function concerning(lines: readonly StoryLine[], nodes: readonly string[], names
 }
 
 /** What bears on a violation, with at most about `most` lines to be kept. A run without a violation has none. */
-export function bearing(lines: readonly StoryLine[], accusation: Accusation | undefined, most: number): Bearing {
-  if (accusation === undefined) return { kept: new Set(), concerned: concerning(lines, [], new Set()) };
+export function findRelevantLines(lines: readonly StoryLine[], accusation: Accusation | undefined, most: number): RelevantLines {
+  if (accusation === undefined) return { kept: new Set(), concerned: linesAbout(lines, [], new Set()) };
   const { names } = accusation;
   const sentence = wordsOf(accusation.sentence);
   const facts = lines.filter(isFact);
@@ -77,7 +77,7 @@ export function bearing(lines: readonly StoryLine[], accusation: Accusation | un
   const operations = lines.filter(({ op }) => op !== undefined && asked.has(op.id));
   // In a sentence about operations, a bare number is a process number or a count.
   const words = timed.length === 0 ? sentence : new Set([...sentence].filter((word) => !/^\d+$/.test(word)));
-  const mentions = mentioned(facts, words);
+  const mentions = findMentionedFacts(facts, words);
   const deciding = [...mentions.slice(0, 1), ...operations];
   const nodes = [
     ...[...names].filter((name) => sentence.has(name)),
@@ -89,5 +89,5 @@ export function bearing(lines: readonly StoryLine[], accusation: Accusation | un
   const chosen = new Set(mentions.slice(0, Math.ceil(free * 0.6)));
   for (const fact of lastFacts(facts, stating.length > 0 ? stating : [...names])) if (chosen.size < free) chosen.add(fact);
   const violation = lines.filter((line) => line.rank === rank.violation);
-  return { kept: new Set([...violation, ...chosen, ...operations]), concerned: concerning(lines, nodes, names) };
+  return { kept: new Set([...violation, ...chosen, ...operations]), concerned: linesAbout(lines, nodes, names) };
 }

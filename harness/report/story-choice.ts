@@ -1,10 +1,10 @@
 /** Chooses the lines of a story if there are too many, and joins lines that repeat. */
 
-import { type Accusation, type Bearing, bearing } from "./story-bearing.ts";
+import { type Accusation, findRelevantLines, type RelevantLines } from "./story-bearing.ts";
 import { type Rank, rank, type StoryLine } from "./story-lines.ts";
 import { ms } from "./text.ts";
 
-function again(first: StoryLine, line: StoryLine): StoryLine {
+function addRepeat(first: StoryLine, line: StoryLine): StoryLine {
   const times = first.times + 1;
   if (first.message === undefined) return { ...first, times };
   const to = new Set([...first.message.to, ...(line.message?.to ?? [])]);
@@ -15,7 +15,7 @@ function again(first: StoryLine, line: StoryLine): StoryLine {
  * Folds repeated lines into their first occurrence, except those in `apart`. Never folds across a line ranked below
  * `below`.
  */
-function folded(lines: readonly StoryLine[], below: Rank, apart?: ReadonlySet<StoryLine>): StoryLine[] {
+function foldRepeats(lines: readonly StoryLine[], below: Rank, apart?: ReadonlySet<StoryLine>): StoryLine[] {
   const out: StoryLine[] = [];
   const open = new Map<string, number>();
   for (const line of lines) {
@@ -23,7 +23,7 @@ function folded(lines: readonly StoryLine[], below: Rank, apart?: ReadonlySet<St
     const alone = line.fold === undefined || apart?.has(line) === true;
     const place = alone || line.rank < below ? undefined : open.get(line.fold);
     if (place !== undefined) {
-      out[place] = again(out[place]!, line);
+      out[place] = addRepeat(out[place]!, line);
       continue;
     }
     if (!alone) open.set(line.fold, out.length);
@@ -33,7 +33,7 @@ function folded(lines: readonly StoryLine[], below: Rank, apart?: ReadonlySet<St
 }
 
 /** Merges an operation's invocation and return into one line if they are adjacent. */
-function joined(lines: readonly StoryLine[]): StoryLine[] {
+function joinOperations(lines: readonly StoryLine[]): StoryLine[] {
   const out: StoryLine[] = [];
   for (const line of lines) {
     const before = out.at(-1);
@@ -63,7 +63,7 @@ function otherEnds(lines: readonly StoryLine[]): ReadonlyMap<number, number> {
  * go to later lines. Faults get at most half of the rest if operations concern the same nodes, because a story needs
  * those operations.
  */
-function weightiest(lines: readonly StoryLine[], most: number, { kept, concerned }: Bearing): StoryLine[] {
+function pickMostImportant(lines: readonly StoryLine[], most: number, { kept, concerned }: RelevantLines): StoryLine[] {
   const other = otherEnds(lines);
   const faultsAtMost = (most - lines.filter((line) => kept.has(line)).length) / 2;
   const begun = (index: number): StoryLine => lines[lines[index]!.lasting?.ends ? (other.get(index) ?? index) : index]!;
@@ -88,31 +88,31 @@ function weightiest(lines: readonly StoryLine[], most: number, { kept, concerned
   return lines.filter((_line, index) => taken.has(index));
 }
 
-const events = (lines: readonly StoryLine[]): number => lines.reduce((sum, { times }) => sum + times, 0);
+const countEvents = (lines: readonly StoryLine[]): number => lines.reduce((sum, { times }) => sum + times, 0);
 
 /** When a story is too long, this share of its lines is reserved for what the violation mentions. */
 const reserved = 0.4;
 
 /** At most `most` lines, one of them kept free for the note when something is left out. */
-export function chosen(
+export function chooseLines(
   lines: readonly StoryLine[],
   accusation: Accusation | undefined,
   most: number,
 ): { kept: StoryLine[]; left: number } {
   for (const below of [rank.faultyMessage, rank.fact]) {
-    const whole = joined(folded(lines, below));
+    const whole = joinOperations(foldRepeats(lines, below));
     if (whole.length <= most) return { kept: whole, left: 0 };
   }
-  const bears = bearing(lines, accusation, Math.floor(most * reserved));
-  const tight = folded(
+  const bears = findRelevantLines(lines, accusation, Math.floor(most * reserved));
+  const tight = foldRepeats(
     lines.filter(({ spare }) => spare !== true),
     rank.fact,
     bears.kept,
   );
   // Joining pairs makes room for more lines, at most for as many again.
   for (let picked = 2 * most; ; picked--) {
-    const some = weightiest(tight, picked, bears);
-    const kept = joined(some);
-    if (kept.length < most) return { kept, left: events(lines) - events(some) };
+    const some = pickMostImportant(tight, picked, bears);
+    const kept = joinOperations(some);
+    if (kept.length < most) return { kept, left: countEvents(lines) - countEvents(some) };
   }
 }

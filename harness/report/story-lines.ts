@@ -4,7 +4,7 @@ import type { TraceRecord } from "../sim/model/trace.ts";
 import { messageName } from "./messages.ts";
 import type { OperationWords } from "./operations.ts";
 import { orderText } from "./order-text.ts";
-import { count, inWords, ms, visible, wordsOf } from "./text.ts";
+import { count, formatData, ms, visible, wordsOf } from "./text.ts";
 
 /** Priorities for when not everything fits. Lower ranks are kept first. */
 export const rank = { violation: 0, fault: 1, operation: 2, fact: 3, faultyMessage: 4, message: 5 } as const;
@@ -167,7 +167,7 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
       return { ...line(rank.operation, node, text), ...fromOf(by), op: { id: record.op, ends: true } };
     }
     case "fact": {
-      const data = inWords(record.data ?? {});
+      const data = formatData(record.data ?? {});
       const name = visible(record.name);
       // For an HTTP request, the body goes before the status: POST /counter/add {by: 3} -> 200.
       const what = data === "{}" ? name : name.replace(/(?= -> \d+$)|$/, () => ` ${data}`);

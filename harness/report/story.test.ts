@@ -40,8 +40,8 @@ describe("a story", () => {
       cause,
     ];
     const sent: Records[number] = [1_000, "n2", { kind: "send", channel: "message", to: "n1", message: vote, fate: "doubled" }];
-    const told = runOf([sent, heard(2_000, 1), counted(2_000, 1, 2), heard(3_000, 1), counted(3_000, 2, 4), heard(150_000, 1)]);
-    expect(texts(story(told, words)).slice(1, 3)).toEqual([
+    const traced = runOf([sent, heard(2_000, 1), counted(2_000, 1, 2), heard(3_000, 1), counted(3_000, 2, 4), heard(150_000, 1)]);
+    expect(texts(story(traced, words)).slice(1, 3)).toEqual([
       "n1  counted 1, on Vote from n2",
       "n1  counted 2, on a second copy of Vote from n2",
     ]);
@@ -72,7 +72,7 @@ describe("a story", () => {
   });
 
   it("tells of streams who lost whom and why, and names the lines of the source where the trace has them", () => {
-    const told = runOf([
+    const traced = runOf([
       [1000, "n1", { kind: "connect", peer: "n2", connection: 1 }],
       [2000, "n1", { kind: "disconnect", peer: "n2", connection: 1, why: "time-out", by: ["split"] }],
       [3000, "n1", { ...cutOff(0)[2], fate: "lost", why: "unconnected" } as Records[number][2]],
@@ -90,7 +90,7 @@ describe("a story", () => {
         } as Records[number][2],
       ],
     ]);
-    expect(texts(story(told, words)).slice(0, 5)).toEqual([
+    expect(texts(story(traced, words)).slice(0, 5)).toEqual([
       "n1  is connected to n2",
       "n1  loses its connection to n2: nothing arrived for too long (split)",
       "n1  Heartbeat to n2 is lost, unconnected (split)",
@@ -137,8 +137,8 @@ describe("a story", () => {
     const got: Records[number] = [100, "n1", { kind: "deliver", channel: "message", from: "n2", message: { type: "Vote" } }];
     const due: Records[number] = [200, "n1", { kind: "timer", name: "election" }];
     const because = (of: Records[number], cause: number) => [...of.slice(0, 3), cause] as unknown as Records[number];
-    const told = texts(story(runOf([got, because(fact(100, 1), 1), due, because(fact(200, 2), 3), fact(300, 3)]), words));
-    expect(told.slice(0, 3)).toEqual([
+    const traced = texts(story(runOf([got, because(fact(100, 1), 1), due, because(fact(200, 2), 3), fact(300, 3)]), words));
+    expect(traced.slice(0, 3)).toEqual([
       "n1  commit {index: 1}, on Vote from n2",
       "n1  commit {index: 2}, on its election timer",
       "n1  commit {index: 3}",
@@ -198,12 +198,12 @@ describe("a story that does not fit", () => {
   });
 
   it("keeps faults and operations before facts and messages, those nearest to the end first", () => {
-    const told = texts(story(long, words));
-    expect(told.filter((line) => line.startsWith("fault")).length).toBeGreaterThanOrEqual(10);
-    expect(told.filter((line) => line.startsWith("c1")).at(-1)).toContain("write x = 59 -> ok");
-    expect(told.filter((line) => line.includes("f29 begins"))).toHaveLength(1);
-    expect(told.some((line) => line.includes("f0 begins"))).toBe(false);
-    expect(told.some((line) => line.includes("cut off"))).toBe(false);
+    const traced = texts(story(long, words));
+    expect(traced.filter((line) => line.startsWith("fault")).length).toBeGreaterThanOrEqual(10);
+    expect(traced.filter((line) => line.startsWith("c1")).at(-1)).toContain("write x = 59 -> ok");
+    expect(traced.filter((line) => line.includes("f29 begins"))).toHaveLength(1);
+    expect(traced.some((line) => line.includes("f0 begins"))).toBe(false);
+    expect(traced.some((line) => line.includes("cut off"))).toBe(false);
   });
 
   it("accounts for every event, told or left out", () => {
@@ -243,26 +243,26 @@ const restart = (atUs: number, node: string): Records[number] => [atUs, node, { 
 
 describe("a crash in a story", () => {
   it("is one line where it begins its fault, and two where it came later", () => {
-    const told = runOf([begins(100, "c.1", "crash: n1"), crash(100, "n1", "c.1", 2), restart(200, "n1")]);
-    expect(texts(story(told, words)).slice(0, -1)).toEqual(["n1  crashes; 2 unsynced writes lost (c.1)", "n1  restarts"]);
+    const traced = runOf([begins(100, "c.1", "crash: n1"), crash(100, "n1", "c.1", 2), restart(200, "n1")]);
+    expect(texts(story(traced, words)).slice(0, -1)).toEqual(["n1  crashes; 2 unsynced writes lost (c.1)", "n1  restarts"]);
     const armed = runOf([begins(100, "c.1", "crash: n1, between: effects"), crash(150, "n1", "c.1")]);
     expect(texts(story(armed, words))[0]).toBe("fault  c.1 begins: crash: n1, between: effects");
   });
 
   it("says as what its fault had chosen the node", () => {
-    const told = runOf([begins(100, "c.1", "crash: primary"), crash(100, "n1", "c.1")]);
-    expect(texts(story(told, words))[0]).toBe("n1  crashes (c.1: crash: primary)");
+    const traced = runOf([begins(100, "c.1", "crash: primary"), crash(100, "n1", "c.1")]);
+    expect(texts(story(traced, words))[0]).toBe("n1  crashes (c.1: crash: primary)");
   });
 
   it("does not swallow a fault that is more than a crash, though its node died of it at once", () => {
-    const told = runOf([begins(100, "d.1", "disk: n1, error: sync"), crash(100, "n1", "d.1")]);
-    expect(texts(story(told, words))[0]).toBe("fault  d.1 begins: disk: n1, error: sync");
+    const traced = runOf([begins(100, "d.1", "disk: n1, error: sync"), crash(100, "n1", "d.1")]);
+    expect(texts(story(traced, words))[0]).toBe("fault  d.1 begins: disk: n1, error: sync");
   });
 
   it("goes without the beginning of a fault that waited for it, when not everything fits", () => {
     const waited = [begins(100, "c.1", "crash: n1, between: effects"), begins(110, "c.2", "crash: n2, between: effects")];
-    const told = runOf(waited, [crash(150, "n1", "c.1")], ...many(3, (i) => operation(1000 * i + 1000, i)));
-    const lines = texts(story(told, words, 6));
+    const traced = runOf(waited, [crash(150, "n1", "c.1")], ...many(3, (i) => operation(1000 * i + 1000, i)));
+    const lines = texts(story(traced, words, 6));
     expect(lines.slice(0, 2)).toEqual(["fault  c.2 begins: crash: n2, between: effects", "n1     crashes (c.1)"]);
     expect(lines.at(-2)).toMatch(/events left out in between/);
   });
@@ -279,9 +279,9 @@ describe("a crash in a story", () => {
   it("is told with its restart or not at all", () => {
     const crashes = many(20, (i): Records => [crash(i * 1000, `n${i}`, `c.${i}`), ...operation(i * 1000 + 10, i)]);
     const restarts = many(20, (i) => restart(100_000 + i * 1000, `n${i}`));
-    const told = runOf(...crashes, restarts);
+    const traced = runOf(...crashes, restarts);
     for (let most = 4; most < 50; most++) {
-      const lines = texts(story(told, words, most));
+      const lines = texts(story(traced, words, most));
       const nodes = (what: string) => lines.filter((line) => line.includes(what)).map((line) => line.split(" ")[0]);
       expect(nodes("restarts")).toEqual(nodes("crashes"));
     }
@@ -305,7 +305,7 @@ describe("a story of a violation with many faults", () => {
       ends(100_900 + i * 1000, `late.${i}`),
     ],
   );
-  const told = runOf(
+  const traced = runOf(
     many(26, (i): Records[number] => [0, `n${i + 1}`, { kind: "start" }]),
     many(35, (i) => executed(i, "n2", i + 1, `c3#${i}`)),
     [crash(1000, "n2", "crash-1.2"), restart(2000, "n2"), crash(2500, "n4", "crash-1.4", 3), restart(2600, "n4")],
@@ -316,7 +316,7 @@ describe("a story of a violation with many faults", () => {
     many(3, (i) => executed(950_000, "n2", 33 + i, `c3#${32 + i}`)),
     [executed(950_000, "n2", 36, "c1#11"), [950_000, "", { kind: "violation", check: "one entry an op", sentence }]],
   );
-  const lines = texts(story({ ...told, violation: { ...violation, check: "one entry an op", sentence } }, words));
+  const lines = texts(story({ ...traced, violation: { ...violation, check: "one entry an op", sentence } }, words));
 
   it("keeps the facts that its sentence speaks of, each by itself", () => {
     expect(lines).toContain("n1     executed {op: 36, id: c1#10}");
@@ -338,23 +338,23 @@ describe("a story of a violation with many faults", () => {
 
   it("keeps the operations that a sentence about a history names by their times", () => {
     const stale = 'key x: process 0, "write x = 3" in [103.200 ms, 103.700 ms], but nothing ran beside it.';
-    const about = texts(story({ ...told, violation: { ...violation, sentence: stale } }, words));
+    const about = texts(story({ ...traced, violation: { ...violation, sentence: stale } }, words));
     expect(about.some((line) => line.includes("write x = 3 -> ok"))).toBe(true);
     expect(lines.some((line) => line.includes("write x = 3 -> ok"))).toBe(false);
     // The number of a process says nothing of what nodes state.
     const another = { ...violation, sentence: stale.replace("process 0", "process 36") };
-    expect(texts(story({ ...told, violation: another }, words))).toEqual(about);
+    expect(texts(story({ ...traced, violation: another }, words))).toEqual(about);
   });
 
   it("keeps an operation that was not answered", () => {
     const asked = operation(90_000, 77).slice(0, 1);
-    const trace = [...told.trace.slice(0, 70), ...traceOf(asked), ...told.trace.slice(70)];
-    expect(texts(story({ ...told, trace, violation: { ...violation, sentence } }, words)).join()).toContain("write x = 77");
+    const trace = [...traced.trace.slice(0, 70), ...traceOf(asked), ...traced.trace.slice(70)];
+    expect(texts(story({ ...traced, trace, violation: { ...violation, sentence } }, words)).join()).toContain("write x = 77");
   });
 
   it("tells of a run without a violation by rank alone", () => {
-    const { violation: _none, ...valid } = told;
-    const trace = told.trace.slice(0, -1);
+    const { violation: _none, ...valid } = traced;
+    const trace = traced.trace.slice(0, -1);
     expect(story({ ...valid, trace, verdict: "valid" }, words).some((line) => line.includes("executed"))).toBe(false);
   });
 });

@@ -7,7 +7,7 @@ import { needLines, noReturnSentence } from "./lost.ts";
 import { operationWords } from "./operations.ts";
 import { heading, judgedTrace, type ReportedRun, replayOf } from "./reported-run.ts";
 import { noPaint, type RunFile, type Words } from "./reporter.ts";
-import { chosen } from "./story-choice.ts";
+import { chooseLines } from "./story-choice.ts";
 import { type Causes, type Rank, rank, type StoryLine, storyLine } from "./story-lines.ts";
 import { count, cut, ms } from "./text.ts";
 import { wrapped } from "./wrap.ts";
@@ -20,18 +20,18 @@ const fileWidth = 120;
 
 const momentUs = 1;
 
-type Beginning = Extract<TraceRecord, { kind: "fault" }>;
+type FaultRecord = Extract<TraceRecord, { kind: "fault" }>;
 
 /**
  * The begin records of crash faults that took effect. `at`: immediately, by fault id. `later`: when their crash point
  * was reached.
  */
-function beginnings(trace: readonly TraceRecord[]): {
-  readonly at: ReadonlyMap<string, Beginning>;
+function findCrashBeginnings(trace: readonly TraceRecord[]): {
+  readonly at: ReadonlyMap<string, FaultRecord>;
   readonly later: ReadonlySet<TraceRecord>;
 } {
-  const begun = new Map<string, Beginning>();
-  const at = new Map<string, Beginning>();
+  const begun = new Map<string, FaultRecord>();
+  const at = new Map<string, FaultRecord>();
   const later = new Set<TraceRecord>();
   for (const record of trace) {
     if (record.kind === "fault" && record.phase === "begin" && /^crash\b/.test(record.what)) begun.set(record.id, record);
@@ -43,7 +43,7 @@ function beginnings(trace: readonly TraceRecord[]): {
 }
 
 /** Faults that are over at once, such as one message that comes late: their end is not worth a line. */
-function momentary(trace: readonly TraceRecord[]): ReadonlySet<string> {
+function findMomentaryFaults(trace: readonly TraceRecord[]): ReadonlySet<string> {
   const begun = new Map<string, number>();
   const found = new Set<string>();
   for (const record of trace) {
@@ -62,7 +62,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   const copies = new Set<number>();
   const end = trace.findIndex(({ kind }) => kind === "violation");
   const until = end < 0 ? trace : trace.slice(0, end + 1);
-  const crashing = beginnings(until);
+  const crashing = findCrashBeginnings(until);
   const causes: Causes = {
     of: (n) => records.get(n),
     cameAgain: (n) => copies.has(n),
@@ -72,7 +72,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   const lines: StoryLine[] = [];
   // Faults that end at the heal need no end line, because the heal's line covers them.
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
-  const moments = momentary(until);
+  const moments = findMomentaryFaults(until);
   for (const record of until) {
     if (record.kind === "fault" && record.phase === "end" && (record.atUs === healUs || moments.has(record.id))) continue;
     if (record.kind === "fault" && crashing.at.get(record.id) === record) continue;
@@ -87,7 +87,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   return lines;
 }
 
-function often({ rank: own, times }: StoryLine): string {
+function formatRepeatCount({ rank: own, times }: StoryLine): string {
   if (times === 1) return "";
   return own === rank.fact ? ` (the first of ${times})` : ` (${times} times)`;
 }
@@ -109,11 +109,11 @@ export function storySteps(run: TracedRun, words: Words, most = longestStory): {
   const { violation, trace } = run;
   const names = new Set(trace.map(({ node }) => node).filter((node) => node !== ""));
   const accusation = violation === undefined ? undefined : { sentence: violation.sentence, names };
-  const { kept, left } = chosen(allLines(run, words), accusation, most);
+  const { kept, left } = chooseLines(allLines(run, words), accusation, most);
   const steps = kept.map((line) => {
     const { n, atUs, who, text, message, rank: own, parts } = line;
     const what = message === undefined ? text : `${text} to ${message.to.join(", ")} ${message.fate}`;
-    return { n, atUs, who, text: `${what}${often(line)}`, rank: own, ...(parts === undefined ? {} : { parts }) };
+    return { n, atUs, who, text: `${what}${formatRepeatCount(line)}`, rank: own, ...(parts === undefined ? {} : { parts }) };
   });
   return { steps, left };
 }
@@ -133,7 +133,7 @@ export function story(run: TracedRun, words: Words, most = longestStory): string
 }
 
 /** The point of no return, and the parts that the failure needs. */
-function because({ why: { necessity = [], noReturn } = {}, run }: ReportedRun): string[] {
+function analysisLines({ why: { necessity = [], noReturn } = {}, run }: ReportedRun): string[] {
   const lost = noReturnSentence(noReturn, run);
   return [
     ...(lost === undefined ? [] : [lost, ""]),
@@ -152,7 +152,7 @@ export const storyFile: RunFile = {
     const events = story(reported.run, words(reported.scenario.workload.name));
     const [title, ...more] = heading(reported, cause === undefined ? undefined : "");
     if (cause === undefined)
-      return [title, ...more, "", ...events, "", ...because(reported), replayOf(reported, out), ""].join("\n");
+      return [title, ...more, "", ...events, "", ...analysisLines(reported), replayOf(reported, out), ""].join("\n");
     const excerpts = source === undefined ? [] : excerptsOf(cause, source);
     return [
       title,
@@ -164,7 +164,7 @@ export const storyFile: RunFile = {
       ...excerpts.flatMap((excerpt) => [...excerptLines(excerpt), ""]),
       `See it again: ${replayOf(reported, out)}`,
       "",
-      ...because(reported),
+      ...analysisLines(reported),
       "What happened, in short:",
       "",
       ...events,

@@ -26,10 +26,15 @@ describe("summary.json", () => {
 
   it("tells of each campaign everything that counts", () => {
     const { campaigns } = JSON.parse(summary) as { campaigns: Record<string, unknown>[] };
-    const { scenario: told, failures, ...figures } = campaigns[1]!;
+    const { scenario: reported, failures, ...figures } = campaigns[1]!;
     const { scenario: _scenario, failures: _failures, ...counted } = violated;
     expect(figures).toEqual(counted);
-    expect(told).toMatchObject({ file: scenario.file, name: scenario.name, mutant: "local-reads", expect: { kind: "valid" } });
+    expect(reported).toMatchObject({
+      file: scenario.file,
+      name: scenario.name,
+      mutant: "local-reads",
+      expect: { kind: "valid" },
+    });
     expect(failures).toEqual([
       {
         seed: 408,
@@ -65,8 +70,8 @@ describe("summary.json", () => {
 
 describe("failure.json", () => {
   it("says of itself what the summary says of it, and what happened in the run", () => {
-    const told = reportedFailures([violated]).get(failure)!;
-    expect(JSON.parse(failureFile.render(told, setting)!)).toMatchObject({
+    const reported = reportedFailures([violated]).get(failure)!;
+    expect(JSON.parse(failureFile.render(reported, setting)!)).toMatchObject({
       schemaVersion: 1,
       scenario: { name: "mutants/raft-local-reads" },
       seed: 408,

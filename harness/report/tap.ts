@@ -11,12 +11,12 @@ import { isExpectedFind, runsUntil, standing, whyNotRun } from "./sentences.ts";
 import { visible } from "./text.ts";
 
 /** A "#" would begin a directive. */
-function described(text: string): string {
+function escapeDescription(text: string): string {
   return visible(text).replace(/[\\#]/g, "\\$&");
 }
 
 /** Quotes a YAML scalar. Every JSON string is valid YAML. */
-const quoted = (text: string): string => JSON.stringify(text);
+const quoteYaml = (text: string): string => JSON.stringify(text);
 
 function diagnostics(
   campaign: Campaign,
@@ -25,24 +25,24 @@ function diagnostics(
 ): string[] {
   const { scenario, verdict, reason, failures, baseSeed, runs, digest } = campaign;
   const found = failures.flatMap((failure) => [
-    `  - check: ${quoted(failure.violation.check)}`,
-    `    sentence: ${quoted(failure.violation.sentence)}`,
+    `  - check: ${quoteYaml(failure.violation.check)}`,
+    `    sentence: ${quoteYaml(failure.violation.sentence)}`,
     `    seed: ${failure.seed}`,
     `    foundAfter: ${runsUntil(campaign, failure)}`,
-    `    replay: ${quoted(replayOf(reported.get(failure)!, out))}`,
-    `    asFound: ${quoted(asFound(reported.get(failure)!))}`,
+    `    replay: ${quoteYaml(replayOf(reported.get(failure)!, out))}`,
+    `    asFound: ${quoteYaml(asFound(reported.get(failure)!))}`,
   ]);
   return [
     "---",
-    `message: ${quoted(reason)}`,
+    `message: ${quoteYaml(reason)}`,
     `severity: ${isExpectedFind(campaign) ? "comment" : "fail"}`,
-    `verdict: ${quoted(verdict)}`,
+    `verdict: ${quoteYaml(verdict)}`,
     "at:",
-    `  file: ${quoted(scenario.file)}`,
+    `  file: ${quoteYaml(scenario.file)}`,
     `  line: ${scenario.line}`,
     `baseSeed: ${baseSeed}`,
     `runs: ${runs}`,
-    `digest: ${quoted(digest)}`,
+    `digest: ${quoteYaml(digest)}`,
     ...(found.length === 0 ? [] : ["failures:", ...found]),
     "...",
   ].map((line) => `  ${line}`);
@@ -52,15 +52,15 @@ export function tap(suite: Suite, setting: Setting): string {
   const { campaigns, notRun = [], interrupted } = suite;
   const reported = reportedFailures(campaigns);
   const ran = campaigns.flatMap((campaign, i) => {
-    const stands = standing(campaign, setting);
-    const ok = stands === "as expected" || stands === "interrupted";
+    const status = standing(campaign, setting);
+    const ok = status === "as expected" || status === "interrupted";
     const directive =
-      stands === "known" ? " # TODO listed in the baseline" : stands === "interrupted" ? " # SKIP interrupted" : "";
-    const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${described(fullName(campaign.scenario))}${directive}`;
+      status === "known" ? " # TODO listed in the baseline" : status === "interrupted" ? " # SKIP interrupted" : "";
+    const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${escapeDescription(fullName(campaign.scenario))}${directive}`;
     return ok && campaign.failures.length === 0 ? [line] : [line, ...diagnostics(campaign, reported, setting)];
   });
   const left = notRun.map(
-    (scenario, i) => `ok ${campaigns.length + i + 1} - ${described(fullName(scenario))} # SKIP ${whyNotRun(suite)}`,
+    (scenario, i) => `ok ${campaigns.length + i + 1} - ${escapeDescription(fullName(scenario))} # SKIP ${whyNotRun(suite)}`,
   );
   const total = campaigns.length + notRun.length;
   return [

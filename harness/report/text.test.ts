@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { count, cut, inWords, json, ms, percent, seconds, visible } from "./text.ts";
+import { count, cut, formatData, json, ms, percent, seconds, visible } from "./text.ts";
 
 describe("times", () => {
   it("are milliseconds with all their microseconds, and never rounded", () => {
@@ -33,13 +33,13 @@ describe("counts and shares", () => {
 
 describe("plain data", () => {
   it("stands on one line without needless quotes", () => {
-    expect(inWords({ term: 2, to: "n1", none: undefined, list: [1n, null, true], text: "two words" })).toBe(
+    expect(formatData({ term: 2, to: "n1", none: undefined, list: [1n, null, true], text: "two words" })).toBe(
       '{term: 2, to: n1, list: [1, null, true], text: "two words"}',
     );
   });
 
   it("cannot talk to the terminal that shows it", () => {
-    expect(inWords({ evil: "\u001b[2J" })).not.toContain("\u001b");
+    expect(formatData({ evil: "\u001b[2J" })).not.toContain("\u001b");
     expect(visible("a\u001b[31m\nb\u2028\u0085")).toBe("a\\u001b[31m\\u000ab\\u2028\\u0085");
   });
 

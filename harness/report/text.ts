@@ -7,7 +7,7 @@ export function ms(us: number): string {
 }
 
 /** A rounded duration: "0.4 ms", "18 ms", "1.48 s". */
-export function roughly(us: number): string {
+export function formatRoughDuration(us: number): string {
   if (!Number.isFinite(us)) return "never";
   const [size, unit] = us >= 1_000_000 ? [us / 1_000_000, "s"] : [us / 1000, "ms"];
   return `${size >= 100 ? Math.round(size) : Number(size.toPrecision(3))} ${unit}`;
@@ -62,13 +62,13 @@ export function wordsOf(text: string): Set<string> {
 }
 
 /** Plain data on one line, without the quotes that nobody needs: {term: 2, to: n1}. */
-export function inWords(value: unknown): string {
+export function formatData(value: unknown): string {
   if (typeof value === "string") return /^[\w.:/#@-]+$/.test(value) ? value : JSON.stringify(visible(value));
   if (typeof value === "number" && !Number.isInteger(value)) return String(Number(value.toFixed(3)));
   if (typeof value !== "object" || value === null) return String(value);
-  if (Array.isArray(value)) return `[${value.map(inWords).join(", ")}]`;
+  if (Array.isArray(value)) return `[${value.map(formatData).join(", ")}]`;
   return `{${fields(value)
-    .map(([key, field]) => `${visible(key)}: ${inWords(field)}`)
+    .map(([key, field]) => `${visible(key)}: ${formatData(field)}`)
     .join(", ")}}`;
 }
 

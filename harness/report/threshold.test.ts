@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from "vitest";
 import { search } from "../run/threshold.ts";
-import { type ThresholdReport, type Tried, thresholdSentences } from "./threshold.ts";
+import { type ThresholdReport, type Trial, thresholdSentences } from "./threshold.ts";
 
 const s = 1_000_000;
 
 function sentences(start: number, breaks: (value: number) => boolean, idle: (value: number) => boolean = () => false): string[] {
-  const tried: Tried[] = [];
+  const tried: Trial[] = [];
   const searching = search({ start });
   let step = searching.next();
   while (!step.done) {

@@ -1,14 +1,14 @@
 /** What a search for a threshold found: a sentence, the table of everything that was tried, and how to see it again. */
 
 import type { Threshold } from "../run/threshold.ts";
-import { type Amount, written } from "../scenario/index.ts";
+import { type Amount, formatAmount } from "../scenario/index.ts";
 import { count, json } from "./text.ts";
 
 /** How many ranges of equal outcome are shown at each end of a long list. */
 const eachEnd = 4;
 
 /** One value that was tried. */
-export interface Tried {
+export interface Trial {
   readonly value: number;
   /** "no effect": nothing broke, and the fault that is varied never had an effect. */
   readonly outcome: "holds" | "no effect" | "fails" | "refused";
@@ -28,14 +28,14 @@ export interface ThresholdReport {
   readonly baseSeed: number;
   readonly threshold: Threshold;
   /** In the order in which they were tried. */
-  readonly tried: readonly Tried[];
+  readonly tried: readonly Trial[];
   /** The replay command for the failing side of the threshold. */
   readonly replay?: string;
 }
 
 /** Formats a value. A rate also gets its factor, such as "1.06x". */
 export function valueText({ kind, sign }: Pick<Amount, "kind" | "sign">, value: number): string {
-  const own = String(written({ kind, sign }, value));
+  const own = String(formatAmount({ kind, sign }, value));
   if (kind !== "rate" || sign === 0) return own;
   const factor = 1_000_000 + sign * value;
   return `${own} (${(factor / 1_000_000).toFixed(6).replace(/\.?0+$/, "")}x)`;
@@ -45,7 +45,7 @@ export function valueText({ kind, sign }: Pick<Amount, "kind" | "sign">, value: 
 export function thresholdSentences(report: ThresholdReport): string[] {
   const { amount, threshold, tried, runs } = report;
   const text = (value: number): string => valueText(amount, value);
-  const of = (value: number): Tried => tried.find((one) => one.value === value)!;
+  const of = (value: number): Trial => tried.find((one) => one.value === value)!;
   if (!threshold.found) {
     const { all, least, most } = threshold;
     if (all === "hold" && !tried.some(({ outcome }) => outcome === "holds"))
@@ -65,7 +65,7 @@ export function thresholdSentences(report: ThresholdReport): string[] {
     const broken = tried.flatMap(({ value, outcome }) => (outcome === "fails" ? [value] : []));
     const end = of(least ? Math.min(...broken) : Math.max(...broken));
     return [
-      `no clear threshold of ${amount.path}: it ${stretches(report).join(", ")}; the ${least ? "smallest" : "largest"} value that was seen to break it: ${text(end.value)} (${end.told})`,
+      `no clear threshold of ${amount.path}: it ${describeRanges(report).join(", ")}; the ${least ? "smallest" : "largest"} value that was seen to break it: ${text(end.value)} (${end.told})`,
       ...odd.map((value) => oddSentence(report, of(value), Math.max(holds, fails))),
     ];
   }
@@ -79,7 +79,7 @@ export function thresholdSentences(report: ThresholdReport): string[] {
   ];
 }
 
-function oddSentence({ amount }: ThresholdReport, { value, outcome, runs, told }: Tried, high: number): string {
+function oddSentence({ amount }: ThresholdReport, { value, outcome, runs, told }: Trial, high: number): string {
   const side = value > high ? "above" : "below";
   const kind =
     outcome === "fails" ? `fails (${told})` : `${outcome === "holds" ? "holds" : "had no effect"} (${count(runs, "run")})`;
@@ -87,8 +87,8 @@ function oddSentence({ amount }: ThresholdReport, { value, outcome, runs, told }
 }
 
 /** Groups the sorted values into ranges of equal outcome: "holds from 58ms to 116ms", "fails at 117ms". */
-function stretches({ amount, tried }: ThresholdReport): string[] {
-  const all: { readonly outcome: Tried["outcome"]; readonly least: number; most: number }[] = [];
+function describeRanges({ amount, tried }: ThresholdReport): string[] {
+  const all: { readonly outcome: Trial["outcome"]; readonly least: number; most: number }[] = [];
   for (const { value, outcome } of tried.toSorted((a, b) => a.value - b.value)) {
     const last = all.at(-1);
     if (outcome === "refused") continue;

@@ -39,7 +39,7 @@ function gap(rows: readonly Row[], timeWidth: number): string {
   return `${"...".padStart(timeWidth)}  ${count(rows.length, "row")} of ${span} ms left out${what}`;
 }
 
-function shortened(rows: readonly Row[], quiet: number, margin: number, timeWidth: number): string[] {
+function collapseQuietRows(rows: readonly Row[], quiet: number, margin: number, timeWidth: number): string[] {
   const out: string[] = [];
   for (let start = 0; start < rows.length; ) {
     let end = start;
@@ -57,11 +57,11 @@ function shortened(rows: readonly Row[], quiet: number, margin: number, timeWidt
 }
 
 /** The rows as text: all of them when there are few, else as gently shortened as is enough. */
-export function abridged(rows: readonly Row[], timeWidth: number): string[] {
+export function abridgeRows(rows: readonly Row[], timeWidth: number): string[] {
   let text = rows.map((row) => row.text);
   for (const { quiet, margin } of ways) {
     if (text.length <= enough) break;
-    text = shortened(rows, quiet, margin, timeWidth);
+    text = collapseQuietRows(rows, quiet, margin, timeWidth);
   }
   return text;
 }

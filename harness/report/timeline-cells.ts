@@ -3,7 +3,7 @@
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { messageDetail, messageName } from "./messages.ts";
 import type { OperationWords } from "./operations.ts";
-import { inWords, ms, visible } from "./text.ts";
+import { formatData, ms, visible } from "./text.ts";
 
 /** The legend at the top of every timeline. ASCII only, because the file is read in editors, terminals and mails. */
 export const legend: readonly string[] = [
@@ -24,9 +24,9 @@ export interface Cell {
 }
 
 const sends = { sent: "->", doubled: "=>", lost: "-x", cut: "-/", held: "-h" } as const;
-const loud = (text: string): Cell => ({ text, quiet: 0 });
-const calm = (text: string, name: string): Cell => ({ text, quiet: 2, name });
-const withData = (text: string, data: unknown): string => (data === undefined ? text : `${text} ${inWords(data)}`);
+const importantCell = (text: string): Cell => ({ text, quiet: 0 });
+const routineCell = (text: string, name: string): Cell => ({ text, quiet: 2, name });
+const withData = (text: string, data: unknown): string => (data === undefined ? text : `${text} ${formatData(data)}`);
 
 /** The cell of a record; `undefined` for what takes a whole line. */
 export function cellOf(record: TraceRecord, operations: OperationWords): Cell | undefined {
@@ -44,51 +44,51 @@ export function cellOf(record: TraceRecord, operations: OperationWords): Cell | 
     case "drop":
       return { text: `x- ${record.from} ${messageName(record.channel, record.message)}`, quiet: 1 };
     case "order":
-      return loud(`o ${visible(record.order)}`);
+      return importantCell(`o ${visible(record.order)}`);
     case "connect":
-      return loud(`<> ${record.peer}`);
+      return importantCell(`<> ${record.peer}`);
     case "disconnect":
-      return loud(`>< ${record.peer} ${record.why}`);
+      return importantCell(`>< ${record.peer} ${record.why}`);
     case "timer":
-      return calm(withData(`@ ${visible(record.name)}`, record.data), `timer ${visible(record.name)}`);
+      return routineCell(withData(`@ ${visible(record.name)}`, record.data), `timer ${visible(record.name)}`);
     case "write":
-      return calm(`w ${visible(record.record)} ${inWords(record.value)}`, "disk");
+      return routineCell(`w ${visible(record.record)} ${formatData(record.value)}`, "disk");
     case "append":
-      return calm(`a ${visible(record.log)}[${record.index}] ${inWords(record.value)}`, "disk");
+      return routineCell(`a ${visible(record.log)}[${record.index}] ${formatData(record.value)}`, "disk");
     case "truncate":
-      return calm(`t ${visible(record.log)} to ${record.length}`, "disk");
+      return routineCell(`t ${visible(record.log)} to ${record.length}`, "disk");
     case "sync":
-      return calm("s sync", "disk");
+      return routineCell("s sync", "disk");
     case "log":
-      return calm(withData(`# ${visible(record.message)}`, record.data), "log");
+      return routineCell(withData(`# ${visible(record.message)}`, record.data), "log");
     case "fact": {
-      const data = inWords(record.data ?? {});
-      return loud(data === "{}" ? `* ${visible(record.name)}` : `* ${visible(record.name)} ${data}`);
+      const data = formatData(record.data ?? {});
+      return importantCell(data === "{}" ? `* ${visible(record.name)}` : `* ${visible(record.name)} ${data}`);
     }
     case "goal":
-      return loud(`! ${visible(record.name)}`);
+      return importantCell(`! ${visible(record.name)}`);
     case "start":
-      return loud("^ start");
+      return importantCell("^ start");
     case "restart":
-      return loud("^ restart");
+      return importantCell("^ restart");
     case "crash":
-      return loud(
+      return importantCell(
         record.cut === undefined ? "X crash" : `X crash ${record.cut.after}/${record.cut.of} ${visible(record.cut.handler)}`,
       );
     case "wipe":
-      return loud("X disk wiped");
+      return importantCell("X disk wiped");
     case "disk":
-      return loud(`X ${visible(record.says)}`);
+      return importantCell(`X ${visible(record.says)}`);
     case "pause":
-      return loud("Z pause");
+      return importantCell("Z pause");
     case "resume":
-      return loud("^ resume");
+      return importantCell("^ resume");
     case "clock":
-      return loud(`c clock ${clockWords(record)}`);
+      return importantCell(`c clock ${clockWords(record)}`);
     case "invoke":
-      return loud(`[ ${operations.asked(record.op)}`);
+      return importantCell(`[ ${operations.asked(record.op)}`);
     case "return":
-      return loud(`] ${operations.outcome(record)}`);
+      return importantCell(`] ${operations.outcome(record)}`);
     case "fault":
     case "heal":
     case "violation":

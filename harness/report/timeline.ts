@@ -8,7 +8,7 @@ import { operationWords } from "./operations.ts";
 import { heading, judgedTrace } from "./reported-run.ts";
 import type { RunFile, Words } from "./reporter.ts";
 import { cut, ms } from "./text.ts";
-import { abridged, type Row } from "./timeline-abridge.ts";
+import { abridgeRows, type Row } from "./timeline-abridge.ts";
 import { type Cell, cellOf, legend, lineOf } from "./timeline-cells.ts";
 
 const narrowest = 14;
@@ -103,7 +103,7 @@ export function timeline(run: TracedRun, scenario: Scenario, words: Words): stri
   const head =
     `${"ms".padStart(timeWidth)}  ${columns.map((column) => cut(column, grid.width).padEnd(grid.width)).join(" ")}`.trimEnd();
   const rule = `${"-".repeat(timeWidth)}  ${columns.map(() => "-".repeat(grid.width)).join(" ")}`;
-  return [head, rule, ...abridged(rowsOf(trace, grid, run, words), timeWidth)];
+  return [head, rule, ...abridgeRows(rowsOf(trace, grid, run, words), timeWidth)];
 }
 
 export const timelineFile: RunFile = {

@@ -9,7 +9,7 @@ import type { Summary, SummaryCampaign } from "./summary-schema.ts";
 import { count } from "./text.ts";
 
 /** Relative differences below this are counted, but not listed. */
-const worthTelling = 0.05;
+const minReportedChange = 0.05;
 
 const point = z.looseObject({
   verdict: z.string(),
@@ -114,13 +114,13 @@ export function trendText(lines: readonly TrendLine[]): string {
 /** What differs, a line for each scenario in which anything does. */
 export function trendDifferences(before: TrendLine, now: TrendLine): string[] {
   const names = [...new Set([...Object.keys(before.scenarios), ...Object.keys(now.scenarios)])].sort();
-  const told = names.flatMap((name) => {
+  const differences = names.flatMap((name) => {
     const changes = changesOf(before.scenarios[name], now.scenarios[name]);
     return changes.length === 0 ? [] : [`${name}: ${changes.join(", ")}`];
   });
-  if (told.length === 0) return [`nothing differs in ${count(names.length, "scenario")}`];
+  if (differences.length === 0) return [`nothing differs in ${count(names.length, "scenario")}`];
   const seeds = before.baseSeed === now.baseSeed ? [] : [`the base seeds differ: ${before.baseSeed} then, ${now.baseSeed} now`];
-  return [...seeds, ...told];
+  return [...seeds, ...differences];
 }
 
 function changesOf(before: Point | undefined, now: Point | undefined): string[] {
@@ -131,7 +131,14 @@ function changesOf(before: Point | undefined, now: Point | undefined): string[] 
     const [was, is] = [before.figures[name], now.figures[name]];
     return was === is
       ? []
-      : [{ name, was, is, worth: was === undefined || is === undefined || Math.abs(is - was) > worthTelling * Math.abs(was) }];
+      : [
+          {
+            name,
+            was,
+            is,
+            worth: was === undefined || is === undefined || Math.abs(is - was) > minReportedChange * Math.abs(was),
+          },
+        ];
   });
   const small = figures.filter(({ worth }) => !worth).length;
   return [
@@ -140,20 +147,20 @@ function changesOf(before: Point | undefined, now: Point | undefined): string[] 
     ...(before.goals === now.goals ? [] : [`${before.goals} -> ${now.goals} goals`]),
     ...figures
       .filter(({ worth }) => worth)
-      .map(({ name, was, is }) => `${name} ${amount(name, was)} -> ${amount(name, is)}${share(was, is)}`),
-    ...(small === 0 ? [] : [`${count(small, "figure")} by less than ${worthTelling * 100}%`]),
+      .map(({ name, was, is }) => `${name} ${formatFigure(name, was)} -> ${formatFigure(name, is)}${formatChange(was, is)}`),
+    ...(small === 0 ? [] : [`${count(small, "figure")} by less than ${minReportedChange * 100}%`]),
     // The runs differ, but their figures are equal.
     ...(figures.length === 0 && before.verdict === now.verdict ? ["different runs with the same figures"] : []),
   ];
 }
 
-function amount(name: string, value: number | undefined): string {
+function formatFigure(name: string, value: number | undefined): string {
   if (value === undefined) return "none";
   if (name === "answered") return `${value}%`;
   return name === "messages" ? String(value) : formatUs(value);
 }
 
-function share(was: number | undefined, is: number | undefined): string {
+function formatChange(was: number | undefined, is: number | undefined): string {
   if (was === undefined || is === undefined || was === 0) return "";
   const percent = Math.round(((is - was) * 100) / was);
   return ` (${percent > 0 ? "+" : ""}${percent}%)`;

@@ -29,7 +29,7 @@ import type { Reporter, Setting } from "./reporter.ts";
 export class ReportError extends CodedError {}
 
 /** A file or folder written beside its target under a temporary name, ready to be renamed. */
-interface Staged {
+interface StagedEntry {
   readonly target: string;
   readonly temporary: string;
   /** Where the old version is kept until all renames have succeeded. */
@@ -52,7 +52,7 @@ const reasons: Readonly<Record<string, string>> = {
  * Converts a file system error to a ReportError that says what could not be written and why. Returns other errors
  * unchanged.
  */
-function explained(error: unknown, what: string, option: string): unknown {
+function toReportError(error: unknown, what: string, option: string): unknown {
   if (!(error instanceof Error) || !("syscall" in error && "code" in error)) return error;
   const code = String(error.code);
   const why = reasons[code] ?? `the system says ${code}`;
@@ -66,7 +66,7 @@ function attempt<T>(what: string, action: () => T, option = "--out"): T {
   try {
     return action();
   } catch (error) {
-    throw explained(error, what, option);
+    throw toReportError(error, what, option);
   }
 }
 
@@ -119,7 +119,7 @@ function refuseForeign(target: string): void {
 }
 
 /** Puts one thing in place. A folder cannot be replaced in one step: the older one is moved aside first. A file can. */
-function place({ target, temporary, backup }: Staged): void {
+function moveIntoPlace({ target, temporary, backup }: StagedEntry): void {
   const folder = isFolder(target);
   try {
     if (folder) renameSync(target, backup);
@@ -132,21 +132,21 @@ function place({ target, temporary, backup }: Staged): void {
   }
 }
 
-function takeBack({ target, backup }: Staged): void {
+function rollBack({ target, backup }: StagedEntry): void {
   remove(target);
   if (existsSync(backup)) renameSync(backup, target);
 }
 
 /** All or nothing: when one cannot be put in place, those before it are taken back. */
-function commit(all: readonly Staged[]): void {
-  const done: Staged[] = [];
+function commit(all: readonly StagedEntry[]): void {
+  const done: StagedEntry[] = [];
   try {
     for (const staged of all) {
-      attempt(`The report "${staged.target}"`, () => place(staged));
+      attempt(`The report "${staged.target}"`, () => moveIntoPlace(staged));
       done.push(staged);
     }
   } catch (error) {
-    for (const staged of done.reverse()) takeBack(staged);
+    for (const staged of done.reverse()) rollBack(staged);
     throw error;
   }
   // Remove the backups only now, so that the old report survives a failed rollback.
@@ -156,7 +156,7 @@ function commit(all: readonly Staged[]): void {
 /**
  * Chooses temporary paths beside the target, and registers them in `staged` so that they are cleaned up on failure too.
  */
-function begin(target: string, staged: Staged[]): Staged {
+function beginStaging(target: string, staged: StagedEntry[]): StagedEntry {
   const hidden = join(dirname(target), `.${basename(target)}.${process.pid}`);
   const one = { target, temporary: `${hidden}.new`, backup: `${hidden}.old` };
   // A killed process with the same pid may have left these behind.
@@ -167,8 +167,8 @@ function begin(target: string, staged: Staged[]): Staged {
 }
 
 /** A folder with the files of one run, complete under its temporary name. */
-function stageRun(root: string, run: ReportedRun, setting: Setting, staged: Staged[]): void {
-  const { target, temporary } = begin(join(root, run.folder), staged);
+function stageRun(root: string, run: ReportedRun, setting: Setting, staged: StagedEntry[]): void {
+  const { target, temporary } = beginStaging(join(root, run.folder), staged);
   refuseForeign(target);
   mkdirSync(temporary);
   for (const file of runFiles) {
@@ -178,8 +178,8 @@ function stageRun(root: string, run: ReportedRun, setting: Setting, staged: Stag
   syncFolder(temporary);
 }
 
-function stageFile(root: string, name: string, text: string, staged: Staged[]): void {
-  const { target, temporary } = begin(join(root, name), staged);
+function stageFile(root: string, name: string, text: string, staged: StagedEntry[]): void {
+  const { target, temporary } = beginStaging(join(root, name), staged);
   if (isFolder(target)) {
     throw new ReportError(
       `The report "${target}" cannot be written: there is a folder of that name, where a file was expected; move it away.`,
@@ -211,9 +211,9 @@ function makeFolder(outDir: string, option?: string): string {
   return root;
 }
 
-function write(outDir: string, prepare: (root: string, staged: Staged[]) => void): string[] {
+function write(outDir: string, prepare: (root: string, staged: StagedEntry[]) => void): string[] {
   const root = makeFolder(outDir);
-  const staged: Staged[] = [];
+  const staged: StagedEntry[] = [];
   try {
     attempt(`The reports folder "${outDir}"`, () => prepare(root, staged));
     commit(staged);
@@ -252,7 +252,7 @@ export function writeReports(outDir: string, suite: Suite, given: Setting): stri
     const own = [...reportedFailures(suite.campaigns).values()];
     for (const run of own) stageRun(root, run, given, staged);
     const setting = { ...given, others: otherReports(root, new Set(own.map(({ folder }) => folder))) };
-    for (const { file, render } of missingLast(reporters)) {
+    for (const { file, render } of sortSummaryLast(reporters)) {
       if (file === undefined) continue;
       const text = partOf(setting, file, () => render(suite, setting));
       if (text !== undefined) stageFile(root, file, text, staged);
@@ -278,7 +278,7 @@ function textOf(path: string): string | undefined {
 }
 
 /** The summary names every part that is missing, so it comes last. */
-function missingLast(all: readonly Reporter[]): readonly Reporter[] {
+function sortSummaryLast(all: readonly Reporter[]): readonly Reporter[] {
   return all.toSorted((a, b) => Number(a.name === "json") - Number(b.name === "json"));
 }
 

@@ -24,7 +24,7 @@ function isAllowed(code: number): boolean {
   return code < 0xd800 || (code >= 0xe000 && code < 0xfffe) || code >= 0x10000;
 }
 
-function escaped(text: string, lineBreaks: "kept" | "escaped"): string {
+function escapeXml(text: string, lineBreaks: "kept" | "escaped"): string {
   let safe = "";
   for (const character of text) {
     if (!isAllowed(character.codePointAt(0)!)) continue;
@@ -36,9 +36,9 @@ function escaped(text: string, lineBreaks: "kept" | "escaped"): string {
 function write({ name, attributes = {}, children = [], text }: Element, indent: string): string {
   const own = Object.entries(attributes)
     .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => ` ${key}="${escaped(String(value), "escaped")}"`)
+    .map(([key, value]) => ` ${key}="${escapeXml(String(value), "escaped")}"`)
     .join("");
-  if (text !== undefined) return `${indent}<${name}${own}>${escaped(text, "kept")}</${name}>\n`;
+  if (text !== undefined) return `${indent}<${name}${own}>${escapeXml(text, "kept")}</${name}>\n`;
   if (children.length === 0) return `${indent}<${name}${own}/>\n`;
   return `${indent}<${name}${own}>\n${children.map((child) => write(child, `${indent}  `)).join("")}${indent}</${name}>\n`;
 }

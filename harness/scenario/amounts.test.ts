@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
 import { workloads } from "../workloads/index.ts";
-import { type Amount, amountAt, readSize, spread, withAmount, written } from "./amounts.ts";
+import { type Amount, amountAt, formatAmount, readSize, spread, withAmount } from "./amounts.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { loadScenario } from "./load.ts";
 
@@ -89,6 +89,6 @@ describe("the amounts of a scenario", () => {
       undefined,
       undefined,
     ]);
-    expect(written({ kind: "number", sign: 1 }, 3)).toBe(3);
+    expect(formatAmount({ kind: "number", sign: 1 }, 3)).toBe(3);
   });
 });

@@ -9,7 +9,7 @@ import { writeData } from "./expand.ts";
 import { optionKind } from "./options.ts";
 import type { Path } from "./problems.ts";
 import { envelope, faultSchema } from "./schema.ts";
-import { renamed } from "./user-modules.ts";
+import { replacePathsWithNames } from "./user-modules.ts";
 import { whenWords } from "./words.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -44,7 +44,7 @@ export function spread(text: string, file: string, name: string | undefined, cat
   const variant = variants(yaml.data as Keys, () => {}).find((one) => one.name === name);
   if (variant === undefined) throw new Error(`there is no case "${name}"`);
   // The result is written to another folder, so user modules are named from the working directory.
-  const { claim: _claim, ...data } = renamed(variant.data, catalogue.own?.names[file] ?? {}) as Keys;
+  const { claim: _claim, ...data } = replacePathsWithNames(variant.data, catalogue.own?.names[file] ?? {}) as Keys;
   return { data, amounts: [...faultAmounts(data, catalogue), ...otherAmounts(data, catalogue)] };
 }
 
@@ -61,12 +61,12 @@ export function amountAt(amounts: readonly Amount[], path: string): Amount | str
 
 /** The file with another amount at this place, as text that loads by itself. A range becomes this single amount; a range around zero stays one. */
 export function withAmount({ data }: Spread, amount: Amount, size: number): string {
-  const entries = Object.entries(put(data, amount.at, written(amount, size)) as Keys);
+  const entries = Object.entries(put(data, amount.at, formatAmount(amount, size)) as Keys);
   return writeData(entries);
 }
 
 /** "2s", "6%", "3": the amount as a scenario writes it. */
-export function written({ kind, sign }: Pick<Amount, "kind" | "sign">, size: number): string | number {
+export function formatAmount({ kind, sign }: Pick<Amount, "kind" | "sign">, size: number): string | number {
   if (kind === "number") return sign < 0 ? -size : size;
   const format = kind === "duration" ? formatUs : formatShare;
   return sign === 0 ? `${format(-size)}..${format(size)}` : format(sign * size);
@@ -74,7 +74,7 @@ export function written({ kind, sign }: Pick<Amount, "kind" | "sign">, size: num
 
 /** Reads an amount from the command line, where the sign of the scenario's amount is implied. Undefined when the text is of another kind. */
 export function readSize(text: string, { kind }: Pick<Amount, "kind">): number | undefined {
-  const read = kind === "number" ? Number(/^\d+$/.test(text) ? text : Number.NaN) : sized(text, kind)?.size;
+  const read = kind === "number" ? Number(/^\d+$/.test(text) ? text : Number.NaN) : parseSignedSize(text, kind)?.size;
   return read === undefined || Number.isNaN(read) ? undefined : read;
 }
 
@@ -128,7 +128,7 @@ function shapeOf(schema: unknown): Readonly<Record<string, z.ZodType>> {
 
 /** The amounts at a path. Where the file has nothing, the schema says which kind of amount it would accept. */
 function amountsIn(value: unknown, path: string, at: Path, schema?: z.ZodType): Amount[] {
-  if (value === undefined) return schema === undefined ? [] : absent(schema, path, at);
+  if (value === undefined) return schema === undefined ? [] : unsetAmounts(schema, path, at);
   if (typeof value === "number")
     return Number.isSafeInteger(value) && value >= 0 ? [{ path, at, kind: "number", sign: 1, size: value }] : [];
   if (typeof value === "string") {
@@ -137,20 +137,23 @@ function amountsIn(value: unknown, path: string, at: Path, schema?: z.ZodType): 
       : patterns.rates.test(value) || patterns.shares.test(value)
         ? "rate"
         : undefined;
-    return kind === undefined ? [] : [{ path, at, kind, ...sized(value, kind)! }];
+    return kind === undefined ? [] : [{ path, at, kind, ...parseSignedSize(value, kind)! }];
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [];
   return Object.entries(value).flatMap(([key, field]) => amountsIn(field, `${path}.${key}`, [...at, key]));
 }
 
-function absent(schema: z.ZodType, path: string, at: Path): Amount[] {
+function unsetAmounts(schema: z.ZodType, path: string, at: Path): Amount[] {
   const takes = (value: unknown): boolean => schema.safeParse(value).success;
   if (takes("1s") && !takes("1%") && !takes("word")) return [{ path, at, kind: "duration", sign: 1 }];
   if (takes("1%") && !takes("1s") && !takes("word")) return [{ path, at, kind: "rate", sign: 1 }];
   return [];
 }
 
-function sized(text: string, kind: "duration" | "rate"): { readonly sign: 1 | -1 | 0; readonly size: number } | undefined {
+function parseSignedSize(
+  text: string,
+  kind: "duration" | "rate",
+): { readonly sign: 1 | -1 | 0; readonly size: number } | undefined {
   const range = kind === "duration" ? parseRange(text) : parseShares(text);
   if (range === undefined) return undefined;
   const [min, max] = "minUs" in range ? [range.minUs, range.maxUs] : [range.minPpm, range.maxPpm];

@@ -24,7 +24,7 @@ export function operationsArbitrary(
   clients: readonly NodeId[],
 ): fc.Arbitrary<readonly PlannedOperation[]> {
   const read = workload.schema.safeParse(settings);
-  if (!read.success) throw new Error(`${workload.name}: ${sentences(read.error)}`);
+  if (!read.success) throw new Error(`${workload.name}: ${formatIssues(read.error)}`);
   const [problem] = workload.check(read.data);
   if (problem !== undefined) throw new Error(`${workload.name}, at ${problem.path.join(".")}: ${problem.message}`);
   return workload.draw(read.data, clients);
@@ -43,13 +43,13 @@ export function faultArbitrary(item: object, cluster: Cluster, faults: readonly 
     throw new Error(`expected a fault with its target, such as { crash: "any" }, found ${key}; ${didYouMean(key, words)}`);
   }
   const read = fault.schema.safeParse(item);
-  if (!read.success) throw new Error(`${fault.word}: ${sentences(read.error)}`);
+  if (!read.success) throw new Error(`${fault.word}: ${formatIssues(read.error)}`);
   const [problem] = fault.check(read.data, cluster);
   if (problem !== undefined) throw new Error(`${fault.word}, at ${problem.path.join(".")}: ${problem.message}`);
   return fault.draw(read.data, cluster).map((params) => ({ fault: fault.word, params }));
 }
 
-function sentences({
+function formatIssues({
   issues,
 }: {
   readonly issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];

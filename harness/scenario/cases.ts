@@ -83,7 +83,7 @@ export function variants(data: Keys, report: Report): readonly Variant[] {
     // Where both change a key, the case wins over the matrix.
     const inOrder = cases === undefined ? chosen : [...chosen.slice(1), chosen[0]!];
     return variant(
-      inOrder.reduce((layer, choice) => laidOver(layer, choice, report), base),
+      inOrder.reduce((layer, choice) => applyOverrides(layer, choice, report), base),
       name,
       aliases,
     );
@@ -206,7 +206,7 @@ function nameOf(key: string, value: string, text: boolean): string {
   return text && /^[A-Za-z][\w-]*$/.test(value) ? value : `${key}-${value.replace(/[^\w.%-]+/g, "-")}`;
 }
 
-function laidOver(base: Layer, { fields, at, level }: Choice, report: Report): Layer {
+function applyOverrides(base: Layer, { fields, at, level }: Choice, report: Report): Layer {
   return Object.entries(fields).reduce((layer, [key, value]) => {
     const path = level === 0 ? [...at, key] : at;
     const old = layer.data[key];
@@ -214,27 +214,27 @@ function laidOver(base: Layer, { fields, at, level }: Choice, report: Report): L
       report(path, "cases", `a case cannot change "${key}"; write a separate scenario file for that`, "key");
       return layer;
     }
-    if (key === "faults" && isMap(value)) return faultsChanged(layer, value, path, report);
-    if (laidKeyByKey.includes(key) && isMap(old ?? {}) && isMap(value)) return keyByKey(layer, [key], value, path, level === 2);
+    if (key === "faults" && isMap(value)) return overrideFaults(layer, value, path, report);
+    if (laidKeyByKey.includes(key) && isMap(old ?? {}) && isMap(value)) return mergeKeys(layer, [key], value, path, level === 2);
     if (key === "workload" && isMap(old) && isMap(value)) {
       const [name] = Object.keys(value);
       const [settings, more] = [old[name!], value[name!]];
       if (Object.keys(value).length === 1 && isMap(settings) && isMap(more))
-        return keyByKey(layer, [key, name!], more, [...path, name!]);
+        return mergeKeys(layer, [key, name!], more, [...path, name!]);
     }
-    return replaced(layer, [key], value, path);
+    return replaceValue(layer, [key], value, path);
   }, base);
 }
 
 /** `alone`: there is only one field, and `at` is the path of its value. */
-function keyByKey(layer: Layer, path: Path, fields: Keys, at: Path, alone = false): Layer {
+function mergeKeys(layer: Layer, path: Path, fields: Keys, at: Path, alone = false): Layer {
   return Object.entries(fields).reduce(
-    (now, [key, value]) => replaced(now, [...path, key], value, alone ? at : [...at, key]),
+    (now, [key, value]) => replaceValue(now, [...path, key], value, alone ? at : [...at, key]),
     layer,
   );
 }
 
-function replaced({ data, origins }: Layer, path: Path, value: unknown, from: Path): Layer {
+function replaceValue({ data, origins }: Layer, path: Path, value: unknown, from: Path): Layer {
   return { data: put(data, path, value) as Keys, origins: [...origins.filter(([old]) => !isWithin(old, path)), [path, from]] };
 }
 
@@ -246,7 +246,7 @@ function put(data: unknown, [step, ...rest]: Path, value: unknown): unknown {
 }
 
 /** A case changes faults by their names. A new time replaces the old one, whichever word it was written with. */
-function faultsChanged(base: Layer, changes: Keys, at: Path, report: Report): Layer {
+function overrideFaults(base: Layer, changes: Keys, at: Path, report: Report): Layer {
   const items: readonly unknown[] = Array.isArray(base.data["faults"]) ? base.data["faults"] : [];
   const names = items.flatMap((item) => (isMap(item) && typeof item["name"] === "string" ? [item["name"]] : []));
   return Object.entries(changes).reduce((layer, [name, fields]) => {
@@ -270,6 +270,6 @@ function faultsChanged(base: Layer, changes: Keys, at: Path, report: Report): La
       Object.entries(old).filter(([key]) => !timed || !(whenWords as readonly string[]).includes(key)),
     );
     const without = put(layer.data, ["faults", i], kept) as Keys;
-    return keyByKey({ data: without, origins: layer.origins }, ["faults", i], fields, [...at, name]);
+    return mergeKeys({ data: without, origins: layer.origins }, ["faults", i], fields, [...at, name]);
   }, base);
 }

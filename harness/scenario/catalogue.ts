@@ -18,7 +18,7 @@ export interface Catalogue {
 
 /** The protocol of a loaded scenario. Loading has checked that it exists. */
 export function protocolOf(scenario: Pick<Scenario, "protocol">, catalogue: Catalogue): Protocol {
-  return known(catalogue.protocols, (protocol) => protocol.name === scenario.protocol, `protocol ${scenario.protocol}`);
+  return findOrThrow(catalogue.protocols, (protocol) => protocol.name === scenario.protocol, `protocol ${scenario.protocol}`);
 }
 
 /** A protocol that surrounds its runs hosts an app. */
@@ -28,11 +28,11 @@ export function isApp({ surround }: Protocol): boolean {
 
 export function workloadOf(scenario: Pick<Scenario, "workload">, catalogue: Catalogue): Workload {
   const { name } = scenario.workload;
-  return known(catalogue.workloads, (workload) => workload.name === name, `workload ${name}`);
+  return findOrThrow(catalogue.workloads, (workload) => workload.name === name, `workload ${name}`);
 }
 
 export function faultOf(word: string, catalogue: Catalogue): Fault {
-  return known(catalogue.faults, (fault) => fault.word === word, `fault ${word}`);
+  return findOrThrow(catalogue.faults, (fault) => fault.word === word, `fault ${word}`);
 }
 
 /** The cluster of a scenario as faults see it before the run. */
@@ -64,7 +64,7 @@ export function survivesWithout(protocol: Protocol, servers: Scenario["servers"]
   return protocol.survivesWithout?.(counts) ?? {};
 }
 
-function known<T>(list: readonly T[], is: (item: T) => boolean, what: string): T {
+function findOrThrow<T>(list: readonly T[], is: (item: T) => boolean, what: string): T {
   const found = list.find(is);
   if (found === undefined) throw new Error(`the catalogue holds no ${what}; load the scenario with the same catalogue`);
   return found;

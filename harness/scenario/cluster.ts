@@ -14,13 +14,13 @@ const most = 100;
 const defaultClients = 3;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
-export function servers(file: ScenarioFile, { name, roles, surround }: Protocol, report: Report): Servers {
+export function compileServers(file: ScenarioFile, { name, roles, surround }: Protocol, report: Report): Servers {
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
   const numbered = only !== undefined && surround === undefined;
   if (typeof asked === "number" || Array.isArray(asked)) {
-    if (only !== undefined) return ofRole(only, asked, ["nodes"], numbered, file, report);
+    if (only !== undefined) return serversOfRole(only, asked, ["nodes"], numbered, file, report);
     const example = roles.map((role) => `${role.name}: ${role.default}`).join(", ");
     report(
       ["nodes"],
@@ -36,11 +36,11 @@ export function servers(file: ScenarioFile, { name, roles, surround }: Protocol,
   }
   return roles.flatMap((role) => {
     const size = asked !== undefined && Object.hasOwn(asked, role.name) ? asked[role.name]! : role.default;
-    return ofRole(role, size, ["nodes", role.name], numbered, file, report);
+    return serversOfRole(role, size, ["nodes", role.name], numbered, file, report);
   });
 }
 
-function ofRole(
+function serversOfRole(
   role: Role,
   size: number | readonly string[],
   path: Path,
@@ -54,25 +54,30 @@ function ofRole(
     alone ? `${number} node${number === 1 ? "" : "s"}` : `${number} ${role.name}${number === 1 ? "" : "s"}`;
   if (length < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${length}`);
   if (length > max) report(path, "cluster", `${file.protocol} takes at most ${what(max)}, found ${length}`);
-  if (typeof size !== "number") return listed(size, path, file, report).map((id) => ({ id, role: role.name }));
+  if (typeof size !== "number") return readNameList(size, path, file, report).map((id) => ({ id, role: role.name }));
   const numbers = Array.from({ length: Math.min(size, most) }, (_, i) => i + 1);
   const id = (number: number): NodeId => (alone ? `n${number}` : size === 1 ? role.name : `${role.name}${number}`);
   return numbers.map((number) => ({ id: id(number), role: role.name }));
 }
 
-export function clients(file: ScenarioFile, report: Report): readonly NodeId[] {
+export function compileClients(file: ScenarioFile, report: Report): readonly NodeId[] {
   const asked = typeof file.clients === "object" ? file.clients : { count: file.clients };
   if (asked.count !== undefined && "names" in asked && asked.names !== undefined) {
     report(["clients", "names"], "either-or", 'expected either "count" or "names", found both; remove one of them', "key");
   }
-  if ("names" in asked && asked.names !== undefined) return listed(asked.names, ["clients", "names"], file, report);
+  if ("names" in asked && asked.names !== undefined) return readNameList(asked.names, ["clients", "names"], file, report);
   const count = asked.count ?? defaultClients;
   if (count > most) report(["clients"], "cluster", `expected at most ${most} clients, found ${count}`);
   return Array.from({ length: Math.min(count, most) }, (_, i) => `c${i + 1}`);
 }
 
 /** The zones as written. Each must have an unused name and contain existing nodes, and no node may be in two of them. */
-export function zones(file: ScenarioFile, nodes: readonly NodeId[], taken: readonly string[], report: Report): Scenario["zones"] {
+export function compileZones(
+  file: ScenarioFile,
+  nodes: readonly NodeId[],
+  taken: readonly string[],
+  report: Report,
+): Scenario["zones"] {
   if (file.zones === undefined) return undefined;
   const all = Object.entries(file.zones);
   if (all.length === 0)
@@ -106,7 +111,7 @@ export function zones(file: ScenarioFile, nodes: readonly NodeId[], taken: reado
 }
 
 /** Servers that run but are not members at first. Their names continue the numbers of the members. */
-export function spares(file: ScenarioFile, { name, roles }: Protocol, members: Servers, report: Report): Servers {
+export function compileSpares(file: ScenarioFile, { name, roles }: Protocol, members: Servers, report: Report): Servers {
   const { spare: asked } = file;
   if (asked === undefined) return [];
   const taking = roles.filter((role) => role.spares === true);
@@ -115,19 +120,20 @@ export function spares(file: ScenarioFile, { name, roles }: Protocol, members: S
     report(["spare"], "cluster", `${name} has a fixed membership and takes no spares; remove the key`, "key");
     return [];
   }
-  if (typeof asked === "number" || Array.isArray(asked)) return ofSpares(first, asked, ["spare"]);
+  if (typeof asked === "number" || Array.isArray(asked)) return sparesOfRole(first, asked, ["spare"]);
   return Object.entries(asked).flatMap(([role, size]) => {
     const found = taking.find((one) => one.name === role);
     const path = ["spare", role];
-    if (found !== undefined) return ofSpares(found, size, path);
+    if (found !== undefined) return sparesOfRole(found, size, path);
     const known = taking.map((one) => one.name);
     const why = roles.some((one) => one.name === role) ? "takes no spares in this role" : "has no such role";
     report(path, "cluster", `${name} ${why}; ${didYouMean(role, known)}`, "key");
     return [];
   });
 
-  function ofSpares(role: Role, size: number | readonly string[], path: Path): Servers {
-    if (typeof size !== "number") return listed(size, path, file, report).map((id) => ({ id, role: role.name, spare: true }));
+  function sparesOfRole(role: Role, size: number | readonly string[], path: Path): Servers {
+    if (typeof size !== "number")
+      return readNameList(size, path, file, report).map((id) => ({ id, role: role.name, spare: true }));
     if (size > most) report(path, "cluster", `expected at most ${most} spares, found ${size}`);
     const before = members.filter((member) => member.role === role.name).length;
     const prefix = roles.length === 1 ? "n" : role.name;
@@ -139,7 +145,7 @@ export function spares(file: ScenarioFile, { name, roles }: Protocol, members: S
   }
 }
 
-function listed(names: readonly string[], path: Path, file: ScenarioFile, report: Report): readonly NodeId[] {
+function readNameList(names: readonly string[], path: Path, file: ScenarioFile, report: Report): readonly NodeId[] {
   if (file.format === undefined) {
     report(path, "explicit", "expected a number, found a list of names, which only an explicit scenario (format: 1) can have");
   }
@@ -156,7 +162,7 @@ export function checkNames(servers: Servers, clients: readonly NodeId[], report:
 }
 
 /** The client policy of the protocol, with the changes that the scenario makes. */
-export function policy(file: ScenarioFile, protocol: Protocol, members: Servers, report: Report): ClientPolicy {
+export function compilePolicy(file: ScenarioFile, protocol: Protocol, members: Servers, report: Report): ClientPolicy {
   const asked = clientPolicy(file, protocol.client, report);
   const role = asked.role ?? protocol.roles[0]!.name;
   const known = protocol.roles.map(({ name }) => name);

@@ -6,7 +6,7 @@ import type { Report } from "./problems.ts";
 import type { ScenarioFile } from "./schema.ts";
 
 /** The variables as programs see them: texts. */
-export function environment(written: ScenarioFile["env"], protocol: Protocol, report: Report): Options {
+export function compileEnvironment(written: ScenarioFile["env"], protocol: Protocol, report: Report): Options {
   if (written !== undefined && !isApp(protocol)) {
     const instead = protocol.options === undefined ? "remove the key" : "write options instead, which the protocol declares";
     report(

@@ -59,13 +59,13 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
       id: planned.id,
       client: planned.client,
       atUs: parseDuration(planned.at)!,
-      op: operation((raw as object[])[i]!, path, report),
+      op: readOperation((raw as object[])[i]!, path, report),
     };
   });
   const cluster = clusterOf(scenario, catalogue);
   const faults = scenario.faults.map((item, i) => {
     const fault = faultOf(item.fault, catalogue);
-    const [params, ...others] = outcomes(fault.draw(item.item, cluster));
+    const [params, ...others] = sampleDraws(fault.draw(item.item, cluster));
     if (others.length > 0) {
       const one = flow(fault.explicit(params!));
       report(
@@ -89,7 +89,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
   return { operations, faults, healAtUs };
 }
 
-function operation(raw: object, path: Path, report: Report): Op {
+function readOperation(raw: object, path: Path, report: Report): Op {
   const { id: _id, client: _client, at: _at, op, ...fields } = raw as Readonly<Record<string, unknown>>;
   if (op !== undefined) {
     const others = Object.keys(fields);
@@ -114,7 +114,7 @@ function operation(raw: object, path: Path, report: Report): Op {
 }
 
 /** The different results of a few draws. There is only one when the item leaves nothing to chance. */
-function outcomes(params: fc.Arbitrary<Params>): readonly Params[] {
+function sampleDraws(params: fc.Arbitrary<Params>): readonly Params[] {
   const drawn = [1, 2, 3, 4, 5, 6, 7, 8].map((start) => {
     let state = start;
     const next = (): number => {

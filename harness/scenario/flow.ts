@@ -11,7 +11,7 @@ const unseen = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\ufffd]/gu;
 
 /** `{ id: o17, client: c1, at: 812.345ms, f: write, value: 7 }` */
 export function flow(value: unknown): string {
-  return laidOut(value, (leaf) => (typeof leaf === "string" && isPlain(leaf) ? leaf : quoted(leaf)));
+  return formatFlow(value, (leaf) => (typeof leaf === "string" && isPlain(leaf) ? leaf : quoteScalar(leaf)));
 }
 
 /** `partition: [[n1], [n2, n3]]`: the fields of a map for people to read, without quotes. */
@@ -21,8 +21,8 @@ export function inWords(fields: object): string {
 
 type Write = (leaf: unknown) => string;
 
-function laidOut(value: unknown, write: Write): string {
-  if (Array.isArray(value)) return `[${value.map((item) => laidOut(item, write)).join(", ")}]`;
+function formatFlow(value: unknown, write: Write): string {
+  if (Array.isArray(value)) return `[${value.map((item) => formatFlow(item, write)).join(", ")}]`;
   if (typeof value !== "object" || value === null) return write(value);
   const fields = fieldsOf(value, write);
   return fields === "" ? "{}" : `{ ${fields} }`;
@@ -31,7 +31,7 @@ function laidOut(value: unknown, write: Write): string {
 function fieldsOf(map: object, write: Write): string {
   return Object.entries(map)
     .filter(([, field]) => field !== undefined)
-    .map(([key, field]) => `${write(key)}: ${laidOut(field, write)}`)
+    .map(([key, field]) => `${write(key)}: ${formatFlow(field, write)}`)
     .join(", ");
 }
 
@@ -39,7 +39,7 @@ function isPlain(text: string): boolean {
   return amount.test(text) || runs.test(text) || (word.test(text) && !notText.test(text));
 }
 
-function quoted(value: unknown): string {
+function quoteScalar(value: unknown): string {
   // JSON writes -0 as 0.
   if (Object.is(value, -0)) return "-0";
   return JSON.stringify(value).replace(unseen, (character) =>

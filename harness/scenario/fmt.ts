@@ -2,7 +2,7 @@
 
 import { isMap, isScalar, Lexer, type Pair, parseDocument } from "yaml";
 import { topLevelKeys } from "./keys.ts";
-import { ScenarioError, sentence } from "./problems.ts";
+import { formatProblem, ScenarioError } from "./problems.ts";
 import { readYaml } from "./yaml.ts";
 
 /** Control characters that the lexer inserts between tokens. They never occur in a scenario. */
@@ -11,14 +11,15 @@ const marks: readonly string[] = ["\u0002", "\u0018", "\u001f"];
 /** The formatted text, with the same data. @throws ScenarioError when the text is not YAML */
 export function formatScenario(text: string, file: string): string {
   const yaml = readYaml(text);
-  if (!("data" in yaml)) throw new ScenarioError(yaml.map((flaw) => ({ file, ...flaw, message: sentence([], flaw.message) })));
+  if (!("data" in yaml))
+    throw new ScenarioError(yaml.map((flaw) => ({ file, ...flaw, message: formatProblem([], flaw.message) })));
   const document = parseDocument(text, { schema: "core", resolveKnownTags: false, stringKeys: true });
-  if (isMap(document.contents)) document.contents.items = inOrder(document.contents.items);
+  if (isMap(document.contents)) document.contents.items = sortKeys(document.contents.items);
   return withoutPadding(document.toString({ lineWidth: 0, indent: 2 }));
 }
 
 /** Unknown keys come last. A comment at the top of the file stays there. */
-function inOrder<P extends Pair>(items: readonly P[]): P[] {
+function sortKeys<P extends Pair>(items: readonly P[]): P[] {
   const rank = ({ key }: P): number => {
     const place = topLevelKeys.indexOf(isScalar(key) ? String(key.value) : "");
     return place < 0 ? topLevelKeys.length : place;

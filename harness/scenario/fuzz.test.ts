@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { catalogue, good, several } from "./testing/catalogue.ts";
-import { survives, swapped } from "./testing/nonsense.ts";
+import { survives, swappedValueArbitrary } from "./testing/nonsense.ts";
 
 const explicit = `format: 1
 seed: 4
@@ -67,7 +67,7 @@ test("good files with small damages", () => {
 
 test("good files with another value in one place", () => {
   fc.assert(
-    fc.property(swapped([good, explicit, several]), (text) => {
+    fc.property(swappedValueArbitrary([good, explicit, several]), (text) => {
       survives(text, catalogue);
     }),
     { numRuns: 250, seed: 3 },

@@ -1,6 +1,6 @@
 /** What the other parts of the harness use of the scenario language. */
 
-export { type Amount, amountAt, readSize, spread, withAmount, written } from "./amounts.ts";
+export { type Amount, amountAt, formatAmount, readSize, spread, withAmount } from "./amounts.ts";
 export { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf } from "./catalogue.ts";
 export { writeCase } from "./expand.ts";
 export { asExplicit } from "./explicit.ts";
@@ -9,7 +9,7 @@ export { formatScenario } from "./fmt.ts";
 export { jsonSchema } from "./json-schema.ts";
 export { limitName } from "./limits.ts";
 export { loadScenario, loadScenarios, mutationExpected } from "./load.ts";
-export { findMutant, mutantMeant } from "./mutant-names.ts";
+export { findMutant, suggestMutant } from "./mutant-names.ts";
 export { type PlanSource, planArbitrary, planDrawer, planSource } from "./plan.ts";
 export { problemLine, ScenarioError } from "./problems.ts";
 export { fullName, isCase, isNamed, type Scenario } from "./scenario.ts";

@@ -8,7 +8,7 @@ import { type Hint, matchSchema } from "./match-schema.ts";
 import { misplacedAmount } from "./misplaced-amount.ts";
 import { compileMoment, type WrittenMoment } from "./moments.ts";
 import { describeValue, type Path, type Report } from "./problems.ts";
-import { range } from "./ranges.ts";
+import { compileRange } from "./ranges.ts";
 import type { FaultItem, RangeUs, When } from "./scenario.ts";
 import { envelope, faultSchema, ownOptions } from "./schema.ts";
 import { everyEffect, places, whenWords } from "./words.ts";
@@ -182,9 +182,9 @@ function compileTimes(
   report: Report,
 ): Pick<FaultItem, "when" | "for"> {
   const { path, fault } = read;
-  const named = whenNamed(read, cluster, explicit, report);
-  const at = read.at === undefined ? usualAt(fault, withinUs, explicit) : range(read.at, [...path, "at"], report);
-  const lasting = read.for === undefined ? undefined : range(read.for, [...path, "for"], report);
+  const named = compileTrigger(read, cluster, explicit, report);
+  const at = read.at === undefined ? defaultAt(fault, withinUs, explicit) : compileRange(read.at, [...path, "at"], report);
+  const lasting = read.for === undefined ? undefined : compileRange(read.for, [...path, "for"], report);
   const rest = lasting === undefined ? {} : { for: lasting };
   if (explicit) {
     if (read.every !== undefined) {
@@ -195,14 +195,14 @@ function compileTimes(
         "key",
       );
     }
-    single(at, [...path, "at"], report);
-    if (lasting !== undefined) single(lasting, [...path, "for"], report);
+    requireSingleValue(at, [...path, "at"], report);
+    if (lasting !== undefined) requireSingleValue(lasting, [...path, "for"], report);
     return { when: named ?? { at }, ...rest };
   }
   if (lasting?.minUs === 0) report([...path, "for"], "wrong-range", `expected a duration above 0, found ${read.for}`);
   if (named !== undefined) return { when: named, ...rest };
   if (read.every !== undefined) {
-    const every = range(read.every, [...path, "every"], report);
+    const every = compileRange(read.every, [...path, "every"], report);
     const least = Math.max(1_000, Math.ceil(withinUs / mostOccurrences));
     if (every.minUs < least) {
       report(
@@ -211,7 +211,7 @@ function compileTimes(
         `gaps of ${formatUs(every.minUs)} are too short for a run of ${formatUs(withinUs)}; write at least ${formatUs(least)}`,
       );
     }
-    return { when: { every }, ...(lasting === undefined ? untilTheNext(fault, every) : rest) };
+    return { when: { every }, ...(lasting === undefined ? durationUntilNext(fault, every) : rest) };
   }
   if (lasting === undefined && fault.usualForUs === undefined && at.maxUs >= withinUs) {
     const longer = fault.lasts === "for" ? ', or add "for" with its duration' : "";
@@ -225,19 +225,19 @@ function compileTimes(
  * What is repeated ends before it happens again: if it lasted until the heal, as a single one does, only the first would have an effect.
  * Faults with a length of their own keep it.
  */
-function untilTheNext({ lasts, usualForUs, traits }: Fault, every: RangeUs): Pick<FaultItem, "for"> {
+function durationUntilNext({ lasts, usualForUs, traits }: Fault, every: RangeUs): Pick<FaultItem, "for"> {
   if (lasts === "moment" || usualForUs !== undefined || traits?.stopsNode === "repeatedly") return {};
   return { for: { minUs: Math.max(1, Math.floor(every.minUs / 10)), maxUs: Math.max(1, every.minUs) } };
 }
 
 /** Without a time of its own, what lasts begins at once. What is soon over happens at any time, as at the start it would hardly matter. */
-function usualAt(fault: Fault, withinUs: number, explicit: boolean): RangeUs {
+function defaultAt(fault: Fault, withinUs: number, explicit: boolean): RangeUs {
   const soonOver = fault.lasts === "moment" || fault.usualForUs !== undefined;
   return { minUs: 0, maxUs: soonOver && !explicit ? Math.max(0, withinUs - 1) : 0 };
 }
 
 /** The moment that an item waits for, if it does. */
-function whenNamed(read: ReadItem, cluster: Cluster, explicit: boolean, report: Report): When | undefined {
+function compileTrigger(read: ReadItem, cluster: Cluster, explicit: boolean, report: Report): When | undefined {
   const place = places.find((word) => read[word] !== undefined);
   if (place === undefined) return undefined;
   const written = read[place]!;
@@ -248,7 +248,7 @@ function whenNamed(read: ReadItem, cluster: Cluster, explicit: boolean, report: 
   return { enumerate: { place: place === "before" ? "before" : "after" } };
 }
 
-function single({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
+function requireSingleValue({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
   if (minUs !== maxUs)
     report(path, "explicit", `an explicit scenario draws nothing; write one duration such as ${formatUs(minUs)}`);
 }

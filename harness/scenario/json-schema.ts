@@ -38,7 +38,7 @@ export function jsonSchema(catalogue: Catalogue): Json {
     required: (schema["required"] as readonly string[]).filter((key) => key !== "protocol"),
     anyOf: [{ required: ["protocol"] }, { required: ["app"] }],
     properties: { ...properties, protocol, cases: { ...cases, additionalProperties: one } },
-    allOf: catalogue.protocols.map(ofProtocol),
+    allOf: catalogue.protocols.map(protocolSchema),
   };
 }
 
@@ -49,13 +49,13 @@ function withOwnWorkloads(properties: Keys): Keys {
 }
 
 /** What the choice of a protocol allows: its mutants, options, workloads, invariants and goals. */
-function ofProtocol({ name, mutants, options, workloads, invariants, goals }: Protocol): Json {
-  const specs = Object.entries(options ?? {}).map(([option, spec]) => [option, ofOption(spec)] as const);
-  const check = orOwn(["linearizable", "invariants", ...invariants.map(({ name }) => name)]);
+function protocolSchema({ name, mutants, options, workloads, invariants, goals }: Protocol): Json {
+  const specs = Object.entries(options ?? {}).map(([option, spec]) => [option, optionSchema(spec)] as const);
+  const check = oneOfOrPath(["linearizable", "invariants", ...invariants.map(({ name }) => name)]);
   const properties = {
     mutant: oneOf([...mutantNames(mutants), ...mutants.flatMap(({ aliases = [] }) => aliases), noMutant]),
     options: { properties: Object.fromEntries(specs), additionalProperties: false },
-    workload: { propertyNames: orOwn(workloads) },
+    workload: { propertyNames: oneOfOrPath(workloads) },
     check: { anyOf: [check, { type: "array", items: check }] },
     reach: { items: oneOf(goals ?? []) },
   };
@@ -65,7 +65,7 @@ function ofProtocol({ name, mutants, options, workloads, invariants, goals }: Pr
   return { anyOf: [{ properties: { protocol: { not: { const: name } } } }, consequence] };
 }
 
-function ofOption(spec: OptionSpec): Json {
+function optionSchema(spec: OptionSpec): Json {
   const common = { description: spec.doc, default: spec.default };
   switch (optionKind(spec)) {
     case "flag":
@@ -85,6 +85,6 @@ function oneOf(values: readonly string[]): Json {
   return values.length === 0 ? { not: {} } : { enum: values };
 }
 
-function orOwn(values: readonly string[]): Json {
+function oneOfOrPath(values: readonly string[]): Json {
   return { anyOf: [oneOf(values), own] };
 }

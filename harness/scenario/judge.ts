@@ -11,7 +11,7 @@ import type { ScenarioFile } from "./schema.ts";
 const defaultRuns = 100;
 
 /** The checks of a scenario. By default all that its workload and protocol offer. */
-export function checks(
+export function compileChecks(
   file: ScenarioFile,
   protocol: Protocol,
   workload: Workload,
@@ -53,7 +53,7 @@ export function checks(
 }
 
 /** The goals that the runs must reach. The protocol defines which there are. */
-export function goals(file: ScenarioFile, protocol: Protocol, report: Report): readonly string[] {
+export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Report): readonly string[] {
   const known = protocol.goals ?? [];
   const asked = file.reach ?? [];
   asked.forEach((goal, i) => {
@@ -65,19 +65,19 @@ export function goals(file: ScenarioFile, protocol: Protocol, report: Report): r
   return asked;
 }
 
-export interface Expected {
+export interface ExpectedResult {
   readonly expect: Expectation;
   readonly runs: number;
 }
 
 /** The expected result and the number of runs. `judging`: the checks of this scenario. */
-export function expected(
+export function compileExpectation(
   file: ScenarioFile,
   judging: readonly string[],
   protocol: Protocol,
   catalogue: Catalogue,
   report: Report,
-): Expected {
+): ExpectedResult {
   const explicit = file.format !== undefined;
   if (explicit && file.runs !== undefined && file.runs !== 1) {
     report(["runs"], "explicit", `an explicit scenario (format: 1) is a single run, found ${file.runs}; remove the key`);

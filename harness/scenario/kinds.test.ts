@@ -42,7 +42,7 @@ function complaints(text: string, given = catalogue): string {
 type Kind = readonly [right: string, ...wrong: [string, string, string, ...string[]]];
 
 /** That each kind loads when it is right, and what is said when it is not. */
-function said(kinds: Readonly<Record<string, Kind>>, given = catalogue): string {
+function messagesOf(kinds: Readonly<Record<string, Kind>>, given = catalogue): string {
   return `\n${Object.entries(kinds)
     .map(([kind, [right, ...wrong]]) => {
       expect([kind, complaints(right, given)]).toEqual([kind, `loaded: ${right}`]);
@@ -186,7 +186,7 @@ test("every key of a file", () => {
   expect(Object.keys(keys).sort()).toEqual([...topLevelKeys].sort());
   expect(Object.keys(scenarioSchema(catalogue).shape).sort()).toEqual([...topLevelKeys].sort());
   expect(caseKeys.every((key) => Object.hasOwn(keys, key))).toBe(true);
-  expect(said(keys)).toMatchInlineSnapshot(`
+  expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
       3:9: format: expected 1, found the number 2.
@@ -528,7 +528,7 @@ const words: Readonly<Record<string, Kind>> = {
 
 test("every fault", () => {
   expect(Object.keys(words)).toEqual(faults.map(({ word }) => word));
-  expect(said(words)).toMatchInlineSnapshot(`
+  expect(messagesOf(words)).toMatchInlineSnapshot(`
     "
     bandwidth
       3:34: faults[0].rate: expected messages a second such as 50/s, or a range such as 20/s..200/s, found the number 20.
@@ -724,7 +724,7 @@ const moments: Readonly<Record<string, Kind>> = {
 
 test("every word about time, and the name", () => {
   expect(Object.keys(moments)).toEqual([...whenWords, "for", "name"]);
-  expect(said(moments)).toMatchInlineSnapshot(`
+  expect(messagesOf(moments)).toMatchInlineSnapshot(`
     "
     at
       3:28: faults[0].at: the range 2s..1s is reversed; did you mean 1s..2s?
@@ -799,7 +799,7 @@ const own: Readonly<Record<string, Kind>> = {
 test("everything of the user's own, by path", () => {
   const names = Object.fromEntries(Object.keys(module).map((name) => [`.${name}`, name]));
   const files = { url: "", sha256: "", names: { "x.yaml": names } };
-  expect(said(own, withOwn(catalogue, files, module))).toMatchInlineSnapshot(`
+  expect(messagesOf(own, withOwn(catalogue, files, module))).toMatchInlineSnapshot(`
     "
     protocol
       1:11: protocol: unknown value "../my/protocl.ts"; did you mean "./my/protocol.ts"?
@@ -832,8 +832,8 @@ describe("every workload", () => {
     const count = name === "bank" ? "transfers" : "operations";
     expect(complaints(lines(`workload: { ${name}: { ${count}: 5, within: 5s } }`), given)).toContain("loaded: ");
     for (const settings of wrong) {
-      const told = complaints(lines(`workload: { ${name}: ${settings} }`), given);
-      for (const line of told.split("\n"))
+      const messages = complaints(lines(`workload: { ${name}: ${settings} }`), given);
+      for (const line of messages.split("\n"))
         expect(line).toMatch(new RegExp(`^2:\\d+: workload\\.${name}.*\\.$|did you mean .*\\?$`));
     }
   });

@@ -20,7 +20,7 @@ const fault = (item: string): readonly string[] => ["faults:", `  - ${item}`];
 
 /** Everything that is said about the minimal scenario with each of these after it. */
 function complaints(...texts: (readonly string[])[]): string {
-  const told = texts.map((lines) => {
+  const messages = texts.map((lines) => {
     try {
       return `loaded: ${load(...lines)
         .map(fullName)
@@ -30,7 +30,7 @@ function complaints(...texts: (readonly string[])[]): string {
       return error.problems.map(({ line, column, message }) => `${line}:${column}: ${message}`).join("\n");
     }
   });
-  return `\n${told.join("\n")}\n`;
+  return `\n${messages.join("\n")}\n`;
 }
 
 const nap = "faults: [{ name: nap, crash: any, at: 1s..3s, for: 2s }]";

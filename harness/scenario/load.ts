@@ -9,22 +9,22 @@ import { parseDuration, parseShare } from "../text/units.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, isApp } from "./catalogue.ts";
 import { checkClaim } from "./claims.ts";
-import { checkNames, clients, policy, servers, spares, zones } from "./cluster.ts";
-import { environment } from "./environment.ts";
+import { checkNames, compileClients, compilePolicy, compileServers, compileSpares, compileZones } from "./cluster.ts";
+import { compileEnvironment } from "./environment.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
 import { keyLocations, otherFileKeys } from "./hints.ts";
 import { compileItems, type ReadItem, readItem } from "./items.ts";
-import { checks, expected, goals } from "./judge.ts";
+import { compileChecks, compileExpectation, compileGoals } from "./judge.ts";
 import { topLevelKeys } from "./keys.ts";
 import { compileLimits } from "./limits.ts";
 import { matchSchema } from "./match-schema.ts";
-import { findMutant, mutantMeant } from "./mutant-names.ts";
-import { streamTimeout, weather } from "./network.ts";
-import { openOptions, options } from "./options.ts";
-import { describeValue, type Path, type Report, ScenarioError, type ScenarioProblem, sentence } from "./problems.ts";
+import { findMutant, suggestMutant } from "./mutant-names.ts";
+import { compileWeather, streamTimeout } from "./network.ts";
+import { compileOptions, openOptions } from "./options.ts";
+import { describeValue, formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems.ts";
 import { fullName, type Scenario, type ScenarioName } from "./scenario.ts";
 import { type ScenarioFile, scenarioSchema } from "./schema.ts";
-import { renamed, writtenPaths } from "./user-modules.ts";
+import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { readYaml, type Yaml } from "./yaml.ts";
 
 /** For a text that is not the id of a mutation. */
@@ -51,18 +51,21 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const path = file.replaceAll("\\", "/");
   const read = readYaml(text);
   if (!("data" in read)) {
-    throw new ScenarioError(read.map((flaw) => ({ file: path, ...flaw, message: sentence([], flaw.message) })));
+    throw new ScenarioError(read.map((flaw) => ({ file: path, ...flaw, message: formatProblem([], flaw.message) })));
   }
 
   const names = catalogue.own?.names[file] ?? {};
   const asWritten = writtenPaths(names);
-  const yaml: Yaml = { data: renamed(read.data, names), position: (at, part) => read.position(asWritten(at), part) };
+  const yaml: Yaml = {
+    data: replacePathsWithNames(read.data, names),
+    position: (at, part) => read.position(asWritten(at), part),
+  };
 
   const problems: ScenarioProblem[] = [];
   const reported = new Set<string>();
   const report: Report = (at, code, message, part = "value") => {
     if (problems.length >= mostProblems) return;
-    const problem = { file: path, ...yaml.position(at, part), code, message: sentence(asWritten(at), message) };
+    const problem = { file: path, ...yaml.position(at, part), code, message: formatProblem(asWritten(at), message) };
     // A mistake outside of the cases is found again in each of them.
     const key = JSON.stringify(problem);
     if (!reported.has(key)) problems.push(problem);
@@ -75,7 +78,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const data = readKeys(yaml.data, report);
   const all = data === undefined ? [] : variants(data, report);
   // A case looks for its faults without success when their key is misspelt.
-  if (data !== undefined && problems.length > 0) misspeltKeys(data, report);
+  if (data !== undefined && problems.length > 0) reportMisspeltKeys(data, report);
   stop();
   const forms = all.map((written) => {
     const variant = withProtocol(written, report);
@@ -143,7 +146,7 @@ function readKeys(data: unknown, report: Report): Keys | undefined {
   return Object.fromEntries(Object.entries(data).filter(([key]) => !otherFileKeys.has(key)));
 }
 
-function misspeltKeys(data: Keys, report: Report): void {
+function reportMisspeltKeys(data: Keys, report: Report): void {
   for (const key of Object.keys(data).slice(0, mostProblems)) {
     const meant = topLevelKeys.includes(key) ? undefined : closest(key, topLevelKeys);
     if (meant !== undefined) report([key], "unknown-key", `unknown key; did you mean "${meant}"?`, "key");
@@ -153,13 +156,13 @@ function misspeltKeys(data: Keys, report: Report): void {
 function readForm(known: Keys, catalogue: Catalogue, report: Report): Form | undefined {
   const hint = keyLocations(catalogue);
   const file = matchSchema(scenarioSchema(catalogue), known, [], report, hint);
-  oneWorkload(known["workload"], catalogue, report);
+  requireOneWorkload(known["workload"], catalogue, report);
   const raw: unknown = known["faults"];
   const items = Array.isArray(raw) ? raw.map((item, i) => readItem(item, ["faults", i], catalogue.faults, report, hint)) : [];
   return file && { file, items: items.filter((item) => item !== undefined) };
 }
 
-function oneWorkload(raw: unknown, { workloads }: Catalogue, report: Report): void {
+function requireOneWorkload(raw: unknown, { workloads }: Catalogue, report: Report): void {
   if (typeof raw !== "object" || raw === null || Array.isArray(raw)) return;
   const names = Object.keys(raw);
   if (names.length === 0) {
@@ -211,21 +214,21 @@ function compile(
     );
   }
   for (const problem of workload.check(settings)) report(["workload", serving, ...problem.path], undefined, problem.message);
-  const members = servers(file, protocol, report);
+  const members = compileServers(file, protocol, report);
   const cluster = {
     protocol: protocol.name,
-    servers: [...members, ...spares(file, protocol, members, report)],
-    clients: clients(file, report),
-    policy: policy(file, protocol, members, report),
+    servers: [...members, ...compileSpares(file, protocol, members, report)],
+    clients: compileClients(file, report),
+    policy: compilePolicy(file, protocol, members, report),
   };
   checkNames(cluster.servers, cluster.clients, report);
   const everybody = [...cluster.servers.map(({ id }) => id), ...cluster.clients];
   const taken = [...protocol.roles.map((role) => role.name), ...Object.keys(protocol.selectors ?? {}), ...targetNames, ...shapes];
-  const zoned = zones(file, everybody, taken, report);
+  const zoned = compileZones(file, everybody, taken, report);
   const placed = zoned === undefined ? cluster : { ...cluster, zones: zoned };
   const settleUs = file.settle === undefined ? defaultSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
-  const check = checks(file, protocol, workload, catalogue, report);
+  const check = compileChecks(file, protocol, workload, catalogue, report);
   const mutant = mutantOf(file, protocol.mutants, report);
 
   // Without servers there is nothing to target. That has been reported already.
@@ -242,17 +245,17 @@ function compile(
     ...placed,
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
-    options: { ...options(file.options, protocol, report), ...environment(file.env, protocol, report) },
+    options: { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) },
     ...(explicit ? {} : openOptions(file.options, protocol)),
     workload: { name: serving, settings },
-    weather: weather(file.network, cluster, protocol.transport, report),
+    weather: compileWeather(file.network, cluster, protocol.transport, report),
     ...streamTimeout(file.network, protocol.transport, report),
     faults,
     settleUs,
     check,
-    ...expected(file, check, protocol, catalogue, report),
+    ...compileExpectation(file, check, protocol, catalogue, report),
     require: { answeredPpm: file.require?.answered === undefined ? 0 : parseShare(file.require.answered)! },
-    reach: goals(file, protocol, report),
+    reach: compileGoals(file, protocol, report),
     limits: compileLimits(file.limits),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
@@ -276,7 +279,7 @@ function mutantOf({ mutant, protocol }: ScenarioFile, mutants: readonly Mutant[]
   if (mutant === undefined || mutant === noMutant) return undefined;
   const found = findMutant(mutants, mutant);
   if (found === undefined)
-    report(["mutant"], "unknown-name", `${protocol} has no mutant "${mutant}"; ${mutantMeant(mutant, mutants)}`);
+    report(["mutant"], "unknown-name", `${protocol} has no mutant "${mutant}"; ${suggestMutant(mutant, mutants)}`);
   return found?.name;
 }
 

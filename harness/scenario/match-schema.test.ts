@@ -3,12 +3,18 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
 import { matchSchema } from "./match-schema.ts";
-import { sentence } from "./problems.ts";
+import { formatProblem } from "./problems.ts";
 
-function said(schema: z.ZodType, data: unknown, hint: (key: string) => string | undefined = () => undefined): string[] {
-  const told: string[] = [];
-  matchSchema(schema, data, ["x"], (path, _code, message, at) => told.push(`${at ?? "value"} ${sentence(path, message)}`), hint);
-  return told;
+function messagesOf(schema: z.ZodType, data: unknown, hint: (key: string) => string | undefined = () => undefined): string[] {
+  const messages: string[] = [];
+  matchSchema(
+    schema,
+    data,
+    ["x"],
+    (path, _code, message, at) => messages.push(`${at ?? "value"} ${formatProblem(path, message)}`),
+    hint,
+  );
+  return messages;
 }
 
 const link = z.strictObject({ from: z.string(), to: z.string(), loss: z.string().optional() });
@@ -17,23 +23,23 @@ const either = z.union([z.enum(["ring", "bridge"]), link, groups]);
 
 test("what fits is handed back with its defaults, in silence", () => {
   const schema = z.strictObject({ a: z.number().default(3) });
-  const told: string[] = [];
+  const messages: string[] = [];
   expect(
     matchSchema(
       schema,
       {},
       [],
-      (_path, _code, message) => told.push(message),
+      (_path, _code, message) => messages.push(message),
       () => undefined,
     ),
   ).toEqual({ a: 3 });
-  expect(told).toEqual([]);
+  expect(messages).toEqual([]);
 });
 
 test("of two maps the one with fewer mistakes was meant, and only its mistakes are told", () => {
-  expect(said(either, { from: "n1", to: 5 })).toEqual(["value x.to: expected text, found the number 5."]);
-  expect(said(either, { groups: [5] })).toEqual(["value x.groups[0]: expected text, found the number 5."]);
-  expect(said(either, { from: "n1", to: "n2", los: "5%" })).toEqual(['key x.los: unknown key; did you mean "loss"?']);
+  expect(messagesOf(either, { from: "n1", to: 5 })).toEqual(["value x.to: expected text, found the number 5."]);
+  expect(messagesOf(either, { groups: [5] })).toEqual(["value x.groups[0]: expected text, found the number 5."]);
+  expect(messagesOf(either, { from: "n1", to: "n2", los: "5%" })).toEqual(['key x.los: unknown key; did you mean "loss"?']);
 });
 
 test("an unknown key may be meant for any of the ways", () => {
@@ -41,31 +47,31 @@ test("an unknown key may be meant for any of the ways", () => {
     z.strictObject({ first: z.string(), second: z.string() }),
     z.strictObject({ third: z.string(), fourth: z.string() }),
   ]);
-  expect(said(spread, { first: "a", secnd: "b" })).toEqual([
+  expect(messagesOf(spread, { first: "a", secnd: "b" })).toEqual([
     "value x.second: missing; expected text.",
     'key x.secnd: unknown key; did you mean "second"?',
   ]);
-  expect(said(spread, { third: "a", fourht: "b" })).toEqual([
+  expect(messagesOf(spread, { third: "a", fourht: "b" })).toEqual([
     "value x.fourth: missing; expected text.",
     'key x.fourht: unknown key; did you mean "fourth"?',
   ]);
 });
 
 test("where no way fits, all are told", () => {
-  expect(said(either, 5)).toEqual(["value x: expected one of ring, bridge or a map, found the number 5."]);
-  expect(said(either, "rign")).toEqual(['value x: unknown value "rign"; did you mean "ring"?']);
+  expect(messagesOf(either, 5)).toEqual(["value x: expected one of ring, bridge or a map, found the number 5."]);
+  expect(messagesOf(either, "rign")).toEqual(['value x: unknown value "rign"; did you mean "ring"?']);
 });
 
 test("a schema's own words win: what was found is added to what it expects, its whole sentences are left alone", () => {
-  expect(said(z.string({ error: "expected a colour" }), 5)).toEqual(["value x: expected a colour, found the number 5."]);
+  expect(messagesOf(z.string({ error: "expected a colour" }), 5)).toEqual(["value x: expected a colour, found the number 5."]);
   expect(
-    said(
+    messagesOf(
       z.string().refine(() => false, { error: "red is sold out; take blue" }),
       "red",
     ),
   ).toEqual(["value x: red is sold out; take blue."]);
   expect(
-    said(
+    messagesOf(
       either.refine(() => false, { error: "never?" }),
       "ring",
     ),
@@ -73,7 +79,7 @@ test("a schema's own words win: what was found is added to what it expects, its 
 });
 
 test("a key that belongs elsewhere is told so before anything similar is offered", () => {
-  expect(said(link, { from: "a", to: "b", los: 3 }, (key) => (key === "los" ? "it lives elsewhere" : undefined))).toEqual([
+  expect(messagesOf(link, { from: "a", to: "b", los: 3 }, (key) => (key === "los" ? "it lives elsewhere" : undefined))).toEqual([
     "key x.los: unknown key; it lives elsewhere.",
   ]);
 });
@@ -88,7 +94,7 @@ test("bounds say the number", () => {
       .min(1)
       .meta({ examples: [7] }),
   });
-  expect(said(schema, { a: 4, b: "", c: [1, 2], d: 0 })).toEqual([
+  expect(messagesOf(schema, { a: 4, b: "", c: [1, 2], d: 0 })).toEqual([
     "value x.a: expected a number of at most 3, found the number 4.",
     'value x.b: expected text of at least 2 characters, found the text "".',
     "value x.c: expected a list of at most 1 item, found a list.",

@@ -25,8 +25,8 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
     const schema = "schema" in issue && issue.schema !== undefined ? issue.schema : issue.inst;
     if (schema instanceof z.ZodObject) keys.set(issue.input, [...(keys.get(issue.input) ?? []), ...Object.keys(schema.shape)]);
     // A list of all allowed values needs no examples.
-    const examples = schema instanceof z.ZodType && issue.code !== "invalid_value" ? suchAs(schema) : "";
-    return `expected ${phrase(issue as Issue, schema instanceof z.ZodNumberFormat)}${examples}`;
+    const examples = schema instanceof z.ZodType && issue.code !== "invalid_value" ? formatExamples(schema) : "";
+    return `expected ${describeExpected(issue as Issue, schema instanceof z.ZodNumberFormat)}${examples}`;
   };
   const result = schema.safeParse(data, { error, reportInput: true, jitless: true });
   if (result.success) return result.data;
@@ -35,7 +35,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
   const slips = new Set<string>();
   const issues = result.error.issues as Issue[];
   /** The key that an unknown one probably stands for: one of nearly the same letters, or the only one that is missing. */
-  const meantBy = (issue: Issue & { readonly code: "unrecognized_keys" }, key: string): string | undefined => {
+  const suggestKey = (issue: Issue & { readonly code: "unrecognized_keys" }, key: string): string | undefined => {
     const near = closest(key, keys.get(issue.input) ?? []);
     if (near !== undefined || issue.keys.length > 1) return near;
     const missing = issues.filter((other) => other.input === undefined && isIn(issue.path, other.path));
@@ -44,7 +44,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
   for (const issue of issues) {
     if (issue.code !== "unrecognized_keys") continue;
     for (const key of issue.keys.slice(0, mostKeys)) {
-      const meant = meantBy(issue, key);
+      const meant = suggestKey(issue, key);
       if (meant !== undefined) slips.add([...base, ...(issue.path as (string | number)[]), meant].join("."));
     }
   }
@@ -54,9 +54,9 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
     if (issue.code === "unrecognized_keys") {
       for (const key of issue.keys.slice(0, mostKeys)) {
         const known = keys.get(issue.input);
-        const meant = meantBy(issue, key);
+        const meant = suggestKey(issue, key);
         const end =
-          advised(key, known) ??
+          adviceForKey(key, known) ??
           hint(key) ??
           (meant === undefined ? (known === undefined ? "remove it" : didYouMean(key, known)) : `did you mean "${meant}"?`);
         report([...path, key], "unknown-key", `unknown key; ${end}`, "key");
@@ -64,7 +64,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
       return;
     }
     if (issue.input === undefined && slips.has(path.join("."))) return;
-    const branch = issue.code === "invalid_union" ? fitting(issue.errors as Issue[][]) : undefined;
+    const branch = issue.code === "invalid_union" ? closestBranch(issue.errors as Issue[][]) : undefined;
     if (branch !== undefined) for (const inner of branch) reportIssue(inner, path);
     else report(path, codeOf(issue), describeIssue(issue));
   };
@@ -73,7 +73,7 @@ export function matchSchema<T>(schema: z.ZodType<T>, data: unknown, base: Path, 
 }
 
 /** What to write instead of a key that people bring from elsewhere, or that a decimal comma has made. */
-function advised(key: string, known: readonly string[] = []): string | undefined {
+function adviceForKey(key: string, known: readonly string[] = []): string | undefined {
   const word = Object.hasOwn(otherWords, key) ? otherWords[key]! : undefined;
   if (word !== undefined && known.includes(word)) return `write "${word}"`;
   return /^\d+(?:us|ms|s|m|%)?$/.test(key) ? "write decimals with a point, such as 1.5s" : undefined;
@@ -84,7 +84,7 @@ function isIn(map: readonly PropertyKey[], key: readonly PropertyKey[]): boolean
 }
 
 /** Of the forms that a value may have, the one that was probably meant: the right kind of value with the fewest mistakes. */
-function fitting(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
+function closestBranch(branches: readonly (readonly Issue[])[]): readonly Issue[] | undefined {
   const ofKind = branches.filter((issues) => !issues.some((issue) => issue.path.length === 0 && isOtherKind(issue)));
   return ofKind.toSorted((a, b) => a.length - b.length)[0];
 }
@@ -107,11 +107,11 @@ function describeIssue(issue: Issue): string {
     issue.code === "invalid_value" && typeof input === "string" ? closest(input, issue.values.map(String)) : undefined;
   // Then the list of all values would hide the sentence.
   if (meant !== undefined) return `unknown value ${JSON.stringify(input)}; did you mean "${meant}"?`;
-  return `${message}, found ${describeValue(input)}${advice(issue)}`;
+  return `${message}, found ${describeValue(input)}${adviceForValue(issue)}`;
 }
 
 /** How to write the value that was probably meant. */
-function advice({ input, message }: Issue): string {
+function adviceForValue({ input, message }: Issue): string {
   if (input === null) return "; write a value after the colon, or remove the key";
   const write = (all: readonly string[]): string => (all.length === 0 ? "" : `; write ${all.join(" or ")}`);
   if (typeof input === "object" && input !== null && !Array.isArray(input) && /^expected a list\b/.test(message))
@@ -141,16 +141,16 @@ const kinds: Readonly<Record<string, string>> = {
 };
 
 /** What an issue expected, in words. `whole`: the schema accepts only whole numbers. */
-function phrase(issue: Issue, whole: boolean): string {
+function describeExpected(issue: Issue, whole: boolean): string {
   switch (issue.code) {
     case "invalid_type":
       return whole ? "a whole number" : (kinds[issue.expected] ?? issue.expected);
     case "invalid_value":
       return issue.values.length === 1 ? String(issue.values[0]) : `one of ${issue.values.join(", ")}`;
     case "too_small":
-      return bound(issue.origin, "at least", Number(issue.minimum), whole);
+      return describeBound(issue.origin, "at least", Number(issue.minimum), whole);
     case "too_big":
-      return bound(issue.origin, "at most", Number(issue.maximum), whole);
+      return describeBound(issue.origin, "at most", Number(issue.maximum), whole);
     case "invalid_format":
       return `text of the form ${issue.pattern ?? issue.format}`;
     case "invalid_union": {
@@ -164,14 +164,14 @@ function phrase(issue: Issue, whole: boolean): string {
   }
 }
 
-function bound(origin: string, side: string, size: number, whole: boolean): string {
+function describeBound(origin: string, side: string, size: number, whole: boolean): string {
   const s = size === 1 ? "" : "s";
   if (origin === "string") return `text of ${side} ${size} character${s}`;
   if (origin === "array") return `a list of ${side} ${size} item${s}`;
   return `${whole ? "a whole number" : "a number"} of ${side} ${size}`;
 }
 
-function suchAs(schema: z.ZodType): string {
+function formatExamples(schema: z.ZodType): string {
   const examples = schema.meta()?.["examples"];
   return Array.isArray(examples) && examples.length > 0 ? ` such as ${examples.map(flow).join(" or ")}` : "";
 }

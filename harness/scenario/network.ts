@@ -6,7 +6,7 @@ import type { Latency, Weather } from "../sim/model/world.ts";
 import { formatShare, formatUs, parseDuration, parseShare } from "../text/units.ts";
 import { presets } from "./presets.ts";
 import type { Report } from "./problems.ts";
-import { range } from "./ranges.ts";
+import { compileRange } from "./ranges.ts";
 import type { Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
 
@@ -14,8 +14,8 @@ type Network = ScenarioFile["network"];
 type Nodes = Pick<Scenario, "servers" | "clients">;
 type Transport = Protocol["transport"];
 
-export function weather(network: Network, nodes: Nodes, transport: Transport, report: Report): Weather {
-  const written = parts(network, nodes, report);
+export function compileWeather(network: Network, nodes: Nodes, transport: Transport, report: Report): Weather {
+  const written = compileParts(network, nodes, report);
   if (transport !== "stream" || written.duplicatePpm === 0) return written;
   // A preset may include duplicates for protocols on datagrams. Written explicitly, they are a mistake.
   if (typeof network === "object") {
@@ -43,20 +43,24 @@ export function streamTimeout(
   return { streamTimeoutUs };
 }
 
-function parts(network: Network, nodes: Nodes, report: Report): Weather {
+function compileParts(network: Network, nodes: Nodes, report: Report): Weather {
   const lan = presets["lan"]!;
   if (network === undefined) return lan;
   if (typeof network === "string") return presets[network]!;
   return {
-    latency: network.latency === undefined ? lan.latency : (latency(network.latency, report) ?? lan.latency),
+    latency: network.latency === undefined ? lan.latency : (compileLatency(network.latency, report) ?? lan.latency),
     lossPpm: network.loss === undefined ? 0 : parseShare(network.loss)!,
     duplicatePpm: network.duplicate === undefined ? 0 : parseShare(network.duplicate)!,
-    ...(network.links !== undefined && { links: links(network.links, nodes, report) }),
+    ...(network.links !== undefined && { links: compileLinks(network.links, nodes, report) }),
   };
 }
 
 /** `n1 -> n2: 50ms`: the latency of one link in one direction. */
-function links(written: Readonly<Record<string, Written>>, nodes: Nodes, report: Report): NonNullable<Weather["links"]> {
+function compileLinks(
+  written: Readonly<Record<string, LatencyInput>>,
+  nodes: Nodes,
+  report: Report,
+): NonNullable<Weather["links"]> {
   const seen = new Set<string>();
   return Object.entries(written).flatMap(([name, value]) => {
     const path = ["network", "links", name];
@@ -71,7 +75,7 @@ function links(written: Readonly<Record<string, Written>>, nodes: Nodes, report:
       report(path, "links", meant, "key");
       return [];
     }
-    const own = latency(value, report, path);
+    const own = compileLatency(value, report, path);
     const twice = meant.find((link) => seen.has(link));
     if (twice !== undefined) report(path, "named-twice", `the link "${twice}" is listed twice; list it once`, "key");
     for (const link of meant) seen.add(link);
@@ -79,11 +83,11 @@ function links(written: Readonly<Record<string, Written>>, nodes: Nodes, report:
   });
 }
 
-type Written = NonNullable<Exclude<ScenarioFile["network"], string | undefined>["latency"]>;
+type LatencyInput = NonNullable<Exclude<ScenarioFile["network"], string | undefined>["latency"]>;
 
-function latency(value: Written, report: Report, path = ["network", "latency"]): Latency | undefined {
+function compileLatency(value: LatencyInput, report: Report, path = ["network", "latency"]): Latency | undefined {
   if (typeof value === "string") {
-    const { minUs, maxUs } = range(value, path, report);
+    const { minUs, maxUs } = compileRange(value, path, report);
     return value.includes("..") ? { kind: "uniform", minUs, maxUs } : { kind: "constant", us: minUs };
   }
   const kinds = Object.keys(value);

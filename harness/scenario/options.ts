@@ -4,11 +4,11 @@ import type { OptionSpec, Options, OptionValue, Protocol } from "../protocol.ts"
 import { closest, didYouMean } from "../text/suggest.ts";
 import { formatRange, formatUs, parseDuration, patterns } from "../text/units.ts";
 import { describeValue, type Report } from "./problems.ts";
-import { range } from "./ranges.ts";
+import { compileRange } from "./ranges.ts";
 import type { Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
 
-type Written = boolean | number | string;
+type OptionInput = boolean | number | string;
 
 /** The kind follows from the form of the default: see OptionSpec. */
 export type OptionKind = "flag" | "number" | "choice" | "duration" | "range";
@@ -21,7 +21,7 @@ export function optionKind({ default: value, choices }: OptionSpec): OptionKind 
 }
 
 /** Every option of the protocol, with its default where the scenario does not set it. */
-export function options(written: ScenarioFile["options"], protocol: Protocol, report: Report): Options {
+export function compileOptions(written: ScenarioFile["options"], protocol: Protocol, report: Report): Options {
   const specs = protocol.options ?? {};
   for (const name of Object.keys(written ?? {})) {
     if (Object.hasOwn(specs, name)) continue;
@@ -37,11 +37,13 @@ export function options(written: ScenarioFile["options"], protocol: Protocol, re
   }
   const values = Object.entries(specs).map(([name, spec]): [string, OptionValue] => {
     const value = written !== undefined && Object.hasOwn(written, name) ? written[name]! : spec.default;
-    const wrong = mistake(value, spec);
+    const wrong = describeMistake(value, spec);
     if (wrong !== undefined) report(["options", name], "wrong-value", wrong);
     return [
       name,
-      compiled(wrong === undefined ? value : spec.default, spec, (message) => report(["options", name], "wrong-range", message)),
+      compileValue(wrong === undefined ? value : spec.default, spec, (message) =>
+        report(["options", name], "wrong-range", message),
+      ),
     ];
   });
   return Object.fromEntries(values);
@@ -57,8 +59,8 @@ export function openOptions(
       vary.length + varyWithSteadyTimers.length > 0 && !Object.hasOwn(written ?? {}, name),
   );
   if (open.length === 0) return {};
-  const values = (valuesOf: (spec: OptionSpec) => readonly Written[]): Readonly<Record<string, readonly OptionValue[]>> =>
-    Object.fromEntries(open.map(([name, spec]) => [name, valuesOf(spec).map((one) => compiled(one, spec, () => {}))]));
+  const values = (valuesOf: (spec: OptionSpec) => readonly OptionInput[]): Readonly<Record<string, readonly OptionValue[]>> =>
+    Object.fromEntries(open.map(([name, spec]) => [name, valuesOf(spec).map((one) => compileValue(one, spec, () => {}))]));
   return {
     openOptions: values(({ default: usual, vary = [] }) => [usual, ...vary]),
     openWithSteadyTimers: values(({ varyWithSteadyTimers = [] }) => varyWithSteadyTimers),
@@ -67,7 +69,7 @@ export function openOptions(
 
 /** What a value should have been, when it is nothing of the kind. */
 /** A sentence about a value of the wrong kind; undefined when it is right. */
-function mistake(value: Written, spec: OptionSpec): string | undefined {
+function describeMistake(value: OptionInput, spec: OptionSpec): string | undefined {
   const min = spec.min ?? 0;
   switch (optionKind(spec)) {
     case "flag":
@@ -82,26 +84,28 @@ function mistake(value: Written, spec: OptionSpec): string | undefined {
       return `expected one of ${spec.choices!.join(", ")}, found ${describeValue(value)}${meant === undefined ? "" : `; did you mean "${meant}"?`}`;
     }
     case "duration":
-      return typeof value === "string" && patterns.duration.test(value) ? undefined : amount("a duration", value, spec);
+      return typeof value === "string" && patterns.duration.test(value)
+        ? undefined
+        : describeWrongAmount("a duration", value, spec);
     case "range":
       return typeof value === "string" && patterns.durations.test(value)
         ? undefined
-        : amount("a range of durations", value, spec);
+        : describeWrongAmount("a range of durations", value, spec);
   }
 }
 
-function amount(what: string, value: Written, spec: OptionSpec): string {
+function describeWrongAmount(what: string, value: OptionInput, spec: OptionSpec): string {
   const units = typeof value === "number" && value >= 0 ? `; write ${value}s or ${value}ms` : "";
   return `expected ${what} such as ${spec.default}, found ${describeValue(value)}${units}`;
 }
 
-function compiled(value: Written, spec: OptionSpec, report: (message: string) => void): OptionValue {
+function compileValue(value: OptionInput, spec: OptionSpec, report: (message: string) => void): OptionValue {
   if (typeof value !== "string") return value;
   switch (optionKind(spec)) {
     case "duration":
       return parseDuration(value)! / 1_000;
     case "range": {
-      const { minUs, maxUs } = range(value, [], (_path, _code, message) => report(message));
+      const { minUs, maxUs } = compileRange(value, [], (_path, _code, message) => report(message));
       return { min: minUs / 1_000, max: maxUs / 1_000 };
     }
     default:
@@ -110,9 +114,9 @@ function compiled(value: Written, spec: OptionSpec, report: (message: string) =>
 }
 
 /** All options as a scenario writes them. */
-export function explicitOptions(values: Options, protocol: Protocol): Readonly<Record<string, Written>> {
+export function explicitOptions(values: Options, protocol: Protocol): Readonly<Record<string, OptionInput>> {
   const us = (ms: number): number => Math.round(ms * 1_000);
-  const written = Object.entries(values).map(([name, value]): [string, Written] => {
+  const written = Object.entries(values).map(([name, value]): [string, OptionInput] => {
     if (typeof value === "object") return [name, formatRange({ minUs: us(value.min), maxUs: us(value.max) })];
     const isDuration = typeof value === "number" && optionKind(protocol.options![name]!) === "duration";
     return [name, isDuration ? formatUs(us(value)) : value];

@@ -14,7 +14,7 @@ import type { FaultItem, Plan, RangeUs, Scenario } from "./scenario.ts";
 /** Plans as a fast-check arbitrary, always drawn without bias. It shrinks any plan, also one from a file, by removing parts. */
 export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbitrary<Plan> {
   const { explicit } = scenario;
-  return new PlanArbitrary(explicit === undefined ? drawing(scenario, catalogue) : () => explicit.plan);
+  return new PlanArbitrary(explicit === undefined ? createDrawer(scenario, catalogue) : () => explicit.plan);
 }
 
 /**
@@ -24,7 +24,7 @@ export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbi
 export function planDrawer(scenario: Scenario, catalogue: Catalogue): (next: () => number, index?: number) => Plan {
   const { explicit } = scenario;
   if (explicit !== undefined) return () => explicit.plan;
-  const draw = drawing(scenario, catalogue);
+  const draw = createDrawer(scenario, catalogue);
   return (next, index) => draw(randomFrom(next), index);
 }
 
@@ -46,7 +46,7 @@ export interface PlanSource {
 export function planSource(scenario: Scenario, catalogue: Catalogue): PlanSource {
   const workload = workloadOf(scenario, catalogue);
   const cluster = clusterOf(scenario, catalogue);
-  const items = new Map(scenario.faults.map((item) => [item.id, prepare(item, faultOf(item.fault, catalogue), cluster)]));
+  const items = new Map(scenario.faults.map((item) => [item.id, prepareFault(item, faultOf(item.fault, catalogue), cluster)]));
   return {
     operations: (next, clients, settings = scenario.workload.settings) =>
       workload.draw(settings, clients).generate(randomFrom(next), undefined).value,
@@ -72,75 +72,80 @@ class PlanArbitrary extends fc.Arbitrary<Plan> {
   }
 
   override shrink(plan: Plan): fc.Stream<fc.Value<Plan>> {
-    return fc.stream(smaller(plan)).map((value) => new fc.Value(value, undefined));
+    return fc.stream(shrinkPlan(plan)).map((value) => new fc.Value(value, undefined));
   }
 }
 
 /** Plans with fewer faults or operations: first without half of them, at last without a single one. */
-function* smaller(plan: Plan): Generator<Plan> {
-  for (const faults of shorter(plan.faults)) yield { ...plan, faults };
-  for (const operations of shorter(plan.operations)) yield { ...plan, operations };
+function* shrinkPlan(plan: Plan): Generator<Plan> {
+  for (const faults of shrinkList(plan.faults)) yield { ...plan, faults };
+  for (const operations of shrinkList(plan.operations)) yield { ...plan, operations };
 }
 
-function* shorter<T>(list: readonly T[]): Generator<readonly T[]> {
+function* shrinkList<T>(list: readonly T[]): Generator<readonly T[]> {
   for (let size = list.length; size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < list.length; from += size) yield [...list.slice(0, from), ...list.slice(from + size)];
   }
 }
 
-function drawing(scenario: Scenario, catalogue: Catalogue): (random: fc.Random, index?: number) => Plan {
+function createDrawer(scenario: Scenario, catalogue: Catalogue): (random: fc.Random, index?: number) => Plan {
   const workload = workloadOf(scenario, catalogue);
   const { settings } = scenario.workload;
   const withinUs = workload.withinUs(settings);
   const operations = workload.draw(settings, scenario.clients);
   const cluster = clusterOf(scenario, catalogue);
-  const items = scenario.faults.map((item) => prepare(item, faultOf(item.fault, catalogue), cluster));
+  const items = scenario.faults.map((item) => prepareFault(item, faultOf(item.fault, catalogue), cluster));
 
   return (random, index = 1) => {
     const asked = operations.generate(random, undefined).value;
-    const faults = items.flatMap((item) => occurrences(item, withinUs, index, random)).sort((a, b) => a.atUs - b.atUs);
+    const faults = items.flatMap((item) => drawOccurrences(item, withinUs, index, random)).sort((a, b) => a.atUs - b.atUs);
     return { operations: asked, faults, healAtUs: healAt(withinUs, faults, scenario.faults) };
   };
 }
 
 /** A fault item with the arbitraries of its occurrences. */
-interface Prepared {
+interface PreparedFault {
   readonly item: FaultItem;
   readonly params: fc.Arbitrary<Params>;
   /** Draws the duration of an occurrence. Undefined: it lasts until the heal, or is a single moment. */
   readonly lasting: ((random: fc.Random) => number) | undefined;
 }
 
-function prepare(item: FaultItem, fault: Fault, cluster: Cluster): Prepared {
+function prepareFault(item: FaultItem, fault: Fault, cluster: Cluster): PreparedFault {
   const params = fault.draw(item.item, cluster);
   const range = item.for;
-  if (range !== undefined) return { item, params, lasting: (random) => within(range, random) };
+  if (range !== undefined) return { item, params, lasting: (random) => drawWithin(range, random) };
   const usual = fault.usualForUs?.(item.item);
   return { item, params, lasting: usual && ((random) => usual.generate(random, undefined).value) };
 }
 
 /** Draws one occurrence, or with `every` as many as fit in before the clients finish. */
-function occurrences({ item, params, lasting }: Prepared, withinUs: number, index: number, random: fc.Random): PlannedFault[] {
+function drawOccurrences(
+  { item, params, lasting }: PreparedFault,
+  withinUs: number,
+  index: number,
+  random: fc.Random,
+): PlannedFault[] {
   const one = (id: string, atUs: number, moment?: PlannedMoment): PlannedFault => {
     const length = lasting === undefined ? {} : { forUs: lasting(random) };
     const waiting = moment === undefined ? {} : { moment };
     return { id, fault: item.fault, atUs, ...waiting, ...length, params: params.generate(random, undefined).value };
   };
   const { when } = item;
-  if ("at" in when) return [one(item.id, within(when.at, random))];
+  if ("at" in when) return [one(item.id, drawWithin(when.at, random))];
   if ("enumerate" in when) return [one(item.id, 0, { ...when.enumerate, what: "effect", nth: index })];
   if ("moment" in when) {
     const { min, max } = when.moment.nth;
     return [one(item.id, 0, { ...when.moment, nth: min === max ? min : random.nextInt(min, max) })];
   }
   const list: PlannedFault[] = [];
-  for (let atUs = within(when.every, random); atUs < withinUs; atUs += within(when.every, random)) {
+  for (let atUs = drawWithin(when.every, random); atUs < withinUs; atUs += drawWithin(when.every, random)) {
     list.push(one(`${item.id}.${list.length + 1}`, atUs));
   }
   return list;
 }
 
-function within({ minUs, maxUs }: RangeUs, random: fc.Random): number {
+function drawWithin({ minUs, maxUs }: RangeUs, random: fc.Random): number {
   return minUs === maxUs ? minUs : random.nextInt(minUs, maxUs);
 }
 

@@ -40,7 +40,7 @@ export type Path = readonly (string | number)[];
 export type Report = (path: Path, code: Code | undefined, message: string, at?: "key" | "value") => void;
 
 /** `faults[0].for: expected ..., found ....` */
-export function sentence(path: Path, message: string): string {
+export function formatProblem(path: Path, message: string): string {
   // A file name contains dots itself.
   const inBrackets = (step: string | number): boolean => typeof step === "number" || step.startsWith(".");
   const place = path.map((step, i) => (inBrackets(step) ? `[${step}]` : i === 0 ? step : `.${step}`)).join("");

@@ -17,7 +17,7 @@ export function protocolsPage(protocols: readonly Protocol[], scenarios: readonl
       sorted.map(({ name, description, paper, mutants: all }) => [
         `[${name}](#${name})`,
         description,
-        linked(paper),
+        linkUrls(paper),
         `${all.length}`,
       ]),
     ),
@@ -30,7 +30,7 @@ function part(protocol: Protocol, all: readonly Scenario[]): string[] {
   const own = all.filter((scenario) => scenario.protocol === name);
   const files = [...new Set(own.map(({ file }) => file))].toSorted();
   const about = [
-    `- Paper: ${linked(paper)}`,
+    `- Paper: ${linkUrls(paper)}`,
     `- Fault model: ${assumes ?? "not stated."}`,
     `- Transport: ${transport}s. Roles:  ${roles.map(roleText).join(", ")}. Workloads: ${workloads.map(code).join(", ")}.`,
     ...(goals.length === 0 ? [] : [`- Goals: ${goals.join("; ")}.`]),
@@ -82,7 +82,7 @@ function scenarioLink(file: string): string {
 }
 
 /** Turns addresses into links. */
-function linked(text: string): string {
+function linkUrls(text: string): string {
   return text.replace(/(?<![(<])https?:\/\/[^\s,;)]+/g, (address) => `<${address}>`);
 }
 

@@ -5,7 +5,7 @@ import type { Path, Report } from "./problems.ts";
 import type { RangeUs } from "./scenario.ts";
 
 /** Parses a range that fits the schema. A reversed range is reported and returned in the right order. */
-export function range(text: string, path: Path, report: Report): RangeUs {
+export function compileRange(text: string, path: Path, report: Report): RangeUs {
   const { minUs, maxUs } = parseRange(text)!;
   if (minUs <= maxUs) return { minUs, maxUs };
   const right = { minUs: maxUs, maxUs: minUs };

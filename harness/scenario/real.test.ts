@@ -16,7 +16,7 @@ import { loadScenario, loadScenarios } from "./load.ts";
 import { drawPlan } from "./plan.ts";
 import type { FaultItem } from "./scenario.ts";
 import { accepts } from "./testing/draft7.ts";
-import { survives, swapped } from "./testing/nonsense.ts";
+import { survives, swappedValueArbitrary } from "./testing/nonsense.ts";
 import { source } from "./testing/source.ts";
 import { writeExplicit } from "./write.ts";
 
@@ -67,7 +67,7 @@ describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed)
 test("faults and workloads check whatever passes their schemas", () => {
   const texts = files.map((file) => readFileSync(new URL(file, folder), "utf8"));
   fc.assert(
-    fc.property(swapped(texts), (text) => {
+    fc.property(swappedValueArbitrary(texts), (text) => {
       survives(text, catalogue);
     }),
     { numRuns: 150, seed: 4 },

@@ -226,11 +226,11 @@ function faultPart(word: string, { description, properties }: Part): string[] {
   // The table of targets stands above; in every fault's own table the list would hide what is special to it.
   const options = Object.entries(properties!)
     .filter(([key]) => !Object.hasOwn(envelope, key))
-    .map(([key, part]) => [key, { ...part, description: linked(part.description) }] as const);
+    .map(([key, part]) => [key, { ...part, description: linkTargets(part.description) }] as const);
   return [`### \`${word}\``, `${description}`, table(Object.fromEntries(options))];
 }
 
-function linked(description = ""): string {
+function linkTargets(description = ""): string {
   const link = "a [target](#faults)";
   return description.replace(`a target: ${targetDoc}`, link).replace(targetDoc, link);
 }

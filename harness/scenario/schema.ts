@@ -15,7 +15,7 @@ import { strategyNames, usualStrategy } from "./strategies.ts";
 import { whenWords } from "./words.ts";
 
 /** Caches schemas: creating one takes longer than using it, and many files are read with one catalogue. */
-function cached<Of extends object, Schema>(make: (of: Of) => Schema): (of: Of) => Schema {
+function memoizeSchema<Of extends object, Schema>(make: (of: Of) => Schema): (of: Of) => Schema {
   const made = new WeakMap<Of, Schema>();
   return (of) => {
     const schema = made.get(of) ?? make(of);
@@ -31,7 +31,7 @@ function cached<Of extends object, Schema>(make: (of: Of) => Schema): (of: Of) =
  * name, `faults` with one time and one duration each, named by the ids of the plan ("crash-1.3"), `heal` (when all faults end),
  * and the operations under `plan`. It is a single run.
  */
-export const scenarioSchema = cached((catalogue: Catalogue) =>
+export const scenarioSchema = memoizeSchema((catalogue: Catalogue) =>
   singleSchema(catalogue, z.unknown()).extend({
     // Their contents are merged into the file first and checked there.
     cases: doc(z.unknown(), casesDoc, casesExample).optional(),
@@ -226,7 +226,7 @@ export function ownOptions(fault: Fault): readonly string[] {
 }
 
 /** The schema of an item under `faults:` for one fault. */
-export const faultSchema = cached(({ word, doc, effect, lasts, schema }: Fault) => {
+export const faultSchema = memoizeSchema(({ word, doc, effect, lasts, schema }: Fault) => {
   if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${word}" is not a z.strictObject({ ... })`);
   const { for: lasting, ...moment } = envelope;
   const added: Partial<typeof envelope> = lasts === "for" ? { ...moment, for: lasting } : moment;

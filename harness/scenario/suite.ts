@@ -6,7 +6,7 @@ import { didYouMean } from "../text/suggest.ts";
 import { type Catalogue, protocolOf } from "./catalogue.ts";
 import { doc } from "./fields.ts";
 import { matchSchema } from "./match-schema.ts";
-import { type Path, type Report, ScenarioError, type ScenarioProblem, sentence } from "./problems.ts";
+import { formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems.ts";
 import type { Scenario } from "./scenario.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -66,14 +66,20 @@ export function readSuite(text: string, file: string): readonly Regression[] | u
     return undefined;
   const problems: ScenarioProblem[] = [];
   const report: Report = (at, code, message, part = "value") =>
-    void problems.push({ file, ...yaml.position(at, part), code, message: sentence(at, message) });
+    void problems.push({ file, ...yaml.position(at, part), code, message: formatProblem(at, message) });
   const hint = (key: string): string | undefined =>
     key === "protocol" ? "a suite only lists scenarios; put this one into a separate file" : undefined;
   const read = matchSchema(suiteSchema, yaml.data, [], report, hint);
   if (read === undefined || problems.length > 0) throw new ScenarioError(problems);
   const { defaults = {}, regressions } = read.suite;
   return regressions.map((one, i) => {
-    const settings = { around: "50 runs", stale: "fail", expect: "valid", ...given(defaults), ...given(one) } as const;
+    const settings = {
+      around: "50 runs",
+      stale: "fail",
+      expect: "valid",
+      ...definedFields(defaults),
+      ...definedFields(one),
+    } as const;
     return {
       file: one.file,
       case: one.case,
@@ -88,7 +94,7 @@ export function readSuite(text: string, file: string): readonly Regression[] | u
   });
 }
 
-function given<T extends object>(fields: T): Partial<{ [K in keyof T]: NonNullable<T[K]> }> {
+function definedFields<T extends object>(fields: T): Partial<{ [K in keyof T]: NonNullable<T[K]> }> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }
 
@@ -100,7 +106,7 @@ export function regressionScenarios(
   catalogue: Catalogue,
 ): readonly Scenario[] {
   const wrong = (key: Path[number], code: Code, message: string): never => {
-    throw new ScenarioError([{ file: suite, line: one.line, column: 1, code, message: sentence([key], message) }]);
+    throw new ScenarioError([{ file: suite, line: one.line, column: 1, code, message: formatProblem([key], message) }]);
   };
   const { seed, around, was } = one;
   const own = scenario.explicit?.seed ?? seed;

@@ -19,11 +19,13 @@ export interface OwnModules {
 }
 
 /** Scenario data in which every path of a user file is replaced by the name of its module. */
-export function renamed(value: unknown, names: Readonly<Record<string, string>>): unknown {
+export function replacePathsWithNames(value: unknown, names: Readonly<Record<string, string>>): unknown {
   if (typeof value === "string") return Object.hasOwn(names, value) ? names[value] : value;
-  if (Array.isArray(value)) return value.map((item: unknown) => renamed(item, names));
+  if (Array.isArray(value)) return value.map((item: unknown) => replacePathsWithNames(item, names));
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, field]) => [renamed(key, names), renamed(field, names)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, field]) => [replacePathsWithNames(key, names), replacePathsWithNames(field, names)]),
+  );
 }
 
 /** Translates a position in the renamed data back to the position in the file. */
@@ -53,7 +55,10 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
       selectors: { ...protocol.selectors, ...selectors },
     })),
     workloads: [...catalogue.workloads, ...workloads.map(({ workload }) => workload)],
-    faults: [...catalogue.faults, ...all.flatMap(([name, { fault }]) => (fault === undefined ? [] : [named(fault, name)]))],
+    faults: [
+      ...catalogue.faults,
+      ...all.flatMap(([name, { fault }]) => (fault === undefined ? [] : [nameFaultByPath(fault, name)])),
+    ],
     invariants: all.flatMap(([name, { invariant }]) => (invariant === undefined ? [] : [{ ...invariant, name }])),
     own: files,
   };
@@ -62,7 +67,7 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
 type Item = Readonly<Record<string, unknown>>;
 
 /** The same fault, named by its path in scenarios. The fault itself still sees its own name. */
-function named(fault: Fault, name: string): Fault {
+function nameFaultByPath(fault: Fault, name: string): Fault {
   const { word, schema } = fault;
   if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${word}" is not a z.strictObject({ ... })`);
   const { [word]: target, ...options } = schema.shape as Record<string, z.ZodType>;

@@ -8,82 +8,83 @@ import type { FaultItem, Limit, MomentRange, RangeUs, Scenario } from "./scenari
 
 export function why(scenario: Scenario, catalogue: Catalogue): string {
   return [
-    who(scenario, catalogue),
-    ...placement(scenario),
-    work(scenario, catalogue),
-    weather(scenario.weather),
-    ...connections(scenario, catalogue),
-    ...trouble(scenario, catalogue),
-    heal(scenario),
-    judges(scenario, catalogue),
-    outcome(scenario),
+    describeCluster(scenario, catalogue),
+    ...describeZones(scenario),
+    describeWorkload(scenario, catalogue),
+    describeNetwork(scenario.weather),
+    ...describeConnections(scenario, catalogue),
+    ...describeFaults(scenario, catalogue),
+    describeHeal(scenario),
+    describeChecks(scenario, catalogue),
+    describeExpectation(scenario),
   ].join(" ");
 }
 
-function who(scenario: Scenario, catalogue: Catalogue): string {
+function describeCluster(scenario: Scenario, catalogue: Catalogue): string {
   const { protocol, mutant } = scenario;
   const servers = scenario.servers.filter(({ spare }) => spare === undefined);
   const spare = scenario.servers.length - servers.length;
   const roles = [...new Set(servers.map(({ role }) => role))];
   const counted = (role: string): number => servers.filter((server) => server.role === role).length;
   const { roles: all, mutants } = protocolOf(scenario, catalogue);
-  const members = all.length === 1 ? plural(servers.length, "node") : list(roles.map((role) => plural(counted(role), role)));
+  const members =
+    all.length === 1 ? plural(servers.length, "node") : joinWithAnd(roles.map((role) => plural(counted(role), role)));
   const nodes = spare === 0 ? members : `${members}, with ${plural(spare, "spare")} beside them,`;
   const run = servers.length === 1 ? "runs" : "run";
-  if (mutant === undefined) return `${capital(nodes)} ${run} ${protocol}.`;
+  if (mutant === undefined) return `${capitalize(nodes)} ${run} ${protocol}.`;
   const breaks = mutants.find(({ name }) => name === mutant)?.breaks.replace(/\.$/, "");
-  return `${capital(nodes)} ${run} the mutant ${mutant} of ${protocol}: ${breaks}.`;
+  return `${capitalize(nodes)} ${run} the mutant ${mutant} of ${protocol}: ${breaks}.`;
 }
 
-function placement({ zones }: Scenario): string[] {
+function describeZones({ zones }: Scenario): string[] {
   if (zones === undefined) return [];
   const all = Object.entries(zones).map(([zone, nodes]) => `${zone} (${nodes.join(", ")})`);
-  return [`They are in ${all.length === 1 ? "the zone" : "the zones"} ${list(all)}.`];
+  return [`They are in ${all.length === 1 ? "the zone" : "the zones"} ${joinWithAnd(all)}.`];
 }
 
-function work(scenario: Scenario, catalogue: Catalogue): string {
+function describeWorkload(scenario: Scenario, catalogue: Catalogue): string {
   const { clients, explicit } = scenario;
   const { name, settings } = scenario.workload;
   const many = plural(clients.length, "client");
   if (explicit !== undefined) {
-    return `${capital(many)} ${clients.length === 1 ? "does" : "do"} exactly the ${plural(explicit.plan.operations.length, "operation")} of its plan; seed ${explicit.seed} decides message delays and losses.`;
+    return `${capitalize(many)} ${clients.length === 1 ? "does" : "do"} exactly the ${plural(explicit.plan.operations.length, "operation")} of its plan; seed ${explicit.seed} decides message delays and losses.`;
   }
   const { within: _within, ...others } = settings as Readonly<Record<string, unknown>>;
   const withinUs = workloadOf(scenario, catalogue).withinUs(settings);
-  return `${capital(many)} ${clients.length === 1 ? "runs" : "run"} the workload ${name} for ${formatUs(withinUs)} (${inWords(others)}).`;
+  return `${capitalize(many)} ${clients.length === 1 ? "runs" : "run"} the workload ${name} for ${formatUs(withinUs)} (${describeSettings(others)}).`;
 }
 
 /** { keys: 3, mix: { read: 5 } } as "keys 3, mix (read 5)". */
-function inWords(value: object): string {
+function describeSettings(value: object): string {
   return Object.entries(value)
     .map(([key, field]) => {
       if (Array.isArray(field)) return `${key} ${field.flat().join(", ")}`;
-      return typeof field === "object" && field !== null ? `${key} (${inWords(field)})` : `${key} ${String(field)}`;
+      return typeof field === "object" && field !== null ? `${key} (${describeSettings(field)})` : `${key} ${String(field)}`;
     })
     .join(", ");
 }
 
-function weather({ latency, lossPpm, duplicatePpm }: Weather): string {
+function describeNetwork({ latency, lossPpm, duplicatePpm }: Weather): string {
   const lost = [
     ...(lossPpm === 0 ? [] : [`${formatShare(lossPpm)} are lost`]),
     ...(duplicatePpm === 0 ? [] : [`${formatShare(duplicatePpm)} arrive twice`]),
   ];
-  return `Messages take ${travel(latency)}${lost.length === 0 ? ", and none is lost" : `; ${list(lost)}`}.`;
+  return `Messages take ${describeLatency(latency)}${lost.length === 0 ? ", and none is lost" : `; ${joinWithAnd(lost)}`}.`;
 }
 
-function connections(scenario: Scenario, catalogue: Catalogue): string[] {
+function describeConnections(scenario: Scenario, catalogue: Catalogue): string[] {
   if (protocolOf(scenario, catalogue).transport !== "stream") return [];
   const { streamTimeoutUs } = scenario;
   const after = streamTimeoutUs === undefined ? "" : ` of ${formatUs(streamTimeoutUs)}`;
   return [`Servers use connections, which send lost messages again and break after a silence${after}.`];
 }
 
-function travel(latency: Weather["latency"]): string {
+function describeLatency(latency: Weather["latency"]): string {
   switch (latency.kind) {
     case "constant":
       return formatUs(latency.us);
     case "uniform":
-      return span(latency);
+      return describeRange(latency);
     case "exponential":
       return `at least ${formatUs(latency.minUs)} and ${formatUs(latency.meanUs)} more on average`;
     case "heavy-tail":
@@ -91,30 +92,30 @@ function travel(latency: Weather["latency"]): string {
   }
 }
 
-function trouble({ faults }: Scenario, catalogue: Catalogue): string[] {
+function describeFaults({ faults }: Scenario, catalogue: Catalogue): string[] {
   if (faults.length === 0) return ["There are no faults."];
   const first = (item: FaultItem): boolean => faults.find(({ fault }) => fault === item.fault) === item;
   return faults.map((item) => {
     const { [item.fault]: target, ...own } = item.item as Readonly<Record<string, unknown>>;
-    const more = Object.keys(own).length === 0 ? "" : ` (${inWords(own)})`;
-    const what = `${item.fault} ${typeof target === "object" ? inWords({ "": target }).trim() : String(target)}${more}`;
+    const more = Object.keys(own).length === 0 ? "" : ` (${describeSettings(own)})`;
+    const what = `${item.fault} ${typeof target === "object" ? describeSettings({ "": target }).trim() : String(target)}${more}`;
     const named = item.id.startsWith(`${item.fault}-`) ? `The fault ${what}` : `The fault ${item.id}, ${what},`;
-    const length = item.for === undefined ? "" : ` and lasts ${span(item.for)}`;
-    const doc = first(item) ? ` ${capital(item.fault)}: ${lower(faultOf(item.fault, catalogue).doc)}` : "";
-    return `${named} happens ${moment(item)}${length}.${doc}`;
+    const length = item.for === undefined ? "" : ` and lasts ${describeRange(item.for)}`;
+    const doc = first(item) ? ` ${capitalize(item.fault)}: ${uncapitalize(faultOf(item.fault, catalogue).doc)}` : "";
+    return `${named} happens ${describeTiming(item)}${length}.${doc}`;
   });
 }
 
-function moment({ when }: FaultItem): string {
+function describeTiming({ when }: FaultItem): string {
   if ("at" in when)
     return when.at.maxUs === 0
       ? "from the start"
       : when.at.minUs === when.at.maxUs
         ? `at ${formatUs(when.at.minUs)}`
         : `once, between ${formatUs(when.at.minUs)} and ${formatUs(when.at.maxUs)}`;
-  if ("every" in when) return `repeatedly, every ${span(when.every)}`;
+  if ("every" in when) return `repeatedly, every ${describeRange(when.every)}`;
   if ("enumerate" in when) return `${when.enumerate.place} every effect of its target, one effect for each run`;
-  return named(when.moment);
+  return describeMoment(when.moment);
 }
 
 const happenings = {
@@ -128,7 +129,7 @@ const happenings = {
   effect: () => "any effect happens",
 } as const;
 
-function named({ place, what, name, by, nth }: MomentRange): string {
+function describeMoment({ place, what, name, by, nth }: MomentRange): string {
   const where = by === undefined ? "" : ` at ${by}`;
   const which =
     nth.min === nth.max
@@ -139,12 +140,12 @@ function named({ place, what, name, by, nth }: MomentRange): string {
   return `${place === "before" ? "just before" : place === "after" ? "just after" : "when"} ${happenings[what](name ?? "anything")}${where} ${which}`;
 }
 
-function heal({ settleUs, faults }: Scenario): string {
+function describeHeal({ settleUs, faults }: Scenario): string {
   const then = faults.length === 0 ? "At the end" : "Then all faults end:";
   return `${then} every client must be answered within ${formatUs(settleUs)}.`;
 }
 
-function judges(scenario: Scenario, catalogue: Catalogue): string {
+function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
   const { invariants } = protocolOf(scenario, catalogue);
   const { name } = scenario.workload;
   const checks = scenario.check.flatMap((check) => {
@@ -153,13 +154,13 @@ function judges(scenario: Scenario, catalogue: Catalogue): string {
         `linearizability (the answers match one sequential order of all operations that respects real time, with the model of ${name})`,
       ];
     const stated = check === "invariants" ? invariants : invariants.filter((invariant) => invariant.name === check);
-    return stated.map((invariant) => `${invariant.name} (${lower(invariant.states).replace(/\.$/, "")})`);
+    return stated.map((invariant) => `${invariant.name} (${uncapitalize(invariant.states).replace(/\.$/, "")})`);
   });
   if (checks.length === 0) return "Only liveness is checked.";
-  return `The runs are checked for ${list(checks)}.`;
+  return `The runs are checked for ${joinWithAnd(checks)}.`;
 }
 
-function outcome(scenario: Scenario): string {
+function describeExpectation(scenario: Scenario): string {
   const { expect, runs, explicit } = scenario;
   if (expect.kind === "violation") {
     const which =
@@ -169,29 +170,29 @@ function outcome(scenario: Scenario): string {
       : `The expected result is ${which}.`;
   }
   if (explicit !== undefined) return "The expected result is no violation.";
-  return `The expected result is no violation in ${plural(runs, "run")}${proof(scenario)}.`;
+  return `The expected result is no violation in ${plural(runs, "run")}${describeRequirements(scenario)}.`;
 }
 
 /** The conditions under which a campaign without a violation counts as a proof. */
-function proof({ require, reach, faults, limits }: Scenario): string {
+function describeRequirements({ require, reach, faults, limits }: Scenario): string {
   const needs = [
     ...(require.answeredPpm === 0 ? [] : [`${formatShare(require.answeredPpm)} of the operations are answered`]),
     ...(faults.length === 0 ? [] : [faults.length === 1 ? "the fault has an effect" : "each of the faults has an effect"]),
     ...reach.map((goal) => `some run reaches "${goal}"`),
   ];
-  const shown = needs.length === 0 ? "" : `; the result counts only if ${list(needs)}`;
-  return limits.length === 0 ? shown : `${shown}; the limits are ${list(limits.map(cost))}`;
+  const shown = needs.length === 0 ? "" : `; the result counts only if ${joinWithAnd(needs)}`;
+  return limits.length === 0 ? shown : `${shown}; the limits are ${joinWithAnd(limits.map(describeLimit))}`;
 }
 
-function cost(limit: Limit): string {
+function describeLimit(limit: Limit): string {
   return `${limitName(limit)} ${limit.figure === "messages" ? String(limit.most) : formatUs(limit.most)}`;
 }
 
-function span(range: RangeUs): string {
+function describeRange(range: RangeUs): string {
   return range.minUs === range.maxUs ? formatUs(range.minUs) : formatRange(range).replace("..", " to ");
 }
 
-function list(items: readonly string[]): string {
+function joinWithAnd(items: readonly string[]): string {
   return items.length < 2 ? (items[0] ?? "") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
 }
 
@@ -204,11 +205,11 @@ function ordinal(n: number): string {
   return `${n}${teen ? "th" : (["th", "st", "nd", "rd"][n % 10] ?? "th")}`;
 }
 
-function capital(text: string): string {
+function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** A sentence as part of another one. Names in capitals stay. */
-function lower(text: string): string {
+function uncapitalize(text: string): string {
   return /^[A-Z][a-z ]/.test(text) ? text.charAt(0).toLowerCase() + text.slice(1) : text;
 }

@@ -28,9 +28,9 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)
     add(isApp(protocol) ? "env" : "options", explicitOptions(scenario.options, protocol));
-  add("nodes", nodes(scenario, protocol));
-  add("spare", spares(scenario, protocol.roles.length === 1));
-  add("clients", clients(scenario));
+  add("nodes", explicitNodes(scenario, protocol));
+  add("spare", explicitSpares(scenario, protocol.roles.length === 1));
+  add("clients", explicitClients(scenario));
   lines.push("workload:", `  ${flow(name)}: ${flow(settings)}`);
   add("network", explicitWeather(scenario.weather, scenario.streamTimeoutUs));
   add("settle", formatUs(scenario.settleUs));
@@ -40,23 +40,23 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("heal", formatUs(plan.healAtUs));
   list(
     "faults",
-    plan.faults.map((planned) => fault(planned, catalogue)),
+    plan.faults.map((planned) => explicitFault(planned, catalogue)),
     lines,
   );
-  list("plan", plan.operations.map(operation), lines);
+  list("plan", plan.operations.map(explicitOperation), lines);
   return `${lines.join("\n")}\n`;
 }
 
 type Explicit = NonNullable<Scenario["explicit"]>["plan"];
 
 /** Every role, also one without nodes: a role that is not written would get its default number. */
-function nodes({ servers }: Scenario, { roles }: Protocol): unknown {
+function explicitNodes({ servers }: Scenario, { roles }: Protocol): unknown {
   const members = servers.filter(({ spare }) => spare === undefined);
   if (roles.length === 1) return byRole(members, true);
   return { ...Object.fromEntries(roles.map(({ name }) => [name, 0])), ...(byRole(members, false) as object) };
 }
 
-function spares({ servers }: Scenario, alone: boolean): unknown {
+function explicitSpares({ servers }: Scenario, alone: boolean): unknown {
   const found = servers.filter(({ spare }) => spare === true);
   return found.length === 0 ? undefined : byRole(found, alone);
 }
@@ -67,7 +67,7 @@ function byRole(servers: Scenario["servers"], alone: boolean): unknown {
   return Object.fromEntries(roles.map((role) => [role, servers.filter((server) => server.role === role).map(({ id }) => id)]));
 }
 
-function clients({ clients, policy }: Scenario): unknown {
+function explicitClients({ clients, policy }: Scenario): unknown {
   const us = (ms: number): string => formatUs(Math.round(ms * 1_000));
   return {
     names: clients,
@@ -79,13 +79,13 @@ function clients({ clients, policy }: Scenario): unknown {
   };
 }
 
-function fault({ id, fault, atUs, moment, forUs, params }: Explicit["faults"][number], catalogue: Catalogue): unknown {
+function explicitFault({ id, fault, atUs, moment, forUs, params }: Explicit["faults"][number], catalogue: Catalogue): unknown {
   const item = faultOf(fault, catalogue).explicit(params) as object;
   const when = moment === undefined ? { at: formatUs(atUs) } : explicitMoment(moment);
   return { name: id, ...item, ...when, for: forUs === undefined ? undefined : formatUs(forUs) };
 }
 
-function operation(planned: Explicit["operations"][number]): unknown {
+function explicitOperation(planned: Explicit["operations"][number]): unknown {
   const { id, client, atUs, op } = planned;
   return { id, client, at: formatUs(atUs), ...(isHidden(planned) ? { op } : op) };
 }

@@ -20,7 +20,7 @@ const mostAliases = 100;
 export function readYaml(written: string): Yaml | readonly Flaw[] {
   // Old editors end lines with a single carriage return, which YAML takes for a part of the line.
   const text = written.replace(/\r(?!\n)/g, "\n");
-  const noText = unreadable(text);
+  const noText = checkText(text);
   if (noText !== undefined) return [noText];
 
   const lines = new LineCounter();
@@ -41,7 +41,7 @@ export function readYaml(written: string): Yaml | readonly Flaw[] {
   const bad = syntaxFlaws(text, [...document.errors, ...document.warnings], at);
   if (bad.length > 0) return bad;
 
-  const { flaws, aliases } = contents(document, at);
+  const { flaws, aliases } = checkContents(document, at);
   if (flaws.length > 0) return flaws;
   try {
     const data: unknown = document.contents === null ? undefined : document.toJS({ maxAliasCount: mostAliases });
@@ -56,7 +56,7 @@ export function readYaml(written: string): Yaml | readonly Flaw[] {
 }
 
 /** Text that cannot be a scenario: too long, or with control characters. */
-function unreadable(text: string): Flaw | undefined {
+function checkText(text: string): Flaw | undefined {
   if (text.length > mostCharacters) {
     const message = `this is not a scenario: it has ${text.length} characters, and at most ${mostCharacters} are allowed`;
     return { line: 1, column: 1, code: "not-a-scenario", message };
@@ -71,7 +71,10 @@ function unreadable(text: string): Flaw | undefined {
 }
 
 /** Problems of text that is valid YAML, such as duplicate keys, and the node that each alias refers to. */
-function contents(document: Document.Parsed, at: (offset: number) => Position): { flaws: Flaw[]; aliases: Map<Alias, unknown> } {
+function checkContents(
+  document: Document.Parsed,
+  at: (offset: number) => Position,
+): { flaws: Flaw[]; aliases: Map<Alias, unknown> } {
   const flaws: Flaw[] = [];
   const anchors = new Map<string, unknown>();
   const aliases = new Map<Alias, unknown>();

@@ -6,18 +6,18 @@ export function closest(word: string, known: readonly string[]): string | undefi
   // Up to a third of the letters; of two letters none, or every "n9" would be a slip of "n1".
   let fewest = word.length < 3 ? 1 : Math.max(1, Math.floor(word.length / 3)) + 1;
   for (const candidate of known) {
-    const changes = distance(word.toLowerCase(), candidate.toLowerCase());
+    const changes = editDistance(word.toLowerCase(), candidate.toLowerCase());
     // A plural means its word, not "worker1".
     if (changes < fewest || (changes === fewest && word === `${candidate}s`)) {
       best = candidate;
       fewest = changes;
     }
   }
-  return best ?? completed(word, known);
+  return best ?? completePrefix(word, known);
 }
 
 /** The only known word that begins with these letters. */
-function completed(word: string, known: readonly string[]): string | undefined {
+function completePrefix(word: string, known: readonly string[]): string | undefined {
   const longer = known.filter((candidate) => candidate.toLowerCase().startsWith(word.toLowerCase()));
   return word.length >= 3 && longer.length === 1 ? longer[0] : undefined;
 }
@@ -30,7 +30,7 @@ export function didYouMean(word: string, known: readonly string[]): string {
 }
 
 /** Letters inserted, left out, changed, or swapped with their neighbour, to make `a` into `b`. */
-function distance(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

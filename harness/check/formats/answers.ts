@@ -12,10 +12,10 @@ const words: ReadonlyMap<string, boolean> = new Map([
 ]);
 
 /** The answer that means no in a history, next to true and false: 0 (and 1 means yes), or null (and "OK" means yes), as in Redis. */
-export type No = 0 | null;
+export type NegativeAnswer = 0 | null;
 
 /** The answer to an operation that may be refused. A word that only repeats what was asked stays a word. */
-export function yesOrNo(answer: unknown, asked: unknown, no: No | undefined): unknown {
+export function normalizeYesOrNo(answer: unknown, asked: unknown, no: NegativeAnswer | undefined): unknown {
   if (answer === no) return false;
   if (answer === asked) return answer;
   if (typeof answer === "string") return words.get(answer.trim().toLowerCase()) ?? answer;

@@ -41,7 +41,7 @@ export class TextDecoding {
       text = decoder.decode(bytes, { stream });
     } catch {
       const before = new TextDecoder(decoder.encoding).decode(bytes).split("\ufffd", 1)[0]!;
-      const line = this.#line + lineEnds(before);
+      const line = this.#line + countLineEnds(before);
       const found = `bytes that are not ${decoder.encoding.toUpperCase()}, as in Latin-1 or Windows-1252`;
       throw new FormatError(
         line,
@@ -49,7 +49,7 @@ export class TextDecoding {
         `${found}; convert the file from its encoding first (iconv -f WINDOWS-1252 -t UTF-8 FILE)`,
       );
     }
-    this.#line += lineEnds(text);
+    this.#line += countLineEnds(text);
     return text;
   }
 }
@@ -63,7 +63,7 @@ function encodingOf(bytes: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined) ? "utf-16be" : "utf-8";
 }
 
-function lineEnds(text: string): number {
+function countLineEnds(text: string): number {
   let count = 0;
   for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) count++;
   return count;

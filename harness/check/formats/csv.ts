@@ -2,7 +2,7 @@
 
 import { parse } from "csv-parse/sync";
 import { type EventReader, FormatError, type Sink } from "./event.ts";
-import { type Fields, fieldsOf, recognised } from "./fields.ts";
+import { countKnownNames, type Fields, fieldsOf } from "./fields.ts";
 import { parseAnyJson } from "./json-text.ts";
 import { isEvent, type RecordOptions, Records, type Row } from "./records.ts";
 
@@ -16,7 +16,7 @@ export function headerOf(beginning: string): { readonly delimiter: string; reado
   let best: { readonly delimiter: string; readonly row: number; readonly count: number } | undefined;
   for (const delimiter of delimiters) {
     for (const [row, line] of lines.entries()) {
-      const count = recognised(line.split(delimiter).map((cell) => cell.replace(/^\s*"|"\s*$/g, "")));
+      const count = countKnownNames(line.split(delimiter).map((cell) => cell.replace(/^\s*"|"\s*$/g, "")));
       if (count >= 2 && count > (best?.count ?? 0)) best = { delimiter, row, count };
     }
   }

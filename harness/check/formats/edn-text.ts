@@ -155,7 +155,7 @@ class FormReader {
     if (first === COLON) return text.slice(start + 1, end);
     const signed = first === PLUS || first === MINUS ? text.charCodeAt(start + 1) : first;
     const token = text.slice(start, end);
-    if (signed >= ZERO && signed <= NINE) return numeral(token);
+    if (signed >= ZERO && signed <= NINE) return parseNumeral(token);
     if (token === "nil") return null;
     if (token === "true") return true;
     return token === "false" ? false : token;
@@ -205,7 +205,7 @@ function endsAtom(code: number): boolean {
   return code <= SPACE || code === COMMA || code === QUOTE || code === OPEN_LIST || code === CLOSE_LIST;
 }
 
-function numeral(token: string): number | string {
+function parseNumeral(token: string): number | string {
   const number = Number(token.endsWith("N") || token.endsWith("M") ? token.slice(0, -1) : token);
   return Number.isNaN(number) || (Number.isInteger(number) && !Number.isSafeInteger(number)) ? token : number;
 }

@@ -1,7 +1,7 @@
 /** Reads Jepsen's EDN histories: maps with :process, :type, :f, :value; bare, in one vector, or in the :history of a map. */
 
 import { EdnMap, readForm, toPlain } from "./edn-text.ts";
-import { clientProcess, type EventReader, eventType, FormatError, operationName, type Sink, shown } from "./event.ts";
+import { clientProcess, type EventReader, eventType, FormatError, formatValue, operationName, type Sink } from "./event.ts";
 import { eventFields } from "./fields.ts";
 import type { RecordOptions } from "./records.ts";
 import { nemesisEvent, Times } from "./times.ts";
@@ -29,11 +29,11 @@ export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): Ev
   const complete = (): void => {
     const form = readForm(text.slice(start, at + 1), startLine);
     start = -1;
-    if (!(form instanceof EdnMap)) throw new FormatError(startLine, EVENT, shown(form));
+    if (!(form instanceof EdnMap)) throw new FormatError(startLine, EVENT, formatValue(form));
     const history = form.get("history");
     for (const one of Array.isArray(history) ? history : [form]) {
-      if (!(one instanceof EdnMap)) throw new FormatError(startLine, `:history to hold ${EVENT}`, shown(one));
-      ednEvent(one, sink, times, onlyOperation);
+      if (!(one instanceof EdnMap)) throw new FormatError(startLine, `:history to hold ${EVENT}`, formatValue(one));
+      emitEdnEvent(one, sink, times, onlyOperation);
     }
   };
 
@@ -54,9 +54,9 @@ export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): Ev
       const tag = TAG.exec(text);
       if (tag !== null) return tag[0].length;
       if (CUT_TAG.test(text.slice(at, at + 100))) return 0;
-      throw new FormatError(line, EVENT, rest(text, at));
+      throw new FormatError(line, EVENT, excerptAt(text, at));
     } else if (code > SPACE && code !== COMMA) {
-      throw new FormatError(line, EVENT, rest(text, at));
+      throw new FormatError(line, EVENT, excerptAt(text, at));
     }
     return 1;
   };
@@ -102,14 +102,14 @@ export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): Ev
     },
     end() {
       if (start !== -1) throw new FormatError(startLine, "the map that begins here to end", "the end of the file");
-      if (text.trim() !== "" && inside !== "comment") throw new FormatError(line, EVENT, rest(text, 0));
+      if (text.trim() !== "" && inside !== "comment") throw new FormatError(line, EVENT, excerptAt(text, 0));
       if (base === 1) throw new FormatError(line, "a bracket that ends the list of events", "the end of the file");
     },
   };
 }
 
 /** Passes on the event that one map holds. @throws FormatError */
-export function ednEvent(map: EdnMap, sink: Sink, times: Times, onlyOperation?: string): void {
+export function emitEdnEvent(map: EdnMap, sink: Sink, times: Times, onlyOperation?: string): void {
   const { line } = map;
   const process = clientProcess(map.get("process"), line);
   const value = toPlain(map.get("value") ?? null);
@@ -136,7 +136,7 @@ export function ednEvent(map: EdnMap, sink: Sink, times: Times, onlyOperation?: 
   });
 }
 
-function rest(text: string, at: number): string {
+function excerptAt(text: string, at: number): string {
   return text.slice(at, at + 40).split("\n")[0]!;
 }
 

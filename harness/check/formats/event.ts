@@ -72,7 +72,7 @@ export class FormatError extends Error {
 }
 
 /** A value for a sentence, cut short. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (value === undefined) return "none";
   const text = asJson(value);
   return text.length <= 60 ? text : `${text.slice(0, 57)}...`;
@@ -99,7 +99,7 @@ export function eventType(value: unknown, line: number): EventType {
   const name = typeof value === "string" ? value.trim().replace(/^:/, "").toLowerCase() : value;
   const type = name === "invoke" ? name : outcomes.get(String(name));
   if (type !== undefined) return type;
-  throw new FormatError(line, "the type to be invoke, ok, fail or info", shown(value), "history-event");
+  throw new FormatError(line, "the type to be invoke, ok, fail or info", formatValue(value), "history-event");
 }
 
 /** The process of a client, or `undefined` for the nemesis, whose events are no operations. @throws FormatError */
@@ -111,12 +111,12 @@ export function clientProcess(value: unknown, line: number): number | string | u
     const number = Number(name);
     return Number.isSafeInteger(number) && String(number) === name ? number : name;
   }
-  throw new FormatError(line, 'the process to be a whole number, a name, or "nemesis"', shown(value), "history-event");
+  throw new FormatError(line, 'the process to be a whole number, a name, or "nemesis"', formatValue(value), "history-event");
 }
 
 /** The name of an operation; `only` where there is none, as the one operation that the model has. @throws FormatError */
 export function operationName(value: unknown, line: number, only = ""): string {
   const name = typeof value === "string" ? value.trim() : value === undefined || value === null ? only : "";
   if (name !== "") return name.startsWith(":") ? name.slice(1) : name;
-  throw new FormatError(line, 'f, the name of the operation, such as "read"', shown(value), "history-event");
+  throw new FormatError(line, 'f, the name of the operation, such as "read"', formatValue(value), "history-event");
 }

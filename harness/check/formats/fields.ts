@@ -103,7 +103,7 @@ export interface Fields {
 const byRole = new Map(Object.entries(names) as [Role, readonly (string | readonly string[])[]][]);
 
 /** What is known of a record before its names are looked at. */
-export interface Given {
+export interface FieldContext {
   /** What the user says of some roles. */
   readonly columns?: ChosenFields;
   /** True when it is an event, so that it has one time; undefined when only its names can tell. */
@@ -118,13 +118,13 @@ export interface Given {
 export function fieldsOf(
   all: readonly string[],
   line: number,
-  { columns = {}, isEvent, isComplete = true, isOwnModel = false }: Given = {},
+  { columns = {}, isEvent, isComplete = true, isOwnModel = false }: FieldContext = {},
 ): Fields {
   const plain = new Map(all.map((name) => [name, plainName(name)]));
   const chosen: Partial<Record<Role, string>> = {};
   for (const [role, name] of Object.entries(columns) as [Role, string][]) {
     if (!all.includes(name))
-      throw new FormatError(line, `a field called "${name}", which --columns names as ${role}`, listed(all));
+      throw new FormatError(line, `a field called "${name}", which --columns names as ${role}`, formatNameList(all));
     chosen[role] = name;
   }
   const taken = new Set(Object.values(chosen));
@@ -138,7 +138,7 @@ export function fieldsOf(
         throw new FormatError(
           line,
           `one field with ${meanings[role]}`,
-          `${which}; say which one it is: --columns ${role}=${quoted(found[0]!)}`,
+          `${which}; say which one it is: --columns ${role}=${quoteName(found[0]!)}`,
         );
       }
       if (found.length === 1) {
@@ -156,7 +156,7 @@ export function fieldsOf(
     throw new FormatError(
       line,
       "a header that names the columns, such as client,op,value,call,return",
-      `the values ${listed(all)}`,
+      `the values ${formatNameList(all)}`,
     );
   for (const role of needed) {
     if (chosen[role] !== undefined) continue;
@@ -164,12 +164,13 @@ export function fieldsOf(
     throw new FormatError(
       line,
       `a field with ${meanings[role]}`,
-      `only ${listed(all)}; say which one it is: --columns ${role}=NAME${hint}`,
+      `only ${formatNameList(all)}; say which one it is: --columns ${role}=NAME${hint}`,
     );
   }
-  if (areOperations && isComplete && chosen.return === undefined && chosen.duration === undefined) throw withoutReturn(all, line);
+  if (areOperations && isComplete && chosen.return === undefined && chosen.duration === undefined)
+    throw missingReturnError(all, line);
   const unused = all.filter((name) => !taken.has(name) && !known.has(plain.get(name)!) && !eventFields.has(name));
-  refuseSlips(unused, chosen, line, areOperations);
+  rejectTypos(unused, chosen, line, areOperations);
   return {
     chosen,
     unitNs: {
@@ -184,7 +185,7 @@ export function fieldsOf(
 }
 
 /** Refuses a field whose name is almost that of a missing one: ignoring it would silently change the verdict. */
-function refuseSlips(unused: readonly string[], chosen: ChosenFields, line: number, areOperations: boolean): void {
+function rejectTypos(unused: readonly string[], chosen: ChosenFields, line: number, areOperations: boolean): void {
   const missing = (["key", "value", "time", "index"] as const).filter((role) => chosen[role] === undefined);
   const others = (["process", "key", "value", "output", "return", "duration"] as const).filter(
     (role) => chosen[role] === undefined,
@@ -192,14 +193,14 @@ function refuseSlips(unused: readonly string[], chosen: ChosenFields, line: numb
   // Short words are near to too many others.
   const words = areOperations ? others.flatMap((role) => byRole.get(role)!.flat()).filter((word) => word.length > 4) : [];
   for (const name of unused) {
-    const meant = closest(name, missing) ?? words.find((word) => isOneSlip(plainName(name), word));
+    const meant = closest(name, missing) ?? words.find((word) => isOneTypoApart(plainName(name), word));
     if (meant !== undefined)
       throw new FormatError(line, `a field called "${meant}", or a clearly different name`, `"${name}"; rename it`);
   }
 }
 
 /** True when one letter too many, too few or wrong, or two that changed places, make one word of the other. */
-function isOneSlip(word: string, other: string): boolean {
+function isOneTypoApart(word: string, other: string): boolean {
   let [start, end] = [0, 0];
   while (start < word.length && word[start] === other[start]) start++;
   while (end < word.length - start && end < other.length - start && word.at(-1 - end) === other.at(-1 - end)) end++;
@@ -212,16 +213,16 @@ function isOneSlip(word: string, other: string): boolean {
 }
 
 /** The error for operations of which none has a time of its return. */
-export function withoutReturn(all: readonly string[], line: number): FormatError {
+export function missingReturnError(all: readonly string[], line: number): FormatError {
   return new FormatError(
     line,
     `a field with ${meanings.return}`,
-    `only ${listed(all)}; say which one it is: --columns return=NAME`,
+    `only ${formatNameList(all)}; say which one it is: --columns return=NAME`,
   );
 }
 
 /** How many names of a header are known: this distinguishes a header from a title above it. */
-export function recognised(all: readonly string[]): number {
+export function countKnownNames(all: readonly string[]): number {
   const words = new Set([...byRole.values()].flat(2));
   return all.filter((name) => words.has(plainName(name))).length;
 }
@@ -243,7 +244,7 @@ function wordsOf(name: string): string[] {
   return apart.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== "");
 }
 
-function listed(all: readonly string[]): string {
+function formatNameList(all: readonly string[]): string {
   const some = all
     .slice(0, 12)
     .map((name) => `"${name}"`)
@@ -251,6 +252,6 @@ function listed(all: readonly string[]): string {
   return all.length > 12 ? `${some}, ...` : some;
 }
 
-function quoted(name: string): string {
+function quoteName(name: string): string {
   return /^[\w.-]+$/.test(name) ? name : `'${name.replaceAll("'", "")}'`;
 }

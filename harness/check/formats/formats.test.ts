@@ -7,16 +7,21 @@ import { models } from "../models/registry.ts";
 import { atoms } from "../testing/atoms.ts";
 import { type Input, simulated } from "../testing/simulated.ts";
 import { EdnMap, readForm } from "./edn-text.ts";
-import { detectFormat, type FormatName, HistoryReader, initialState, type Recorded } from "./index.ts";
+import { detectFormat, type FileOperation, type FormatName, HistoryReader, initialState } from "./index.ts";
 
-function read(text: string, model: string, format: FormatName | "auto" = "auto", piece = text.length + 1): readonly Recorded[] {
+function read(
+  text: string,
+  model: string,
+  format: FormatName | "auto" = "auto",
+  piece = text.length + 1,
+): readonly FileOperation[] {
   const reader = new HistoryReader({ format, model });
   for (let at = 0; at < text.length; at += piece) reader.feed(text.slice(at, at + piece));
   return reader.end().operations;
 }
 
 /** "p0 write 1 [0, 3]", with "..." for what stays open. */
-function drawn(operations: readonly Recorded[]): readonly string[] {
+function formatOperations(operations: readonly FileOperation[]): readonly string[] {
   return operations.map(({ process, input, output, outcome, invoked, returned }) => {
     const { f, ...rest } = input as Input;
     const words = [f, ...Object.entries(rest).map(([name, value]) => `${name}=${JSON.stringify(value)}`)].join(" ");
@@ -39,7 +44,7 @@ const jsonl = `
 
 describe("JSONL", () => {
   it("pairs invocations with returns, leaves out the nemesis and what failed, keeps open what nobody knows", () => {
-    expect(drawn(read(jsonl, "cas-register"))).toEqual([
+    expect(formatOperations(read(jsonl, "cas-register"))).toEqual([
       'p0 write key="x" value=1 [0, 2] -> null',
       'p1 read key="x" [1, 3] -> 1',
       'p1 write key="y" value=3 [5, ...]',
@@ -50,7 +55,7 @@ describe("JSONL", () => {
 
   it("takes a null that was read for the missing first value", () => {
     const text = '{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","value":null}';
-    expect(drawn(read(text, "register"))).toEqual(["p0 read [0, 1] -> null"]);
+    expect(formatOperations(read(text, "register"))).toEqual(["p0 read [0, 1] -> null"]);
   });
 });
 
@@ -91,7 +96,7 @@ describe("values by model", () => {
     ],
     ["", "transfer", { from: "a" }, "done", 'transfer value={"from":"a"} [0, 1] -> "done"'],
   ])("%s: %s %j answered %j", (model, f, asked, answered, expected) => {
-    expect(drawn(read(pair(f, asked, answered), model))).toEqual([`p3 ${expected}`]);
+    expect(formatOperations(read(pair(f, asked, answered), model))).toEqual([`p3 ${expected}`]);
   });
 });
 
@@ -109,13 +114,13 @@ describe("EDN", () => {
   const expected = ["p4 write value=2 [0, 1] -> null", 'p1 cas from=2 to="9007199254740993" [4, ...]'];
 
   it("reads maps in a vector; a read of nil says nothing, as in Knossos", () => {
-    expect(drawn(read(edn, "cas-register"))).toEqual(expected);
+    expect(formatOperations(read(edn, "cas-register"))).toEqual(expected);
   });
 
   it("reads bare maps, maps in a list, and the :history of a map", () => {
     const inside = edn.slice(edn.indexOf("[{") + 1, edn.lastIndexOf("]"));
     for (const text of [inside, `(${inside})`, `{:valid? true, :history [${inside}]}`])
-      expect(drawn(read(text, "cas-register"))).toEqual(expected);
+      expect(formatOperations(read(text, "cas-register"))).toEqual(expected);
   });
 
   it("takes [key value] for the value of an object of its own when the values of the first operation say so", () => {
@@ -126,7 +131,7 @@ describe("EDN", () => {
       {:process 1, :type :ok, :f :cas, :value ["y" [1 2]]}
       {:process 1, :type :invoke, :f :read, :value [7 nil]}
       {:process 1, :type :ok, :f :read, :value [7 2]}`;
-    expect(drawn(read(text, "cas-register"))).toEqual([
+    expect(formatOperations(read(text, "cas-register"))).toEqual([
       'p0 write key="x" value=1 [0, 1] -> null',
       'p1 cas key="y" from=1 to=2 [2, 3] -> true',
       'p1 read key="7" [4, 5] -> 2',
@@ -154,7 +159,7 @@ INFO  jepsen.util - 1	:fail	:read	:timed-out
 
 describe("etcd's log", () => {
   it("takes a failed cas for an answer, nil for the first value, and what timed out for open", () => {
-    expect(drawn(read(etcd, "cas-register"))).toEqual([
+    expect(formatOperations(read(etcd, "cas-register"))).toEqual([
       "p0 cas from=1 to=2 [0, 2] -> false",
       "p1 read [1, 3] -> null",
       "p0 write value=4 [4, ...]",
@@ -170,7 +175,10 @@ const kv = `{:process 0, :type :invoke, :f :put, :key "0", :value "x 0 y"}
 
 describe("the key-value log", () => {
   it("reads puts and gets of strings by key", () => {
-    expect(drawn(read(kv, "kv"))).toEqual(['p0 put key="0" value="x 0 y" [0, 2] -> null', 'p1 get key="0" [1, 3] -> ""']);
+    expect(formatOperations(read(kv, "kv"))).toEqual([
+      'p0 put key="0" value="x 0 y" [0, 2] -> null',
+      'p1 get key="0" [1, 3] -> ""',
+    ]);
   });
 });
 

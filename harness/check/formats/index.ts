@@ -3,15 +3,15 @@
 import { csvReader } from "./csv.ts";
 import { detectFormat, type FormatName, formatNames } from "./detect.ts";
 import { ednReader } from "./edn.ts";
-import { type EventReader, FormatError, type HistoryEvent, type NemesisEvent, type Sink, shown } from "./event.ts";
+import { type EventReader, FormatError, formatValue, type HistoryEvent, type NemesisEvent, type Sink } from "./event.ts";
 import type { ChosenFields } from "./fields.ts";
 import { jepsenTextReader } from "./jepsen-text.ts";
 import { jsonLinesReader, jsonReader } from "./json.ts";
 import { kvLogReader } from "./kv-log.ts";
 import { refuseUnknownOperations } from "./operation-names.ts";
-import { type Calls, callsOf, type Whole, wholeCalls } from "./pairing.ts";
+import { type Calls, callsOf, type SingleLineOperations, singleLineCalls } from "./pairing.ts";
 import type { OrderedBy } from "./real-time.ts";
-import { operationsOf, type Recorded, type Recording } from "./recording.ts";
+import { type FileOperation, operationsOf, type Recording } from "./recording.ts";
 import type { RecordOptions } from "./records.ts";
 import { shapes } from "./shape.ts";
 
@@ -20,7 +20,7 @@ export { FormatError } from "./event.ts";
 export { type ChosenFields, type Role, roles } from "./fields.ts";
 export { initialState } from "./initial.ts";
 export type { OrderedBy } from "./real-time.ts";
-export type { Recorded } from "./recording.ts";
+export type { FileOperation } from "./recording.ts";
 
 /** An event of the nemesis, and how many events of clients come before it. */
 export interface RecordedFault extends NemesisEvent {
@@ -40,7 +40,7 @@ export interface RecordedHistory extends Recording {
    * The operations with each overlapping all others that its times touch: only where clocks were so coarse that `operations`, which is one
    * possible order of the events, may be too strict.
    */
-  readonly loose?: readonly Recorded[];
+  readonly loose?: readonly FileOperation[];
 }
 
 /** How a history is to be read. */
@@ -83,7 +83,7 @@ export class HistoryReader implements Sink {
   #format: FormatName | undefined;
   #reader: EventReader | undefined;
   readonly #events: HistoryEvent[] = [];
-  readonly #whole: Whole[] = [];
+  readonly #whole: SingleLineOperations[] = [];
   readonly #faults: RecordedFault[] = [];
   readonly #unusedFields = new Map<string, number>();
   #timeIsNs = true;
@@ -120,7 +120,7 @@ export class HistoryReader implements Sink {
         shape,
       );
     }
-    const found = this.#whole.length > 0 ? wholeCalls(this.#whole, wanted) : callsOf(this.#events, wanted);
+    const found = this.#whole.length > 0 ? singleLineCalls(this.#whole, wanted) : callsOf(this.#events, wanted);
     const format = this.#format!;
     const recording = operationsOf(
       found.calls,
@@ -139,7 +139,7 @@ export class HistoryReader implements Sink {
       order: found.order,
       unusedFields: this.#unusedFields,
       unreadLines: this.#unreadLines,
-      ...(found.calls.some(({ loose }) => loose !== undefined) && { loose: loosened(recording.operations, found) }),
+      ...(found.calls.some(({ loose }) => loose !== undefined) && { loose: loosenPositions(recording.operations, found) }),
     };
   }
 
@@ -195,7 +195,11 @@ export class HistoryReader implements Sink {
       const line = text.trimStart().split("\n")[0]!;
       const wanted = `a history in one of the formats ${formatNames.join(", ")} (--format says which)`;
       const isTable = /^[\w .-]+(?:[,;\t|][\w .-]+)+$/.test(line);
-      throw new FormatError(1, wanted, `${shown(line)}${isTable ? "; if this is the header of a table, add --format csv" : ""}`);
+      throw new FormatError(
+        1,
+        wanted,
+        `${formatValue(line)}${isTable ? "; if this is the header of a table, add --format csv" : ""}`,
+      );
     }
     this.#beginning = "";
     this.#begin(format).feed(text);
@@ -233,7 +237,7 @@ function faultsInOrder(faults: readonly RecordedFault[], { events }: Calls): rea
 }
 
 /** The same operations at their loose positions. Those of a process may touch there, so each counts as a process of its own. */
-function loosened(operations: readonly Recorded[], { calls }: Calls): readonly Recorded[] {
+function loosenPositions(operations: readonly FileOperation[], { calls }: Calls): readonly FileOperation[] {
   const positions = new Map(calls.map(({ invoked, loose }) => [invoked, loose!]));
   const loose = operations.map((operation, process) => {
     const [invoked, returned] = positions.get(operation.invoked)!;

@@ -77,14 +77,14 @@ const initials: ReadonlyMap<string, Initial> = new Map<string, Initial>([
 /** The state, or what was expected: the sentence of an error. For a model of the user's own, the value as it is. */
 export function initialState(model: string, text: string): { readonly state: unknown } | { readonly expected: string } {
   const initial = initials.get(model);
-  const value = parsed(text);
+  const value = parseValue(text);
   if (initial === undefined) return { state: value };
   const state = initial.state(value);
   return state === undefined ? { expected: initial.takes } : { state };
 }
 
 /** As JSON, as EDN, or else as the string that it is. */
-function parsed(text: string): unknown {
+function parseValue(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -1,6 +1,6 @@
 /** Parses JSON text without losing large whole numbers, and finds the objects in a text that holds many. */
 
-import { FormatError, shown } from "./event.ts";
+import { FormatError, formatValue } from "./event.ts";
 import type { Row } from "./records.ts";
 
 const LONG = /\d{16}/;
@@ -37,7 +37,11 @@ export function parseRow(text: string, line: number): Row {
   if (value === undefined)
     throw new FormatError(line, 'a JSON object such as {"process":0,"type":"invoke","f":"read","value":null}', excerpt(text));
   if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Row;
-  throw new FormatError(line, 'one JSON object a line ({"process":0,"type":"invoke","f":"read","value":null})', shown(value));
+  throw new FormatError(
+    line,
+    'one JSON object a line ({"process":0,"type":"invoke","f":"read","value":null})',
+    formatValue(value),
+  );
 }
 
 /** What a text holds, strictly read if it can be; undefined when it is no JSON at all. */
@@ -62,14 +66,14 @@ const STRUCTURE = /["{}[\]\n]/g;
 const STRING_END = /["\\\n]/g;
 
 /** An object in a longer text, with the line that it begins in. */
-export interface Found {
+export interface ObjectMatch {
   readonly text: string;
   readonly line: number;
 }
 
 /** Finds the outermost objects of a text that comes in pieces: one after the other, in an array, printed in one line or in many. */
 export class Objects {
-  readonly #take: (found: Found) => void;
+  readonly #take: (found: ObjectMatch) => void;
   #text = "";
   #at = 0;
   #line: number;
@@ -80,7 +84,7 @@ export class Objects {
   #startLine = 0;
   #inString = false;
 
-  constructor(take: (found: Found) => void, line = 1) {
+  constructor(take: (found: ObjectMatch) => void, line = 1) {
     this.#take = take;
     this.#line = line;
   }

@@ -1,7 +1,7 @@
 /** Reads JSON histories: one object a line, or objects in an array, printed in one line or in many. */
 
 import type { EventReader, Sink } from "./event.ts";
-import { type Found, Objects, parseRow } from "./json-text.ts";
+import { type ObjectMatch, Objects, parseRow } from "./json-text.ts";
 import { lineReader } from "./lines.ts";
 import { type RecordOptions, Records } from "./records.ts";
 
@@ -32,7 +32,7 @@ export function jsonLinesReader(sink: Sink, options?: RecordOptions): EventReade
 /** Objects one after the other or in an array, or the list in an object that holds one as `history`, `events` or `operations`. */
 export function jsonReader(sink: Sink, options?: RecordOptions): EventReader {
   const records = new Records(sink, options);
-  const take = ({ text, line }: Found): void => {
+  const take = ({ text, line }: ObjectMatch): void => {
     const list = listIn(text);
     if (list !== undefined) {
       const start = list.index + list[0].length;

@@ -1,6 +1,6 @@
 /** Reads the logs of Porcupine's key-value tests: one EDN map a line, with a :key. */
 
-import { ednEvent } from "./edn.ts";
+import { emitEdnEvent } from "./edn.ts";
 import { EdnMap, readForm } from "./edn-text.ts";
 import { type EventReader, FormatError, type Sink } from "./event.ts";
 import { lineReader } from "./lines.ts";
@@ -17,6 +17,6 @@ export function kvLogReader(sink: Sink): EventReader {
     if (form.get("process") !== "nemesis" && typeof form.get("key") !== "string") {
       throw new FormatError(line, EVENT, "no :key that is a string");
     }
-    ednEvent(form, sink, times);
+    emitEdnEvent(form, sink, times);
   });
 }

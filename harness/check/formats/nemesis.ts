@@ -29,7 +29,7 @@ interface Action {
 
 /** In the order of their beginnings. Events without a meaning of their own are faults of a moment. */
 export function faultIntervals(faults: readonly RecordedFault[]): readonly FaultInterval[] {
-  const actions = isDoubled(faults) ? doubled(faults) : faults.map((fault) => ({ first: fault, last: fault }));
+  const actions = isDoubled(faults) ? pairDoubledEvents(faults) : faults.map((fault) => ({ first: fault, last: fault }));
   // In jepsen.nemesis.combined, `start` starts the processes that `kill` has killed.
   const startEndsKill = faults.some(({ f }) => f === "kill") && !faults.some(({ f }) => f === "stop");
   const open: Action[] = [];
@@ -38,7 +38,7 @@ export function faultIntervals(faults: readonly RecordedFault[]): readonly Fault
     const closed = open.filter(which);
     for (const action of closed) {
       open.splice(open.indexOf(action), 1);
-      intervals.push({ from: action.first, to, value: whatItSays(action), lasts: true });
+      intervals.push({ from: action.first, to, value: actionValue(action), lasts: true });
     }
     return closed.length > 0;
   };
@@ -51,8 +51,8 @@ export function faultIntervals(faults: readonly RecordedFault[]): readonly Fault
     const ended = f === "start" && startEndsKill ? ["kill"] : endedBy(f);
     if (ended.length > 0) {
       const isKind = (other: Action): boolean => ended.includes(other.first.f);
-      const value = text(action.first.value);
-      const same = open.find((other) => isKind(other) && text(other.first.value) === value);
+      const value = formatValue(action.first.value);
+      const same = open.find((other) => isKind(other) && formatValue(other.first.value) === value);
       const latest = open.findLast(isKind);
       if (same !== undefined) close((other) => other === same, action.last);
       else if (value === "" || value === "all" || action.first !== action.last) close(isKind, action.last);
@@ -60,14 +60,16 @@ export function faultIntervals(faults: readonly RecordedFault[]): readonly Fault
       continue;
     }
     // Some nemeses write a second line when they are done.
-    const isRepeated = open.some(({ first }) => first.f === f && ["", text(action.first.value)].includes(text(first.value)));
+    const isRepeated = open.some(
+      ({ first }) => first.f === f && ["", formatValue(action.first.value)].includes(formatValue(first.value)),
+    );
     if (isRepeated && !isDoubled(faults)) continue;
     if (lasting.test(f) || action.first === action.last) open.push(action);
-    else intervals.push({ from: action.first, to: action.last, value: whatItSays(action), lasts: false });
+    else intervals.push({ from: action.first, to: action.last, value: actionValue(action), lasts: false });
   }
   for (const action of open) {
     const { f } = action.first;
-    intervals.push({ from: action.first, to: undefined, value: whatItSays(action), lasts: lasting.test(f) });
+    intervals.push({ from: action.first, to: undefined, value: actionValue(action), lasts: lasting.test(f) });
   }
   return intervals.sort((a, b) => a.from.after - b.from.after || (a.from.timeNs ?? 0) - (b.from.timeNs ?? 0));
 }
@@ -83,16 +85,16 @@ function isDoubled(faults: readonly RecordedFault[]): boolean {
   return faults.length >= 2 && faults.every(({ f }, i) => i % 2 === 0 || f === faults[i - 1]!.f);
 }
 
-function doubled(faults: readonly RecordedFault[]): readonly Action[] {
+function pairDoubledEvents(faults: readonly RecordedFault[]): readonly Action[] {
   const actions: Action[] = [];
   for (let i = 0; i < faults.length; i += 2) actions.push({ first: faults[i]!, last: faults[i + 1] ?? faults[i]! });
   return actions;
 }
 
-function whatItSays({ first, last }: Action): unknown {
+function actionValue({ first, last }: Action): unknown {
   return last.value ?? first.value;
 }
 
-function text(value: unknown): string {
+function formatValue(value: unknown): string {
   return value === null || value === undefined ? "" : typeof value === "string" ? value : JSON.stringify(value);
 }

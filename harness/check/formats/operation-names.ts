@@ -1,6 +1,6 @@
 /** Other names that systems and recorders have for the operations of our models. */
 
-import { FormatError, type HistoryEvent, shown } from "./event.ts";
+import { FormatError, formatValue, type HistoryEvent } from "./event.ts";
 import { type OperationShape, type Shape, shapes } from "./shape.ts";
 
 const registers = {
@@ -46,7 +46,7 @@ const others: Readonly<Record<string, Readonly<Record<string, readonly string[]>
 export function operationShape(model: string, shape: Shape, f: string): OperationShape | undefined {
   const exact = shape.get(f);
   if (exact !== undefined) return exact;
-  const name = dashed(f);
+  const name = toKebabCase(f);
   const found = shape.has(name) ? name : Object.entries(others[model] ?? {}).find(([, names]) => names.includes(name))?.[0];
   return found === undefined ? undefined : shape.get(found);
 }
@@ -57,7 +57,7 @@ export function knownOperation(model: string, shape: Shape, f: string, line: num
   if (found !== undefined) return found;
   const names = [...shape.keys()];
   const known = names.length === 1 ? names[0] : `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
-  throw new FormatError(line, `an operation of the model ${model} (${known})`, shown(f) + hint, "history-event");
+  throw new FormatError(line, `an operation of the model ${model} (${known})`, formatValue(f) + hint, "history-event");
 }
 
 /** Looks at all names before operations are paired, where a misspelt one would look like another operation. @throws FormatError */
@@ -65,13 +65,13 @@ export function refuseUnknownOperations(events: readonly HistoryEvent[], model: 
   const known = new Set<string>();
   for (const { f, line } of events) {
     if (known.has(f)) continue;
-    if (operationShape(model, shape, f) === undefined) knownOperation(model, shape, f, line, otherModel(events));
+    if (operationShape(model, shape, f) === undefined) knownOperation(model, shape, f, line, suggestModels(events));
     known.add(f);
   }
 }
 
 /** Names the models that have all operations of a history. */
-function otherModel(events: readonly HistoryEvent[]): string {
+function suggestModels(events: readonly HistoryEvent[]): string {
   const all = [...new Set(events.map(({ f }) => f))];
   const fitting = [...shapes].filter(([model, shape]) => all.every((f) => operationShape(model, shape, f) !== undefined));
   return fitting.length === 0
@@ -80,7 +80,7 @@ function otherModel(events: readonly HistoryEvent[]): string {
 }
 
 /** "compareAndSet", "COMPARE_AND_SET" and "compare and set" are "compare-and-set". */
-function dashed(f: string): string {
+function toKebabCase(f: string): string {
   const apart = f.replace(/([\p{Ll}\d])(\p{Lu})/gu, "$1-$2");
   return apart.toLowerCase().replace(/[\s_]+/g, "-");
 }

@@ -1,7 +1,7 @@
 /** Pairs each invocation with its completion, and refuses what no set of clients can have done. */
 
 import { FormatError, type HistoryEvent } from "./event.ts";
-import { type OrderedBy, type Placed, type RealTimeOrder, realTimeOrder } from "./real-time.ts";
+import { type OrderedBy, type ProcessEvent, type RealTimeOrder, realTimeOrder } from "./real-time.ts";
 
 /** An invocation with its completion, and where both stand in the real-time order. */
 export interface Call {
@@ -21,11 +21,11 @@ export interface Calls {
   readonly calls: readonly Call[];
   readonly order: Omit<RealTimeOrder, "events" | "loose">;
   /** The events of the clients, in order: what a fault's place among them is found by. */
-  readonly events: readonly Placed[];
+  readonly events: readonly ProcessEvent[];
 }
 
 /** Operations that the file writes in one line each. */
-export interface Whole {
+export interface SingleLineOperations {
   readonly invocation: HistoryEvent;
   readonly completion: HistoryEvent | undefined;
 }
@@ -66,7 +66,7 @@ export function callsOf(events: readonly HistoryEvent[], wanted?: OrderedBy): Ca
     const isOpen = open !== undefined && open.completion === undefined;
     const loose = order.loose?.[position];
     if (event.type === "invoke") {
-      if (isOpen) throw twoOpen(open.invocation, event);
+      if (isOpen) throw overlapError(open.invocation, event);
       if (open?.completion?.type === "info") open.isAbandoned = true;
       const call = {
         process,
@@ -80,8 +80,8 @@ export function callsOf(events: readonly HistoryEvent[], wanted?: OrderedBy): Ca
       calls.push(call);
       continue;
     }
-    if (!isOpen) throw neverInvoked(event);
-    if (event.f !== open.invocation.f) throw anotherReturned(open.invocation, event);
+    if (!isOpen) throw missingInvokeError(event);
+    if (event.f !== open.invocation.f) throw mismatchedReturnError(open.invocation, event);
     open.completion = event;
     open.returned = position;
     if (loose !== undefined) open.loose = [open.loose![0], loose];
@@ -91,12 +91,12 @@ export function callsOf(events: readonly HistoryEvent[], wanted?: OrderedBy): Ca
 }
 
 /** The same for operations of one line each. A client that does several things at once counts as several. */
-export function wholeCalls(operations: readonly Whole[], wanted?: OrderedBy): Calls {
+export function singleLineCalls(operations: readonly SingleLineOperations[], wanted?: OrderedBy): Calls {
   const processes = new Processes(operations.map(({ invocation }) => invocation));
-  const end = ({ completion }: Whole): number => completion?.at ?? Infinity;
+  const end = ({ completion }: SingleLineOperations): number => completion?.at ?? Infinity;
   const sorted = [...operations].sort((a, b) => a.invocation.at! - b.invocation.at! || end(a) - end(b) || 0);
   const lanes = new Map<number | string, { readonly process: number; until: number }[]>();
-  const placed: Placed[] = [];
+  const placed: ProcessEvent[] = [];
   const byEvent = new Map<HistoryEvent, number>();
   for (const operation of sorted) {
     const { invocation, completion } = operation;
@@ -124,35 +124,35 @@ export function wholeCalls(operations: readonly Whole[], wanted?: OrderedBy): Ca
   return { calls, order: { by: order.by, differs: false }, events: order.events };
 }
 
-function twoOpen(open: HistoryEvent, next: HistoryEvent): FormatError {
+function overlapError(open: HistoryEvent, next: HistoryEvent): FormatError {
   const { process } = next;
   return new FormatError(
     next.line,
     `the ${open.f} that process ${process} invoked in line ${open.line} to return first`,
-    `that it invokes ${article(next.f)}; give each thread a process of its own, and record info for a call without an answer`,
+    `that it invokes ${withArticle(next.f)}; give each thread a process of its own, and record info for a call without an answer`,
     "history-order",
   );
 }
 
-function neverInvoked({ line, process, type, f }: HistoryEvent): FormatError {
+function missingInvokeError({ line, process, type, f }: HistoryEvent): FormatError {
   return new FormatError(
     line,
-    `an open invoke of process ${process} before this ${type} of ${article(f)}`,
+    `an open invoke of process ${process} before this ${type} of ${withArticle(f)}`,
     "none; an event is missing or duplicated",
     "history-order",
   );
 }
 
-function anotherReturned(open: HistoryEvent, { line, process, type, f }: HistoryEvent): FormatError {
+function mismatchedReturnError(open: HistoryEvent, { line, process, type, f }: HistoryEvent): FormatError {
   return new FormatError(
     line,
     `the return of the ${open.f} that process ${process} invoked in line ${open.line}`,
-    `${type} of ${article(f)}`,
+    `${type} of ${withArticle(f)}`,
     "history-order",
   );
 }
 
 /** "a read", "an add" */
-export function article(f: string): string {
+export function withArticle(f: string): string {
   return `${/^[aeiou]/i.test(f) ? "an" : "a"} ${f}`;
 }

@@ -6,7 +6,7 @@ import { FormatError, type HistoryEvent } from "./event.ts";
 export type OrderedBy = "index" | "time" | "lines";
 
 /** An event with the process that it belongs to, as a number. */
-export interface Placed {
+export interface ProcessEvent {
   readonly event: HistoryEvent;
   readonly process: number;
   /** True for the two events of an operation that the file writes in one line: then the order of lines says nothing. */
@@ -22,7 +22,7 @@ export interface RealTimeOrder {
   /** How many events lack a time, where the others' times contradict the order of the lines, which counts. */
   readonly untimed?: number;
   /** All events, in order. */
-  readonly events: readonly Placed[];
+  readonly events: readonly ProcessEvent[];
   /**
    * For each event, how early it may have been at least and how late at most, when clocks were too coarse for one order to say it
    * all: several processes went on to their next operation at the very same time. Then an operation overlaps all others whose times touch.
@@ -37,10 +37,10 @@ export interface RealTimeOrder {
  * @param wanted what the user wants the order to be taken from
  * @throws FormatError when the times of a process contradict the order of its lines, or when events lack what is wanted
  */
-export function realTimeOrder(events: readonly Placed[], wanted?: OrderedBy): RealTimeOrder {
+export function realTimeOrder(events: readonly ProcessEvent[], wanted?: OrderedBy): RealTimeOrder {
   const byLines = { by: "lines", differs: false, events } as const;
   if (wanted === "lines") return byLines;
-  const byIndex = wanted === undefined || wanted === "index" ? orderedByIndex(events) : undefined;
+  const byIndex = wanted === undefined || wanted === "index" ? orderByIndex(events) : undefined;
   if (byIndex !== undefined) return byIndex;
   const without = events.find(({ event }) => (wanted === "index" ? event.index : event.at) === undefined);
   if (wanted === "index")
@@ -49,14 +49,14 @@ export function realTimeOrder(events: readonly Placed[], wanted?: OrderedBy): Re
       "an index for each event, as --order index requires",
       without === undefined ? "one index twice" : "none",
     );
-  if (without === undefined) return orderedByTime(events);
+  if (without === undefined) return orderByTime(events);
   if (wanted === "time") throw new FormatError(without.event.line, "a time for each event, as --order time requires", "none");
   const untimed = events.filter(({ event }) => event.at === undefined).length;
   return { ...byLines, ...(stepsBack(events) && { untimed }) };
 }
 
 /** True when an event has an earlier time than one before it. */
-function stepsBack(events: readonly Placed[]): boolean {
+function stepsBack(events: readonly ProcessEvent[]): boolean {
   let latest = Number.NEGATIVE_INFINITY;
   for (const { event } of events) {
     if (event.at === undefined) continue;
@@ -67,7 +67,7 @@ function stepsBack(events: readonly Placed[]): boolean {
 }
 
 /** Undefined unless each event has an index of its own. */
-function orderedByIndex(events: readonly Placed[]): RealTimeOrder | undefined {
+function orderByIndex(events: readonly ProcessEvent[]): RealTimeOrder | undefined {
   let last = -1;
   let ascends = true;
   for (const { event } of events) {
@@ -80,7 +80,7 @@ function orderedByIndex(events: readonly Placed[]): RealTimeOrder | undefined {
   return { by: "index", differs: !ascends, ...(stepsBack(sorted) && { timesDiffer: true }), events: sorted };
 }
 
-function orderedByTime(events: readonly Placed[]): RealTimeOrder {
+function orderByTime(events: readonly ProcessEvent[]): RealTimeOrder {
   let ascends = true;
   let isStrict = true;
   for (let i = 1; i < events.length; i++) {
@@ -92,7 +92,7 @@ function orderedByTime(events: readonly Placed[]): RealTimeOrder {
   if (isStrict) return { by, differs: false, events };
   const sorted = ascends ? events : [...events].sort((a, b) => a.event.at! - b.event.at!);
   if (!ascends && !events[0]!.together) refuseStepsBack(events);
-  const ordered: Placed[] = [];
+  const ordered: ProcessEvent[] = [];
   const loose: number[] = [];
   let isCoarse = false;
   for (let from = 0; from < sorted.length; ) {
@@ -100,7 +100,7 @@ function orderedByTime(events: readonly Placed[]): RealTimeOrder {
     let to = from + 1;
     while (to < sorted.length && sorted[to]!.event.at === at) to++;
     if (to === from + 1) ordered.push(sorted[from]!);
-    else if (arrange(sorted.slice(from, to), ordered)) isCoarse = true;
+    else if (arrangeTiedEvents(sorted.slice(from, to), ordered)) isCoarse = true;
     const invocations = ordered.slice(from, to).filter(({ event }) => event.type === "invoke").length;
     let nextInvocation = from;
     let nextReturn = from + invocations;
@@ -114,15 +114,15 @@ function orderedByTime(events: readonly Placed[]): RealTimeOrder {
  * Appends events of one time: invocations as early and returns as late as the order within each process lets them. True when
  * several processes returned and went on at that time, so that some operations do not overlap here although they may have.
  */
-function arrange(together: readonly Placed[], ordered: Placed[]): boolean {
-  const queues = new Map<number, Placed[]>();
+function arrangeTiedEvents(together: readonly ProcessEvent[], ordered: ProcessEvent[]): boolean {
+  const queues = new Map<number, ProcessEvent[]>();
   for (const placed of together) {
     const queue = queues.get(placed.process);
     if (queue === undefined) queues.set(placed.process, [placed]);
     else queue.push(placed);
   }
   const next = new Map<number, number>();
-  const takeInvocations = (process: number, queue: readonly Placed[]): void => {
+  const takeInvocations = (process: number, queue: readonly ProcessEvent[]): void => {
     let at = next.get(process) ?? 0;
     while (at < queue.length && queue[at]!.event.type === "invoke") ordered.push(queue[at++]!);
     next.set(process, at);
@@ -146,7 +146,7 @@ function arrange(together: readonly Placed[], ordered: Placed[]): boolean {
  * Lines may stand in any order when they have times. But where each process's lines make sense as they stand, a time that goes back means
  * that a clock was set back, and then the times say nothing.
  */
-function refuseStepsBack(events: readonly Placed[]): void {
+function refuseStepsBack(events: readonly ProcessEvent[]): void {
   const last = new Map<number, HistoryEvent>();
   let stepBack: readonly [HistoryEvent, HistoryEvent] | undefined;
   for (const { event, process } of events) {

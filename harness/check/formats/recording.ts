@@ -1,14 +1,14 @@
 /** Makes the operations that a model judges of recorded calls: what was asked, what was answered, and what that says. */
 
 import type { Operation } from "../history.ts";
-import { EqualObjects, isNullOrOk, type No, yesOrNo } from "./answers.ts";
-import { FormatError, type HistoryEvent, shown } from "./event.ts";
+import { EqualObjects, isNullOrOk, type NegativeAnswer, normalizeYesOrNo } from "./answers.ts";
+import { FormatError, formatValue, type HistoryEvent } from "./event.ts";
 import { knownOperation, operationShape } from "./operation-names.ts";
-import { article, type Call } from "./pairing.ts";
-import { DID_NOT_HAPPEN, type OperationShape, ownShape, type Shape } from "./shape.ts";
+import { type Call, withArticle } from "./pairing.ts";
+import { DID_NOT_HAPPEN, type OperationShape, type Shape, userModelShape } from "./shape.ts";
 
 /** An operation that knows where it was written down. */
-export interface Recorded extends Operation {
+export interface FileOperation extends Operation {
   /** The line of its invocation; 0 when it stands in no file. */
   readonly line: number;
   /** The line of its completion, when it has one. */
@@ -16,7 +16,7 @@ export interface Recorded extends Operation {
 }
 
 /** How the values of a history are to be understood. */
-export interface Meaning {
+export interface ValueSemantics {
   /** The name of the model: in a sentence. */
   readonly model: string;
   /** The operations that the model knows; `undefined` for a model of the user's own. */
@@ -32,25 +32,25 @@ export interface Meaning {
 /** Recorded operations, and how many of them no verdict can depend on. */
 export interface Recording {
   /** Those that a model judges, in order of invocation. */
-  readonly operations: readonly Recorded[];
+  readonly operations: readonly FileOperation[];
   /** Those that are recorded as not having happened. */
-  readonly failed: readonly Recorded[];
+  readonly failed: readonly FileOperation[];
   /** Those that answered false although the model never refuses them: they did not happen. */
-  readonly refused: readonly Recorded[];
+  readonly refused: readonly FileOperation[];
   /** Reads that answered nil where nil says nothing. */
   readonly nilReads: number;
   /** By operation, where the answers 0 or null were taken for no. */
-  readonly noAnswers: ReadonlyMap<string, No>;
+  readonly noAnswers: ReadonlyMap<string, NegativeAnswer>;
   /** Operations whose outcome is unknown although their process went on. */
   readonly abandoned: number;
   /** Operations whose answer says something about the object, so that it could be wrong. */
   readonly observations: number;
 }
 
-type Draft = { -readonly [Name in keyof Recorded]: Recorded[Name] };
+type Draft = { -readonly [Name in keyof FileOperation]: FileOperation[Name] };
 
 /** @throws FormatError */
-export function operationsOf(calls: readonly Call[], meaning: Meaning, timeIsNs: boolean): Recording {
+export function operationsOf(calls: readonly Call[], meaning: ValueSemantics, timeIsNs: boolean): Recording {
   return new Interpreter(calls, meaning, timeIsNs).recording();
 }
 
@@ -63,16 +63,16 @@ interface Content {
 /** Says what each call of one history means to its model. */
 class Interpreter {
   readonly #calls: readonly Call[];
-  readonly #meaning: Meaning;
+  readonly #meaning: ValueSemantics;
   readonly #timeIsNs: boolean;
   readonly #hasKeys: boolean;
   /** True when false is a value that some operation puts in, and not the answer "empty". */
   readonly #falseIsHeld: boolean;
-  readonly #noAnswers: ReadonlyMap<string, No>;
+  readonly #noAnswers: ReadonlyMap<string, NegativeAnswer>;
   readonly #objects = new EqualObjects();
   #nilReads = 0;
 
-  constructor(calls: readonly Call[], meaning: Meaning, timeIsNs: boolean) {
+  constructor(calls: readonly Call[], meaning: ValueSemantics, timeIsNs: boolean) {
     this.#calls = calls;
     this.#meaning = meaning;
     this.#timeIsNs = timeIsNs;
@@ -82,8 +82,8 @@ class Interpreter {
   }
 
   recording(): Recording {
-    const operations: Recorded[] = [];
-    const others = { failed: [] as Recorded[], refused: [] as Recorded[], nil: [] as Recorded[] };
+    const operations: FileOperation[] = [];
+    const others = { failed: [] as FileOperation[], refused: [] as FileOperation[], nil: [] as FileOperation[] };
     let abandoned = 0;
     let observations = 0;
     for (const call of this.#calls) {
@@ -115,9 +115,14 @@ class Interpreter {
     const given = later === null || typeof later === "boolean" ? value : later;
     const input = shape.input(given, name, process);
     if (input === undefined)
-      throw new FormatError(line, `the value of ${article(f)} to be ${shape.takes}`, found(given), "history-event");
+      throw new FormatError(
+        line,
+        `the value of ${withArticle(f)} to be ${shape.takes}`,
+        describeFoundValue(given),
+        "history-event",
+      );
     if (name === undefined && shape.needsKey === true)
-      throw new FormatError(line, `a key for ${article(f)}`, "none", "history-event");
+      throw new FormatError(line, `a key for ${withArticle(f)}`, "none", "history-event");
     const client = invocation.client ?? (typeof invocation.process === "string" ? invocation.process : undefined);
     // An operation with one time only is better shown without.
     const isTimed = this.#timeIsNs && at !== undefined && (completion === undefined || completion.at !== undefined);
@@ -157,13 +162,14 @@ class Interpreter {
     const shape = this.#shapeOf(completion);
     const { key, value: answer } = this.#contentOf(completion);
     if (this.#hasKeys && key !== undefined) refuseAnotherKey(operation, key, completion);
-    const value = shape.mayBeNo === true ? yesOrNo(answer, this.#contentOf(invocation).value, this.#noAnswers.get(f)) : answer;
+    const value =
+      shape.mayBeNo === true ? normalizeYesOrNo(answer, this.#contentOf(invocation).value, this.#noAnswers.get(f)) : answer;
     if (value === null && (operation.input as { readonly f?: string }).f === "read" && nilReads === "unknown") return "nil";
     const isEmpty = value === false && shape.falseIsEmpty === true && !this.#falseIsHeld;
     const output = shape.output(isEmpty ? null : value, operation.input);
     if (output === DID_NOT_HAPPEN) return "refused";
     if (output === undefined)
-      throw new FormatError(line, `the answer to ${article(f)} to be ${shape.answers}`, shown(answer), "history-event");
+      throw new FormatError(line, `the answer to ${withArticle(f)} to be ${shape.answers}`, formatValue(answer), "history-event");
     operation.outcome = "ok";
     operation.output = output;
     if (nilReads === "unknown" && shape.withoutNil !== undefined) {
@@ -177,16 +183,16 @@ class Interpreter {
 
   #shapeOf({ f, line }: HistoryEvent): OperationShape {
     const { shape, model } = this.#meaning;
-    return shape === undefined ? ownShape(f) : knownOperation(model, shape, f, line);
+    return shape === undefined ? userModelShape(f) : knownOperation(model, shape, f, line);
   }
 
   #contentOf(event: HistoryEvent): Content {
-    const { key, value } = this.#hasKeys ? untupled(event) : event;
+    const { key, value } = this.#hasKeys ? splitTuple(event) : event;
     return { key, value: this.#meaning.shape === undefined ? value : this.#objects.of(value) };
   }
 
   /** By operation: which answers mean no. Numbers do when all are 0 or 1, and do not just repeat what was asked. */
-  #findNoAnswers(): ReadonlyMap<string, No> {
+  #findNoAnswers(): ReadonlyMap<string, NegativeAnswer> {
     const answers = new Map<string, unknown[]>();
     const others = new Set<string>();
     for (const { invocation, completion } of this.#meaning.shape === undefined ? [] : this.#calls) {
@@ -198,7 +204,7 @@ class Interpreter {
       else known.push(value);
       if (typeof value === "number" && value !== this.#contentOf(invocation).value) others.add(f);
     }
-    const found = new Map<string, No>();
+    const found = new Map<string, NegativeAnswer>();
     for (const [f, all] of answers) {
       const shape = operationShape(this.#meaning.model, this.#meaning.shape!, f)!;
       const numbers = all.filter((answer) => typeof answer === "number");
@@ -222,12 +228,12 @@ function areTuples(calls: readonly Call[], model: string, shape: Shape): boolean
   return false;
 }
 
-function untupled({ line, value, f }: HistoryEvent): Content {
+function splitTuple({ line, value, f }: HistoryEvent): Content {
   if (Array.isArray(value) && value.length === 2 && typeof value[0] !== "object") return { key: value[0], value: value[1] };
   throw new FormatError(
     line,
-    `the value of ${article(f)} to be [key value], as at the beginning of the file`,
-    shown(value),
+    `the value of ${withArticle(f)} to be [key value], as at the beginning of the file`,
+    formatValue(value),
     "history-event",
   );
 }
@@ -236,10 +242,15 @@ function refuseAnotherKey(operation: Draft, key: unknown, { line }: HistoryEvent
   const asked = (operation.input as { readonly key?: string }).key;
   const name = typeof key === "string" ? key : JSON.stringify(key);
   if (asked !== name)
-    throw new FormatError(line, `the key ${shown(asked)}, as in line ${operation.line}`, shown(name), "history-event");
+    throw new FormatError(
+      line,
+      `the key ${formatValue(asked)}, as in line ${operation.line}`,
+      formatValue(name),
+      "history-event",
+    );
 }
 
-function found(value: unknown): string {
+function describeFoundValue(value: unknown): string {
   const inexact = typeof value === "number" && Number.isInteger(value) && !Number.isSafeInteger(value);
-  return inexact ? `${value}, which is too large to be exact; write it as a string` : shown(value);
+  return inexact ? `${value}, which is too large to be exact; write it as a string` : formatValue(value);
 }

@@ -1,8 +1,17 @@
 /** Makes events of records: the objects of a JSON file and the rows of a table, one event or one whole operation each. */
 
-import { milliseconds } from "../sentences.ts";
-import { clientProcess, type EventType, eventType, FormatError, operationName, outcomes, type Sink, shown } from "./event.ts";
-import { type ChosenFields, eventFields, type Fields, fieldsOf, withoutReturn } from "./fields.ts";
+import { formatMilliseconds } from "../sentences.ts";
+import {
+  clientProcess,
+  type EventType,
+  eventType,
+  FormatError,
+  formatValue,
+  operationName,
+  outcomes,
+  type Sink,
+} from "./event.ts";
+import { type ChosenFields, eventFields, type Fields, fieldsOf, missingReturnError } from "./fields.ts";
 import { nemesisEvent, Times } from "./times.ts";
 
 /** An object of a JSON file, or a row of a table by the names of its columns. */
@@ -44,7 +53,7 @@ export class Records {
 
   /** @param fields of a table, whose header says them once. @throws FormatError */
   take(record: Row, line: number, fields?: Fields): void {
-    if (fields === undefined && this.#columns === undefined && isOurs(record)) {
+    if (fields === undefined && this.#columns === undefined && isNativeRecord(record)) {
       this.#ourEvent(record, line);
       return;
     }
@@ -60,7 +69,7 @@ export class Records {
     const [missing] = this.#missing;
     if (missing !== undefined)
       throw new FormatError(0, `a field called "${missing}", which --columns names`, "none in the whole file");
-    if (this.#open !== undefined && !this.#hasReturns) throw withoutReturn(this.#open.names, this.#open.line);
+    if (this.#open !== undefined && !this.#hasReturns) throw missingReturnError(this.#open.names, this.#open.line);
   }
 
   #fieldsOf(record: Row, line: number): Fields {
@@ -71,7 +80,7 @@ export class Records {
     let fields = this.#fields.get(key);
     if (fields === undefined) {
       fields = fieldsOf(names, line, {
-        columns: present(this.#columns, names),
+        columns: presentFields(this.#columns, names),
         isEvent: this.#areEvents,
         isComplete: false,
         isOwnModel: this.#isOwnModel || this.#onlyOperation !== undefined,
@@ -127,7 +136,7 @@ export class Records {
       type,
       f: operationName(get(chosen.f), line, this.#onlyOperation),
       key: get(chosen.key) ?? undefined,
-      value: (type === "invoke" ? undefined : output) ?? argument(record, chosen),
+      value: (type === "invoke" ? undefined : output) ?? readArgument(record, chosen),
       at: at === undefined || this.#times.isNs ? at : at * unit,
       index: indexOf(get(chosen.index)),
       hasError: error !== undefined && error !== null,
@@ -145,13 +154,13 @@ export class Records {
     if (chosen.return === undefined && chosen.duration === undefined) this.#open ??= { names: Object.keys(record), line };
     else this.#hasReturns = true;
     const { called, returned } = this.#interval(record, line, fields);
-    const value = argument(record, chosen);
+    const value = readArgument(record, chosen);
     const output = get(chosen.output) ?? undefined;
     const status = get(chosen.type) ?? undefined;
     // A column "result" may hold the outcome, and not the answer.
     const saysOutcome = status === undefined && (output === "ok" || output === "fail" || output === "info");
     // What ended in an error, and says no more, may have happened.
-    const ended = status === undefined && isError(get(chosen.error)) ? "info" : outcome(status, line);
+    const ended = status === undefined && isError(get(chosen.error)) ? "info" : readOutcome(status, line);
     const type = returned === undefined ? undefined : saysOutcome ? output : ended;
     const f = chosen.f === undefined && this.#isOwnModel ? "" : operationName(get(chosen.f), line, this.#onlyOperation);
     const common = { line, process, f, key: get(chosen.key) ?? undefined };
@@ -191,7 +200,7 @@ export class Records {
       throw new FormatError(
         line,
         "an operation to return after its call",
-        `a return that is ${hasUnit ? milliseconds((called - returned) / 1000) : called - returned} earlier`,
+        `a return that is ${hasUnit ? formatMilliseconds((called - returned) / 1000) : called - returned} earlier`,
         "history-order",
       );
     if (!hasUnit) this.#sink.timesHaveNoUnit();
@@ -204,7 +213,7 @@ export class Records {
 }
 
 /** True for an event that has only fields that we know. */
-function isOurs(record: Row): boolean {
+function isNativeRecord(record: Row): boolean {
   if (!("process" in record && "type" in record)) return false;
   for (const name in record) if (!eventFields.has(name)) return false;
   return true;
@@ -216,7 +225,7 @@ export function isEvent(record: Row): boolean {
 }
 
 /** The value that an operation takes; that of a cas may stand in two fields. */
-function argument(record: Row, { value, from, to }: ChosenFields): unknown {
+function readArgument(record: Row, { value, from, to }: ChosenFields): unknown {
   const given = value === undefined ? undefined : record[value];
   if (given !== undefined && given !== null) return given;
   if (from === undefined || to === undefined) return null;
@@ -229,21 +238,21 @@ function lengthOf(value: unknown, line: number): number | undefined {
   if (value === undefined || value === null || value === "") return undefined;
   const length = Number(value);
   if (length >= 0 && length < Infinity) return length;
-  throw new FormatError(line, "how long the operation took, as a number", shown(value), "history-event");
+  throw new FormatError(line, "how long the operation took, as a number", formatValue(value), "history-event");
 }
 
 function isError(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false && value !== "";
 }
 
-function outcome(status: unknown, line: number): EventType {
+function readOutcome(status: unknown, line: number): EventType {
   if (status === undefined) return "ok";
   const found = outcomes.get(String(status).toLowerCase().replace(/^:/, ""));
   if (found !== undefined) return found;
   throw new FormatError(
     line,
     "the outcome to be ok, fail (it did not happen) or info (it may have happened)",
-    shown(status),
+    formatValue(status),
     "history-event",
   );
 }
@@ -253,6 +262,6 @@ function indexOf(value: unknown): number | undefined {
 }
 
 /** Those of the chosen fields that a record has. */
-function present(columns: ChosenFields | undefined, names: readonly string[]): ChosenFields {
+function presentFields(columns: ChosenFields | undefined, names: readonly string[]): ChosenFields {
   return Object.fromEntries(Object.entries(columns ?? {}).filter(([, name]) => names.includes(name)));
 }

@@ -42,13 +42,13 @@ function isScalar(value: unknown): value is Scalar {
 }
 
 /** True for what an object can hold as one value: no list, which may stand for several. */
-const isOne = (value: unknown): boolean => isScalar(value) || (typeof value === "object" && !Array.isArray(value));
-const one = (value: unknown): unknown => (isOne(value) ? value : undefined);
-const number = (value: unknown): unknown => (typeof value === "number" && isScalar(value) ? value : undefined);
-const boolean = (value: unknown): unknown => (typeof value === "boolean" ? value : undefined);
+const isSingleValue = (value: unknown): boolean => isScalar(value) || (typeof value === "object" && !Array.isArray(value));
+const readSingle = (value: unknown): unknown => (isSingleValue(value) ? value : undefined);
+const readNumber = (value: unknown): unknown => (typeof value === "number" && isScalar(value) ? value : undefined);
+const readBoolean = (value: unknown): unknown => (typeof value === "boolean" ? value : undefined);
 
-function many(value: unknown): unknown {
-  return Array.isArray(value) && value.every(isOne) ? value : undefined;
+function readList(value: unknown): unknown {
+  return Array.isArray(value) && value.every(isSingleValue) ? value : undefined;
 }
 
 function isNatural(value: unknown): value is number {
@@ -64,19 +64,19 @@ function yesOrNo(value: unknown, input: unknown): boolean | null {
 }
 
 /** For operations that are never refused: one that answers no did not happen. */
-const neverRefused = (value: unknown, input: unknown): unknown => (yesOrNo(value, input) === false ? DID_NOT_HAPPEN : null);
+const readUnrefusable = (value: unknown, input: unknown): unknown => (yesOrNo(value, input) === false ? DID_NOT_HAPPEN : null);
 
 /** An answer of false says that the operation was refused; what is right depends on the state. */
-const refusal = (value: unknown): unknown => (value === false ? false : null);
+const readRefusal = (value: unknown): unknown => (value === false ? false : null);
 
 /** The answer as `output` reads it, except that false says that it did not happen. */
-const unless =
+const unlessRefused =
   (output: OperationShape["output"]): OperationShape["output"] =>
   (value, input) =>
     value === false && typeof (input as { readonly value?: unknown }).value !== "boolean" ? DID_NOT_HAPPEN : output(value, input);
 
 /** An operation that takes nothing: what its invocation carries does not matter. */
-function asks(f: string, answers: string, output: OperationShape["output"]): OperationShape {
+function takesNothing(f: string, answers: string, output: OperationShape["output"]): OperationShape {
   const bare = { f };
   return { takes: "anything", input: (_value, key) => (key === undefined ? bare : { f, key }), answers, output };
 }
@@ -85,9 +85,9 @@ function asks(f: string, answers: string, output: OperationShape["output"]): Ope
 function takesValue(
   f: string,
   answers = "anything",
-  output: OperationShape["output"] = neverRefused,
+  output: OperationShape["output"] = readUnrefusable,
   takes = ONE,
-  taken: (value: unknown) => unknown = one,
+  taken: (value: unknown) => unknown = readSingle,
 ): OperationShape {
   return {
     takes,
@@ -104,7 +104,7 @@ function takesValue(
 }
 
 const takesNumber = (f: string, answers?: string, output?: OperationShape["output"]): OperationShape =>
-  takesValue(f, answers, output, "a number", number);
+  takesValue(f, answers, output, "a number", readNumber);
 
 /** [1, 2], or {"from": 1, "to": 2} */
 function pairOf(value: unknown): readonly unknown[] | undefined {
@@ -119,7 +119,7 @@ const cas: OperationShape = {
     const pair = pairOf(value);
     if (pair === undefined) return undefined;
     const [from, to] = pair;
-    if (!isOne(from) || !isOne(to)) return undefined;
+    if (!isSingleValue(from) || !isSingleValue(to)) return undefined;
     return key === undefined ? { f: "cas", from, to } : { f: "cas", key, from, to };
   },
   isEchoed: true,
@@ -139,8 +139,9 @@ const contains: OperationShape = {
   isEchoed: false,
   digitsMeanNo: () => true,
   answers: "[element, true or false]",
-  output: (value) => boolean(Array.isArray(value) && value.length === 2 ? value[1] : value),
-  amended: (input, value) => (Array.isArray(value) && isOne(value[0]) ? { ...(input as object), value: value[0] } : input),
+  output: (value) => readBoolean(Array.isArray(value) && value.length === 2 ? value[1] : value),
+  amended: (input, value) =>
+    Array.isArray(value) && isSingleValue(value[0]) ? { ...(input as object), value: value[0] } : input,
 };
 
 /** The offset may be known from the answer only. */
@@ -152,22 +153,25 @@ const logRead: OperationShape = {
     return key === undefined ? { f: "read", offset } : { f: "read", key, offset };
   },
   answers: "[offset, values]",
-  output: (value) => (Array.isArray(value) && value.length === 2 && isNatural(value[0]) ? many(value[1]) : undefined),
+  output: (value) => (Array.isArray(value) && value.length === 2 && isNatural(value[0]) ? readList(value[1]) : undefined),
   amended: (input, value) => ({ ...(input as object), offset: (value as readonly unknown[])[0] }),
 };
 
 /** A store of strings keeps a number as its digits. */
-const text = (value: unknown): unknown =>
+const readText = (value: unknown): unknown =>
   typeof value === "string" ? value : typeof value === "number" && isScalar(value) ? String(value) : undefined;
 /** The model holds "" where nothing was put. */
-const get: OperationShape = { ...asks("get", "a string, or null for none", (value) => text(value ?? "")), needsKey: true };
+const get: OperationShape = {
+  ...takesNothing("get", "a string, or null for none", (value) => readText(value ?? "")),
+  needsKey: true,
+};
 const store = (f: "put" | "append"): OperationShape => ({
-  ...takesValue(f, undefined, undefined, "a string", text),
+  ...takesValue(f, undefined, undefined, "a string", readText),
   needsKey: true,
 });
 
 /** The owner's token, or the process where none is written down. A number that is not the owner's is a fencing token. */
-function owned(f: "acquire" | "release"): OperationShape {
+function takesOwner(f: "acquire" | "release"): OperationShape {
   return {
     takes: "the owner's token (a string or a number), or null",
     input(value, key, process) {
@@ -180,7 +184,7 @@ function owned(f: "acquire" | "release"): OperationShape {
     // The answers to an acquire may be fencing tokens: these grow, and the first may be 0 or 1.
     digitsMeanNo: (answers) => f === "release" || (answers.includes(0) && answers.join() !== "0" && answers.join() !== "0,1"),
     output: (value, input) =>
-      typeof value === "number" && value !== (input as { readonly owner: unknown }).owner ? value : refusal(value),
+      typeof value === "number" && value !== (input as { readonly owner: unknown }).owner ? value : readRefusal(value),
   };
 }
 
@@ -194,7 +198,8 @@ function transaction(change: "write" | "append", isRead: (value: unknown) => boo
       if (!Array.isArray(step) || !isScalar(step[1])) return undefined;
       const name = names[String(step[0])];
       const value: unknown = step.length === 2 && name === "read" ? null : step[2];
-      if (name === undefined || value === undefined || !(name === "read" ? isRead(value) : isOne(value))) return undefined;
+      if (name === undefined || value === undefined || !(name === "read" ? isRead(value) : isSingleValue(value)))
+        return undefined;
       steps.push([name, step[1], value]);
     }
     return steps;
@@ -212,7 +217,7 @@ function transaction(change: "write" | "append", isRead: (value: unknown) => boo
 }
 
 const registerTransaction: OperationShape = {
-  ...transaction("write", isOne),
+  ...transaction("write", isSingleValue),
   withoutNil(output) {
     if (output === null) return { output, count: 0 };
     let count = 0;
@@ -232,20 +237,23 @@ const writeOnce: OperationShape = {
   digitsMeanNo: () => true,
 };
 
-const read = asks("read", ONE, one);
+const read = takesNothing("read", ONE, readSingle);
 const write = takesValue("write");
-const readAll = asks("read", "an array of values", many);
+const readAll = takesNothing("read", "an array of values", readList);
 const change = (f: "add" | "remove"): OperationShape => ({ ...takesValue(f, undefined, yesOrNo), digitsMeanNo: () => true });
 const [add, remove] = [change("add"), change("remove")];
 const insert = takesNumber("insert");
-const take = (f: string): OperationShape => ({ ...asks(f, `${ONE}; null when it was empty`, one), falseIsEmpty: true });
-const switches = (f: "acquire" | "release"): OperationShape => ({
-  ...asks(f, "anything", refusal),
+const take = (f: string): OperationShape => ({
+  ...takesNothing(f, `${ONE}; null when it was empty`, readSingle),
+  falseIsEmpty: true,
+});
+const mutexOperation = (f: "acquire" | "release"): OperationShape => ({
+  ...takesNothing(f, "anything", readRefusal),
   mayBeNo: true,
   digitsMeanNo: () => true,
 });
 const minimum: OperationShape = {
-  ...asks("delete-min", "a number, or null when it was empty", (value) => (value === null ? null : number(value))),
+  ...takesNothing("delete-min", "a number, or null when it was empty", (value) => (value === null ? null : readNumber(value))),
   falseIsEmpty: true,
 };
 /** An increment that says no amount is one of 1. */
@@ -255,7 +263,7 @@ const increment: OperationShape = {
   input: (given, key) => takesNumber("add").input(given ?? 1, key, 0),
   isEchoed: false,
 };
-const offset = (value: unknown): unknown => (value === null || isNatural(value) ? value : undefined);
+const readOffset = (value: unknown): unknown => (value === null || isNatural(value) ? value : undefined);
 
 function shape(operations: Readonly<Record<string, OperationShape>>): Shape {
   return new Map(Object.entries(operations));
@@ -270,24 +278,27 @@ export const shapes: ReadonlyMap<string, Shape> = new Map([
   ["write-once", shape({ read, write: writeOnce })],
   ["kv", shape({ get, put: store("put"), append: store("append") })],
   ["multi-register", shape({ txn: registerTransaction })],
-  ["list-append", shape({ txn: transaction("append", (value) => value === null || many(value) !== undefined) })],
+  ["list-append", shape({ txn: transaction("append", (value) => value === null || readList(value) !== undefined) })],
   ["fifo-queue", queue],
   ["unordered-queue", queue],
   ["stack", shape({ push: takesValue("push"), pop: take("pop") })],
   ["priority-queue", shape({ insert, "delete-min": minimum })],
   ["set", shape({ add, remove, contains, read: readAll })],
   ["g-set", shape({ add, read: readAll })],
-  ["counter", shape({ add: takesNumber("add"), increment, read: asks("read", "a number", number) })],
-  ["fetch-add", shape({ "fetch-add": takesNumber("fetch-add", "a number, the sum before it", unless(number)) })],
-  ["unique-ids", shape({ generate: asks("generate", ONE, unless(one)) })],
-  ["mutex", shape({ acquire: switches("acquire"), release: switches("release") })],
-  ["lock", shape({ acquire: owned("acquire"), release: owned("release") })],
-  ["log", shape({ append: takesValue("append", "its offset (a whole number), or null", unless(offset)), read: logRead })],
-  ["consensus", shape({ propose: takesValue("propose", ONE, unless(one)) })],
+  ["counter", shape({ add: takesNumber("add"), increment, read: takesNothing("read", "a number", readNumber) })],
+  ["fetch-add", shape({ "fetch-add": takesNumber("fetch-add", "a number, the sum before it", unlessRefused(readNumber)) })],
+  ["unique-ids", shape({ generate: takesNothing("generate", ONE, unlessRefused(readSingle)) })],
+  ["mutex", shape({ acquire: mutexOperation("acquire"), release: mutexOperation("release") })],
+  ["lock", shape({ acquire: takesOwner("acquire"), release: takesOwner("release") })],
+  [
+    "log",
+    shape({ append: takesValue("append", "its offset (a whole number), or null", unlessRefused(readOffset)), read: logRead }),
+  ],
+  ["consensus", shape({ propose: takesValue("propose", ONE, unlessRefused(readSingle)) })],
 ]);
 
 /** For a model that is the user's own: `{ f, value }`, and the key when the event has one; any answer as it stands. */
-export function ownShape(f: string): OperationShape {
+export function userModelShape(f: string): OperationShape {
   return {
     takes: "anything",
     input: (value, key) => (key === undefined ? { f, value } : { f, key, value }),

@@ -1,6 +1,6 @@
 /** Recorded times: numbers, numbers too large to be exact, and ISO 8601 dates. */
 
-import { FormatError, type NemesisEvent, shown } from "./event.ts";
+import { FormatError, formatValue, type NemesisEvent } from "./event.ts";
 
 /** Nanoseconds in one unit, by the suffix that a column's name may have ("start_ms"). */
 export const unitNs: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9 };
@@ -31,13 +31,13 @@ export class Times {
       throw new FormatError(
         line,
         "the time to be a number of nanoseconds, or a date such as 2026-01-31T12:00:00.000Z",
-        shown(value),
+        formatValue(value),
         "history-event",
       );
     if (number === undefined) this.isNs = true;
     else this.#areNumbers = true;
     if (this.isNs && this.#areNumbers)
-      throw new FormatError(line, "all times in one form: numbers, numbers with a unit, or dates", shown(value));
+      throw new FormatError(line, "all times in one form: numbers, numbers with a unit, or dates", formatValue(value));
     return time;
   }
 
@@ -94,12 +94,12 @@ function sinceEpochNs([, ...parts]: RegExpExecArray): bigint {
   const [fraction = "", zone = "Z"] = parts.slice(6) as [string | undefined, string | undefined];
   const [, sign, hours, minutes] = /^([+-])(\d\d):?(\d\d)$/.exec(zone) ?? [];
   const offset = sign === undefined ? 0 : (sign === "-" ? -1 : 1) * (60 * Number(hours) + Number(minutes));
-  const seconds = 86_400 * days(year, month, day) + 3600 * hour + 60 * (minute - offset) + second;
+  const seconds = 86_400 * daysSinceEpoch(year, month, day) + 3600 * hour + 60 * (minute - offset) + second;
   return BigInt(seconds) * 1_000_000_000n + BigInt(fraction.padEnd(9, "0"));
 }
 
 /** Days from 1970-01-01 to a date of the Gregorian calendar. */
-function days(year: number, month: number, day: number): number {
+function daysSinceEpoch(year: number, month: number, day: number): number {
   const y = month <= 2 ? year - 1 : year;
   const era = Math.floor(y / 400);
   const yearOfEra = y - 400 * era;

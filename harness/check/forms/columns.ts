@@ -7,7 +7,7 @@ import type { Columns, Form } from "./form.ts";
 export type Ranks = Pick<Columns, "inv" | "ret" | "end" | "events">;
 
 /** Ranks of all events, for operations in order of invocation. What crashed returns at `end`. */
-export function ranked(operations: readonly Operation[]): Ranks {
+export function rankEvents(operations: readonly Operation[]): Ranks {
   const size = operations.length;
   const inv = new Int32Array(size);
   const ret = new Int32Array(size);
@@ -128,7 +128,7 @@ export function prefix(columns: Columns, last: number, form: Form): Columns {
 }
 
 /** Only these operations, with values and ranks renumbered. */
-export function only(columns: Columns, some: readonly number[]): Columns {
+export function selectOperations(columns: Columns, some: readonly number[]): Columns {
   const size = some.length;
   const pick = <T extends Uint8Array | Int32Array | Float64Array>(to: T, from: T): T => {
     for (let n = 0; n < size; n++) to[n] = from[some[n]!]!;

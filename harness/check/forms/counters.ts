@@ -2,7 +2,7 @@
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
 import { Heap } from "./sweep.ts";
@@ -33,7 +33,7 @@ function readCounter(operations: readonly Operation[], model: Model): Columns | 
   }
   const a = new Int32Array(0);
   if (amount !== 0) for (let i = 0; i < size; i++) x[i]! /= amount;
-  return { size, kind, a, b: a, ids: 0, ...ranked(operations), x };
+  return { size, kind, a, b: a, ids: 0, ...rankEvents(operations), x };
 }
 
 /**
@@ -59,28 +59,28 @@ function decideCounter(columns: Columns): Finding {
       }
     } else if (ret[i] !== end && kind[i] === READ) {
       const shown = x![i]!;
-      if (!(shown >= 0 && Number.isInteger(shown))) return noSum(i);
-      if (shown < least[i]!) return tooLittle(i, columns);
+      if (!(shown >= 0 && Number.isInteger(shown))) return reportImpossibleSum(i);
+      if (shown < least[i]!) return reportSumTooLow(i, columns);
       while (sum < shown && open.size > 0) {
         done[open.pop()] = 1;
         sum++;
       }
-      if (sum < shown) return tooMuch(i);
+      if (sum < shown) return reportSumTooHigh(i);
     }
   }
   return VALID;
 }
 
-function noSum(one: number): Finding {
+function reportImpossibleSum(one: number): Finding {
   return invalid([one], (say) => `${say(one)}, but no combination of the additions gives that sum`, true);
 }
 
-function tooMuch(one: number): Finding {
+function reportSumTooHigh(one: number): Finding {
   return invalid([one], (say) => `${say(one)}, but the additions that had begun by then add up to less`, true);
 }
 
 /** A sum that had been passed: by what a read before it showed, and the additions that began after that read and completed. */
-function tooLittle(one: number, { size, kind, x, inv, ret, events }: Columns): Finding {
+function reportSumTooLow(one: number, { size, kind, x, inv, ret, events }: Columns): Finding {
   const shown = x![one]!;
   const now = inv[one]!;
   let after = 0;
@@ -188,7 +188,7 @@ function readFetchAdd(operations: readonly Operation[], model: Model): Columns |
   }
   const a = new Int32Array(0);
   for (let i = 0; i < size; i++) x[i]! /= amount;
-  return { size, kind, a, b: a, ids: 0, ...ranked(operations), x };
+  return { size, kind, a, b: a, ids: 0, ...rankEvents(operations), x };
 }
 
 /** Each answer is a place in the one order; places without an answer are for crashed ones, the earliest first. */
@@ -203,8 +203,8 @@ function decideFetchAdd(columns: Columns): Finding {
     const i = -1 - event;
     if (event >= 0 || ret[i] === end || kind[i] !== ANSWERED) continue;
     const place = x![i]!;
-    if (!(place >= 0 && Number.isInteger(place))) return noSum(i);
-    if (place >= begun) return tooFew(i);
+    if (!(place >= 0 && Number.isInteger(place))) return reportImpossibleSum(i);
+    if (place >= begun) return reportTooFewAdditions(i);
     const other = at[place]!;
     if (other !== -1) {
       return invalid(
@@ -231,7 +231,7 @@ function decideFetchAdd(columns: Columns): Finding {
       while (crashed < size && (kind[crashed] !== FETCH || ret[crashed] !== end)) crashed++;
       const hurry = soonest[place]!;
       if (crashed === size || inv[crashed]! > ret[hurry]!) {
-        return crowded(columns, hurry);
+        return reportLaterAdditions(columns, hurry);
       }
       one = crashed++;
     } else if (latest >= 0 && ret[one]! < inv[latest]!) {
@@ -247,12 +247,12 @@ function decideFetchAdd(columns: Columns): Finding {
   return VALID;
 }
 
-function tooFew(one: number): Finding {
+function reportTooFewAdditions(one: number): Finding {
   return invalid([one], (say) => `${say(one)}, but fewer additions than that had begun when it returned`, true);
 }
 
 /** Enough additions had begun when it returned, but some of them got a larger answer. */
-function crowded({ size, kind, x, inv, ret }: Columns, one: number): Finding {
+function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number): Finding {
   const others: number[] = [];
   let begun = 0;
   for (let i = 0; i < size && inv[i]! < ret[one]!; i++) {
@@ -320,7 +320,7 @@ function readIds(operations: readonly Operation[]): Columns | string {
     kind[i] = GIVEN;
     a[i] = numbers.of(output);
   }
-  return { size, kind, a, b: a, ids: numbers.count, ...ranked(operations) };
+  return { size, kind, a, b: a, ids: numbers.count, ...rankEvents(operations) };
 }
 
 function decideIds({ size, kind, a, ids, ret }: Columns): Finding {

@@ -1,7 +1,7 @@
 /** The closed forms of what is decided once: consensus, and a register that is written once. */
 
 import type { Operation } from "../history.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
 
@@ -20,7 +20,7 @@ function readConsensus(operations: readonly Operation[], model: { readonly init:
     if (output !== undefined) b[i] = numbers.of(output);
     else if (operations[i]!.outcome === "ok") return "an answer is not known";
   }
-  return { size, kind, a, b, ids: numbers.count, ...ranked(operations) };
+  return { size, kind, a, b, ids: numbers.count, ...rankEvents(operations) };
 }
 
 /** All answers are equal, and that value was proposed before any of them was given. */
@@ -48,7 +48,7 @@ function decideConsensus({ size, kind, a, b, inv, ret, end }: Columns): Finding 
 }
 
 /** `winner` first (none when it is -1), `before` it what it must not have happened for yet, then the rest of what returned. */
-function around(columns: Columns, winner: number, before: (i: number) => boolean): Int32Array {
+function orderAroundWinner(columns: Columns, winner: number, before: (i: number) => boolean): Int32Array {
   const { size, inv, ret, end } = columns;
   const schedule = new Schedule(columns);
   let latest = 0;
@@ -71,7 +71,7 @@ function orderConsensus(columns: Columns): Int32Array {
   const { size, a, b, ret, end } = columns;
   let decided = -1;
   for (let i = 0; i < size && decided < 0; i++) if (ret[i] !== end) decided = b[i]!;
-  return around(columns, a.indexOf(decided), () => false);
+  return orderAroundWinner(columns, a.indexOf(decided), () => false);
 }
 
 function replayConsensus({ a, b, ret, end }: Columns, order: Int32Array): boolean {
@@ -115,7 +115,7 @@ function readWriteOnce(operations: readonly Operation[], model: { readonly init:
       a[i] = numbers.of(output);
     }
   }
-  return { size, kind, a, b: a, ids: numbers.count, ...ranked(operations) };
+  return { size, kind, a, b: a, ids: numbers.count, ...rankEvents(operations) };
 }
 
 /** Reads of nothing, then the one write that counts, then all the others. */
@@ -180,7 +180,7 @@ function orderWriteOnce(columns: Columns): Int32Array {
     if (kind[i] !== UNSET && kind[i] !== 0 && ret[i] !== end) needed = true;
   }
   for (let i = 0; i < size && winner < 0 && needed; i++) if (kind[i] === WRITE && (written < 0 || a[i] === written)) winner = i;
-  return around(columns, winner, (i) => kind[i] === UNSET || kind[i] === 0);
+  return orderAroundWinner(columns, winner, (i) => kind[i] === UNSET || kind[i] === 0);
 }
 
 function replayWriteOnce({ kind, a }: Columns, order: Int32Array): boolean {

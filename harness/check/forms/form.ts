@@ -47,11 +47,11 @@ export type Finding =
     };
 
 /** What a search says of some of the operations. */
-export type Searched =
+export type SearchResult =
   | { readonly verdict: "valid"; readonly order: readonly number[] }
   | { readonly verdict: "invalid"; finding(): Invalid }
   | { readonly verdict: "unknown" };
-export type Searching = (some: readonly number[]) => Searched;
+export type SubsetSearch = (some: readonly number[]) => SearchResult;
 
 export type Invalid = Extract<Finding, { verdict: "invalid" }>;
 

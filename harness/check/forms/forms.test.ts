@@ -9,7 +9,7 @@ import type { Model } from "../model.ts";
 import { models } from "../models/registry.ts";
 import { atoms } from "../testing/atoms.ts";
 import { compared, comparedSearches, modes } from "../testing/comparing.ts";
-import { drawn } from "../testing/drawing.ts";
+import { drawHistory } from "../testing/drawing.ts";
 import { objection, upTo } from "../testing/explains.ts";
 import { chance, simulated } from "../testing/simulated.ts";
 import { subjects } from "../testing/subjects.ts";
@@ -53,7 +53,8 @@ function inputs(model: string, f: string, args: readonly unknown[]): object {
   return f === "read" ? { offset: args[0] } : { value: args[0] };
 }
 
-const judged = (model: string, drawing: string) => checkLinearizable(story(model, drawing), models[model]!, { engine: "closed" });
+const judgeStory = (model: string, drawing: string) =>
+  checkLinearizable(story(model, drawing), models[model]!, { engine: "closed" });
 
 const accepted: readonly (readonly [model: string, what: string, drawing: string])[] = [
   [
@@ -156,7 +157,7 @@ function partOf(history: readonly Operation<Input>[], part: string | undefined, 
 
 describe("a closed form accepts", () => {
   it.each(accepted)("%s: %s", (model, _, drawing) => {
-    const { verdict, reason } = judged(model, drawing);
+    const { verdict, reason } = judgeStory(model, drawing);
     expect(verdict, reason).toBe("valid");
     expect(bruteForce(story(model, drawing), models[model]!)).toBe(true);
   });
@@ -164,7 +165,7 @@ describe("a closed form accepts", () => {
 
 describe("a closed form refuses", () => {
   it.each(refused)("%s: %s", (model, _, drawing, size) => {
-    const { verdict, reason, core } = judged(model, drawing);
+    const { verdict, reason, core } = judgeStory(model, drawing);
     expect(verdict, reason).toBe("invalid");
     expect(bruteForce(story(model, drawing), models[model]!)).toBe(false);
     expect(core, reason).toHaveLength(size);
@@ -260,7 +261,7 @@ describe("what a form does not cover", () => {
 });
 
 it("an invalid verdict is a sentence about the operations that contradict each other", () => {
-  const { reason } = judged("fifo-queue", "|enqueue 1| |enqueue 2| |dequeue = 2| |dequeue = 1|");
+  const { reason } = judgeStory("fifo-queue", "|enqueue 1| |enqueue 2| |dequeue = 2| |dequeue = 1|");
   expect(reason).toBe(
     'process 0, "dequeue -> 2" at positions [2400, 3600], but process 0, "enqueue 1" at positions [0, 1000] had completed before' +
       ' process 0, "enqueue 2" at positions [1200, 2200] began, and its value had not been dequeued.',
@@ -287,7 +288,7 @@ describe.each(covered)("on random histories of a %s", (name) => {
     const crashes = name.startsWith("lock") ? 0 : 4;
     let invalid = 0;
     for (let seed = 0; seed < 20; seed++) {
-      const history = drawn(subjects[name]!, chance(seed), { operations: 24, processes: 3, crashes, lies: 2 });
+      const history = drawHistory(subjects[name]!, chance(seed), { operations: 24, processes: 3, crashes, lies: 2 });
       const found = checkLinearizable(history, model, { engine: "closed" });
       if (found.verdict !== "invalid") continue;
       invalid++;
@@ -310,7 +311,7 @@ describe.each(covered)("on random histories of a %s", (name) => {
   it("a valid history shows an order that the model and real time allow", () => {
     let shown = 0;
     for (let seed = 0; seed < 12; seed++) {
-      const history = drawn(subjects[name]!, chance(seed), { operations: 14, processes: 3, crashes: 4, lies: 0 });
+      const history = drawHistory(subjects[name]!, chance(seed), { operations: 14, processes: 3, crashes: 4, lies: 0 });
       const { verdict, reason, witness } = checkLinearizable(history, model);
       expect(verdict, reason).toBe("valid");
       const order = witness?.();

@@ -4,7 +4,7 @@ import { type Columns, type Finding, invalid, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
 
 /** Elements and reads in the one order that the reads force: what a read is the first to show stands before it. */
-export function chained({ size, kind, a, ids, inv, ret, end, from, list }: Columns, ADD: number, READ: number): Finding {
+export function checkReadChain({ size, kind, a, ids, inv, ret, end, from, list }: Columns, ADD: number, READ: number): Finding {
   // An element comes with any of its adds: not before the first is invoked, not after the first has returned.
   const source = new Int32Array(ids).fill(-1);
   const added = new Int32Array(ids).fill(-1);
@@ -31,7 +31,7 @@ export function chained({ size, kind, a, ids, inv, ret, end, from, list }: Colum
   const late = (one: number, cause: number): Finding =>
     invalid(
       kind[one] === ADD ? [one, cause, reader(cause)] : kind[cause] === ADD ? [one] : [one, cause],
-      (say) => tooLate(say(one), say(cause), kind[one] === READ, kind[cause] === READ),
+      (say) => describeLateCause(say(one), say(cause), kind[one] === READ, kind[cause] === READ),
       true,
     );
   for (const one of reads) {
@@ -52,7 +52,8 @@ export function chained({ size, kind, a, ids, inv, ret, end, from, list }: Colum
       }
       if (source[element] === -1) return invalid([one], (say) => `${say(one)} shows an element that nothing added`, true);
     }
-    if (previous >= 0 && known < sizeOf(previous)) return apart({ from: from!, list: list!, source }, previous, one, stamp);
+    if (previous >= 0 && known < sizeOf(previous))
+      return reportIncomparableReads({ from: from!, list: list!, source }, previous, one, stamp);
     for (let at = begin; at < stop; at++) {
       const element = list![at]!;
       if (shown[element] !== -1) continue;
@@ -83,14 +84,14 @@ export function chained({ size, kind, a, ids, inv, ret, end, from, list }: Colum
   return VALID;
 }
 
-function tooLate(one: string, cause: string, isRead: boolean, causeIsRead: boolean): string {
+function describeLateCause(one: string, cause: string, isRead: boolean, causeIsRead: boolean): string {
   if (isRead && !causeIsRead) return `${one} shows what ${cause} added, but had returned before that was invoked`;
   if (isRead) return `${one} shows more than ${cause}, but had returned before that was invoked`;
   return `${one} had completed before ${cause} began, which does not show it`;
 }
 
 /** Two reads of which neither holds the other. */
-function apart(
+function reportIncomparableReads(
   { from, list, source }: { readonly from: Int32Array; readonly list: Int32Array; readonly source: Int32Array },
   one: number,
   other: number,
@@ -113,8 +114,8 @@ function apart(
   );
 }
 
-/** An order of what `chained` calls valid: each read after what it is the first to show; what no read shows last. */
-export function inChain(columns: Columns, ADD: number, READ: number): Int32Array {
+/** An order of what `checkReadChain` calls valid: each read after what it is the first to show; what no read shows last. */
+export function orderReadChain(columns: Columns, ADD: number, READ: number): Int32Array {
   const { size, kind, a, ids, inv, ret, end, from, list } = columns;
   const reads: number[] = [];
   const source = new Int32Array(ids).fill(-1);

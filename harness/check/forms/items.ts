@@ -1,7 +1,7 @@
 /** What queue, stack and priority queue have in common: items that are put in once and taken out at most once. */
 
 import type { Operation } from "../history.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, invalid, uncovered } from "./form.ts";
 
 export const PUT = 1;
@@ -47,7 +47,7 @@ export function readItems(operations: readonly Operation[], put: string, ordered
       a[i] = numbers.of(output);
     }
   }
-  return { size, kind, a, b: a, ids: numbers.count, ...ranked(operations), ...(x && { x }) };
+  return { size, kind, a, b: a, ids: numbers.count, ...rankEvents(operations), ...(x && { x }) };
 }
 
 /** The operation that put an item in, and the one that took it out; -1 for none. */
@@ -90,7 +90,7 @@ export function itemsOf({ size, kind, a, ids, inv, ret, end }: Columns): Items |
     since = when;
     wrong = i;
   }
-  if (wrong >= 0) return impossible({ kind, a, inv, ret }, wrong, put[a[wrong]!]!);
+  if (wrong >= 0) return reportImpossibleTake({ kind, a, inv, ret }, wrong, put[a[wrong]!]!);
   const er = new Int32Array(ids).fill(end);
   const di = new Int32Array(ids).fill(end);
   for (let item = 0; item < ids; item++) {
@@ -101,7 +101,11 @@ export function itemsOf({ size, kind, a, ids, inv, ret, end }: Columns): Items |
   return { put, take, count: ids, er, di, empties, lost };
 }
 
-function impossible({ kind, a, inv, ret }: Pick<Columns, "kind" | "a" | "inv" | "ret">, taker: number, source: number): Finding {
+function reportImpossibleTake(
+  { kind, a, inv, ret }: Pick<Columns, "kind" | "a" | "inv" | "ret">,
+  taker: number,
+  source: number,
+): Finding {
   if (source < 0) return invalid([taker], (say) => `${say(taker)}, but nothing inserted that value`);
   if (ret[taker]! < inv[source]!) {
     return invalid([taker, source], (say) => `${say(taker)} had returned before ${say(source)} was invoked`);
@@ -117,7 +121,7 @@ function impossible({ kind, a, inv, ret }: Pick<Columns, "kind" | "a" | "inv" | 
 }
 
 /** Without what never came out: crashed takes may have taken that, so it is no witness. */
-function takenOnly(columns: Columns, { take }: Items): Columns {
+function keepTakenItems(columns: Columns, { take }: Items): Columns {
   const kind = columns.kind.map((what, i) => (what === LOST || (what === PUT && take[columns.a[i]!]! < 0) ? 0 : what));
   return { ...columns, kind };
 }
@@ -135,7 +139,7 @@ export function withLost(
   if ("verdict" in items) return items;
   const plain = judge(columns, items);
   if (items.lost === 0 || plain.verdict !== "invalid") return plain;
-  const restricted = takenOnly(columns, items);
+  const restricted = keepTakenItems(columns, items);
   const without = itemsOf(restricted);
   if ("verdict" in without) return without;
   const bare = judge(restricted, without);

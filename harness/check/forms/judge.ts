@@ -2,9 +2,9 @@
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
-import { only, prefix } from "./columns.ts";
-import type { Columns, Finding, Form, Invalid, Searching } from "./form.ts";
-import { narrowed } from "./narrow.ts";
+import { prefix, selectOperations } from "./columns.ts";
+import type { Columns, Finding, Form, Invalid, SubsetSearch } from "./form.ts";
+import { narrowWitness } from "./narrow.ts";
 import { isOrder, Schedule } from "./schedule.ts";
 
 /** Where an invalid history goes wrong first. */
@@ -18,21 +18,21 @@ export interface Site {
 }
 
 /** Searches some operations, as far as they had come in these columns. */
-export type SearchIn = (columns: Columns) => Searching;
+export type SearchIn = (columns: Columns) => SubsetSearch;
 
-export interface Closed {
+export interface FormResult {
   readonly finding: Finding;
   readonly columns: Columns | undefined;
 }
 
-export function judgeClosed(operations: readonly Operation[], model: Model, form: Form): Closed {
+export function judgeClosed(operations: readonly Operation[], model: Model, form: Form): FormResult {
   const columns = form.read(operations, model);
   if (typeof columns === "string") return { finding: { verdict: "uncovered", why: columns }, columns: undefined };
   return { finding: form.decide(columns), columns };
 }
 
 /** An order that explains everything, checked step by step; undefined when none was found. */
-export function explained(form: Form, columns: Columns, search: Searching): Int32Array | undefined {
+export function findVerifiedOrder(form: Form, columns: Columns, search: SubsetSearch): Int32Array | undefined {
   for (const settled of form.settle?.(columns) ?? [columns]) {
     const order = form.order(settled);
     if (order !== undefined && isOrder(settled, order) && form.replay(settled, order)) return order;
@@ -40,13 +40,13 @@ export function explained(form: Form, columns: Columns, search: Searching): Int3
   if (form.part === undefined) return undefined;
   const found = form.decide(columns);
   if (found.verdict !== "uncovered" || found.rest === undefined) return undefined;
-  return withSearched(form, columns, found.rest, search);
+  return withSearchResults(form, columns, found.rest, search);
 }
 
 /** The independent parts that a form leaves over are searched one by one, and their orders put into that of the others. */
-function withSearched(form: Form, columns: Columns, rest: readonly number[], search: Searching): Int32Array | undefined {
+function withSearchResults(form: Form, columns: Columns, rest: readonly number[], search: SubsetSearch): Int32Array | undefined {
   const { a, inv, end } = columns;
-  const groups = grouped(rest, (i) => a[i]!);
+  const groups = groupByKey(rest, (i) => a[i]!);
   const kind = columns.kind.slice();
   const ret = columns.ret.slice();
   for (const i of rest) {
@@ -83,7 +83,7 @@ const WITNESSES = 3;
  * @param searched true when it was a search that found it, so that it is not known what it takes to be a contradiction
  */
 export function locate(form: Form, columns: Columns, found: Invalid, searchIn: SearchIn, searched = false): Site {
-  let finding = searched ? found : narrowed(form, columns, found);
+  let finding = searched ? found : narrowWitness(form, columns, found);
   let high = searched ? lastReturn(columns, columns.events.length - 1) : momentOf(form, columns, finding, searchIn);
   let low = -1;
   for (let tries = searched ? WITNESSES : 0; high > low; tries++) {
@@ -91,7 +91,7 @@ export function locate(form: Form, columns: Columns, found: Invalid, searchIn: S
     const at = tries < WITNESSES ? high - 1 : half;
     const before = prefix(columns, at, form);
     const search = searchIn(before);
-    const order = explained(form, before, search);
+    const order = findVerifiedOrder(form, before, search);
     if (order !== undefined) {
       if (at === high - 1) return { finding, culprit: -1 - columns.events[high]!, order };
       low = at;
@@ -99,11 +99,11 @@ export function locate(form: Form, columns: Columns, found: Invalid, searchIn: S
     }
     const judged = form.decide(before);
     if (judged.verdict === "invalid") {
-      finding = narrowed(form, before, judged);
+      finding = narrowWitness(form, before, judged);
       high = momentOf(form, before, finding, searchIn);
       continue;
     }
-    const sooner = judged.verdict === "uncovered" ? contradicted(form, before, judged.rest, search) : undefined;
+    const sooner = judged.verdict === "uncovered" ? searchForContradiction(form, before, judged.rest, search) : undefined;
     if (sooner === undefined) return { finding, culprit: -1 - columns.events[high]!, order: undefined };
     finding = sooner;
     high = lastReturn(before, at);
@@ -122,9 +122,14 @@ function lastReturn({ events }: Columns, rank: number): number {
 }
 
 /** What a search finds wrong with what a form leaves over, part by part, if anything. */
-function contradicted(form: Form, { a }: Columns, rest: readonly number[] | undefined, search: Searching): Invalid | undefined {
+function searchForContradiction(
+  form: Form,
+  { a }: Columns,
+  rest: readonly number[] | undefined,
+  search: SubsetSearch,
+): Invalid | undefined {
   if (rest === undefined) return undefined;
-  const groups = form.part === undefined ? [rest] : grouped(rest, (i) => a[i]!);
+  const groups = form.part === undefined ? [rest] : groupByKey(rest, (i) => a[i]!);
   for (const group of groups) {
     const searched = search(group);
     if (searched.verdict === "invalid") return searched.finding();
@@ -133,7 +138,7 @@ function contradicted(form: Form, { a }: Columns, rest: readonly number[] | unde
 }
 
 /** Those with the same key together. */
-export function grouped<T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] {
+export function groupByKey<T>(items: readonly T[], key: (item: T) => unknown): readonly (readonly T[])[] {
   const groups = new Map<unknown, T[]>();
   for (const item of items) {
     const group = groups.get(key(item));
@@ -170,13 +175,13 @@ function momentOf(form: Form, columns: Columns, finding: Invalid, searchIn: Sear
   for (let i = 0; i < size; i++) {
     if (!apart || some.has(i) || values.has(a[i]!) || (ret[i] === end && inv[i]! < later)) among.push(i);
   }
-  const part = apart ? only(columns, among) : columns;
+  const part = apart ? selectOperations(columns, among) : columns;
   let low = 0;
   let high = moments.length - 1;
   for (let middle = 0; low < high; middle = (low + high) >>> 1) {
     const moment = moments[middle]!;
     const then = prefix(part, apart ? rankIn(part, among, ret, moment) : moment, form);
-    const search: Searching = (rest) => searchIn(prefix(columns, moment, form))(rest.map((i) => among[i]!));
+    const search: SubsetSearch = (rest) => searchIn(prefix(columns, moment, form))(rest.map((i) => among[i]!));
     if (isInvalid(form, then, search)) high = middle;
     else low = middle + 1;
   }
@@ -204,7 +209,7 @@ function rankIn(part: Columns, among: readonly number[], ret: Int32Array, moment
   return part.events.findIndex((event) => event < 0 && ret[among[-1 - event]!] === moment);
 }
 
-function isInvalid(form: Form, columns: Columns, search: Searching): boolean {
+function isInvalid(form: Form, columns: Columns, search: SubsetSearch): boolean {
   const found = form.decide(columns);
   if (found.verdict !== "uncovered") return found.verdict === "invalid";
   // What cannot be decided is not said to be a contradiction before its last moment.

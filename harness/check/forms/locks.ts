@@ -2,10 +2,10 @@
 
 import type { Operation } from "../history.ts";
 import { countOf } from "../sentences.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, uncovered, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
-import { clash, Heap } from "./sweep.ts";
+import { findClash, Heap } from "./sweep.ts";
 
 const ACQUIRE = 1;
 const RELEASE = 2;
@@ -26,7 +26,7 @@ function read(operations: readonly Operation[]): Columns | string {
     a[i] = numbers.of(owner);
     if (f === "acquire" && typeof output === "number") x[i] = output;
   }
-  return { size, kind, a, b: a, ids: numbers.count, ...ranked(operations), x };
+  return { size, kind, a, b: a, ids: numbers.count, ...rankEvents(operations), x };
 }
 
 /**
@@ -48,7 +48,7 @@ function decideMutex(columns: Columns): Finding {
       const acquires = kind[i] === ACQUIRE;
       if (held === (acquires ? 1 : 0)) {
         const others = open[acquires ? 1 : 0]!;
-        if (others.size === 0) return surplus(columns, i, done);
+        if (others.size === 0) return reportSurplus(columns, i, done);
         done[others.pop()] = 1;
       }
       // It returns first of all that are open and of its kind.
@@ -65,7 +65,7 @@ function decideMutex(columns: Columns): Finding {
  * of those that began after some moment, more than those of the other kind that were open then or began afterwards can part. The
  * latest such moment makes for the fewest. At the start the lock was free.
  */
-function surplus({ size, kind, inv, ret, events }: Columns, one: number, done: Uint8Array): Finding {
+function reportSurplus({ size, kind, inv, ret, events }: Columns, one: number, done: Uint8Array): Finding {
   const own = kind[one]!;
   const now = ret[one]!;
   const [these, those] = own === ACQUIRE ? ["acquires", "releases"] : ["releases", "acquires"];
@@ -137,7 +137,7 @@ export const mutexForm: Form = {
   replay: replayMutex,
 };
 
-/** Who held the lock from which acquire to which release (-1 for never): by holding, with its zone (see `clash`). */
+/** Who held the lock from which acquire to which release (-1 for never): by holding, with its zone (see `findClash`). */
 interface Holdings {
   readonly acquire: readonly number[];
   readonly release: readonly number[];
@@ -196,7 +196,7 @@ function holdingsOf(columns: Columns): Holdings | Finding {
       );
     } else if (release[holding] === -1) release[holding] = i;
   }
-  const single = singles(columns, acquires, crashes);
+  const single = pairSingleAcquires(columns, acquires, crashes);
   if ("verdict" in single) return single;
   for (const [one, other] of single) {
     acquire.push(one);
@@ -221,7 +221,7 @@ function decideLock(columns: Columns): Finding {
   const holdings = holdingsOf(columns);
   if ("verdict" in holdings) return holdings;
   const { acquire, release, f, s, guessed } = holdings;
-  const clashing = clash(f, s, acquire.length, columns.end);
+  const clashing = findClash(f, s, acquire.length, columns.end);
   if (clashing !== undefined) {
     if (guessed) return uncovered(GUESSED);
     const [one, other] = clashing;
@@ -231,14 +231,14 @@ function decideLock(columns: Columns): Finding {
         : `${say(acquire[other]!)}, but ${say(acquire[one]!)} still had the lock: ${say(release[one]!)} came only afterwards`,
     );
   }
-  const fenced = tokens(columns, acquire, release, s);
+  const fenced = checkTokens(columns, acquire, release, s);
   return fenced.verdict === "invalid" && guessed ? uncovered(GUESSED) : fenced;
 }
 
 const GUESSED = "an owner acquires again, and some of its operations crashed or overlap";
 
 /** Owners with one acquire, some of whose operations crashed or overlap: their acquire, and their release or -1. */
-function singles(
+function pairSingleAcquires(
   { size, kind, a, ids, inv, ret, end }: Columns,
   acquires: Int32Array,
   crashes: Uint8Array,
@@ -277,7 +277,12 @@ function singles(
 }
 
 /** Tokens grow with each acquire, so they are the order in which the lock was held. */
-function tokens({ x, inv, ret, end }: Columns, acquire: readonly number[], release: readonly number[], s: Int32Array): Finding {
+function checkTokens(
+  { x, inv, ret, end }: Columns,
+  acquire: readonly number[],
+  release: readonly number[],
+  s: Int32Array,
+): Finding {
   const order: number[] = [];
   let without = 0;
   for (let n = 0; n < acquire.length; n++) {

@@ -1,7 +1,7 @@
 /** The closed form of an append-only log whose values are all different: every position has its place in the one order. */
 
 import type { Operation } from "../history.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, uncovered, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
 
@@ -43,7 +43,7 @@ function read(operations: readonly Operation[]): Columns | string {
     for (let n = 0; n < output.length; n++) list[length++] = numbers.of(output[n]);
   }
   from[size] = length;
-  return { size, kind, a, b: a, ids: numbers.count, ...ranked(operations), x, from, list };
+  return { size, kind, a, b: a, ids: numbers.count, ...rankEvents(operations), x, from, list };
 }
 
 function decide(columns: Columns): Finding {
@@ -80,7 +80,7 @@ function decide(columns: Columns): Finding {
       return invalid([by], late, true);
     }
     if (!(position >= 0 && position < begun[ret[by]!]! && Number.isInteger(position))) {
-      return tooLong(by);
+      return reportTooFewAppends(by);
     }
     if (valueAt[position] === value) return undefined;
     const twice = place[value] !== -1 ? saidBy[place[value]!]! : -1;
@@ -107,7 +107,7 @@ function decide(columns: Columns): Finding {
   for (let i = 0; i < size; i++) {
     if (kind[i] !== READ) continue;
     const length = x![i]! + from![i + 1]! - from![i]!;
-    if (length > x![i]! && length > begun[ret[i]!]!) return tooLong(i);
+    if (length > x![i]! && length > begun[ret[i]!]!) return reportTooFewAppends(i);
     for (let at = from![i]!; at < from![i + 1]!; at++) {
       const wrong = put(x![i]! + at - from![i]!, list![at]!, i);
       if (wrong !== undefined) return wrong;
@@ -167,7 +167,7 @@ function decide(columns: Columns): Finding {
       while (crashed < size && !(kind[crashed] === APPEND && ret[crashed] === end && place[a[crashed]!] === -1)) crashed++;
       const hurry = soonest[length]!;
       if (crashed === size || (hurry >= 0 && inv[crashed]! > ret[hurry]!)) {
-        return crowded(columns, hurry, place, saidBy);
+        return reportLaterAppends(columns, hurry, place, saidBy);
       }
       one = crashed++;
     } else if (latest >= 0 && ret[one]! < inv[latest]!) return late(one, latest);
@@ -198,12 +198,17 @@ function decide(columns: Columns): Finding {
   return VALID;
 }
 
-function tooLong(one: number): Finding {
+function reportTooFewAppends(one: number): Finding {
   return invalid([one], (say) => `${say(one)}, but fewer appends than that had begun when it returned`, true);
 }
 
 /** Enough appends had begun when it returned, but some of them stand after it. */
-function crowded({ size, kind, a, x, inv, ret, from }: Columns, one: number, place: Int32Array, saidBy: Int32Array): Finding {
+function reportLaterAppends(
+  { size, kind, a, x, inv, ret, from }: Columns,
+  one: number,
+  place: Int32Array,
+  saidBy: Int32Array,
+): Finding {
   const needed = kind[one] === READ ? x![one]! + from![one + 1]! - from![one]! : place[a[one]!]!;
   const others: number[] = [];
   let begun = 0;

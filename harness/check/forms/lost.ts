@@ -1,6 +1,6 @@
 /** What takes that did not return may have taken: tried out where something is in the way. */
 
-import { only } from "./columns.ts";
+import { selectOperations } from "./columns.ts";
 import { type Columns, type Finding, invalid, uncovered, VALID } from "./form.ts";
 import { LOST, PUT, settleTakes, TAKE } from "./items.ts";
 
@@ -11,7 +11,7 @@ export interface Obstacle {
 }
 
 /** Looks at columns in which no take is lost; undefined when all is well. */
-export type Obstructed = (columns: Columns) => Obstacle | undefined;
+export type ObstacleFinder = (columns: Columns) => Obstacle | undefined;
 
 /** A take, and the item that it took. */
 type Pair = readonly [take: number, item: number];
@@ -20,7 +20,7 @@ type Pair = readonly [take: number, item: number];
 const EFFORT = 40_000;
 
 /** What the lost takes took, so that nothing is in the way; "nothing does" when that cannot be; "undecided" when it takes too long. */
-export function tried(columns: Columns, obstructed: Obstructed): readonly Pair[] | "nothing does" | "undecided" {
+export function assignLostTakes(columns: Columns, obstructed: ObstacleFinder): readonly Pair[] | "nothing does" | "undecided" {
   const { size, kind, inv } = columns;
   const lost: number[] = [];
   for (let i = 0; i < size; i++) if (kind[i] === LOST) lost.push(i);
@@ -51,8 +51,13 @@ export function tried(columns: Columns, obstructed: Obstructed): readonly Pair[]
 }
 
 /** Decides by trying, where only `rest` matters. */
-export function decidedByTrying(columns: Columns, rest: readonly number[], obstructed: Obstructed, why: string): Finding {
-  const found = tried(only(columns, rest), obstructed);
+export function decideByBacktracking(
+  columns: Columns,
+  rest: readonly number[],
+  obstructed: ObstacleFinder,
+  why: string,
+): Finding {
+  const found = assignLostTakes(selectOperations(columns, rest), obstructed);
   if (found === "undecided") return uncovered(why, rest);
   if (found !== "nothing does") return VALID;
   return invalid(rest, (say) => {
@@ -76,19 +81,19 @@ function isLater({ kind, ret, end }: Columns, one: number, other: number): boole
  */
 export function* settlements(
   columns: Columns,
-  obstructed: Obstructed,
+  obstructed: ObstacleFinder,
   restOf: (columns: Columns) => readonly number[] | undefined,
 ): Generator<Columns> {
   if (!columns.kind.includes(LOST)) {
     yield columns;
     return;
   }
-  for (const choice of [lately, restOf]) {
+  for (const choice of [operationsSinceLostTake, restOf]) {
     const among = choice(columns);
     if (among === undefined) continue;
-    const part = only(columns, among);
-    for (const guess of [inHindsight(part), part]) {
-      const found = guess === undefined ? "undecided" : tried(guess, obstructed);
+    const part = selectOperations(columns, among);
+    for (const guess of [settleInHindsight(part), part]) {
+      const found = guess === undefined ? "undecided" : assignLostTakes(guess, obstructed);
       if (guess === undefined || typeof found === "string") continue;
       const pairs: Pair[] = found.map(([take, item]) => [among[take]!, columns.a[among[guess.a.indexOf(item)]!]!]);
       for (let i = 0; i < part.size; i++) {
@@ -100,7 +105,7 @@ export function* settlements(
 }
 
 /** The operations on what was inside after the first lost take began, that take and all later ones. */
-function lately({ size, kind, a, ids, inv, ret }: Columns): readonly number[] {
+function operationsSinceLostTake({ size, kind, a, ids, inv, ret }: Columns): readonly number[] {
   const since = inv[kind.indexOf(LOST)]!;
   const gone = new Uint8Array(ids);
   for (let i = 0; i < size; i++) if (kind[i] === TAKE && ret[i]! < since) gone[a[i]!] = 1;
@@ -111,7 +116,7 @@ function lately({ size, kind, a, ids, inv, ret }: Columns): readonly number[] {
   return among;
 }
 
-function inHindsight(columns: Columns): Columns | undefined {
+function settleInHindsight(columns: Columns): Columns | undefined {
   const { size, kind, a, ids, ret, end } = columns;
   const there = new Uint8Array(ids);
   let some = false;

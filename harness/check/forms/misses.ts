@@ -1,7 +1,7 @@
 /** Compare-and-sets that failed: is there a moment at which the register surely held something else, or surely did not? */
 
 import { type Columns, type Finding, invalid, uncovered, VALID } from "./form.ts";
-import { MISS, seen, type Values } from "./zones-values.ts";
+import { MISS, type Values, withObservers } from "./zones-values.ts";
 
 /**
  * Each value is there for one period, and periods have a forced order where one is seen before the other. A failed
@@ -9,7 +9,7 @@ import { MISS, seen, type Values } from "./zones-values.ts";
  * before it and after it. What lies between is left to the search. Crashed writes that no operation saw do not matter: without them
  * the first kind fits already, and into a period that is seen on both sides none of them fits.
  */
-export function missed(columns: Columns, values: Values): Finding {
+export function checkFailedCas(columns: Columns, values: Values): Finding {
   const { writer, firstRead, lastRead, next, happened } = values;
   const { size, kind, a, ids, inv, ret, end } = columns;
   // From when, and until when, each value is seen: f is -1 for the initial value, s is -2 when no operation saw it.
@@ -62,7 +62,7 @@ export function missed(columns: Columns, values: Values): Finding {
       const around = [writer[value]!, firstRead[value]!, lastRead[value]!, next[value]!];
       const after = around.find((one) => one >= 0 && inv[one] === s[value])!;
       return invalid(
-        seen(columns, values, [i, after, ...around]),
+        withObservers(columns, values, [i, after, ...around]),
         (say) => `${say(i)}, but ${say(after)} shows that the register held this value the whole time`,
       );
     }

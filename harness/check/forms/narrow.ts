@@ -1,6 +1,6 @@
 /** Makes a large witness of a closed form small: shorter, then with fewer values. */
 
-import { only, prefix } from "./columns.ts";
+import { prefix, selectOperations } from "./columns.ts";
 import type { Columns, Form, Invalid } from "./form.ts";
 import { LOST } from "./items.ts";
 
@@ -11,14 +11,14 @@ const SMALL = 24;
  * The same contradiction by fewer operations. Whole values go (what put one in, and what took it out), never single operations,
  * so that no new contradiction is made; the rest is judged by the form.
  */
-export function narrowed(form: Form, columns: Columns, found: Invalid): Invalid {
+export function narrowWitness(form: Form, columns: Columns, found: Invalid): Invalid {
   if (form.byValue !== true || found.final || found.witness.length <= SMALL) return found;
   let witness = found.witness;
   let { why } = found;
   let budget = 2 * columns.size + 50_000;
   const judge = (some: readonly number[], last = Infinity): readonly number[] | undefined => {
     budget -= some.length;
-    const part = only(columns, some);
+    const part = selectOperations(columns, some);
     const judged = form.decide(last === Infinity ? part : prefix(part, last, form));
     if (judged.verdict !== "invalid") return undefined;
     why = (say) => judged.why((i) => say(some[i]!));
@@ -54,7 +54,7 @@ export function narrowed(form: Form, columns: Columns, found: Invalid): Invalid 
 
 /** All of the witness's values of which something began before its n-th event; with their operations. */
 function upTo(columns: Columns, witness: readonly number[], last: number): readonly number[] {
-  const part = only(columns, witness);
+  const part = selectOperations(columns, witness);
   const values = new Set<number>();
   witness.forEach((i, n) => {
     if (part.inv[n]! <= last && columns.kind[i] !== LOST) values.add(columns.a[i]!);

@@ -83,7 +83,7 @@ export class Precedence<Why> {
   }
 
   /** A short circle; undefined when there is none. */
-  circle(): readonly Edge<Why>[] | undefined {
+  findCycle(): readonly Edge<Why>[] | undefined {
     const { sorted, count } = this.#sorted();
     if (count === this.#nodes) return undefined;
     const isLeft = new Uint8Array(this.#nodes).fill(1);

@@ -2,8 +2,8 @@
 
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, restOf, TAKE, withLost } from "./items.ts";
-import { decidedByTrying, type Obstacle, settlements } from "./lost.ts";
-import { notEmpty } from "./queue.ts";
+import { decideByBacktracking, type Obstacle, settlements } from "./lost.ts";
+import { reportNotEmpty } from "./queue.ts";
 import { Heap } from "./sweep.ts";
 
 /**
@@ -66,13 +66,16 @@ function judge(columns: Columns, items: Items): Finding {
   let finding: Finding = VALID;
   sweep(columns, items, (i, from, at) => {
     const item = columns.a[i]!;
-    finding = columns.kind[i] === EMPTY ? notEmpty(i, from, at, items, items.count) : smaller(columns, items, i, item, from, at);
+    finding =
+      columns.kind[i] === EMPTY
+        ? reportNotEmpty(i, from, at, items, items.count)
+        : reportSmallerValue(columns, items, i, item, from, at);
     return true;
   });
   return finding;
 }
 
-function smaller(columns: Columns, items: Items, taker: number, item: number, from: number, to: number): Finding {
+function reportSmallerValue(columns: Columns, items: Items, taker: number, item: number, from: number, to: number): Finding {
   const { put, take, er, di, count } = items;
   const value = valuesOf(columns, items);
   const less = (other: number) => put[other]! >= 0 && value[other]! < value[item]!;
@@ -102,7 +105,7 @@ const HELPED = "a delete-min crashed, and may have removed the blocking value";
  * When crashed takes may have helped, only the answers that are wrong without them matter, and what may be in the way of those,
  * or of the crashed takes: smaller items that were inside since the first crashed take began.
  */
-function restOfAll(columns: Columns, items: Items): readonly number[] {
+function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   const { size, kind, a, inv, ret } = columns;
   const { put, er, di } = items;
   const value = valuesOf(columns, items);
@@ -128,7 +131,7 @@ function restOfAll(columns: Columns, items: Items): readonly number[] {
 }
 
 /** What never came out, and is smaller than the first answer that is wrong. */
-function obstructed(columns: Columns): Obstacle | undefined {
+function findObstacle(columns: Columns): Obstacle | undefined {
   const items = itemsOf(columns);
   if ("verdict" in items) return { items: [], before: 0 };
   const { put, take, er, count } = items;
@@ -147,13 +150,15 @@ function obstructed(columns: Columns): Obstacle | undefined {
 }
 
 function decide(columns: Columns): Finding {
-  return withLost(columns, judge, (_, items) => decidedByTrying(columns, restOfAll(columns, items), obstructed, HELPED));
+  return withLost(columns, judge, (_, items) =>
+    decideByBacktracking(columns, operationsToSearch(columns, items), findObstacle, HELPED),
+  );
 }
 
 function settle(columns: Columns): Iterable<Columns> {
-  return settlements(columns, obstructed, (whole) => {
+  return settlements(columns, findObstacle, (whole) => {
     const items = itemsOf(whole);
-    return "verdict" in items ? undefined : restOfAll(whole, items);
+    return "verdict" in items ? undefined : operationsToSearch(whole, items);
   });
 }
 

@@ -9,7 +9,7 @@ import { Heap } from "./sweep.ts";
  * nothing comes before, the one whose dequeue begins first is next: so whatever must be out at a moment at which the queue is
  * found empty stands before what need not be in by then. (An item is in when it is out, and out only when it has begun to go in.)
  */
-function sequence({ kind, a, inv, ret, events }: Columns, { put, di, count }: Items): Int32Array | undefined {
+function sequenceItems({ kind, a, inv, ret, events }: Columns, { put, di, count }: Items): Int32Array | undefined {
   const entering = new Int32Array(count);
   // In the order in which they must have been in.
   const entered = new Int32Array(count);
@@ -50,12 +50,12 @@ function sequence({ kind, a, inv, ret, events }: Columns, { put, di, count }: It
 }
 
 /** Puts in what must be in, in that sequence; takes out as soon as both ends of the first item have begun. */
-export function inQueueOrder(columns: Columns): Int32Array | undefined {
+export function orderQueue(columns: Columns): Int32Array | undefined {
   const { size, kind, a, ret, end, events } = columns;
   const items = itemsOf(columns);
   if ("verdict" in items) return undefined;
   const { put, take, count } = items;
-  const inTurn = sequence(columns, items);
+  const inTurn = sequenceItems(columns, items);
   if (inTurn === undefined) return undefined;
   const turn = new Int32Array(count);
   for (let n = 0; n < inTurn.length; n++) turn[inTurn[n]!] = n;

@@ -3,7 +3,7 @@
 import { countOf } from "../sentences.ts";
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, settleTakes, TAKE, withLost } from "./items.ts";
-import { inQueueOrder } from "./queue-order.ts";
+import { orderQueue } from "./queue-order.ts";
 import { coverOf } from "./sweep.ts";
 
 /** As if no dequeue had crashed: of all that is wrong, what goes wrong first. */
@@ -40,11 +40,11 @@ function judge({ kind, a, inv, ret, end, events }: Columns, items: Items): Findi
     }
     if (inside === 0) vacant = rank;
   }
-  if (hollow >= 0 && since === ret[hollow]) return notEmpty(hollow, inv[hollow]!, since, items, count);
-  return passed < 0 ? VALID : overtaken(items, passed, passer);
+  if (hollow >= 0 && since === ret[hollow]) return reportNotEmpty(hollow, inv[hollow]!, since, items, count);
+  return passed < 0 ? VALID : reportOvertaking(items, passed, passer);
 }
 
-function overtaken({ put, take }: Items, first: number, second: number): Finding {
+function reportOvertaking({ put, take }: Items, first: number, second: number): Finding {
   const [into, out, later, sooner] = [put[first]!, take[first]!, put[second]!, take[second]!];
   return invalid([into, out, later, sooner], (say) =>
     out < 0
@@ -54,7 +54,7 @@ function overtaken({ put, take }: Items, first: number, second: number): Finding
 }
 
 /** An answer "empty" although something was inside all the time. */
-export function notEmpty(empty: number, from: number, to: number, { put, take, er, di }: Items, count: number): Finding {
+export function reportNotEmpty(empty: number, from: number, to: number, { put, take, er, di }: Items, count: number): Finding {
   const chain = coverOf(from, to, er, di, count);
   const first = chain[0]!;
   return invalid([empty, ...chain.flatMap((item) => [put[item]!, take[item]!])], (say) =>
@@ -65,7 +65,7 @@ export function notEmpty(empty: number, from: number, to: number, { put, take, e
 }
 
 /** An item that a crashed dequeue must have taken: one that began before `deadline`. */
-interface Stuck {
+interface StuckItem {
   readonly item: number;
   readonly deadline: number;
   /** The later item that was out by the deadline; -1 when an answer "empty" asks for it. */
@@ -77,7 +77,7 @@ interface Stuck {
  * before a moment at which some answer "empty" finds the queue empty. Of the moments at which nothing else was inside, the first
  * by which at least as many dequeues that crashed had begun as such items were in is as good as any: a later one asks for more.
  */
-function stuckItems(columns: Columns, items: Items): readonly Stuck[] | Finding {
+function stuckItems(columns: Columns, items: Items): readonly StuckItem[] | Finding {
   const { size, kind, a, inv, ret, end, events } = columns;
   const { put, take, er, di, count } = items;
   // Before the first item that never came out all is as if nothing were lost.
@@ -97,7 +97,7 @@ function stuckItems(columns: Columns, items: Items): readonly Stuck[] | Finding 
       if (rank === er[item] && take[item]! < 0) overtaker.set(item, soonest);
     } else if (take[item]! >= 0 && (soonest < 0 || ret[take[item]!]! < ret[take[soonest]!]!)) soonest = item;
   }
-  const stuck: Stuck[] = [];
+  const stuck: StuckItem[] = [];
   const demand = (item: number, moment: number): void => {
     const later = overtaker.get(item)!;
     const out = later < 0 ? end : ret[take[later]!]!;
@@ -126,7 +126,7 @@ function stuckItems(columns: Columns, items: Items): readonly Stuck[] | Finding 
       if (take[item]! < 0) left.push(item);
       else if (rank < di[item]!) inside++;
     } else if (waiting.has(i)) {
-      return neverEmpty(columns, items, i, left);
+      return reportNeverEmpty(columns, items, i, left);
     }
     if (inside > 0 || left.length > lost || waiting.size === 0) continue;
     while (asked < left.length) demand(left[asked++]!, rank + 1);
@@ -137,7 +137,12 @@ function stuckItems(columns: Columns, items: Items): readonly Stuck[] | Finding 
 }
 
 /** An answer "empty" although more items were inside than dequeues that crashed could have taken. */
-export function neverEmpty({ size, kind, inv, ret }: Columns, items: Items, empty: number, left: readonly number[]): Finding {
+export function reportNeverEmpty(
+  { size, kind, inv, ret }: Columns,
+  items: Items,
+  empty: number,
+  left: readonly number[],
+): Finding {
   const { put, take, er, di, count } = items;
   const involved: number[] = [empty];
   for (let item = 0; item < count; item++) {
@@ -153,7 +158,7 @@ export function neverEmpty({ size, kind, inv, ret }: Columns, items: Items, empt
 }
 
 /** Which crashed dequeue took what: soonest deadlines get the earliest ones. */
-function matched(columns: Columns, items: Items): readonly (readonly [take: number, item: number])[] | Finding {
+function matchCrashedDequeues(columns: Columns, items: Items): readonly (readonly [take: number, item: number])[] | Finding {
   const { size, kind, inv } = columns;
   const stuck = stuckItems(columns, items);
   if ("verdict" in stuck) return stuck;
@@ -178,7 +183,7 @@ function matched(columns: Columns, items: Items): readonly (readonly [take: numb
 
 function decide(columns: Columns): Finding {
   return withLost(columns, judge, (_, items) => {
-    const pairs = matched(columns, items);
+    const pairs = matchCrashedDequeues(columns, items);
     return "verdict" in pairs ? pairs : VALID;
   });
 }
@@ -187,7 +192,7 @@ function settle(columns: Columns): readonly Columns[] {
   const items = itemsOf(columns);
   if ("verdict" in items) return [];
   if (items.lost === 0) return [columns];
-  const pairs = matched(columns, items);
+  const pairs = matchCrashedDequeues(columns, items);
   return "verdict" in pairs ? [] : [settleTakes(columns, pairs)];
 }
 
@@ -212,6 +217,6 @@ export const queueForm: Form = {
   read: (operations) => readItems(operations, "enqueue", false),
   decide,
   settle,
-  order: inQueueOrder,
+  order: orderQueue,
   replay,
 };

@@ -23,7 +23,7 @@ import { transactionForm } from "./transactions.ts";
 import { unorderedQueueForm } from "./unordered-queue.ts";
 import { zones } from "./zones.ts";
 
-const of = (model: { readonly step: unknown; readonly init: unknown }, form: Form, anyInit = false) =>
+const registryEntry = (model: { readonly step: unknown; readonly init: unknown }, form: Form, anyInit = false) =>
   [model.step, { form, init: anyInit ? undefined : model.init }] as const;
 
 /**
@@ -31,22 +31,22 @@ const of = (model: { readonly step: unknown; readonly init: unknown }, form: For
  * not. With another initial state only where the form knows what to make of it (`init` undefined).
  */
 const forms = new Map<unknown, { readonly form: Form; readonly init: unknown }>([
-  of(casRegister, zones, true),
-  of(kv, zones, true),
-  of(fifoQueue, queueForm),
-  of(unorderedQueue, unorderedQueueForm),
-  of(stack, stackForm),
-  of(priorityQueue, priorityQueueForm),
-  of(set, setForm),
-  of(counter, counterForm, true),
-  of(fetchAdd, fetchAddForm, true),
-  of(uniqueIds, uniqueIdsForm),
-  of(mutex, mutexForm),
-  of(lock, lockForm),
-  of(log, logForm),
-  of(consensus, consensusForm),
-  of(writeOnce, writeOnceForm),
-  of(listAppend, transactionForm),
+  registryEntry(casRegister, zones, true),
+  registryEntry(kv, zones, true),
+  registryEntry(fifoQueue, queueForm),
+  registryEntry(unorderedQueue, unorderedQueueForm),
+  registryEntry(stack, stackForm),
+  registryEntry(priorityQueue, priorityQueueForm),
+  registryEntry(set, setForm),
+  registryEntry(counter, counterForm, true),
+  registryEntry(fetchAdd, fetchAddForm, true),
+  registryEntry(uniqueIds, uniqueIdsForm),
+  registryEntry(mutex, mutexForm),
+  registryEntry(lock, lockForm),
+  registryEntry(log, logForm),
+  registryEntry(consensus, consensusForm),
+  registryEntry(writeOnce, writeOnceForm),
+  registryEntry(listAppend, transactionForm),
 ]);
 
 /** The closed form for a model, if there is one. */

@@ -39,15 +39,15 @@ export class Schedule {
     const when = this.#when.subarray(0, count);
     // By the lower half of a moment's digits, then by the upper: two short rows of counts stay in the cache, one long one does not.
     const half = Math.ceil((32 - Math.clz32(this.#moments)) / 2);
-    const byLower = sorted(when, 0, half);
-    const byMoment = sorted(when, half, half, byLower);
+    const byLower = sortIndexes(when, 0, half);
+    const byMoment = sortIndexes(when, half, half, byLower);
     for (let n = 0; n < count; n++) byMoment[n] = what[byMoment[n]!]!;
     return byMoment;
   }
 }
 
 /** Indexes of `keys`, stable, by so many bits of a key from `shift` on; those of `among`, in its order, when it is given. */
-function sorted(keys: Int32Array, shift: number, bits: number, among?: Int32Array): Int32Array {
+function sortIndexes(keys: Int32Array, shift: number, bits: number, among?: Int32Array): Int32Array {
   const { length } = keys;
   const mask = (1 << bits) - 1;
   const starts = new Int32Array(mask + 2);

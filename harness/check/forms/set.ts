@@ -2,9 +2,9 @@
 
 import type { Operation } from "../history.ts";
 import { nameOf } from "../models/sets.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, uncovered, VALID } from "./form.ts";
-import { chained, inChain } from "./grow-only-set.ts";
+import { checkReadChain, orderReadChain } from "./grow-only-set.ts";
 import { Schedule } from "./schedule.ts";
 
 /** An add that may have been the first; one that was. */
@@ -62,17 +62,17 @@ function read(operations: readonly Operation[]): Columns | string {
     }
   }
   from[size] = length;
-  return { size, kind, a, b: a, ids: numbers.count, ...ranked(operations), from, list };
+  return { size, kind, a, b: a, ids: numbers.count, ...rankEvents(operations), from, list };
 }
 
 function decide(columns: Columns): Finding {
   const { kind, size } = columns;
   let reads = 0;
   for (let i = 0; i < size; i++) if (kind[i] === READ) reads++;
-  if (reads === 0) return elements(columns);
+  if (reads === 0) return checkElements(columns);
   const whole = readWhole(columns);
   if (whole === undefined) return uncovered("reads of the whole set are mixed with removals or answers about single elements");
-  return chained(whole, ADD, READ);
+  return checkReadChain(whole, ADD, READ);
 }
 
 /** As a set that only grows and is read whole: an add that was the first says nothing when it is the only one. */
@@ -154,7 +154,7 @@ function elementsOf({ size, kind, a, ids, ret, end }: Columns): Elements {
 }
 
 /** Each element by itself, when it is added at most once or never removed. */
-function elements(columns: Columns): Finding {
+function checkElements(columns: Columns): Finding {
   const { size, kind, a, ids, inv, ret } = columns;
   const facts = elementsOf(columns);
   const { add, remove, maybe, first, last, hard, rest } = facts;
@@ -219,7 +219,7 @@ function order(columns: Columns): Int32Array | undefined {
   for (let i = 0; i < size; i++) {
     if (kind[i] !== READ) continue;
     const whole = readWhole(columns);
-    return whole && inChain(whole, ADD, READ);
+    return whole && orderReadChain(whole, ADD, READ);
   }
   const { add, remove, maybe, first, last } = elementsOf(columns);
   const schedule = new Schedule(columns, PHASES * events.length);

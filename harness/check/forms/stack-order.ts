@@ -8,14 +8,14 @@ import { lastSegment, peel, type Segments, segmentsOf } from "./stack-peeling.ts
  * Each item is pushed at the last vacant segment before it must be inside, and popped at the first one after. No item that was
  * peeled off before has its push or pop in between, for those were vacant too. So items lie within one another, or apart.
  */
-function placed(columns: Columns, items: Items, segments: Segments) {
+function placeItems(columns: Columns, items: Items, segments: Segments) {
   const { er, di, count } = items;
   const { end } = columns;
   const pushed = new Int32Array(count).fill(-1);
   const popped = new Int32Array(count);
   const sequence = new Int32Array(count);
   let length = 0;
-  const vacant = new Ascending(segments.count);
+  const vacant = new OrderedBitSet(segments.count);
   peel(
     columns,
     items,
@@ -31,15 +31,15 @@ function placed(columns: Columns, items: Items, segments: Segments) {
 }
 
 /** Within a segment: first the pops, upper items before lower ones; then answers "empty"; then the pushes, lower ones first. */
-export function inStackOrder(columns: Columns): Int32Array | undefined {
+export function orderStack(columns: Columns): Int32Array | undefined {
   const { size, kind, a, inv, ret, end, events } = columns;
   const items = itemsOf(columns);
   if ("verdict" in items) return undefined;
   const { put, take, er, di, empties } = items;
   const segments = segmentsOf(columns, items);
-  const { pushed, popped, sequence } = placed(columns, items, segments);
+  const { pushed, popped, sequence } = placeItems(columns, items, segments);
   for (let n = 0; n < sequence.length; n++) if (pushed[sequence[n]!] === -1 || popped[sequence[n]!] === -1) return undefined;
-  const sorted = sorting(segments.count, Math.max(sequence.length, empties));
+  const sorted = createSorter(segments.count, Math.max(sequence.length, empties));
   // Of what is popped at once, the last pushed comes first; of what is pushed at once, the last popped; else as they are peeled.
   const pops = sorted(sorted(sequence.slice(), pushed).reverse(), popped);
   const pushes = sorted(sorted(sequence.reverse(), popped).reverse(), pushed);
@@ -86,7 +86,7 @@ export function inStackOrder(columns: Columns): Int32Array | undefined {
 }
 
 /** Sorts in place, by keys from 0 to `keys`; stable. */
-function sorting(keys: number, most: number): (items: Int32Array, key: Int32Array) => Int32Array {
+function createSorter(keys: number, most: number): (items: Int32Array, key: Int32Array) => Int32Array {
   const starts = new Int32Array(keys + 2);
   const scratch = new Int32Array(most);
   return (items, key) => {
@@ -100,7 +100,7 @@ function sorting(keys: number, most: number): (items: Int32Array, key: Int32Arra
 }
 
 /** A growing set of small whole numbers that knows its neighbours: a bit for each, and bits for words that are not empty. */
-class Ascending {
+class OrderedBitSet {
   readonly #levels: Int32Array[] = [];
 
   constructor(size: number) {

@@ -2,7 +2,7 @@
 
 import type { Columns } from "./form.ts";
 import type { Items } from "./items.ts";
-import { coversOf, Waiting } from "./stack-trees.ts";
+import { coversOf, WaitTree } from "./stack-trees.ts";
 
 /** Time in segments: moments between the same two bounds, at which something begins or ends to be inside for sure, are alike. */
 export interface Segments {
@@ -64,7 +64,7 @@ export function peel(
   peeled?: (item: number) => void,
 ): Uint8Array {
   const { size, a, inv, end } = columns;
-  const waiting = new Waiting(size, segments.count);
+  const waiting = new WaitTree(size, segments.count);
   const lacking = new Uint8Array(count);
   const wait = (i: number, item: number): void => {
     lacking[item]!++;

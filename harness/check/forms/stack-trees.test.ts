@@ -2,12 +2,12 @@
 
 import { expect, it } from "vitest";
 import { chance } from "../testing/simulated.ts";
-import { type Covers, coversOf, DeepCovers, ShallowCovers, Waiting } from "./stack-trees.ts";
+import { type Covers, coversOf, DeepCovers, ShallowCovers, WaitTree } from "./stack-trees.ts";
 
 type Interval = readonly [from: number, to: number];
 
 /** Intervals of segments, each not empty, and how many cover each segment. */
-function drawn(seed: number) {
+function drawIntervals(seed: number) {
   const random = chance(seed);
   const segments = 1 + random(70);
   const cover = new Int32Array(segments);
@@ -33,7 +33,7 @@ it.each([
   ["deep", DeepCovers],
 ])("a segment is vacant once, when nothing covers it any more (%s)", (_, Kind) => {
   for (let seed = 1; seed <= 300; seed++) {
-    const { segments, cover, intervals } = drawn(seed);
+    const { segments, cover, intervals } = drawIntervals(seed);
     const covers = new Kind(cover);
     const left = cover.slice();
     const all = Array.from({ length: segments }, (_, i) => i);
@@ -54,7 +54,7 @@ it("takes a tree where items lie deep, and none where they do not", () => {
 it("a segment lets go of all that span it and wait", () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = chance(seed);
-    const { segments, intervals } = drawn(seed);
+    const { segments, intervals } = drawIntervals(seed);
     // As operations come: in order of their first segment, numbered by that; the returns in order of the last.
     const spans = intervals.map(([from, to]) => [from, to - 1] as const).sort(([one], [other]) => one - other);
     const returns = spans.map((_, i) => i).sort((one, other) => spans[one]![1] - spans[other]![1]);
@@ -69,7 +69,7 @@ it("a segment lets go of all that span it and wait", () => {
       events[spans.length + n] = -1 - i;
       if (!crashed[i]) ret[i] = spans.length + n;
     });
-    const waiting = new Waiting(spans.length, segments);
+    const waiting = new WaitTree(spans.length, segments);
     const left = new Set<number>();
     spans.forEach(([first, last], i) => {
       if (random(10) === 0) return;

@@ -124,7 +124,7 @@ const TAKEN = 1 << 30;
  * interval spans, that more halvings leave whole than any other (at the odd one beside it when it spans but one), in two lists: by
  * first segment, and by last one backwards. So whatever a segment releases stands at the heads of lists.
  */
-export class Waiting {
+export class WaitTree {
   readonly #nodes: number;
   readonly #low: Int32Array;
   readonly #high: Int32Array;

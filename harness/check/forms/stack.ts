@@ -2,9 +2,9 @@
 
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, restOf, TAKE, withLost } from "./items.ts";
-import { decidedByTrying, type Obstacle, settlements } from "./lost.ts";
-import { notEmpty } from "./queue.ts";
-import { inStackOrder } from "./stack-order.ts";
+import { decideByBacktracking, type Obstacle, settlements } from "./lost.ts";
+import { reportNotEmpty } from "./queue.ts";
+import { orderStack } from "./stack-order.ts";
 import { lastSegment, peel, type Segments, segmentsOf } from "./stack-peeling.ts";
 
 /** True when each moment of an answer "empty" has something inside. */
@@ -21,7 +21,7 @@ function judge(columns: Columns, items: Items): Finding {
     for (let i = 0; i < size; i++) {
       if (isHollow(columns, segments, i) && (first < 0 || ret[i]! < ret[first]!)) first = i;
     }
-    if (first >= 0) return notEmpty(first, inv[first]!, ret[first]!, items, count);
+    if (first >= 0) return reportNotEmpty(first, inv[first]!, ret[first]!, items, count);
   }
   const isStuck = peel(columns, items, segments);
   const stuck: number[] = [];
@@ -36,7 +36,7 @@ function judge(columns: Columns, items: Items): Finding {
  * When crashed pops may have helped, only what cannot be peeled off matters: all else lies below that, or apart, and stays so
  * when something is taken out sooner. And what is inside around an answer "empty", or around a crashed pop that may help it.
  */
-function restOfAll(columns: Columns, items: Items): readonly number[] {
+function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   const { size, kind, inv, ret, end } = columns;
   const { take, er, di } = items;
   const segments = segmentsOf(columns, items);
@@ -61,7 +61,7 @@ function restOfAll(columns: Columns, items: Items): readonly number[] {
 }
 
 /** What never came out and is in the way: of an answer "empty", or of what cannot be peeled off. */
-function obstructed(columns: Columns): Obstacle | undefined {
+function findObstacle(columns: Columns): Obstacle | undefined {
   const { size, ret, end } = columns;
   const items = itemsOf(columns);
   if ("verdict" in items) return { items: [], before: 0 };
@@ -82,13 +82,15 @@ function obstructed(columns: Columns): Obstacle | undefined {
 const HELPED = "a pop crashed, and may have removed the blocking value";
 
 function decide(columns: Columns): Finding {
-  return withLost(columns, judge, (_, items) => decidedByTrying(columns, restOfAll(columns, items), obstructed, HELPED));
+  return withLost(columns, judge, (_, items) =>
+    decideByBacktracking(columns, operationsToSearch(columns, items), findObstacle, HELPED),
+  );
 }
 
 function settle(columns: Columns): Iterable<Columns> {
-  return settlements(columns, obstructed, (whole) => {
+  return settlements(columns, findObstacle, (whole) => {
     const items = itemsOf(whole);
-    return "verdict" in items ? undefined : restOfAll(whole, items);
+    return "verdict" in items ? undefined : operationsToSearch(whole, items);
   });
 }
 
@@ -112,6 +114,6 @@ export const stackForm: Form = {
   read: (operations) => readItems(operations, "push", false),
   decide,
   settle,
-  order: inStackOrder,
+  order: orderStack,
   replay,
 };

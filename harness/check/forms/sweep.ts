@@ -10,7 +10,7 @@
  * @param ranks how many ranks of events there are (`f` and `s` may be that much, "never")
  * @returns two clusters that clash, the one with the forward zone first
  */
-export function clash(f: Int32Array, s: Int32Array, count: number, ranks: number): readonly [number, number] | undefined {
+export function findClash(f: Int32Array, s: Int32Array, count: number, ranks: number): readonly [number, number] | undefined {
   const forward = new Int32Array(ranks + 1).fill(-1);
   const backward = new Int32Array(ranks + 1).fill(-1);
   let zone = -1;

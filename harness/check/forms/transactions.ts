@@ -6,7 +6,7 @@
 import { fingerprint } from "../fingerprint.ts";
 import type { Operation } from "../history.ts";
 import type { ListAppendStep } from "../models/transactions.ts";
-import { ranked } from "./columns.ts";
+import { rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, uncovered, VALID } from "./form.ts";
 import { Precedence } from "./precedence.ts";
 
@@ -48,7 +48,7 @@ function read(operations: readonly Operation[]): Transactions | string {
   });
   const a = new Int32Array(size).fill(-1);
   const x = Float64Array.from({ length: size }, (_, i) => i);
-  return { size, kind, a, b: a, ids: values.count, ...ranked(operations), x, keys: [...keys.keys()], transactions };
+  return { size, kind, a, b: a, ids: values.count, ...rankEvents(operations), x, keys: [...keys.keys()], transactions };
 }
 
 /** Numbers the values of each key. */
@@ -102,7 +102,7 @@ function transactionOf(
     const shown = new Int32Array(list.length);
     for (let n = 0; n < list.length; n++) shown[n] = values.of(access.key, list[n]);
     const base = shown.subarray(0, Math.max(0, shown.length - appended.length));
-    const isRight = holds(shown, base.length, appended) && (access.base === undefined || isEqual(base, access.base));
+    const isRight = containsAt(shown, base.length, appended) && (access.base === undefined || isEqual(base, access.base));
     if (!isRight) isBroken = true;
     access.base = base;
   }
@@ -110,17 +110,17 @@ function transactionOf(
 }
 
 /** True when `values` has `some` at this place. */
-function holds(values: ArrayLike<number>, at: number, some: ArrayLike<number>): boolean {
+function containsAt(values: ArrayLike<number>, at: number, some: ArrayLike<number>): boolean {
   for (let n = 0; n < some.length; n++) if (values[at + n] !== some[n]) return false;
   return true;
 }
 
 function isEqual(one: ArrayLike<number>, other: ArrayLike<number>): boolean {
-  return one.length === other.length && holds(one, 0, other);
+  return one.length === other.length && containsAt(one, 0, other);
 }
 
 /** The longest that a list is known to have been, and the transaction that shows it. */
-interface Longest {
+interface LongestList {
   readonly values: readonly number[];
   readonly shownBy: number;
 }
@@ -128,7 +128,7 @@ interface Longest {
 function decide(columns: Columns): Finding {
   const built = precedenceOf(columns as Transactions);
   if ("verdict" in built) return built;
-  const circle = built.precedence.circle();
+  const circle = built.precedence.findCycle();
   if (circle === undefined) return VALID;
   const { keys } = columns as Transactions;
   const evidence = circle.flatMap(({ why, key }) => (why === "appended" ? [built.longest[key]!.shownBy] : []));
@@ -150,14 +150,14 @@ const reasons = {
   time: (first: string, second: string) => `${second} began after ${first} had returned`,
 } as const;
 
-interface Built {
+interface DependencyGraph {
   readonly precedence: Precedence<keyof typeof reasons>;
   /** By key. */
-  readonly longest: readonly (Longest | undefined)[];
+  readonly longest: readonly (LongestList | undefined)[];
 }
 
 /** Which transaction comes before which, or what is wrong already. */
-function precedenceOf(columns: Transactions): Built | Finding {
+function precedenceOf(columns: Transactions): DependencyGraph | Finding {
   const { size, kind, x, ids, keys, transactions, ret, end } = columns;
   const of = (i: number): readonly Access[] => transactions[x![i]!]!.accesses;
   const writer = new Int32Array(ids).fill(-1);
@@ -172,7 +172,7 @@ function precedenceOf(columns: Transactions): Built | Finding {
     }
   }
 
-  const longest: (Longest | undefined)[] = keys.map(() => undefined);
+  const longest: (LongestList | undefined)[] = keys.map(() => undefined);
   for (let i = 0; i < size; i++) {
     if (kind[i] !== DONE) continue;
     for (const { key, base, appended } of of(i)) {
@@ -188,7 +188,7 @@ function precedenceOf(columns: Transactions): Built | Finding {
       if (unknown !== undefined)
         return invalid([i], (say) => `${say(i)} shows a value that nothing appended to ${keys[key]}`, true);
       const known = longest[key];
-      if (known === undefined || (holds(known.values, 0, base) && holds(known.values, base.length, appended))) continue;
+      if (known === undefined || (containsAt(known.values, 0, base) && containsAt(known.values, base.length, appended))) continue;
       const other = known.shownBy;
       return invalid([i, other], (say) => `${say(i)} and ${say(other)} show ${keys[key]} in different orders`, true);
     }
@@ -206,7 +206,7 @@ function precedenceOf(columns: Transactions): Built | Finding {
       const { appended } = of(one).find((access) => access.key === key)!;
       if (version[appended[0]!] !== 0)
         return invalid([known!.shownBy], (say) => `${say(known!.shownBy)} shows a value of ${keys[key]} twice`, true);
-      if (!holds(values, at, appended))
+      if (!containsAt(values, at, appended))
         return invalid(
           [known!.shownBy, one],
           (say) => `${say(known!.shownBy)} shows ${keys[key]} with only part of what ${say(one)} appended`,

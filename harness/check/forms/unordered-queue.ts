@@ -6,7 +6,7 @@
 import type { Columns, Finding, Form } from "./form.ts";
 import { VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, settleTakes, TAKE } from "./items.ts";
-import { neverEmpty, notEmpty } from "./queue.ts";
+import { reportNeverEmpty, reportNotEmpty } from "./queue.ts";
 import { Schedule } from "./schedule.ts";
 
 /** Items that never came out, by when they were surely inside. */
@@ -20,7 +20,7 @@ function leftIn({ put, take, er, count }: Items): readonly number[] {
  * A dequeue of unknown answer may have taken anything that was left. The first of them takes what was left first: then nothing is inside
  * at each moment at which that can be.
  */
-function settled(columns: Columns, items: Items): Columns {
+function settleDequeues(columns: Columns, items: Items): Columns {
   const { size, kind } = columns;
   if (items.lost === 0) return columns;
   const left = leftIn(items);
@@ -53,7 +53,7 @@ function decide(columns: Columns): Finding {
   const items = itemsOf(columns);
   if ("verdict" in items) return items;
   if (items.empties === 0) return VALID;
-  const known = itemsOf(settled(columns, items)) as Items;
+  const known = itemsOf(settleDequeues(columns, items)) as Items;
   const next = vacancies(columns, known);
   const { size, kind, inv, ret } = columns;
   let wrong = -1;
@@ -61,8 +61,8 @@ function decide(columns: Columns): Finding {
     if (kind[i] === EMPTY && next[inv[i]!]! >= ret[i]! && (wrong < 0 || ret[i]! < ret[wrong]!)) wrong = i;
   }
   if (wrong < 0) return VALID;
-  if (items.lost === 0) return notEmpty(wrong, inv[wrong]!, ret[wrong]!, items, items.count);
-  return neverEmpty(
+  if (items.lost === 0) return reportNotEmpty(wrong, inv[wrong]!, ret[wrong]!, items, items.count);
+  return reportNeverEmpty(
     columns,
     items,
     wrong,
@@ -72,7 +72,7 @@ function decide(columns: Columns): Finding {
 
 function settle(columns: Columns): readonly Columns[] {
   const items = itemsOf(columns);
-  return "verdict" in items ? [] : [settled(columns, items)];
+  return "verdict" in items ? [] : [settleDequeues(columns, items)];
 }
 
 /** What must be inside for a while goes in as late and comes out as early as it can; all else goes in and out at once. */

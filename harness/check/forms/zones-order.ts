@@ -5,7 +5,7 @@ import { Schedule } from "./schedule.ts";
 import { CAS, chainsOf, MISS, READ, type Values, valuesOf, WRITE } from "./zones-values.ts";
 
 /** A zone that reaches over some time stands at its beginning, any other where the last of it was invoked. */
-export function inZoneOrder(columns: Columns): Int32Array | undefined {
+export function orderZones(columns: Columns): Int32Array | undefined {
   const { size, kind, a, ids, inv, events } = columns;
   const values = valuesOf(columns);
   if ("verdict" in values) return undefined;

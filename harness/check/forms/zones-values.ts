@@ -74,7 +74,7 @@ export function valuesOf(columns: Columns): Values | Finding {
   }
   const values: Values = { writer, firstRead, lastRead, next, asked, happened, misses, links: 0 };
   if (phantom >= 0) {
-    return invalid(seen(columns, values, [source]), (say) => `${say(source)}, but nothing wrote that value`);
+    return invalid(withObservers(columns, values, [source]), (say) => `${say(source)}, but nothing wrote that value`);
   }
   let links = 0;
   let rivals: readonly [number, number] | undefined;
@@ -88,7 +88,7 @@ export function valuesOf(columns: Columns): Values | Finding {
   if (rivals === undefined) return { ...values, links };
   const [one, other] = rivals;
   return invalid(
-    seen(columns, values, [one, other, writer[a[one]!]!]),
+    withObservers(columns, values, [one, other, writer[a[one]!]!]),
     (say) => `${say(other)} and ${say(one)} both found the same value and replaced it, but it was written only once`,
   );
 }
@@ -154,7 +154,11 @@ export function chainsOf({ kind, b, ids, inv, ret, end }: Columns, values: Value
 }
 
 /** With what shows that the crashed ones among these operations happened: a read of what they set, or of what came of that. */
-export function seen({ kind, a, b, ret, end }: Columns, { asked }: Values, operations: readonly number[]): readonly number[] {
+export function withObservers(
+  { kind, a, b, ret, end }: Columns,
+  { asked }: Values,
+  operations: readonly number[],
+): readonly number[] {
   const all = new Set(operations);
   for (const i of all) if (i >= 0 && ret[i] === end) all.add(asked[kind[i] === CAS ? b[i]! : a[i]!]!);
   return [...all];

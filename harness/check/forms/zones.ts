@@ -2,12 +2,12 @@
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
-import { Numbers, ranked } from "./columns.ts";
+import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
-import { missed } from "./misses.ts";
-import { clash } from "./sweep.ts";
-import { inZoneOrder, replay } from "./zones-order.ts";
-import { CAS, chainsOf, MISS, READ, seen, type Values, valuesOf, WRITE } from "./zones-values.ts";
+import { checkFailedCas } from "./misses.ts";
+import { findClash } from "./sweep.ts";
+import { orderZones, replay } from "./zones-order.ts";
+import { CAS, chainsOf, MISS, READ, type Values, valuesOf, WRITE, withObservers } from "./zones-values.ts";
 
 interface RegisterLike {
   readonly f: string;
@@ -50,7 +50,7 @@ function read(operations: readonly Operation[], model: Model): Columns | string 
         return `"${f}" derives the new value from the old one`;
     }
   }
-  return { size, kind, a, b, ids: numbers.count, ...ranked(operations) };
+  return { size, kind, a, b, ids: numbers.count, ...rankEvents(operations) };
 }
 
 function decide(columns: Columns): Finding {
@@ -58,28 +58,28 @@ function decide(columns: Columns): Finding {
   if ("verdict" in values) return values;
   const { writer } = values;
   const chains = chainsOf(columns, values);
-  if (chains.late >= 0) return backwards(columns, values, chains.late, chains.root);
-  if (chains.links > 0) return circle(columns, values);
+  if (chains.late >= 0) return reportBackwardChain(columns, values, chains.late, chains.root);
+  if (chains.links > 0) return findCasCycle(columns, values);
   const { ret } = columns;
   const { f, s, earliest, latest } = chains;
-  const clashing = clash(f, s, columns.ids, columns.end);
+  const clashing = findClash(f, s, columns.ids, columns.end);
   if (clashing !== undefined) {
     const [zone, other] = clashing;
     const carriers = [zone, other].flatMap((root) => [writer[root]!, earliest[root]!, latest[root]!]);
-    const segment = [...between(columns, values, zone, latest[zone]!), ...between(columns, values, other, latest[other]!)];
+    const segment = [...chainUpTo(columns, values, zone, latest[zone]!), ...chainUpTo(columns, values, other, latest[other]!)];
     const before = zone === 0 ? "at the start" : "";
-    return invalid(seen(columns, values, [...carriers, ...segment]), (say) => {
+    return invalid(withObservers(columns, values, [...carriers, ...segment]), (say) => {
       const since = zone === 0 ? before : `since ${say(earliest[zone]!)}`;
       const overtaken = [earliest[other]!, latest[other]!, writer[other]!].filter((one) => one >= 0);
       const within = overtaken.find((one) => ret[one]! < s[zone]! && one !== latest[zone]) ?? overtaken[0]!;
       return `${say(latest[zone]!)} needs a value that was there ${since}, but ${say(within)} shows that another value was there in between, and nothing wrote the old one again`;
     });
   }
-  return values.misses === 0 ? VALID : missed(columns, values);
+  return values.misses === 0 ? VALID : checkFailedCas(columns, values);
 }
 
 /** `late` comes after all before it in its chain, but returned before one of them was even invoked. */
-function backwards(columns: Columns, values: Values, late: number, root: number): Finding {
+function reportBackwardChain(columns: Columns, values: Values, late: number, root: number): Finding {
   const { writer, lastRead, next } = values;
   const { kind, a, b, inv, ret } = columns;
   const target = kind[late] === READ ? a[late]! : kind[late] === WRITE ? a[late]! : b[late]!;
@@ -96,7 +96,7 @@ function backwards(columns: Columns, values: Values, late: number, root: number)
     if (value === target) break;
   }
   const cut = since.length > 12 ? since.slice(-12) : since;
-  return invalid(seen(columns, values, [late, cause, ...cut]), (say) =>
+  return invalid(withObservers(columns, values, [late, cause, ...cut]), (say) =>
     kind[late] === READ && writer[target] === cause
       ? `${say(late)} had returned before ${say(cause)} was invoked, the only operation that wrote that value`
       : `${say(late)} shows that a value had been replaced by then, but ${say(cause)}, invoked afterwards, still found it`,
@@ -104,7 +104,7 @@ function backwards(columns: Columns, values: Values, late: number, root: number)
 }
 
 /** The compare-and-sets of a chain from its root to where `last` stands, no more than a dozen of them. */
-function between({ kind, a, b }: Columns, { writer, next }: Values, root: number, last: number): readonly number[] {
+function chainUpTo({ kind, a, b }: Columns, { writer, next }: Values, root: number, last: number): readonly number[] {
   const target = kind[last] === CAS ? b[last]! : a[last]!;
   const links: number[] = [];
   for (let value = root; value !== target && next[value]! >= 0 && links.length <= 12; ) {
@@ -116,7 +116,7 @@ function between({ kind, a, b }: Columns, { writer, next }: Values, root: number
 }
 
 /** Compare-and-sets that only have their values from each other. */
-function circle(columns: Columns, values: Values): Finding {
+function findCasCycle(columns: Columns, values: Values): Finding {
   const { size, kind, a, b, ids } = columns;
   const { writer, happened } = values;
   const reached = new Uint8Array(ids);
@@ -131,7 +131,7 @@ function circle(columns: Columns, values: Values): Finding {
     }
     if (at !== 0 && reached[at] === 2) {
       return invalid(
-        seen(columns, values, path),
+        withObservers(columns, values, path),
         (say) => `${say(path[0]!)} found a value that can only result from its own write`,
       );
     }
@@ -140,4 +140,4 @@ function circle(columns: Columns, values: Values): Finding {
   return VALID;
 }
 
-export const zones: Form = { name: "zones", pending: [0, 0, WRITE, CAS, CAS], read, decide, order: inZoneOrder, replay };
+export const zones: Form = { name: "zones", pending: [0, 0, WRITE, CAS, CAS], read, decide, order: orderZones, replay };

@@ -2,7 +2,7 @@
 
 import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
-import { byKey, inWords, type Keyed, same, type Value } from "./shared.ts";
+import { byKey, formatCall, isSameData, type Keyed, type Value } from "./shared.ts";
 
 export type QueueInput = Keyed & ({ readonly f: "enqueue"; readonly value: Value } | { readonly f: "dequeue" });
 export type StackInput = Keyed & ({ readonly f: "push"; readonly value: Value } | { readonly f: "pop" });
@@ -13,14 +13,14 @@ export const fifoQueue: Model<readonly Value[], QueueInput, unknown> = {
   name: "fifo-queue",
   init: [],
   step: (items, input, output) =>
-    input.f === "enqueue" ? [...items, input.value] : taken(items, items[0], output, () => items.slice(1)),
+    input.f === "enqueue" ? [...items, input.value] : takeItem(items, items[0], output, () => items.slice(1)),
   partition: byKey,
   readOnly: (input, output) => input.f === "dequeue" && output === null,
-  describe: words,
+  describe: describeContainerOperation,
 };
 
 /** What is in an unordered queue, when some of it may have been taken out unseen. */
-export interface Unordered {
+export interface UnorderedState {
   readonly items: readonly Value[];
   /** How many of the items dequeues of unknown answer took; which ones is open. */
   readonly taken: number;
@@ -30,7 +30,7 @@ export interface Unordered {
  * Each value comes out once, in any order. `dequeue` answers null when the queue is empty. Which item a dequeue of unknown answer took
  * need not be decided: it may take effect later as well, so any that nothing else takes out will do.
  */
-export const unorderedQueue: Model<Unordered, QueueInput, unknown> = {
+export const unorderedQueue: Model<UnorderedState, QueueInput, unknown> = {
   name: "unordered-queue",
   init: { items: [], taken: 0 },
   step({ items, taken }, input, output) {
@@ -39,7 +39,7 @@ export const unorderedQueue: Model<Unordered, QueueInput, unknown> = {
     if (output === undefined) return { items, taken: isEmpty ? taken : taken + 1 };
     // All that is left has been taken by now, and cannot come out later.
     if (output === null) return isEmpty ? { items: [], taken: 0 } : undefined;
-    const at = isEmpty ? -1 : items.findIndex((item) => same(item, output));
+    const at = isEmpty ? -1 : items.findIndex((item) => isSameData(item, output));
     return at === -1 ? undefined : { items: items.toSpliced(at, 1), taken };
   },
   key: ({ items, taken }) =>
@@ -48,7 +48,7 @@ export const unorderedQueue: Model<Unordered, QueueInput, unknown> = {
       .sort()
       .join()}`,
   partition: byKey,
-  describe: words,
+  describe: describeContainerOperation,
   describeState: ({ items, taken }) => JSON.stringify(items) + (taken === 0 ? "" : `, without ${taken} of them`),
 };
 
@@ -57,10 +57,10 @@ export const stack: Model<readonly Value[], StackInput, unknown> = {
   name: "stack",
   init: [],
   step: (items, input, output) =>
-    input.f === "push" ? [...items, input.value] : taken(items, items.at(-1), output, () => items.slice(0, -1)),
+    input.f === "push" ? [...items, input.value] : takeItem(items, items.at(-1), output, () => items.slice(0, -1)),
   partition: byKey,
   readOnly: (input, output) => input.f === "pop" && output === null,
-  describe: words,
+  describe: describeContainerOperation,
 };
 
 /** The smallest number comes out first. `delete-min` answers null when there is none. */
@@ -68,22 +68,24 @@ export const priorityQueue: Model<readonly number[], PriorityQueueInput, unknown
   name: "priority-queue",
   init: [],
   step: (items, input, output) =>
-    input.f === "insert" ? [...items, input.value].sort((a, b) => a - b) : taken(items, items[0], output, () => items.slice(1)),
+    input.f === "insert"
+      ? [...items, input.value].sort((a, b) => a - b)
+      : takeItem(items, items[0], output, () => items.slice(1)),
   partition: byKey,
   readOnly: (input, output) => input.f === "delete-min" && output === null,
-  describe: words,
+  describe: describeContainerOperation,
 };
 
-function taken<Items extends readonly unknown[]>(
+function takeItem<Items extends readonly unknown[]>(
   items: Items,
   first: unknown,
   output: unknown,
   rest: () => Items,
 ): Items | undefined {
   if (items.length === 0) return output === undefined || output === null ? items : undefined;
-  return output === undefined || same(output, first) ? rest() : undefined;
+  return output === undefined || isSameData(output, first) ? rest() : undefined;
 }
 
-function words(input: Keyed & { readonly f: string; readonly value?: Value }, output: unknown): string {
-  return input.value === undefined ? inWords(input, [], output) : inWords(input, [input.value], output, false);
+function describeContainerOperation(input: Keyed & { readonly f: string; readonly value?: Value }, output: unknown): string {
+  return input.value === undefined ? formatCall(input, [], output) : formatCall(input, [input.value], output, false);
 }

@@ -2,7 +2,7 @@
 
 import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
-import { byKey, inWords, type Keyed } from "./shared.ts";
+import { byKey, formatCall, type Keyed } from "./shared.ts";
 
 export type CounterInput = Keyed & ({ readonly f: "add"; readonly value: number } | { readonly f: "read" });
 export type FetchAddInput = Keyed & { readonly f: "fetch-add"; readonly value: number };
@@ -16,7 +16,8 @@ export const counter: Model<number, CounterInput, unknown> = {
     input.f === "add" ? sum + input.value : output === undefined || output === sum ? sum : undefined,
   partition: byKey,
   readOnly: (input) => input.f === "read",
-  describe: (input, output) => (input.f === "add" ? inWords(input, [input.value], output, false) : inWords(input, [], output)),
+  describe: (input, output) =>
+    input.f === "add" ? formatCall(input, [input.value], output, false) : formatCall(input, [], output),
 };
 
 /** A counter whose `fetch-add` answers the sum before it. */
@@ -25,7 +26,7 @@ export const fetchAdd: Model<number, FetchAddInput, unknown> = {
   init: 0,
   step: (sum, input, output) => (output === undefined || output === sum ? sum + input.value : undefined),
   partition: byKey,
-  describe: (input, output) => inWords(input, [input.value], output),
+  describe: (input, output) => formatCall(input, [input.value], output),
 };
 
 /** Hands out identifiers, no two equal. An identifier that reached no client conflicts with none. */
@@ -40,5 +41,5 @@ export const uniqueIds: Model<ReadonlySet<string>, UniqueIdsInput, unknown> = {
   key: (state) => [...state].sort().join(),
   partition: byKey,
   readOnly: (_, output) => output === undefined,
-  describe: (input, output) => inWords(input, [], output),
+  describe: (input, output) => formatCall(input, [], output),
 };

@@ -1,7 +1,7 @@
 /** The sequential models of what is decided once: consensus, and a register that is written once. */
 
 import type { Model } from "../model.ts";
-import { byKey, inWords, type Keyed, same, type Value } from "./shared.ts";
+import { byKey, formatCall, isSameData, type Keyed, type Value } from "./shared.ts";
 
 export type ConsensusInput = Keyed & { readonly f: "propose"; readonly value: Value };
 export type WriteOnceInput = Keyed & ({ readonly f: "write"; readonly value: Value } | { readonly f: "read" });
@@ -15,12 +15,12 @@ export const consensus: Model<Decided, ConsensusInput, unknown> = {
   init: null,
   step(decided, input, output) {
     const after = decided ?? { value: input.value };
-    return output === undefined || same(output, after.value) ? after : undefined;
+    return output === undefined || isSameData(output, after.value) ? after : undefined;
   },
   partition: byKey,
-  readOnly: (input, output) => output !== undefined && !same(output, input.value),
-  describe: (input, output) => inWords(input, [input.value], output),
-  describeState: decidedInWords,
+  readOnly: (input, output) => output !== undefined && !isSameData(output, input.value),
+  describe: (input, output) => formatCall(input, [input.value], output),
+  describeState: describeDecision,
 };
 
 /**
@@ -31,17 +31,17 @@ export const writeOnce: Model<Decided, WriteOnceInput, unknown> = {
   name: "write-once",
   init: null,
   step(decided, input, output) {
-    if (input.f === "read") return output === undefined || same(output, decided?.value ?? null) ? decided : undefined;
+    if (input.f === "read") return output === undefined || isSameData(output, decided?.value ?? null) ? decided : undefined;
     if (typeof output === "boolean" && output !== (decided === null)) return undefined;
     return decided ?? { value: input.value };
   },
   partition: byKey,
   readOnly: (input, output) => input.f === "read" || output === false,
   describe: (input, output) =>
-    input.f === "read" ? inWords(input, [], output) : inWords(input, [input.value], output, typeof output === "boolean"),
-  describeState: decidedInWords,
+    input.f === "read" ? formatCall(input, [], output) : formatCall(input, [input.value], output, typeof output === "boolean"),
+  describeState: describeDecision,
 };
 
-function decidedInWords(decided: Decided): string {
+function describeDecision(decided: Decided): string {
   return decided === null ? "undecided" : JSON.stringify(decided.value);
 }

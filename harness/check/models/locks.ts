@@ -1,7 +1,7 @@
 /** The sequential models of locks: held by anyone, and held by an owner, with fencing tokens. */
 
 import type { Model } from "../model.ts";
-import { byKey, inWords, type Keyed } from "./shared.ts";
+import { byKey, formatCall, type Keyed } from "./shared.ts";
 
 export type MutexInput = Keyed & { readonly f: "acquire" | "release" };
 export type LockInput = Keyed & { readonly f: "acquire" | "release"; readonly owner: string | number };
@@ -20,7 +20,7 @@ export const mutex: Model<boolean, MutexInput, unknown> = {
   },
   partition: byKey,
   readOnly: wasRefused,
-  describe: (input, output) => inWords(input, [], output, output === false),
+  describe: (input, output) => formatCall(input, [], output, output === false),
   describeState: (held) => (held ? "held" : "free"),
 };
 
@@ -29,7 +29,7 @@ function wasRefused(_input: unknown, output?: unknown): boolean {
 }
 
 /** Who holds the lock, and the highest fencing token so far. */
-export interface Holding {
+export interface LockState {
   readonly owner: string | number | null;
   readonly token: number;
 }
@@ -38,7 +38,7 @@ export interface Holding {
  * A lock that only its owner can release. An `acquire` that answers a number got it as its fencing token: each must be
  * greater than all before. An answer of false means that the lock is held, or that a process other than the owner released it.
  */
-export const lock: Model<Holding, LockInput, unknown> = {
+export const lock: Model<LockState, LockInput, unknown> = {
   name: "lock",
   init: { owner: null, token: Number.NEGATIVE_INFINITY },
   step({ owner, token }, input, output) {
@@ -52,7 +52,7 @@ export const lock: Model<Holding, LockInput, unknown> = {
   key: ({ owner, token }) => `${typeof owner} ${owner} ${token}`,
   partition: byKey,
   readOnly: wasRefused,
-  describe: (input, output) => inWords(input, [input.owner], output, typeof output === "number" || output === false),
+  describe: (input, output) => formatCall(input, [input.owner], output, typeof output === "number" || output === false),
   describeState: ({ owner, token }) =>
     (owner === null ? "free" : `held by ${JSON.stringify(owner)}`) + (Number.isFinite(token) ? `, last token ${token}` : ""),
 };

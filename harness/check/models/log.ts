@@ -1,7 +1,7 @@
 /** The sequential model of an append-only log. */
 
 import type { Model } from "../model.ts";
-import { byKey, inWords, type Keyed, same, type Value } from "./shared.ts";
+import { byKey, formatCall, isSameData, type Keyed, type Value } from "./shared.ts";
 
 export type LogInput = Keyed &
   ({ readonly f: "append"; readonly value: Value } | { readonly f: "read"; readonly offset?: number });
@@ -14,12 +14,12 @@ export const log: Model<readonly Value[], LogInput, unknown> = {
     if (input.f === "append") {
       return typeof output === "number" && output !== values.length ? undefined : [...values, input.value];
     }
-    return output === undefined || same(output, values.slice(input.offset ?? 0)) ? values : undefined;
+    return output === undefined || isSameData(output, values.slice(input.offset ?? 0)) ? values : undefined;
   },
   partition: byKey,
   readOnly: (input) => input.f === "read",
   describe: (input, output) =>
     input.f === "read"
-      ? inWords(input, input.offset === undefined ? [] : [input.offset], output)
-      : inWords(input, [input.value], output, typeof output === "number"),
+      ? formatCall(input, input.offset === undefined ? [] : [input.offset], output)
+      : formatCall(input, [input.value], output, typeof output === "number"),
 };

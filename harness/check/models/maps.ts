@@ -1,7 +1,7 @@
 /** The sequential model of a store of strings by key. */
 
 import type { Model } from "../model.ts";
-import { byKey, inWords } from "./shared.ts";
+import { byKey, formatCall } from "./shared.ts";
 
 export type KvInput =
   | { readonly f: "get"; readonly key: string }
@@ -21,5 +21,6 @@ export const kv: Model<string, KvInput, unknown> = {
   needs: (input, output) => (input.f === "get" && typeof output === "string" ? output : undefined),
   sets: (input) => (input.f === "put" ? input.value : undefined),
   reaches: (text, needed) => needed.startsWith(text),
-  describe: (input, output) => (input.f === "get" ? inWords(input, [], output) : inWords(input, [input.value], output, false)),
+  describe: (input, output) =>
+    input.f === "get" ? formatCall(input, [], output) : formatCall(input, [input.value], output, false),
 };

@@ -13,13 +13,13 @@ import { byKey, type Keyed } from "./shared.ts";
 import { listAppend, multiRegister } from "./transactions.ts";
 
 /** A history may be about several registers, by key. */
-function keyed(model: Model<Scalar, CasRegisterInput>): Model<Scalar, CasRegisterInput & Keyed> {
+function partitionByKey(model: Model<Scalar, CasRegisterInput>): Model<Scalar, CasRegisterInput & Keyed> {
   return { ...model, partition: byKey };
 }
 
 const all = [
-  keyed(register as Model<Scalar, CasRegisterInput>),
-  keyed(casRegister),
+  partitionByKey(register as Model<Scalar, CasRegisterInput>),
+  partitionByKey(casRegister),
   kv,
   multiRegister,
   listAppend,

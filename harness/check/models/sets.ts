@@ -2,7 +2,7 @@
 
 import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
-import { byKey, inWords, type Keyed, type Value } from "./shared.ts";
+import { byKey, formatCall, type Keyed, type Value } from "./shared.ts";
 
 export type GrowOnlySetInput = Keyed & ({ readonly f: "add"; readonly value: Value } | { readonly f: "read" });
 export type SetInput = GrowOnlySetInput | (Keyed & { readonly f: "remove" | "contains"; readonly value: Value });
@@ -17,8 +17,8 @@ export const set: Model<ReadonlySet<string>, SetInput, unknown> = {
   step: stepSet,
   key: (state) => [...state].sort().join(),
   partition: byKey,
-  readOnly: observes,
-  describe: words,
+  readOnly: isReadOnly,
+  describe: describeSetOperation,
 };
 
 /** A set that only grows: `add`, and `read` of all elements in any order. */
@@ -28,12 +28,12 @@ export const growOnlySet: Model<ReadonlySet<string>, GrowOnlySetInput, unknown> 
   step: stepSet,
   key: (state) => [...state].sort().join(),
   partition: byKey,
-  readOnly: observes,
-  describe: words,
+  readOnly: isReadOnly,
+  describe: describeSetOperation,
 };
 
 function stepSet(state: ReadonlySet<string>, input: SetInput, output: unknown): ReadonlySet<string> | undefined {
-  if (input.f === "read") return output === undefined || holds(state, output) ? state : undefined;
+  if (input.f === "read") return output === undefined || matchesState(state, output) ? state : undefined;
   const element = nameOf(input.value);
   const present = state.has(element);
   const answer = typeof output === "boolean" ? output : undefined;
@@ -49,8 +49,8 @@ function stepSet(state: ReadonlySet<string>, input: SetInput, output: unknown): 
   }
 }
 
-function holds(state: ReadonlySet<string>, output: unknown): boolean {
-  return Array.isArray(output) && output.length === state.size && within(new Set(output.map(nameOf)), state);
+function matchesState(state: ReadonlySet<string>, output: unknown): boolean {
+  return Array.isArray(output) && output.length === state.size && hasSameElements(new Set(output.map(nameOf)), state);
 }
 
 /** The name of an element: equal for equal elements only. */
@@ -58,14 +58,16 @@ export function nameOf(element: Value): string {
   return fingerprint(element) ?? String(element);
 }
 
-function observes(input: SetInput, output?: unknown): boolean {
+function isReadOnly(input: SetInput, output?: unknown): boolean {
   return input.f === "read" || input.f === "contains" || output === false;
 }
 
-function words(input: SetInput, output: unknown): string {
-  return input.f === "read" ? inWords(input, [], output) : inWords(input, [input.value], output, typeof output === "boolean");
+function describeSetOperation(input: SetInput, output: unknown): string {
+  return input.f === "read"
+    ? formatCall(input, [], output)
+    : formatCall(input, [input.value], output, typeof output === "boolean");
 }
 
-function within(some: ReadonlySet<string>, state: ReadonlySet<string>): boolean {
+function hasSameElements(some: ReadonlySet<string>, state: ReadonlySet<string>): boolean {
   return some.size === state.size && [...some].every((element) => state.has(element));
 }

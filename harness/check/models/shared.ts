@@ -14,23 +14,23 @@ export function byKey(input: Keyed): string {
 }
 
 /** "enqueue x 3 -> ?" */
-export function inWords(
+export function formatCall(
   input: Keyed & { readonly f: string },
   asked: readonly unknown[],
   output: unknown,
   answers = true,
 ): string {
-  const words = [input.f, ...(input.key === undefined ? [] : [input.key]), ...asked.map(shown)];
-  return words.join(" ") + (answers ? ` -> ${output === undefined ? "?" : shown(output)}` : "");
+  const words = [input.f, ...(input.key === undefined ? [] : [input.key]), ...asked.map(formatValue)];
+  return words.join(" ") + (answers ? ` -> ${output === undefined ? "?" : formatValue(output)}` : "");
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
   return text.length <= 60 ? text : `${text.slice(0, 57)}...`;
 }
 
 /** True when two values hold the same plain data. */
-export function same(a: unknown, b: unknown): boolean {
+export function isSameData(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   return typeof a === "object" && typeof b === "object" && JSON.stringify(a) === JSON.stringify(b);
 }

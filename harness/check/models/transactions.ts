@@ -2,7 +2,7 @@
 
 import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
-import { same, type Value } from "./shared.ts";
+import { isSameData, type Value } from "./shared.ts";
 
 /** ["read", key, the value read, null before that] or ["write", key, value] */
 export type MultiRegisterStep = readonly [f: "read" | "write", key: string, value: Value];
@@ -24,14 +24,14 @@ export const multiRegister: Model<Registers, MultiRegisterInput, unknown> = {
   name: "multi-register",
   init: {},
   step: (registers, input, output) =>
-    stepped(registers, input.value, output, (after, [f, key, value], answered) => {
+    applySteps(registers, input.value, output, (after, [f, key, value], answered) => {
       if (f === "write") after[key] = value;
-      else if (answered !== undefined && !same(answered, after[key] ?? null)) return false;
+      else if (answered !== undefined && !isSameData(answered, after[key] ?? null)) return false;
       return true;
     }),
   key: (registers) => fingerprint(registers) ?? "",
   readOnly: isReading,
-  describe: inSteps,
+  describe: formatSteps,
 };
 
 /** Lists, empty at first, which a `txn` reads and appends to, as in Elle's list-append tests. */
@@ -39,18 +39,18 @@ export const listAppend: Model<Lists, ListAppendInput, unknown> = {
   name: "list-append",
   init: {},
   step: (lists, input, output) =>
-    stepped(lists, input.value, output, (after, [f, key, value], answered) => {
+    applySteps(lists, input.value, output, (after, [f, key, value], answered) => {
       if (f === "append") after[key] = [...(after[key] ?? []), value];
-      else if (answered !== undefined && !same(answered ?? [], after[key] ?? [])) return false;
+      else if (answered !== undefined && !isSameData(answered ?? [], after[key] ?? [])) return false;
       return true;
     }),
   key: (lists) => fingerprint(lists) ?? "",
   readOnly: isReading,
-  describe: inSteps,
+  describe: formatSteps,
 };
 
 /** What holds after all steps; undefined when one of their answers is impossible. */
-function stepped<V>(
+function applySteps<V>(
   before: Readonly<Record<string, V>>,
   steps: readonly Step[],
   output: unknown,
@@ -67,19 +67,19 @@ function isReading({ value }: { readonly value: readonly Step[] }): boolean {
 }
 
 /** "txn write x 1, read y -> 2" */
-function inSteps({ value }: { readonly value: readonly Step[] }, output: unknown): string {
+function formatSteps({ value }: { readonly value: readonly Step[] }, output: unknown): string {
   const answers = Array.isArray(output) ? (output as readonly Step[]) : undefined;
   const steps = value.map(([f, key, given], i) => {
     if (f !== "read") return `${f} ${key} ${JSON.stringify(given)}`;
     const answer = answers?.[i]?.[2];
-    return `read ${key} -> ${answer === undefined ? "?" : shortened(answer)}`;
+    return `read ${key} -> ${answer === undefined ? "?" : abbreviateList(answer)}`;
   });
   const text = `txn ${steps.join(", ")}`;
   return text.length <= 200 ? text : `${text.slice(0, 197)}...`;
 }
 
 /** Of a long list, its end says most: "[... 96 values, 97, 98]" */
-function shortened(answer: unknown): string {
+function abbreviateList(answer: unknown): string {
   if (!Array.isArray(answer) || answer.length <= 10) return JSON.stringify(answer);
   return `[... ${answer.length - 3} values, ${answer
     .slice(-3)

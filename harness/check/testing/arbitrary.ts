@@ -34,7 +34,7 @@ export function histories({ model, input, answers }: Drawable, shape: Shape): fc
       moves: fc.array(chance, { minLength: 4 * operations, maxLength: 4 * operations, size: "max" }),
       lies: fc.array(fc.tuple(chance, fc.constantFrom(...answers)), { maxLength: lies }),
     })
-    .map((drawn) => falsified(performed(model, answers, drawn.inputs, drawn.moves, processes), drawn.lies));
+    .map((drawn) => falsifyAnswers(performOperations(model, answers, drawn.inputs, drawn.moves, processes), drawn.lies));
 }
 
 interface Open {
@@ -44,7 +44,7 @@ interface Open {
   done: boolean;
 }
 
-function performed(
+function performOperations(
   model: Model,
   answers: readonly unknown[],
   inputs: readonly Input[],
@@ -94,7 +94,7 @@ function performed(
   return operations.sort((a, b) => a.invoked - b.invoked);
 }
 
-function falsified(history: Operation<Input>[], lies: readonly (readonly [number, unknown])[]): readonly Operation<Input>[] {
+function falsifyAnswers(history: Operation<Input>[], lies: readonly (readonly [number, unknown])[]): readonly Operation<Input>[] {
   const answered = history.flatMap(({ outcome }, index) => (outcome === "ok" ? [index] : []));
   if (answered.length === 0) return history;
   for (const [which, output] of lies) {

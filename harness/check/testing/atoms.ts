@@ -97,7 +97,7 @@ function setOf(random: Chance): Atom {
 }
 
 /** Sixteen whole reads: together they hold eight elements for every operation. */
-function growing(random: Chance, operations: number): Atom {
+function growOnlySetAtom(random: Chance, operations: number): Atom {
   const state: number[] = [];
   const rarely = Math.max(2, Math.ceil(operations / 16));
   return {
@@ -112,7 +112,7 @@ function growing(random: Chance, operations: number): Atom {
   };
 }
 
-function counting(random: Chance, f: "counter" | "fetch-add"): Atom {
+function counterAtom(random: Chance, f: "counter" | "fetch-add"): Atom {
   let sum = 0;
   if (f === "fetch-add") {
     return {
@@ -140,7 +140,7 @@ function ids(): Atom {
   return { ask: () => ({ f: "generate" }), answer: () => next++, lie: () => 7 };
 }
 
-function once(random: Chance, f: "write" | "propose"): Atom {
+function decisionAtom(random: Chance, f: "write" | "propose"): Atom {
   let decided: unknown = null;
   return {
     ask: (_client, nth) => (f === "write" && random(2) === 0 ? { f: "read" } : { f, value: nth }),
@@ -155,7 +155,7 @@ function once(random: Chance, f: "write" | "propose"): Atom {
 }
 
 /** A client that asks for the lock waits until it has it; then it gives it back. */
-function locking(withOwner: boolean): Atom {
+function lockAtom(withOwner: boolean): Atom {
   const holding = new Set<number>();
   let held = false;
   let grants = 0;
@@ -180,7 +180,7 @@ function locking(withOwner: boolean): Atom {
   };
 }
 
-function logging(random: Chance): Atom {
+function logAtom(random: Chance): Atom {
   const values: number[] = [];
   return {
     ask: (_client, nth) =>
@@ -224,15 +224,15 @@ export const atoms: Readonly<Record<string, AtomMaker>> = {
   stack: (seed) => container(chance(seed), "push", "pop", (items) => items.length - 1),
   "priority-queue": (seed) => container(chance(seed), "insert", "delete-min", leastOf),
   set: (seed) => setOf(chance(seed)),
-  "g-set": (seed, operations) => growing(chance(seed), operations),
-  counter: (seed) => counting(chance(seed), "counter"),
-  "fetch-add": (seed) => counting(chance(seed), "fetch-add"),
+  "g-set": (seed, operations) => growOnlySetAtom(chance(seed), operations),
+  counter: (seed) => counterAtom(chance(seed), "counter"),
+  "fetch-add": (seed) => counterAtom(chance(seed), "fetch-add"),
   "unique-ids": () => ids(),
-  "write-once": (seed) => once(chance(seed), "write"),
-  consensus: (seed) => once(chance(seed), "propose"),
-  mutex: () => locking(false),
-  lock: () => locking(true),
-  log: (seed) => logging(chance(seed)),
+  "write-once": (seed) => decisionAtom(chance(seed), "write"),
+  consensus: (seed) => decisionAtom(chance(seed), "propose"),
+  mutex: () => lockAtom(false),
+  lock: () => lockAtom(true),
+  log: (seed) => logAtom(chance(seed)),
   kv: (seed, operations) => keyValue(chance(seed), Math.max(1, Math.min(100, Math.floor(operations / 40)))),
 };
 

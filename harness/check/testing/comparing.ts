@@ -4,11 +4,11 @@ import { bruteForce } from "../brute-force.ts";
 import { judgeFew } from "../few.ts";
 import { judgeClosed } from "../forms/judge.ts";
 import { formOf } from "../forms/registry.ts";
-import { Frontier, type Patience } from "../frontier.ts";
+import { type EscalationThreshold, Frontier } from "../frontier.ts";
 import type { Operation } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";
-import { drawn, type Shape } from "./drawing.ts";
+import { drawHistory, type Shape } from "./drawing.ts";
 import { objection, upTo } from "./explains.ts";
 import { chance } from "./simulated.ts";
 import { type Input, subjects } from "./subjects.ts";
@@ -40,13 +40,13 @@ export function compared(
   const subject = subjects[name]!;
   const { model } = subject;
   const form = formOf(model)!;
-  const tally = none();
+  const tally = emptyTally();
   for (let run = 0; run < runs; run++) {
     const random = chance(base + run);
-    const history = drawn(subject, random, { ...shape, lies: random(3) > 0 ? 1 + random(4) : 0 });
+    const history = drawHistory(subject, random, { ...shape, lies: random(3) > 0 ? 1 + random(4) : 0 });
     let right: boolean | undefined = true;
     for (const part of partsOf(history, model)) {
-      const expected = twin === "brute force" ? bruteForce(part, model) : searched(part, model);
+      const expected = twin === "brute force" ? bruteForce(part, model) : judgeBySearch(part, model);
       // Too hard a question for the search: the form stands alone.
       if (expected === undefined) {
         tally.unanswered++;
@@ -59,8 +59,8 @@ export function compared(
       if (verdict === "uncovered") tally.uncovered++;
       else if ((verdict === "valid") !== expected) throw disagreement(name, base + run, part, twin, expected, verdict);
       if (verdict === "uncovered") continue;
-      const wrong = explanationFault(part, model, tally, twin === "brute force" ? bruteForce : neverMind);
-      if (wrong !== undefined) throw new Error(`${name}, seed ${base + run}: ${wrong}\n${listed(part)}`);
+      const wrong = explanationFault(part, model, tally, twin === "brute force" ? bruteForce : isNotRefuted);
+      if (wrong !== undefined) throw new Error(`${name}, seed ${base + run}: ${wrong}\n${formatOperations(part)}`);
     }
     const { verdict } = checkLinearizable(history, model, { steps: 100_000 });
     if (right !== undefined && verdict !== "unknown" && verdict !== (right ? "valid" : "invalid"))
@@ -74,8 +74,8 @@ export function compared(
 }
 
 /** Asks the search; what is too hard for it is no objection. */
-function neverMind(operations: readonly Operation<Input>[], model: Model): boolean {
-  return searched(operations, model) === true;
+function isNotRefuted(operations: readonly Operation<Input>[], model: Model): boolean {
+  return judgeBySearch(operations, model) === true;
 }
 
 /** What is wrong with what a form says beyond its verdict, by the plain definitions: with its order, its place, or its core. */
@@ -95,14 +95,14 @@ function explanationFault(
   tally.refuted++;
   if (isValid(upTo(part, returned), model)) return `all is well up to the culprit, but the form says: ${reason}`;
   if (core!.length < 9 && bruteForce(core!, model) && bruteForce(upTo(core!, returned), model)) {
-    return `the core can be explained: ${listed(core!)}`;
+    return `the core can be explained: ${formatOperations(core!)}`;
   }
   if (longestPrefix === undefined) return undefined;
   tally.located++;
   return objection(longestPrefix, upTo(part, returned - 1), model);
 }
 
-function listed(operations: readonly Operation[]): string {
+function formatOperations(operations: readonly Operation[]): string {
   return operations
     .map(
       (one) =>
@@ -111,7 +111,7 @@ function listed(operations: readonly Operation[]): string {
     .join("\n");
 }
 
-function searched(part: readonly Operation<Input>[], model: Model): boolean | undefined {
+function judgeBySearch(part: readonly Operation<Input>[], model: Model): boolean | undefined {
   const { verdict } = checkLinearizable(part, model, { steps: 100_000, engine: "search" });
   return verdict === "unknown" ? undefined : verdict === "valid";
 }
@@ -134,21 +134,21 @@ function disagreement(
   verdict: string,
 ): Error {
   return new Error(
-    `${name}, seed ${seed}: ${twin} says ${expected ? "valid" : "invalid"}, the checker ${verdict}\n${listed(part)}`,
+    `${name}, seed ${seed}: ${twin} says ${expected ? "valid" : "invalid"}, the checker ${verdict}\n${formatOperations(part)}`,
   );
 }
 
 /** How much trouble a search takes from the start: prunings that are not looked for are off. */
-const eager: Patience = { greedy: { base: 0, each: 0 }, plain: { base: 0, each: 0 } };
-const hasty: Patience = { greedy: { base: 0, each: 1e6 }, plain: { base: 0, each: 1e6 } };
-export const modes: Readonly<Record<string, Patience>> = {
+const eager: EscalationThreshold = { greedy: { base: 0, each: 0 }, plain: { base: 0, each: 0 } };
+const hasty: EscalationThreshold = { greedy: { base: 0, each: 1e6 }, plain: { base: 0, each: 1e6 } };
+export const modes: Readonly<Record<string, EscalationThreshold>> = {
   "patient, with classes": eager,
   "greedy, with classes": { ...hasty, plain: eager.plain },
   "greedy, without classes": hasty,
 };
 
 /** A model with all its hints, and without those that a pruning rests on. */
-function hinted(model: Model): Readonly<Record<string, Model>> {
+function hintVariants(model: Model): Readonly<Record<string, Model>> {
   const { needs: _needs, sets: _sets, reaches: _reaches, ...blind } = model;
   const { readOnly: _readOnly, ...bare } = blind;
   return { "all hints": model, "no looking ahead": blind, "no eager reads": bare };
@@ -162,11 +162,11 @@ export function comparedSearches(name: string, runs: number, shape: Omit<Shape, 
     input: (...[random, , process, state]: Parameters<typeof subject.input>) =>
       subject.input(random, () => random(3), process, state),
   };
-  const tally = none();
+  const tally = emptyTally();
   const limits = { steps: 1e6, configurations: 1e5 };
   for (let run = 0; run < runs; run++) {
     const random = chance(base + run);
-    const history = drawn(few, random, { ...shape, lies: random(2) > 0 ? 1 + random(3) : 0 });
+    const history = drawHistory(few, random, { ...shape, lies: random(2) > 0 ? 1 + random(3) : 0 });
     tally.histories++;
     tally.operations += history.length;
     tally.crashed += history.filter(({ outcome }) => outcome === "info").length;
@@ -175,7 +175,7 @@ export function comparedSearches(name: string, runs: number, shape: Omit<Shape, 
       const expected = bruteForce(part, subject.model);
       right &&= expected;
       tally.parts++;
-      for (const [hints, model] of Object.entries(hinted(subject.model))) {
+      for (const [hints, model] of Object.entries(hintVariants(subject.model))) {
         const operations = judgeable(part, model);
         for (const [mode, patience] of Object.entries(modes)) {
           const verdict = new Frontier(patience).judge(operations, model, limits);
@@ -192,6 +192,6 @@ export function comparedSearches(name: string, runs: number, shape: Omit<Shape, 
   return tally;
 }
 
-function none(): Tally {
+function emptyTally(): Tally {
   return { histories: 0, invalid: 0, crashed: 0, operations: 0, uncovered: 0, parts: 0, unanswered: 0, located: 0, refuted: 0 };
 }

@@ -4,7 +4,7 @@ import type { Operation } from "../history.ts";
 import type { Chance } from "./simulated.ts";
 import type { Input, Subject } from "./subjects.ts";
 
-const one = <T>(random: Chance, items: readonly T[]): T => items[random(items.length)]!;
+const pickOne = <T>(random: Chance, items: readonly T[]): T => items[random(items.length)]!;
 
 export interface Shape {
   readonly operations: number;
@@ -25,7 +25,7 @@ interface Draft {
 }
 
 /** A history of a right copy, then made worse. */
-export function drawn({ model, input, answer }: Subject, random: Chance, shape: Shape): readonly Operation<Input>[] {
+export function drawHistory({ model, input, answer }: Subject, random: Chance, shape: Shape): readonly Operation<Input>[] {
   const states = new Map<string, unknown>();
   const all: Draft[] = [];
   const open: (Draft | undefined)[] = new Array(shape.processes).fill(undefined);
@@ -77,12 +77,12 @@ export function drawn({ model, input, answer }: Subject, random: Chance, shape: 
     }
   }
   for (const draft of open) if (draft !== undefined) draft.output = undefined;
-  for (let lie = 0; lie < shape.lies; lie++) lied(all, random);
+  for (let lie = 0; lie < shape.lies; lie++) falsifyOperation(all, random);
   return all.sort((a, b) => a.invoked - b.invoked);
 }
 
 /** The steps of a transaction, where reads show what another transaction read of their key, or less than there was. */
-function misread(steps: unknown, others: unknown, random: Chance): unknown {
+function falsifyReads(steps: unknown, others: unknown, random: Chance): unknown {
   type Step = readonly [f: string, key: string, value: unknown];
   return (steps as readonly Step[]).map((step) => {
     const [f, key, value] = step;
@@ -93,22 +93,22 @@ function misread(steps: unknown, others: unknown, random: Chance): unknown {
 }
 
 /** Gives an operation the answer of another of its kind, or moves it, with the processes renamed where they collide. */
-function lied(all: readonly Draft[], random: Chance): void {
+function falsifyOperation(all: readonly Draft[], random: Chance): void {
   const answered = all.filter(({ outcome }) => outcome === "ok");
   if (answered.length < 2) return;
-  const liar = one(random, answered);
+  const liar = pickOne(random, answered);
   if (liar.input.f === "acquire" || liar.input.f === "release") {
     liar.input = { ...liar.input, f: liar.input.f === "acquire" ? "release" : "acquire" };
     return;
   }
   if (random(3) > 0) {
-    const other = one(
+    const other = pickOne(
       random,
       answered.filter(({ input }) => input.f === liar.input.f),
     );
     const { output } = other;
     if (liar.input.f === "txn") {
-      liar.output = misread(liar.output, output, random);
+      liar.output = falsifyReads(liar.output, output, random);
       return;
     }
     if (random(2) === 0) {
@@ -124,10 +124,10 @@ function lied(all: readonly Draft[], random: Chance): void {
           : output;
     return;
   }
-  const mover = random(3) === 0 ? one(random, all) : liar;
+  const mover = random(3) === 0 ? pickOne(random, all) : liar;
   const moved = mover.outcome === "info" || random(2) === 0 ? "invoked" : "returned";
   const positions = all.flatMap((draft) => [draft.invoked, draft.returned]).filter(Number.isFinite);
-  const to = one(random, positions) + 0.5;
+  const to = pickOne(random, positions) + 0.5;
   if (moved === "invoked" ? to >= mover.returned : to <= mover.invoked) return;
   mover[moved] = to;
   mover.process += 1000 + random(1e6);

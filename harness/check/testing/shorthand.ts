@@ -19,7 +19,7 @@ export function events(shorthand: string): readonly ShortEvent[] {
     const [, process, kind, rest, time] = /^(\d+)([<>!?])(.*?)(?:@(-?\d+))?$/.exec(word.trim())!;
     if (kind === ">") {
       const [, f, key, value] = /^([\w-]+)(?:\/(\w+))?(?::(.*))?$/.exec(rest!)!;
-      open.set(process!, { f: f!, ...(key !== undefined && { key }), value: parsed(value) });
+      open.set(process!, { f: f!, ...(key !== undefined && { key }), value: parseValue(value) });
     }
     const { f, key, value } = open.get(process!)!;
     return {
@@ -27,13 +27,13 @@ export function events(shorthand: string): readonly ShortEvent[] {
       type: ({ ">": "invoke", "<": "ok", "!": "fail", "?": "info" } as const)[kind as ">"],
       f,
       ...(key !== undefined && { key }),
-      value: kind === "<" ? parsed(rest) : value,
+      value: kind === "<" ? parseValue(rest) : value,
       ...(time !== undefined && { time: Number(time) }),
     };
   });
 }
 
-function parsed(text: string | undefined): unknown {
+function parseValue(text: string | undefined): unknown {
   if (text === undefined || text === "") return null;
   try {
     return JSON.parse(text);

@@ -35,7 +35,7 @@ export const BLOCKED = Symbol("blocked");
 /** In place of a lie: this operation is left out. */
 export const OMIT = Symbol("omit");
 
-export interface Wish {
+export interface HistoryOptions {
   readonly operations: number;
   readonly clients: number;
   readonly seed: number;
@@ -51,7 +51,10 @@ type Open = { -readonly [Name in keyof Operation<Input>]: Operation<Input>[Name]
  * Every client is always busy: between invocation, effect and return lie up to 1,000 ticks each, between operations up to 200,
  * so that at any time about nine tenths of the clients have an operation open. As in the measurements of Porcupine.
  */
-export function simulated(atom: Atom, { operations: wanted, clients, seed, bad = false, crashed = 0 }: Wish): Operation<Input>[] {
+export function simulated(
+  atom: Atom,
+  { operations: wanted, clients, seed, bad = false, crashed = 0 }: HistoryOptions,
+): Operation<Input>[] {
   const random = chance(seed);
   const operations: Open[] = [];
   const crashes = new Set<number>();

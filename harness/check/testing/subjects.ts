@@ -20,15 +20,15 @@ export interface Subject {
   answer(state: unknown, input: Input): unknown;
 }
 
-const named = (name: string): Model => models[name]!;
-const one = <T>(random: Chance, items: readonly T[]): T => items[random(items.length)]!;
+const modelNamed = (name: string): Model => models[name]!;
+const pickOne = <T>(random: Chance, items: readonly T[]): T => items[random(items.length)]!;
 const container = (name: string, put: string, take: string, out: (items: readonly number[]) => number | undefined): Subject => ({
-  model: named(name),
+  model: modelNamed(name),
   input: (random, next) => (random(9) < 5 ? { f: put, value: next() } : { f: take }),
   answer: (state, { f }) => (f === put ? "ok" : (out(state as readonly number[]) ?? null)),
 });
 const setOf = (name: string, draw: Subject["input"]): Subject => ({
-  model: named(name),
+  model: modelNamed(name),
   input: draw,
   answer(state, { f, value, isAnswered }) {
     const elements = state as ReadonlySet<string>;
@@ -39,7 +39,7 @@ const setOf = (name: string, draw: Subject["input"]): Subject => ({
   },
 });
 const logOf = (isAnswered: boolean, offsets: boolean): Subject => ({
-  model: named("log"),
+  model: modelNamed("log"),
   input: (random, next) => (random(2) === 0 ? { f: "append", value: next() } : { f: "read", offset: offsets ? random(4) : 0 }),
   answer(state, { f, offset }) {
     const values = state as readonly number[];
@@ -47,7 +47,7 @@ const logOf = (isAnswered: boolean, offsets: boolean): Subject => ({
   },
 });
 const lockOf = (tokens: boolean, owner: (random: Chance, next: () => number, process: number) => number): Subject => ({
-  model: named("lock"),
+  model: modelNamed("lock"),
   input(random, next, process, state) {
     // Mostly what can be done, so that not everything waits for ever.
     const held = (state as { readonly owner: unknown }).owner;
@@ -63,12 +63,12 @@ const lockOf = (tokens: boolean, owner: (random: Chance, next: () => number, pro
 
 export const subjects: Readonly<Record<string, Subject>> = {
   register: {
-    model: named("register"),
+    model: modelNamed("register"),
     input: (random, next) => (random(2) === 0 ? { f: "read" } : { f: "write", value: next() }),
     answer: (state, { f }) => (f === "read" ? state : "ok"),
   },
   "cas-register": {
-    model: named("cas-register"),
+    model: modelNamed("cas-register"),
     input(random, next) {
       const what = random(10);
       if (what < 3) return { f: "read" };
@@ -79,25 +79,25 @@ export const subjects: Readonly<Record<string, Subject>> = {
     answer: (state, { f, from }) => (f === "read" ? state : f === "cas" ? state === from : "ok"),
   },
   kv: {
-    model: named("kv"),
+    model: modelNamed("kv"),
     input(random, next) {
-      const key = one(random, ["x", "y"]);
+      const key = pickOne(random, ["x", "y"]);
       return random(2) === 0 ? { f: "get", key } : { f: "put", key, value: String(next()) };
     },
     answer: (state, { f }) => (f === "get" ? state : "ok"),
   },
   "kv with appends": {
-    model: named("kv"),
+    model: modelNamed("kv"),
     onlySearched: true,
     input(random, next) {
-      const f = one(random, ["get", "get", "append", "append", "put"]);
+      const f = pickOne(random, ["get", "get", "append", "append", "put"]);
       return f === "get" ? { f, key: "x" } : { f, key: "x", value: String(next() % 4) };
     },
     answer: (state, { f }) => (f === "get" ? state : "ok"),
   },
   "fifo-queue": container("fifo-queue", "enqueue", "dequeue", (items) => items[0]),
   "unordered-queue": {
-    model: named("unordered-queue"),
+    model: modelNamed("unordered-queue"),
     input: (random, next) => (random(9) < 5 ? { f: "enqueue", value: next() } : { f: "dequeue" }),
     answer: (state, { f }) => (f === "enqueue" ? "ok" : ((state as { readonly items: readonly unknown[] }).items.at(-1) ?? null)),
   },
@@ -106,13 +106,13 @@ export const subjects: Readonly<Record<string, Subject>> = {
     ...container("priority-queue", "insert", "delete-min", (items) => items[0]),
     input: (random, next) => (random(9) < 5 ? { f: "insert", value: (next() * 7919) % 10_007 } : { f: "delete-min" }),
   },
-  set: setOf("set", (random) => ({ f: one(random, ["add", "remove", "contains"]), value: random(3) })),
+  set: setOf("set", (random) => ({ f: pickOne(random, ["add", "remove", "contains"]), value: random(3) })),
   "set of blind operations": setOf("set", (random) => {
-    const f = one(random, ["add", "add", "remove", "contains", "contains"]);
+    const f = pickOne(random, ["add", "add", "remove", "contains", "contains"]);
     return { f, value: random(4), isAnswered: f !== "add" };
   }),
   "set of new elements": setOf("set", (random, next) => {
-    const f = one(random, ["add", "remove", "contains"]);
+    const f = pickOne(random, ["add", "remove", "contains"]);
     return { f, value: f === "add" ? next() : random(3), isAnswered: random(2) === 0 || f !== "add" };
   }),
   "g-set": setOf("g-set", (random, next) =>
@@ -122,18 +122,18 @@ export const subjects: Readonly<Record<string, Subject>> = {
     random(5) < 3 ? { f: "add", value: random(9) === 0 ? random(3) : next(), isAnswered: random(2) === 0 } : { f: "read" },
   ),
   counter: {
-    model: named("counter"),
+    model: modelNamed("counter"),
     input: (random) => (random(2) === 0 ? { f: "add", value: 2 } : { f: "read" }),
     answer: (state, { f }) => (f === "read" ? state : "ok"),
   },
-  "fetch-add": { model: named("fetch-add"), input: () => ({ f: "fetch-add", value: 1 }), answer: (state) => state },
+  "fetch-add": { model: modelNamed("fetch-add"), input: () => ({ f: "fetch-add", value: 1 }), answer: (state) => state },
   "unique-ids": {
-    model: named("unique-ids"),
+    model: modelNamed("unique-ids"),
     input: () => ({ f: "generate" }),
     answer: (state) => (state as ReadonlySet<string>).size,
   },
   mutex: {
-    model: named("mutex"),
+    model: modelNamed("mutex"),
     input: (random, _, __, state) => ({ f: random(6) > 0 === (state === true) ? "release" : "acquire" }),
     answer: (state, { f }) => (state === (f === "acquire") ? undefined : "ok"),
   },
@@ -145,10 +145,10 @@ export const subjects: Readonly<Record<string, Subject>> = {
   "log with offsets": logOf(true, true),
   "log without isAnswered offsets": logOf(false, true),
   "list-append": {
-    model: named("list-append"),
+    model: modelNamed("list-append"),
     input(random, next) {
       const step = (): readonly unknown[] =>
-        random(2) === 0 ? ["read", one(random, ["x", "y"]), null] : ["append", one(random, ["x", "y"]), next()];
+        random(2) === 0 ? ["read", pickOne(random, ["x", "y"]), null] : ["append", pickOne(random, ["x", "y"]), next()];
       return { f: "txn", value: Array.from({ length: 1 + random(3) }, step) };
     },
     answer(state, { value }) {
@@ -160,12 +160,12 @@ export const subjects: Readonly<Record<string, Subject>> = {
     },
   },
   consensus: {
-    model: named("consensus"),
+    model: modelNamed("consensus"),
     input: (random) => ({ f: "propose", value: random(3) }),
     answer: (state, { value }) => (state === null ? value : (state as { readonly value: unknown }).value),
   },
   "write-once": {
-    model: named("write-once"),
+    model: modelNamed("write-once"),
     input: (random) => (random(2) === 0 ? { f: "read" } : { f: "write", value: random(3), isAnswered: random(2) === 0 }),
     answer(state, { f, isAnswered }) {
       if (f === "write") return isAnswered === true ? state === null : "ok";

@@ -3,7 +3,7 @@
 import type { Operation } from "../history.ts";
 import type { CasRegisterInput, Scalar } from "../models.ts";
 
-export type Drawn = Operation<CasRegisterInput, unknown>;
+export type TimelineOperation = Operation<CasRegisterInput, unknown>;
 
 /**
  * One process a line, time to the right; `|` invokes and returns, `?` stands for a crash and `!` for a failure:
@@ -14,7 +14,7 @@ export type Drawn = Operation<CasRegisterInput, unknown>;
  *
  * `read nil` answers null; a cas ends in yes or no. What crashed leaves its line to another process.
  */
-export function timeline(drawing: string): readonly Drawn[] {
+export function timeline(drawing: string): readonly TimelineOperation[] {
   const lines = drawing.split("\n").filter((line) => line.trim() !== "");
   const columns = new Set<number>();
   const take = (column: number): number => {
@@ -23,10 +23,10 @@ export function timeline(drawing: string): readonly Drawn[] {
     return column;
   };
   const operations = lines.flatMap((line, row) =>
-    [...line.matchAll(/\|([^|?!]*)([|?!])/g)].map((match, nth): Drawn => {
+    [...line.matchAll(/\|([^|?!]*)([|?!])/g)].map((match, nth): TimelineOperation => {
       const invoked = take(match.index);
       const outcome = match[2] === "|" ? "ok" : match[2] === "?" ? "info" : "fail";
-      const { input, output } = parsed(match[1]!.replaceAll("-", " ").trim());
+      const { input, output } = parseOperation(match[1]!.replaceAll("-", " ").trim());
       const returned = outcome === "info" ? Infinity : take(match.index + match[0].length - 1);
       const process = outcome === "info" ? 100 * (nth + 1) + row : row;
       return { process, input, output: outcome === "ok" ? output : undefined, outcome, invoked, returned };
@@ -35,7 +35,7 @@ export function timeline(drawing: string): readonly Drawn[] {
   return operations.sort((a, b) => a.invoked - b.invoked);
 }
 
-function parsed(text: string): { readonly input: CasRegisterInput; readonly output: unknown } {
+function parseOperation(text: string): { readonly input: CasRegisterInput; readonly output: unknown } {
   const [f, first, second, third, fourth] = text.split(/\s+/);
   if (f === "read") return { input: { f }, output: first === undefined ? undefined : scalar(first) };
   if (f === "write") return { input: { f, value: scalar(first!) }, output: "ok" };

@@ -9,7 +9,7 @@ import { loadScenarios } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import { run as sample, words as sampleWords } from "../testing/sample.ts";
 import { causeOf } from "./cause.ts";
-import { changeInWords, stateChanges } from "./state-changes.ts";
+import { describeChange, stateChanges } from "./state-changes.ts";
 
 const catalogue = { protocols, workloads, faults };
 
@@ -105,8 +105,8 @@ describe("changes of state", () => {
       setAt: 1,
       lost: false,
     };
-    expect(changeInWords(change)).toBe("accounts.a7 100 -> 99");
+    expect(describeChange(change)).toBe("accounts.a7 100 -> 99");
     const [before, after] = [1, 2].map((mark) => `follows in epoch 1 of the partition, log end 4, high watermark ${mark}`);
-    expect(changeInWords({ ...change, field: "orders", before, after })).toBe("orders high watermark 1 -> high watermark 2");
+    expect(describeChange({ ...change, field: "orders", before, after })).toBe("orders high watermark 1 -> high watermark 2");
   });
 });

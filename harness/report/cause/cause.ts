@@ -8,10 +8,10 @@ import { visible, wordsOf } from "../text.ts";
 import { type Changes, chooseSteps } from "./choose-steps.ts";
 import { headline, openOperations } from "./headline.ts";
 import { missedMessages } from "./missed.ts";
-import { repeatInWords, repeats } from "./repeats.ts";
-import { type Departure, departure } from "./right-code.ts";
+import { describeRepeat, findRepeats } from "./repeats.ts";
+import { type Departure, findDeparture } from "./right-code.ts";
 import { handlerOf, slice } from "./slice.ts";
-import { standingOf, stateChanges } from "./state-changes.ts";
+import { lastChangesOf, stateChanges } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
 
 const mostAnswers = 4;
@@ -33,15 +33,15 @@ export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause 
   const steps = [
     ...chooseSteps(run, words, ends, slice(run.trace, changes, ends), changes),
     ...missedMessages(run.trace, run.violation?.atUs ?? Number.POSITIVE_INFINITY),
-    ...repeated(run),
+    ...repeatSteps(run),
   ].sort((a, b) => a.atUs - b.atUs || a.n - b.n);
-  if (steps.at(-1)?.weight !== "violation") steps.push(verdict(run));
-  const departs = right === undefined ? undefined : departure(right, run);
+  if (steps.at(-1)?.weight !== "violation") steps.push(verdictStep(run));
+  const departs = right === undefined ? undefined : findDeparture(right, run);
   return { headline: said.sentence, steps, ...(departs === undefined ? {} : { departure: departs }) };
 }
 
 /** A step for a violation that was found after the run, and so has no trace record. */
-function verdict({ violation }: TracedRun): CauseStep {
+function verdictStep({ violation }: TracedRun): CauseStep {
   const { check, atUs } = violation!;
   return { n: 0, atUs, who: "", text: `${visible(check)} is violated`, changes: [], weight: "violation" };
 }
@@ -64,24 +64,24 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     add(end.cause, i === 0 ? 1 : 0.95);
     const answer = trace[end.cause - 1];
     if (answer?.kind !== "deliver") continue;
-    for (const n of standing(run, changes, answer.from, answer.cause)) add(n, 0.85);
-    for (const n of askedAgain(trace, op, answer)) add(n, 0.9);
+    for (const n of eventsBehindState(run, changes, answer.from, answer.cause)) add(n, 0.85);
+    for (const n of findRetriedDeliveries(trace, op, answer)) add(n, 0.9);
   }
   if (violation?.family === "linearizable" && operations.length === 0) {
     // No operations are named, so use the answer at the time of the violation and those before it.
     const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-mostAnswers);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }
-  for (const n of mentioned(run)) add(handlerOf(trace, n), 0.9);
-  if (violation?.check === "liveness") for (const n of lastAsked(run, changes)) add(n, 0.9);
+  for (const n of findMentionedFacts(run)) add(handlerOf(trace, n), 0.9);
+  if (violation?.check === "liveness") for (const n of findLastRequests(run, changes)) add(n, 0.9);
   return ends;
 }
 
 /**
  * The events that explain a node's state at record `until`: its last state changes, or its last facts if it shows none.
  */
-function standing({ trace }: TracedRun, changes: Changes, node: string, until: number): readonly number[] {
-  const found = standingOf(changes, node, until);
+function eventsBehindState({ trace }: TracedRun, changes: Changes, node: string, until: number): readonly number[] {
+  const found = lastChangesOf(changes, node, until);
   if (found.length > 0) return found;
   const facts = new Map<string, number>();
   for (const record of trace.slice(0, until))
@@ -90,7 +90,7 @@ function standing({ trace }: TracedRun, changes: Changes, node: string, until: n
 }
 
 /** For a request that arrived more than once: its first delivery (preferring one that caused a write) and its last. */
-function askedAgain(trace: TracedRun["trace"], op: string, answer: Deliver): number[] {
+function findRetriedDeliveries(trace: TracedRun["trace"], op: string, answer: Deliver): number[] {
   const invoke = trace.find((record) => record.kind === "invoke" && record.op === op);
   const asked = trace[(trace[answer.cause - 1]?.cause ?? 0) - 1];
   const client = answer.node;
@@ -121,7 +121,7 @@ function idOf(record: Deliver | undefined): unknown {
 }
 
 /** The latest facts that contain at least two of the values that the violation names, or its only value. */
-function mentioned({ trace, violation }: TracedRun): number[] {
+function findMentionedFacts({ trace, violation }: TracedRun): number[] {
   const values = new Set(Object.values(violation?.data ?? {}).flatMap((value) => [...wordsOf(JSON.stringify(value) ?? "")]));
   if (values.size === 0) return [];
   const facts = new Map<string, { readonly n: number; readonly shared: number }>();
@@ -141,22 +141,22 @@ function mentioned({ trace, violation }: TracedRun): number[] {
 }
 
 /** For unanswered operations: the last delivery of a request, and the events that explain the receiver's state then. */
-function lastAsked(run: TracedRun, changes: Changes): number[] {
+function findLastRequests(run: TracedRun, changes: Changes): number[] {
   const clients = new Set(openOperations(run).map(({ client }) => client));
   const last = run.trace.findLast((record) => record.kind === "deliver" && clients.has(record.from));
   if (last === undefined) return [];
-  return [last.n, ...standing(run, changes, last.node, last.n)];
+  return [last.n, ...eventsBehindState(run, changes, last.node, last.n)];
 }
 
 /** For a liveness violation: steps for the messages that are sent repeatedly. */
-function repeated(run: TracedRun): CauseStep[] {
+function repeatSteps(run: TracedRun): CauseStep[] {
   if (run.violation?.check !== "liveness") return [];
   const clients = openOperations(run).map(({ client }) => client);
-  return repeats(run, clients, 3).map((repeat) => ({
+  return findRepeats(run, clients, 3).map((repeat) => ({
     n: repeat.n,
     atUs: repeat.atUs,
     who: repeat.who,
-    text: repeatInWords(repeat),
+    text: describeRepeat(repeat),
     changes: [],
     weight: "message",
   }));

@@ -8,8 +8,8 @@ import type { Words } from "../reporter.ts";
 import { type Causes, rank, type StoryLine, storyLine } from "../story-lines.ts";
 import { wordsOf } from "../text.ts";
 import { handlerOf } from "./slice.ts";
-import { isTelling, type StateChange } from "./state-changes.ts";
-import { type CauseStep, joinedWithEnd, stepOf } from "./step.ts";
+import { isSignificant, type StateChange } from "./state-changes.ts";
+import { type CauseStep, mergeWithEnd, stepOf } from "./step.ts";
 
 /** What happens to a node, or to the whole run, without any handler. */
 const alone: ReadonlySet<TraceRecord["kind"]> = new Set([
@@ -54,7 +54,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
     const usual = weightOf(record, weights, own, answered);
     if (usual === 0) return [];
     const weight = Math.max(usual, usesLost(own, changes) ? 0.95 : 0, ends.get(record.n) ?? 0);
-    const step = stepOf(record, lines.get(record.n) ?? [], ordered(own, changes, weights), trace, ends.has(record.n), about);
+    const step = stepOf(record, lines.get(record.n) ?? [], sortChanges(own, changes, weights), trace, ends.has(record.n), about);
     return step === undefined ? [] : [{ step, weight }];
   });
   const violation = candidates.filter(({ step }) => step.weight === "violation");
@@ -70,7 +70,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
     ...rest.filter(({ weight }, i) => i < fewest || weight >= littleToDo).slice(0, mostSteps - faults.length),
     ...violation,
   ];
-  return all.map(({ step }) => joinedWithEnd(step, trace, changes));
+  return all.map(({ step }) => mergeWithEnd(step, trace, changes));
 }
 
 /** A timer-driven step that repeats this often counts as routine. */
@@ -122,19 +122,19 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "timer":
     case "order":
       if (record.kind === "deliver" && isHandshake(record.message)) return 0;
-      return changes.length > 0 && !changes.some((change) => isTelling(change)) ? own * 0.7 : own;
+      return changes.length > 0 && !changes.some((change) => isSignificant(change)) ? own * 0.7 : own;
     default:
       return 0;
   }
 }
 
 /** Sorts changes so that those on which a later event of the slice depends come first. */
-function ordered(own: readonly StateChange[], changes: Changes, weights: Weights): readonly StateChange[] {
+function sortChanges(own: readonly StateChange[], changes: Changes, weights: Weights): readonly StateChange[] {
   const used = new Set<string>();
   for (const [n, weight] of weights)
     for (const change of changes.get(n) ?? []) if (weight > 0) used.add(`${change.node} ${change.field} ${change.setAt}`);
   const matters = (change: StateChange): number =>
-    (used.has(`${change.node} ${change.field} ${change.n}`) ? 1 : 0) + (isTelling(change) ? 0.5 : 0);
+    (used.has(`${change.node} ${change.field} ${change.n}`) ? 1 : 0) + (isSignificant(change) ? 0.5 : 0);
   return own.toSorted((a, b) => matters(b) - matters(a));
 }
 

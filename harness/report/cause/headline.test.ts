@@ -3,7 +3,7 @@ import type { Model } from "../../check/index.ts";
 import { reportedFailures } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
 import { failure, history, run, setting, violated, words } from "../testing/sample.ts";
-import { headline, standsTwice } from "./headline.ts";
+import { describeDuplicate, headline } from "./headline.ts";
 import { headlineFor } from "./index.ts";
 
 it("tells of a seed that does not repeat, although the run with the trace ended well", () => {
@@ -30,7 +30,7 @@ describe("a client that is never answered", () => {
     returned: Number.POSITIVE_INFINITY,
     returnedAtUs: Number.POSITIVE_INFINITY,
   } as const;
-  const told = (reason: string, outcome: "fail" | "info"): string | undefined => {
+  const headlineAfter = (reason: string, outcome: "fail" | "info"): string | undefined => {
     const end = outcome === "fail" ? { outcome, returned: 12, returnedAtUs: 3_250_000 } : { infoAtUs: 3_250_000, infoAt: 12 };
     const tries = [
       { ...probe(11, 300_000), ...open, ...end, reason },
@@ -45,14 +45,14 @@ describe("a client that is never answered", () => {
 
   it("waits since the heal, however often it asked again, and the error that it got is told", () => {
     const refused = "fetch failed: connect ECONNREFUSED 10.0.0.1:8080";
-    expect(told(refused, "fail")).toBe(
+    expect(headlineAfter(refused, "fail")).toBe(
       `c1 got no successful answer for 3 s, although all faults had ended; the last request was "read x"; the request before it ended with: ${refused}.`,
     );
-    expect(told('"NaN" is not valid JSON', "info")).toContain('ended with: "NaN" is not valid JSON.');
+    expect(headlineAfter('"NaN" is not valid JSON', "info")).toContain('ended with: "NaN" is not valid JSON.');
   });
 
   it("has nothing more to tell of a request that timed out", () => {
-    expect(told("no answer within 2000 ms", "info")).toBe(
+    expect(headlineAfter("no answer within 2000 ms", "info")).toBe(
       'c1 got no answer for 3 s, although all faults had ended; the last request was "read x".',
     );
   });
@@ -81,8 +81,8 @@ it("counts operations that are alike, and does not tell each", () => {
     step: (sum, { f, value }, answer) => (f === "write" ? sum + Number(value) : answer === sum ? sum : undefined),
   };
   const violation = { family: "linearizable", check: "linearizable", sentence: "wrong", atUs: 3_000 } as const;
-  const told = headline({ ...run, history: twice, violation }, { ...words, model } as Words)?.sentence;
-  expect(told).toBe(
+  const headlineAfter = headline({ ...run, history: twice, violation }, { ...words, model } as Words)?.sentence;
+  expect(headlineAfter).toBe(
     'c1\'s read x returned 1, although just before that, two operations "write x = 1" of c1 had been acknowledged.',
   );
 });
@@ -90,7 +90,7 @@ it("counts operations that are alike, and does not tell each", () => {
 it("says which item of a list stands there more often than it was asked for", () => {
   const add = (value: number) => ({ ...history[0]!, input: { f: "add", value } });
   const read = (...output: number[]) => ({ ...history[0]!, input: { f: "read" }, output });
-  expect(standsTwice([add(7), add(8)], read(7, 8, 7))).toBe("it holds 7 twice, which was asked for once");
-  expect(standsTwice([add(7), add(7)], read(7, 7))).toBeUndefined();
-  expect(standsTwice([add(7)], read(7, 9, 9))).toBeUndefined();
+  expect(describeDuplicate([add(7), add(8)], read(7, 8, 7))).toBe("it holds 7 twice, which was asked for once");
+  expect(describeDuplicate([add(7), add(7)], read(7, 7))).toBeUndefined();
+  expect(describeDuplicate([add(7)], read(7, 9, 9))).toBeUndefined();
 });

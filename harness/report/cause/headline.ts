@@ -4,8 +4,8 @@ import { checkLinearizable } from "../../check/index.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import { type OperationWords, operationWords } from "../operations.ts";
 import type { Words } from "../reporter.ts";
-import { inWords, roughly, visible } from "../text.ts";
-import { repeatInWords, repeats } from "./repeats.ts";
+import { formatData, formatRoughDuration, visible } from "../text.ts";
+import { describeRepeat, findRepeats } from "./repeats.ts";
 
 export interface Headline {
   readonly sentence: string;
@@ -22,12 +22,12 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   const { violation } = run;
   if (violation === undefined) return undefined;
   const own = { sentence: visible(violation.sentence), operations: [] };
-  if (violation.family === "linearizable") return contradiction(run, words) ?? own;
-  if (violation.check === "liveness") return unanswered(run, words) ?? own;
+  if (violation.family === "linearizable") return contradictionHeadline(run, words) ?? own;
+  if (violation.check === "liveness") return unansweredHeadline(run, words) ?? own;
   return own;
 }
 
-function contradiction(run: TracedRun, words: Words): Headline | undefined {
+function contradictionHeadline(run: TracedRun, words: Words): Headline | undefined {
   if (words.model === undefined) return undefined;
   const { verdict, culprit, core = [] } = checkLinearizable(run.history, words.model, { steps });
   if (verdict !== "invalid" || culprit === undefined) return undefined;
@@ -35,11 +35,11 @@ function contradiction(run: TracedRun, words: Words): Headline | undefined {
   const others = core.filter((operation) => operation !== culprit).sort((a, b) => a.returned - b.returned);
   const before = others.filter(({ returned }) => returned < culprit.invoked);
   const beside = others.filter((operation) => !before.includes(operation));
-  const earlier = counted(before, phrase);
-  const together = counted(beside, phrase);
+  const earlier = mergeEqualPhrases(before, phrase);
+  const together = mergeEqualPhrases(beside, phrase);
   const clauses = [
-    ...(earlier.length === 0 ? [] : [`although ${since(culprit, before, earlier.length)} ${inOrder(earlier)}`]),
-    ...(together.length === 0 ? [] : [`${earlier.length === 0 ? "although " : ""}at the same time ${inOrder(together)}`]),
+    ...(earlier.length === 0 ? [] : [`although ${describeGap(culprit, before, earlier.length)} ${joinPhrases(earlier)}`]),
+    ...(together.length === 0 ? [] : [`${earlier.length === 0 ? "although " : ""}at the same time ${joinPhrases(together)}`]),
   ];
   const said = phrase(culprit, "did");
   if (clauses.length > 0) return { sentence: `${said}, ${clauses.join("; ")}.`, operations: [culprit, ...others] };
@@ -51,9 +51,9 @@ function contradiction(run: TracedRun, words: Words): Headline | undefined {
       words.model?.partition?.(operation.input) === words.model?.partition?.(culprit.input) &&
       words.model?.readOnly?.(operation.input, operation.output) !== true,
   );
-  const twice = standsTwice(run.history, culprit);
+  const twice = describeDuplicate(run.history, culprit);
   if (twice !== undefined) return { sentence: `${said}: ${twice}.`, operations: [culprit, ...done.slice(-mostNamed)] };
-  const last = counted(done.slice(-mostNamed), phrase);
+  const last = mergeEqualPhrases(done.slice(-mostNamed), phrase);
   const until = last.length === 0 ? ", which no earlier operation explains" : `; before that, ${last.join(", then ")}`;
   return { sentence: `${said}${until}.`, operations: [culprit, ...done.slice(-mostNamed)] };
 }
@@ -62,35 +62,35 @@ function contradiction(run: TracedRun, words: Words): Headline | undefined {
  * Describes a value that a returned list contains more often than it was written: "it holds 7 twice, which was asked
  * for once".
  */
-export function standsTwice(history: readonly RecordedOperation[], { output }: RecordedOperation): string | undefined {
+export function describeDuplicate(history: readonly RecordedOperation[], { output }: RecordedOperation): string | undefined {
   if (!Array.isArray(output)) return undefined;
-  const texts = output.map((item) => inWords(item));
+  const texts = output.map((item) => formatData(item));
   const timesOf = (text: string, among: readonly string[]): number => among.filter((other) => other === text).length;
   const written = history.flatMap(({ input }) =>
-    Object.entries(input).flatMap(([key, item]) => (key === "f" ? [] : [inWords(item)])),
+    Object.entries(input).flatMap(([key, item]) => (key === "f" ? [] : [formatData(item)])),
   );
   const found = texts.find((text) => {
     const asked = timesOf(text, written);
     return asked > 0 && timesOf(text, texts) > asked;
   });
   if (found === undefined) return undefined;
-  const [stands, asked] = [timesOf(found, texts), timesOf(found, written)];
-  return `it holds ${visible(found)} ${timesInWords(stands)}, but that value was submitted ${timesInWords(asked)}`;
+  const [occurrences, asked] = [timesOf(found, texts), timesOf(found, written)];
+  return `it holds ${visible(found)} ${formatTimes(occurrences)}, but that value was submitted ${formatTimes(asked)}`;
 }
 
 /** "10 ms earlier", where one moment is meant. Without "that," the reader takes "just before" for the beginning of a clause. */
-function since(culprit: RecordedOperation, before: readonly RecordedOperation[], groups: number): string {
+function describeGap(culprit: RecordedOperation, before: readonly RecordedOperation[], groups: number): string {
   const gapUs = culprit.invokedAtUs - before.at(-1)!.returnedAtUs;
   if (groups > 1 || !Number.isFinite(gapUs)) return "earlier";
-  return gapUs === 0 ? "just before that," : `${roughly(gapUs)} earlier`;
+  return gapUs === 0 ? "just before that," : `${formatRoughDuration(gapUs)} earlier`;
 }
 
-function timesInWords(times: number): string {
+function formatTimes(times: number): string {
   return ["never", "once", "twice", "three times"][times] ?? `${times} times`;
 }
 
 /** Describes earlier operations, merging equal phrases: `two operations "add 1" of c1 had been acknowledged`. */
-function counted(operations: readonly RecordedOperation[], phrase: Phrase): string[] {
+function mergeEqualPhrases(operations: readonly RecordedOperation[], phrase: Phrase): string[] {
   const equal = new Map<string, RecordedOperation[]>();
   for (const operation of operations) {
     const said = phrase(operation, "had");
@@ -100,7 +100,7 @@ function counted(operations: readonly RecordedOperation[], phrase: Phrase): stri
 }
 
 /** Lists the last phrases, which explain most, and counts the rest. */
-function inOrder(phrases: readonly string[]): string {
+function joinPhrases(phrases: readonly string[]): string {
   const left = phrases.length - mostNamed;
   return `${left > 0 ? `${left} other operations had ended, then ` : ""}${phrases.slice(-mostNamed).join(", then ")}`;
 }
@@ -140,7 +140,7 @@ export function openOperations({ history }: TracedRun): readonly RecordedOperati
   );
 }
 
-function unanswered(run: TracedRun, words: Words): Headline | undefined {
+function unansweredHeadline(run: TracedRun, words: Words): Headline | undefined {
   const open = openOperations(run);
   const [first, ...others] = open;
   if (first === undefined) return undefined;
@@ -155,10 +155,10 @@ function unanswered(run: TracedRun, words: Words): Headline | undefined {
     others.length === 0 ? `the last request was ${last}` : `${open.length} operations were open, the first being ${last}`;
   const tried = lastError(run, clients, sinceUs);
   // Repeated messages show what the nodes are waiting for.
-  const [repeat] = tried === undefined ? repeats(run, clients, 1) : [];
-  const meanwhile = repeat === undefined ? "" : `; meanwhile ${repeat.who} ${repeatInWords(repeat)}`;
+  const [repeat] = tried === undefined ? findRepeats(run, clients, 1) : [];
+  const meanwhile = repeat === undefined ? "" : `; meanwhile ${repeat.who} ${describeRepeat(repeat)}`;
   const before = tried === undefined ? "" : `; the request before it ended with: ${tried}`;
-  const waited = roughly(run.violation!.atUs - sinceUs);
+  const waited = formatRoughDuration(run.violation!.atUs - sinceUs);
   const missing = tried === undefined ? "no answer" : "no successful answer";
   return {
     sentence: `${clients.join(", ")} got ${missing} for ${waited}, although ${calm}; ${asked}${before}${meanwhile}.`,

@@ -19,7 +19,7 @@ const kept = join(import.meta.dirname, "..", "..", "testing", "released", "count
 const source = (site: string) => ({ first: Math.max(1, Number(site.split(":")[1]) - 1), lines: ["before", "here", "after"] });
 
 /** The headline, the steps and the correct code as one line, and the places in the source. */
-function told(name: string): { readonly text: string; readonly places: readonly string[] } {
+function explainCause(name: string): { readonly text: string; readonly places: readonly string[] } {
   const file = `${name}.yaml`;
   const scenario = loadScenario(readFileSync(join(kept, file), "utf8"), file, catalogue);
   const { mutant, explicit } = scenario;
@@ -33,14 +33,14 @@ function told(name: string): { readonly text: string; readonly places: readonly 
 
 describe("the cause", () => {
   it("of a lost write is the disk that came back older", () => {
-    const { text, places } = told("abd-register-disks.from-a-backup-2");
+    const { text, places } = explainCause("abd-register-disks.from-a-backup-2");
     expect(text).toMatch(/^c1's read returned null, although \d+ ms earlier c1's write 1 had been acknowledged\.$/m);
     expect(text).toMatch(/n5 +gets back an older copy of its disk/);
     expect(places.join()).toMatch(/abd\.ts:\d+, n5 answers c1:/);
   });
 
   it("of two leaders is the vote that a restart forgot, and the line that did not write it", () => {
-    const { text, places } = told("mutants-raft-vote-not-persisted-50");
+    const { text, places } = explainCause("mutants-raft-vote-not-persisted-50");
     expect(text).toMatch(/crashes .*\[votedFor n\d -> null\]/);
     expect(text).toMatch(/with it, n\d writes ballot with votedFor n\d .*; here it writes ballot with votedFor null/);
     expect(text).toContain("With the correct code nothing is violated.");
@@ -48,20 +48,20 @@ describe("the cause", () => {
   });
 
   it("of what a crash cut off is the line that did not take effect any more", () => {
-    const { text, places } = told("two-phase-commit-dies-knowing.tells-before-it-logs-1");
+    const { text, places } = explainCause("two-phase-commit-dies-knowing.tells-before-it-logs-1");
     expect(text).toMatch(/coordinator +crashes in its handler of message vote, after \d of \d effects/);
     expect(text).toMatch(/with it, coordinator appends to log .*; here it does not\./);
     expect(places.join("\n")).toMatch(/, the correct code: coordinator appends to log/);
   });
 
   it("of a timer that is set too short is the time for which the correct code sets it", () => {
-    expect(told("mutants-floodset-one-round.one-delay-a-round-1").text).toMatch(
+    expect(explainCause("mutants-floodset-one-round.one-delay-a-round-1").text).toMatch(
       /with it, n1 sets its round d1 timer for 28\.000 ms .*; here it sets its round d1 timer for 22\.000 ms/,
     );
   });
 
   it("of a standstill is what is sent over and over", () => {
-    const { text } = told("lock-ticket-holder-dies.waits-for-the-dead-1");
+    const { text } = explainCause("lock-ticket-holder-dies.waits-for-the-dead-1");
     expect(text).toMatch(
       /^c1 got no answer for 8 s, although all faults had ended; the last request was "use the lock for 100ms, write \d+"; meanwhile \w+ sent \w+ to \w+ \d+ times\.$/m,
     );
@@ -69,7 +69,7 @@ describe("the cause", () => {
   });
 
   it("names a node that took over, where only its facts say so", () => {
-    expect(told("claims-asynchronous-backup-loses-nothing-6").text).toMatch(/n2 +primary, on its heartbeat timer/);
+    expect(explainCause("claims-asynchronous-backup-loses-nothing-6").text).toMatch(/n2 +primary, on its heartbeat timer/);
   });
 });
 

@@ -27,17 +27,17 @@ export function causeLines({ steps, departure }: Cause, width: number, paint: Pa
 export function departureSentence({ node, atUs, occasion, right, wrong, sites, mends }: Departure): string {
   const who = node === "" ? "the run" : node;
   const when = `at ${ms(atUs)} ms${occasion === "" ? "" : `, ${occasion}`}`;
-  const withIt = right.length === 0 ? "does nothing more" : `${listed(right)}${place(sites.right)}`;
-  const here = wrong.length === 0 ? "does not" : `${listed(wrong)}${place(sites.wrong)}`;
+  const withIt = right.length === 0 ? "does nothing more" : `${joinWithAnd(right)}${formatSite(sites.right)}`;
+  const here = wrong.length === 0 ? "does not" : `${joinWithAnd(wrong)}${formatSite(sites.wrong)}`;
   const end = mends ? " With the correct code nothing is violated." : "";
   return `The correct code first differs ${when}: with it, ${who} ${withIt}; here it ${here}.${end}`;
 }
 
-function listed(deeds: readonly string[]): string {
-  return deeds.length < 2 ? deeds.join("") : `${deeds.slice(0, -1).join(", ")} and ${deeds.at(-1)}`;
+function joinWithAnd(effects: readonly string[]): string {
+  return effects.length < 2 ? effects.join("") : `${effects.slice(0, -1).join(", ")} and ${effects.at(-1)}`;
 }
 
 /** " (server.ts:32)" */
-function place(site: string | undefined): string {
+function formatSite(site: string | undefined): string {
   return site === undefined ? "" : ` (${visible(site.slice(site.lastIndexOf("/") + 1))})`;
 }

@@ -10,7 +10,7 @@ type Drop = Extract<TraceRecord, { kind: "drop" }>;
 
 /** A message that is sent more often than this counts as periodic, like a heartbeat. */
 const mostSent = 2;
-const mostTold = 2;
+const mostReported = 2;
 
 const reasons = { down: "is down", cut: "is cut off", broken: "has lost the connection", full: "has no room for it" } as const;
 
@@ -31,7 +31,7 @@ export function missedMessages(trace: readonly TraceRecord[], untilUs: number): 
   }
   return [...missed]
     .filter(([key, { channel }]) => channel === "message" && !arrived.has(key) && sent.get(key)! <= mostSent)
-    .slice(0, mostTold)
+    .slice(0, mostReported)
     .map(([, record]) => ({
       n: record.n,
       atUs: record.atUs,

@@ -3,7 +3,7 @@
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { isBookkeeping, isHandshake, messageName } from "../messages.ts";
-import { count, fields, inWords, visible } from "../text.ts";
+import { count, fields, formatData, visible } from "../text.ts";
 
 export interface Repeat {
   readonly who: string;
@@ -22,7 +22,7 @@ type Send = Extract<TraceRecord, { kind: "send" }>;
 const least = 3;
 
 /** Messages repeated since the heal: refusals first, then those involving `clients`, then the most frequent. */
-export function repeats({ trace }: TracedRun, clients: readonly string[], most: number): Repeat[] {
+export function findRepeats({ trace }: TracedRun, clients: readonly string[], most: number): Repeat[] {
   const heal = trace.findIndex(({ kind }) => kind === "heal");
   const groups = new Map<string, { readonly first: Send; readonly to: Set<string>; last: Send; times: number }>();
   for (const record of trace.slice(Math.max(0, heal))) {
@@ -53,7 +53,7 @@ export function repeats({ trace }: TracedRun, clients: readonly string[], most: 
     .slice(0, most);
 }
 
-export function repeatInWords({ what, to, times }: Repeat): string {
+export function describeRepeat({ what, to, times }: Repeat): string {
   return `sent ${what} to ${to.join(", ")} ${count(times, "time")}`;
 }
 
@@ -68,6 +68,6 @@ function flags({ channel, message }: Send): [string, unknown][] {
 }
 
 function wordsOf(record: Send): string {
-  const own = flags(record).map(([name, value]) => `${visible(name)}: ${inWords(value)}`);
+  const own = flags(record).map(([name, value]) => `${visible(name)}: ${formatData(value)}`);
   return `${messageName(record.channel, record.message)}${own.length === 0 ? "" : ` {${own.join(", ")}}`}`;
 }

@@ -4,7 +4,7 @@ import { places } from "../../run/diff.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { messageName } from "../messages.ts";
-import { cut, inWords, json, ms, visible } from "../text.ts";
+import { cut, formatData, json, ms, visible } from "../text.ts";
 
 export interface Departure {
   /** The record of the wrong run whose handler does something else. */
@@ -34,9 +34,9 @@ const statements: ReadonlySet<TraceRecord["kind"]> = new Set(["fact", "goal", "l
 const deeds: ReadonlySet<TraceRecord["kind"]> = new Set([...statements, "send", "write", "append", "truncate", "sync"]);
 
 /** Undefined when both runs are the same. */
-export function departure(right: TracedRun, wrong: TracedRun): Departure | undefined {
+export function findDeparture(right: TracedRun, wrong: TracedRun): Departure | undefined {
   const traces = { right: right.trace, wrong: wrong.trace };
-  const found = parting(traces, statements) ?? parting(traces, new Set());
+  const found = findDivergence(traces, statements) ?? findDivergence(traces, new Set());
   return found === undefined ? undefined : { ...found, mends: right.violation === undefined };
 }
 
@@ -46,18 +46,18 @@ interface Traces {
 }
 
 /** Finds where the traces diverge, ignoring records of the kinds in `besides`. */
-function parting(traces: Traces, besides: ReadonlySet<TraceRecord["kind"]>): Omit<Departure, "mends"> | undefined {
-  const counted = (trace: Trace): Trace => trace.filter(({ kind }) => !besides.has(kind));
-  const [one, other] = [counted(traces.right), counted(traces.wrong)];
+function findDivergence(traces: Traces, besides: ReadonlySet<TraceRecord["kind"]>): Omit<Departure, "mends"> | undefined {
+  const comparableRecords = (trace: Trace): Trace => trace.filter(({ kind }) => !besides.has(kind));
+  const [one, other] = [comparableRecords(traces.right), comparableRecords(traces.wrong)];
   let same = 0;
   while (same < one.length && same < other.length && isSame(one[same]!, other[same]!)) same++;
   const pair = { right: one[same], wrong: other[same] };
   if (pair.right === undefined && pair.wrong === undefined) return undefined;
   const deed = [pair.right, pair.wrong].find((record) => record !== undefined && deeds.has(record.kind) && record.cause > 0);
-  if (deed === undefined) return byTimer(traces, pair) ?? byEvent(pair);
+  if (deed === undefined) return compareTimers(traces, pair) ?? compareEvents(pair);
   // The handler is in both traces, at the same place.
   const place = (deed === pair.right ? one : other).findIndex(({ n }) => n === deed.cause);
-  return byDeeds(traces, { right: one[place]?.n ?? deed.cause, wrong: other[place]?.n ?? deed.cause }, pair);
+  return compareEffects(traces, { right: one[place]?.n ?? deed.cause, wrong: other[place]?.n ?? deed.cause }, pair);
 }
 
 /** Compares two records, ignoring source lines and record numbers, which shift with the ignored records. */
@@ -72,29 +72,29 @@ interface Pair {
 }
 
 /** Describes a handler that has different effects in the two runs. */
-function byDeeds(
+function compareEffects(
   traces: Traces,
   handlers: { readonly right: number; readonly wrong: number },
   pair: Pair,
 ): Omit<Departure, "mends"> {
   const of = (side: keyof Traces): Trace => traces[side].filter(({ cause, kind }) => cause === handlers[side] && deeds.has(kind));
   const only = (these: Trace, those: Trace): TraceRecord[] => {
-    const known = new Set(those.map(doing));
-    return these.filter((record) => !known.has(doing(record)));
+    const known = new Set(those.map(describeEffect));
+    return these.filter((record) => !known.has(describeEffect(record)));
   };
   const all = { right: only(of("right"), of("wrong")), wrong: only(of("wrong"), of("right")) };
   const isEmpty = all.right.length + all.wrong.length === 0;
   const right = isEmpty ? listOf(pair.right) : all.right;
   const wrong = isEmpty ? listOf(pair.wrong) : all.wrong;
   const handler = traces.wrong[handlers.wrong - 1];
-  const twins = sameDeed(right[0], wrong[0]);
+  const twins = describeFieldDifferences(right[0], wrong[0]);
   return {
     n: pair.wrong?.n ?? handlers.wrong,
     atUs: (pair.right ?? pair.wrong)!.atUs,
     node: handler?.node ?? "",
     occasion: occasionOf(handler),
-    right: twins === undefined ? inShort(right) : [twins.right],
-    wrong: twins === undefined ? inShort(wrong) : [twins.wrong],
+    right: twins === undefined ? summarizeEffects(right) : [twins.right],
+    wrong: twins === undefined ? summarizeEffects(wrong) : [twins.wrong],
     sites: { ...siteOf("right", right[0]), ...siteOf("wrong", wrong[0]) },
   };
 }
@@ -104,7 +104,7 @@ function listOf(record: TraceRecord | undefined): TraceRecord[] {
 }
 
 /** Describes a timer that the two runs set for different times. */
-function byTimer(traces: Traces, pair: Pair): Omit<Departure, "mends"> | undefined {
+function compareTimers(traces: Traces, pair: Pair): Omit<Departure, "mends"> | undefined {
   const early = (["wrong", "right"] as const).find((side) => pair[side]?.kind === "timer");
   if (early === undefined) return undefined;
   const timer = pair[early] as Timer;
@@ -129,7 +129,7 @@ function byTimer(traces: Traces, pair: Pair): Omit<Departure, "mends"> | undefin
 }
 
 /** Something else happens: a message arrives at another time, a node dies. */
-function byEvent({ right, wrong }: Pair): Omit<Departure, "mends"> {
+function compareEvents({ right, wrong }: Pair): Omit<Departure, "mends"> {
   const first = (wrong ?? right)!;
   const isOver = wrong?.kind === "violation";
   return {
@@ -137,13 +137,13 @@ function byEvent({ right, wrong }: Pair): Omit<Departure, "mends"> {
     atUs: first.atUs,
     node: "",
     occasion: "",
-    right: isOver ? ["goes on"] : listOf(right).map(eventInWords),
-    wrong: isOver ? ["ends with the violation"] : listOf(wrong).map(eventInWords),
+    right: isOver ? ["goes on"] : listOf(right).map(describeEvent),
+    wrong: isOver ? ["ends with the violation"] : listOf(wrong).map(describeEvent),
     sites: { ...siteOf("right", right), ...siteOf("wrong", wrong) },
   };
 }
 
-function eventInWords(record: TraceRecord): string {
+function describeEvent(record: TraceRecord): string {
   const where = record.node === "" ? "" : ` at ${record.node}`;
   return record.kind === "deliver"
     ? `has ${messageName(record.channel, record.message)} from ${record.from} arrive${where}`
@@ -154,28 +154,34 @@ function siteOf(side: "right" | "wrong", record: TraceRecord | undefined): { rig
   return record?.site === undefined ? {} : { [side]: record.site };
 }
 
-function inShort(records: Trace): string[] {
-  const telling = records.filter(({ kind }) => kind !== "log");
-  const texts = [...new Set((telling.length > 0 ? telling : records).map((record) => cut(doing(record), longest)))];
+function summarizeEffects(records: Trace): string[] {
+  const significant = records.filter(({ kind }) => kind !== "log");
+  const texts = [
+    ...new Set((significant.length > 0 ? significant : records).map((record) => cut(describeEffect(record), longest))),
+  ];
   return texts.length <= most ? texts : [...texts.slice(0, most), `${texts.length - most} more`];
 }
 
 /** If two effects differ only in their contents, describes just the differing fields. */
-function sameDeed(right: TraceRecord | undefined, wrong: TraceRecord | undefined): { right: string; wrong: string } | undefined {
-  if (right === undefined || wrong === undefined || right.kind !== wrong.kind || head(right) !== head(wrong)) return undefined;
+function describeFieldDifferences(
+  right: TraceRecord | undefined,
+  wrong: TraceRecord | undefined,
+): { right: string; wrong: string } | undefined {
+  if (right === undefined || wrong === undefined || right.kind !== wrong.kind || nameEffect(right) !== nameEffect(wrong))
+    return undefined;
   const all = places(right, wrong).filter(({ path }) => !/^(?:atUs|cause|fate|by)\b/.test(path));
   if (all.length === 0 || all.length > most) return undefined;
   const side = (of: "left" | "right"): string =>
-    `${head(right)} with ${all.map((place) => `${place.path.replace(/^(?:value|data|message)\.?/, "") || "value"} ${text(place[of])}`).join(", ")}`;
+    `${nameEffect(right)} with ${all.map((place) => `${place.path.replace(/^(?:value|data|message)\.?/, "") || "value"} ${formatValue(place[of])}`).join(", ")}`;
   return { right: cut(side("left"), longest), wrong: cut(side("right"), longest) };
 }
 
-function text(value: unknown): string {
-  return value === undefined ? "none" : inWords(value);
+function formatValue(value: unknown): string {
+  return value === undefined ? "none" : formatData(value);
 }
 
 /** "writes ballot", "sends AppendEntries to n3" */
-function head(record: TraceRecord): string {
+function nameEffect(record: TraceRecord): string {
   switch (record.kind) {
     case "write":
       return `writes ${visible(record.record)}`;
@@ -199,17 +205,17 @@ function head(record: TraceRecord): string {
 }
 
 /** Describes an effect with its contents, but without its time or delivery outcome. */
-function doing(record: TraceRecord): string {
+function describeEffect(record: TraceRecord): string {
   switch (record.kind) {
     case "write":
     case "append":
-      return `${head(record)} ${inWords(record.value)}`;
+      return `${nameEffect(record)} ${formatData(record.value)}`;
     case "send":
-      return head(record);
+      return nameEffect(record);
     case "fact":
-      return record.data === undefined ? head(record) : `${head(record)} ${inWords(record.data)}`;
+      return record.data === undefined ? nameEffect(record) : `${nameEffect(record)} ${formatData(record.data)}`;
     default:
-      return head(record);
+      return nameEffect(record);
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { places } from "../../run/diff.ts";
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
-import { cut, inWords, visible } from "../text.ts";
+import { cut, formatData, visible } from "../text.ts";
 
 export interface StateChange {
   readonly node: string;
@@ -41,7 +41,7 @@ export function stateChanges(
     const found: StateChange[] = [];
     const note = (field: string, after: unknown): void => {
       const was = before?.get(field);
-      if (before !== undefined && inWords(was?.value) !== inWords(after))
+      if (before !== undefined && formatData(was?.value) !== formatData(after))
         found.push({ node, field, before: was?.value, after, n, setAt: was?.setAt ?? 0, lost: first });
     };
     for (const [field, value] of Object.entries(changed)) {
@@ -56,7 +56,7 @@ export function stateChanges(
     if (first && before !== undefined) {
       const survivors = kept(node);
       const only = found.filter(
-        ({ field, before: was }) => Object.hasOwn(survivors, field) && inWords(survivors[field]) === inWords(was),
+        ({ field, before: was }) => Object.hasOwn(survivors, field) && formatData(survivors[field]) === formatData(was),
       );
       if (only.length > 0) found.splice(0, found.length, ...only);
     }
@@ -66,15 +66,19 @@ export function stateChanges(
 }
 
 /** Counters and contents change all the time; a role, a holder or a switch says more about why a node does what it does. */
-export function isTelling({ before, after }: StateChange): boolean {
+export function isSignificant({ before, after }: StateChange): boolean {
   return [before, after].some((some) => typeof some === "string" || typeof some === "boolean");
 }
 
 /** The events that had last set each telling field of a node by then. */
-export function standingOf(changes: ReadonlyMap<number, readonly StateChange[]>, node: string, until: number): readonly number[] {
+export function lastChangesOf(
+  changes: ReadonlyMap<number, readonly StateChange[]>,
+  node: string,
+  until: number,
+): readonly number[] {
   const last = new Map<string, number>();
   for (const [n, all] of changes)
-    if (n <= until) for (const change of all) if (change.node === node && isTelling(change)) last.set(change.field, n);
+    if (n <= until) for (const change of all) if (change.node === node && isSignificant(change)) last.set(change.field, n);
   return [...new Set(last.values())];
 }
 
@@ -83,16 +87,16 @@ const longestValue = 44;
 const mostPlaces = 2;
 
 /** "votedFor n2 -> null" */
-export function changeInWords({ field, before, after }: StateChange): string {
-  const [was, is] = [value(before), value(after)];
+export function describeChange({ field, before, after }: StateChange): string {
+  const [was, is] = [formatValue(before), formatValue(after)];
   if (was.length + is.length <= longestValue || !isObject(before) || !isObject(after))
-    return `${visible(field)} ${pairInWords(was, is)}`;
+    return `${visible(field)} ${describePair(was, is)}`;
   const inner = places({ value: before } as unknown as TraceRecord, { value: after } as unknown as TraceRecord);
   return inner
     .slice(0, mostPlaces)
     .map(
       ({ path, left, right }) =>
-        `${visible(path.replace(/^value/, field).replace(/\.$/, '[""]'))} ${pairInWords(value(left), value(right))}`,
+        `${visible(path.replace(/^value/, field).replace(/\.$/, '[""]'))} ${describePair(formatValue(left), formatValue(right))}`,
     )
     .join(", ");
 }
@@ -101,15 +105,15 @@ function isObject(some: unknown): boolean {
   return typeof some === "object" && some !== null;
 }
 
-function value(some: unknown): string {
-  return some === undefined ? "none" : inWords(some);
+function formatValue(some: unknown): string {
+  return some === undefined ? "none" : formatData(some);
 }
 
 /**
  * Formats a change. For comma-separated texts it shows only the parts that differ: "high watermark 1 -> high watermark
  * 2".
  */
-function pairInWords(was: string, is: string): string {
+function describePair(was: string, is: string): string {
   const [before, after] = [partsOf(was), partsOf(is)];
   const others = before.flatMap((_, i) => (before[i] === after[i] ? [] : [i]));
   const partly = before.length > 1 && before.length === after.length && others.length < before.length;

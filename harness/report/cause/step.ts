@@ -3,8 +3,8 @@
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { isBookkeeping, isSegment, messageDetail } from "../messages.ts";
 import { rank, type StoryLine } from "../story-lines.ts";
-import { ms, roughly, visible, wordsOf } from "../text.ts";
-import { changeInWords, isTelling, type StateChange } from "./state-changes.ts";
+import { formatRoughDuration, ms, visible, wordsOf } from "../text.ts";
+import { describeChange, isSignificant, type StateChange } from "./state-changes.ts";
 
 /** A line of the source, and what happened there. */
 export interface Mark {
@@ -57,7 +57,7 @@ export function stepOf(
     atUs,
     who: line?.who ?? node,
     text,
-    changes: news.slice(0, mostChanges).map(changeInWords),
+    changes: news.slice(0, mostChanges).map(describeChange),
     ...(site === undefined ? {} : { site }),
     ...(marks.length === 0 ? {} : { marks }),
     weight: weightOfLine(line),
@@ -72,17 +72,17 @@ function textOf(
   trace: readonly TraceRecord[],
   about: ReadonlySet<string>,
 ): string | undefined {
-  if (line === undefined) return handled(record);
+  if (line === undefined) return describeHandler(record);
   if (record.kind === "crash") return withLostWrites(line.text, record, trace);
   const { parts, op } = line;
   if (parts !== undefined) {
     const facts = lines.flatMap((one) => (one.parts === undefined ? [] : [one.parts.what]));
     const shared = (fact: string): number => [...wordsOf(fact)].filter((word) => about.has(word)).length;
-    const told = facts.toSorted((a, b) => shared(b) - shared(a)).slice(0, 2);
-    return `${[...new Set(facts)].filter((fact) => told.includes(fact)).join("; ")}${parts.why}`;
+    const listed = facts.toSorted((a, b) => shared(b) - shared(a)).slice(0, 2);
+    return `${[...new Set(facts)].filter((fact) => listed.includes(fact)).join("; ")}${parts.why}`;
   }
   const asked = op?.ends === true ? trace.find((one) => one.kind === "invoke" && one.op === op.id) : undefined;
-  return asked === undefined ? line.text : `${line.text}, after ${roughly(line.atUs - asked.atUs)}`;
+  return asked === undefined ? line.text : `${line.text}, after ${formatRoughDuration(line.atUs - asked.atUs)}`;
 }
 
 function weightOfLine(line: StoryLine | undefined): CauseStep["weight"] {
@@ -103,7 +103,7 @@ function weightOfLine(line: StoryLine | undefined): CauseStep["weight"] {
 /** A message with longer details is shown by name only. */
 const longestDetail = 40;
 
-function handled(record: TraceRecord): string | undefined {
+function describeHandler(record: TraceRecord): string | undefined {
   if (record.kind === "timer") return record.name === "" ? "goes on" : `acts on its ${visible(record.name)} timer`;
   if (record.kind !== "deliver" || isBookkeeping(record.message)) return undefined;
   const { type, kind, firstSentUs } = Object(record.message) as Readonly<Record<string, unknown>>;
@@ -117,11 +117,11 @@ function handled(record: TraceRecord): string | undefined {
 }
 
 type Crash = Extract<TraceRecord, { kind: "crash" }>;
-type Written = Extract<TraceRecord, { kind: "write" | "append" | "truncate" }>;
+type WriteRecord = Extract<TraceRecord, { kind: "write" | "append" | "truncate" }>;
 
 /** What the node had written since its last sync. */
-function unsynced(trace: readonly TraceRecord[], { n, node }: Crash): Written[] {
-  const found: Written[] = [];
+function unsyncedWrites(trace: readonly TraceRecord[], { n, node }: Crash): WriteRecord[] {
+  const found: WriteRecord[] = [];
   for (let i = n - 2; i >= 0; i--) {
     const record = trace[i]!;
     if (record.node !== node) continue;
@@ -131,12 +131,12 @@ function unsynced(trace: readonly TraceRecord[], { n, node }: Crash): Written[] 
   return found;
 }
 
-function nameOf(record: Written): string {
+function nameOf(record: WriteRecord): string {
   return visible(record.kind === "write" ? record.record : record.log);
 }
 
 /** The names of the written records. Omits a folder of an app if a file in it is listed, which implies the folder. */
-function namesOf(written: readonly Written[]): readonly string[] {
+function namesOf(written: readonly WriteRecord[]): readonly string[] {
   const names = [...new Set(written.map(nameOf))];
   return names.filter((name) => !/^\/.*\/$/.test(name) || !names.some((other) => other !== name && other.startsWith(name)));
 }
@@ -145,10 +145,10 @@ function namesOf(written: readonly Written[]): readonly string[] {
 function withLostWrites(text: string, crash: Crash, trace: readonly TraceRecord[]): string {
   const lost = crash.lost + crash.torn;
   if (lost === 0) return text;
-  const written = unsynced(trace, crash);
-  const told = namesOf(written);
-  if (told.length === 0) return text;
-  const placed = told.slice(0, 3).map((name) => {
+  const written = unsyncedWrites(trace, crash);
+  const listed = namesOf(written);
+  if (listed.length === 0) return text;
+  const placed = listed.slice(0, 3).map((name) => {
     const site = written.find((record) => nameOf(record) === name)?.site;
     return site === undefined ? name : `${name} (${visible(site.slice(site.lastIndexOf("/") + 1))})`;
   });
@@ -160,12 +160,12 @@ function withLostWrites(text: string, crash: Crash, trace: readonly TraceRecord[
 function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
   const { node, cut, site, lost, torn } = crash;
   const prevented = cut === undefined || site === undefined ? [] : [{ site, says: `${node} crashes before this takes effect` }];
-  const written = lost + torn === 0 ? [] : unsynced(trace, crash);
-  const told = namesOf(written);
+  const written = lost + torn === 0 ? [] : unsyncedWrites(trace, crash);
+  const listed = namesOf(written);
   return [
     ...prevented,
     ...written.flatMap((record) =>
-      record.site === undefined || !told.includes(nameOf(record))
+      record.site === undefined || !listed.includes(nameOf(record))
         ? []
         : [{ site: record.site, says: `${node} writes ${nameOf(record)}, which its crash loses` }],
     ),
@@ -180,7 +180,7 @@ function answerMark(record: TraceRecord, trace: readonly TraceRecord[]): Mark[] 
 }
 
 /** Merges a crash with its restart and the state it lost, or a pause with its end, into one step. */
-export function joinedWithEnd(
+export function mergeWithEnd(
   step: CauseStep,
   trace: readonly TraceRecord[],
   changes: ReadonlyMap<number, readonly StateChange[]>,
@@ -190,8 +190,8 @@ export function joinedWithEnd(
   if (end === undefined) return step;
   const over = trace.slice(step.n).find(({ kind, node }) => kind === end && node === step.who);
   if (over === undefined) return { ...step, text: `${step.text}, for good` };
-  const lasted = roughly(over.atUs - step.atUs);
+  const lasted = formatRoughDuration(over.atUs - step.atUs);
   if (end === "resume") return { ...step, text: `${step.text} for ${lasted}` };
-  const lost = (changes.get(over.n) ?? []).toSorted((a, b) => Number(isTelling(b)) - Number(isTelling(a)));
-  return { ...step, text: `${step.text}, restarts after ${lasted}`, changes: lost.slice(0, mostChanges).map(changeInWords) };
+  const lost = (changes.get(over.n) ?? []).toSorted((a, b) => Number(isSignificant(b)) - Number(isSignificant(a)));
+  return { ...step, text: `${step.text}, restarts after ${lasted}`, changes: lost.slice(0, mostChanges).map(describeChange) };
 }

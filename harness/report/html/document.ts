@@ -5,7 +5,7 @@ import { json } from "../text.ts";
 import { type Page, pageFormat } from "./model.ts";
 
 /** Nothing in the data may end the script that holds it. */
-function embedded(page: Page): string {
+function embedJson(page: Page): string {
   return json(page).replaceAll("<", "\\u003c");
 }
 
@@ -20,7 +20,7 @@ export function pageIn(html: string): Page | undefined {
   }
 }
 
-function escaped(text: string): string {
+function escapeHtml(text: string): string {
   return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 }
 
@@ -36,14 +36,14 @@ export function htmlDocument(page: Page, { script, style }: PageParts): string {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
-<title>${escaped(page.title)} - seedquake</title>
+<title>${escapeHtml(page.title)} - seedquake</title>
 <link rel="icon" href="data:,">
 <style>${style}</style>
 </head>
 <body>
 <div id="page">${script === "" ? missing : ""}</div>
 <noscript>This page needs JavaScript, which is disabled. For a plain-text report, see story.txt and timeline.txt in the same folder.</noscript>
-<script type="application/json" id="data">${embedded(page)}</script>
+<script type="application/json" id="data">${embedJson(page)}</script>
 <script>${script.replaceAll("</script", "<\\/script")}</script>
 </body>
 </html>

@@ -4,7 +4,7 @@ import { checkLinearizable, type LinearizabilityResult, type Model, type Operati
 import type { TracedRun } from "../../run/run.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Words } from "../reporter.ts";
-import { cut, inWords, visible } from "../text.ts";
+import { cut, formatData, visible } from "../text.ts";
 import type { PageHistory, PageJudgement, PageOperation } from "./model.ts";
 
 /** A page is not worth more than what the run itself was worth. */
@@ -24,7 +24,7 @@ export function runHistory(run: TracedRun, words: Words, linearizable: boolean):
       process,
       client,
       asked,
-      text: outcome === "ok" ? visible(words.describe(input, output)) : unanswered(asked, outcome, reason),
+      text: outcome === "ok" ? visible(words.describe(input, output)) : describeUnanswered(asked, outcome, reason),
       outcome,
       fromUs: invokedAtUs,
       toUs: Number.isFinite(endUs) ? endUs : null,
@@ -36,7 +36,7 @@ export function runHistory(run: TracedRun, words: Words, linearizable: boolean):
   return { operations, timed: true, judged: judgement(run.history, model, checkLinearizable(run.history, model, { steps })) };
 }
 
-function unanswered(asked: string, outcome: "fail" | "info", reason: string | undefined): string {
+function describeUnanswered(asked: string, outcome: "fail" | "info", reason: string | undefined): string {
   const because = reason === undefined ? "" : `: ${visible(reason)}`;
   return `${asked} -> ${outcome === "fail" ? "failed" : "nobody knows"}${because}`;
 }
@@ -57,7 +57,7 @@ export function judgement<O extends Operation>(
     ...(part === undefined ? {} : { part }),
     ...(culprit === undefined ? {} : { culprit: places.get(culprit)! }),
     core: core.map((operation) => places.get(operation)!),
-    order: explained(order ?? [], model, verdict === "valid" ? undefined : culprit).map(({ operation, ...rest }) => ({
+    order: linearizationPoints(order ?? [], model, verdict === "valid" ? undefined : culprit).map(({ operation, ...rest }) => ({
       operation: places.get(operation)!,
       ...rest,
     })),
@@ -65,7 +65,7 @@ export function judgement<O extends Operation>(
 }
 
 /** Where each operation of an order may have taken effect, and what it left behind. */
-function explained<O extends Operation>(
+function linearizationPoints<O extends Operation>(
   order: readonly O[],
   model: Model<unknown, O["input"], unknown>,
   culprit: O | undefined,
@@ -80,18 +80,18 @@ function explained<O extends Operation>(
     const before = states.has(part) ? states.get(part) : model.init;
     const after = model.step(before, input as Op, outcome === "ok" && returned < until ? output : undefined);
     states.set(part, after);
-    atUs = Math.max(atUs, beginning(operation));
-    return { operation, atUs, state: cut(stateInWords(after), stateLength) };
+    atUs = Math.max(atUs, startOf(operation));
+    return { operation, atUs, state: cut(formatState(after), stateLength) };
   });
 }
 
-function stateInWords(state: unknown): string {
-  if (state instanceof Map) return inWords(Object.fromEntries(state));
-  if (state instanceof Set) return inWords([...state]);
-  return inWords(state);
+function formatState(state: unknown): string {
+  if (state instanceof Map) return formatData(Object.fromEntries(state));
+  if (state instanceof Set) return formatData([...state]);
+  return formatData(state);
 }
 
 /** Positions stand for times where there are none. */
-export function beginning({ invoked, invokedAtUs }: Operation): number {
+export function startOf({ invoked, invokedAtUs }: Operation): number {
   return invokedAtUs ?? invoked;
 }

@@ -38,7 +38,7 @@ export interface RunPage {
   /** Other pages of the same folder. */
   readonly links?: Links;
   readonly necessity?: readonly Necessity[];
-  readonly noReturn?: Lost;
+  readonly noReturn?: NoReturnCurve;
   readonly endUs: number;
   readonly faults: readonly FaultBand[];
   readonly diagram?: Diagram;
@@ -104,7 +104,7 @@ export interface Necessity {
 }
 
 /** How many runs fail that continue from a moment of this one with other random choices, for several moments. */
-export interface Lost {
+export interface NoReturnCurve {
   /** "From n1's crash at 386.000 ms on it was lost: ..." */
   readonly sentence: string;
   readonly points: readonly { readonly atUs: number; readonly failed: number; readonly of: number }[];

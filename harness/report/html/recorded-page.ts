@@ -1,19 +1,19 @@
 /** The page of a recorded history, whoever recorded it: its operations, its verdict, and its nemesis's lines as bands. */
 
-import type { Recorded, RecordedFault } from "../../check/formats/index.ts";
+import type { FileOperation, RecordedFault } from "../../check/formats/index.ts";
 import { faultIntervals } from "../../check/formats/nemesis.ts";
 import type { LinearizabilityResult, Model } from "../../check/index.ts";
 import { describeOperation } from "../../check/sentences.ts";
-import { count, cut, inWords, visible } from "../text.ts";
-import { beginning, judgement } from "./history-part.ts";
+import { count, cut, formatData, visible } from "../text.ts";
+import { judgement, startOf } from "./history-part.ts";
 import { type FaultBand, type PageHistory, type PageOperation, pageFormat, type RunPage } from "./model.ts";
 
 export interface RecordedHistory {
   readonly file: string;
   readonly model: Model;
-  readonly operations: readonly Recorded[];
+  readonly operations: readonly FileOperation[];
   readonly faults: readonly RecordedFault[];
-  readonly result: LinearizabilityResult<Recorded>;
+  readonly result: LinearizabilityResult<FileOperation>;
 }
 
 /** More operations are not drawn. */
@@ -23,9 +23,9 @@ const dayUs = 86_400_000_000;
 
 export function recordedPage({ file, model, operations, faults, result }: RecordedHistory): RunPage {
   const timed = operations.every(({ invokedAtUs }) => invokedAtUs !== undefined);
-  const first = timed ? Math.min(...operations.slice(0, 1).map(beginning)) : 0;
+  const first = timed ? Math.min(...operations.slice(0, 1).map(startOf)) : 0;
   const clock: Clock = { timed, sinceUs: first > dayUs ? first : 0 };
-  const { history, left } = drawn(operations, model, result, clock);
+  const { history, left } = selectOperations(operations, model, result, clock);
   const bands = faultBands(faults, operations, clock);
   const ends = [...history.operations.flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]), ...bands.map(({ toUs }) => toUs)];
   const { verdict, reason, engine } = result;
@@ -58,16 +58,16 @@ interface Clock {
 }
 
 /** Whole microseconds, or positions. */
-function moment(operation: Recorded, { timed, sinceUs }: Clock, end: boolean): number | null {
+function moment(operation: FileOperation, { timed, sinceUs }: Clock, end: boolean): number | null {
   const at = timed ? (end ? operation.returnedAtUs : operation.invokedAtUs) : end ? operation.returned : operation.invoked;
   return at === undefined || !Number.isFinite(at) ? null : Math.round(at - sinceUs);
 }
 
 /** The operations around what cannot be explained, when there are too many. */
-function drawn(
-  operations: readonly Recorded[],
+function selectOperations(
+  operations: readonly FileOperation[],
   model: Model,
-  result: LinearizabilityResult<Recorded>,
+  result: LinearizabilityResult<FileOperation>,
   clock: Clock,
 ): { readonly history: PageHistory; readonly left: number } {
   const all = judgement(operations, model, result);
@@ -94,7 +94,7 @@ function drawn(
   };
 }
 
-function pageOperation(operation: Recorded, model: Model, clock: Clock): PageOperation {
+function pageOperation(operation: FileOperation, model: Model, clock: Clock): PageOperation {
   const { process, client, input, outcome, line } = operation;
   const words = visible(describeOperation(operation, model));
   const part = model.partition?.(input);
@@ -111,7 +111,11 @@ function pageOperation(operation: Recorded, model: Model, clock: Clock): PageOpe
 }
 
 /** The faults as bands. Those that nothing ended last to the end of the history. */
-function faultBands(faults: readonly RecordedFault[], operations: readonly Recorded[], { timed, sinceUs }: Clock): FaultBand[] {
+function faultBands(
+  faults: readonly RecordedFault[],
+  operations: readonly FileOperation[],
+  { timed, sinceUs }: Clock,
+): FaultBand[] {
   const at = ({ timeNs, after }: RecordedFault): number =>
     timed && timeNs !== undefined ? Math.round(timeNs / 1000 - sinceUs) : after - 0.5;
   const drawn = timed ? faults.filter(({ timeNs }) => timeNs !== undefined) : faults;
@@ -119,7 +123,7 @@ function faultBands(faults: readonly RecordedFault[], operations: readonly Recor
     ? drawn.reduce((most, fault) => Math.max(most, at(fault)), 0)
     : operations.reduce((most, { invoked, returned }) => Math.max(most, invoked, Number.isFinite(returned) ? returned : 0), 0);
   return faultIntervals(drawn).map(({ from, to, value, lasts }) => {
-    const words = value === null || value === undefined ? "" : cut(typeof value === "string" ? value : inWords(value), 80);
+    const words = value === null || value === undefined ? "" : cut(typeof value === "string" ? value : formatData(value), 80);
     const fromUs = at(from);
     const toUs = to !== undefined ? at(to) : lasts ? Math.max(fromUs, last) : fromUs;
     return { id: from.f.replace(/^(?:start|begin)-(?=.)/, "") || "fault", what: visible(words), fromUs, toUs };

@@ -21,7 +21,7 @@ import { mostRecords, runPage } from "./run-page.ts";
 import { storyStepsOf } from "./steps.ts";
 import { suitePage } from "./suite-page.ts";
 
-const told = reportedFailures(suite.campaigns).get(failure)!;
+const reported = reportedFailures(suite.campaigns).get(failure)!;
 
 it("shows an order of operations some of which were still open when the contradiction appeared", () => {
   // The second acquire must have been granted token 2 for the third to get 3. Its own, wrong answer comes only later.
@@ -48,21 +48,21 @@ it("shows an order of operations some of which were still open when the contradi
 describe("the page of a failure", () => {
   it("is the same data for the same run, down to the byte", async () => {
     // A row of the trace a line, else nobody can read the difference.
-    const text = json(runPage(told, setting), 1).replace(/\[\s+(-?[\d.]+(?:,\s+-?[\d.]+)*)\s+\]/g, (row) =>
+    const text = json(runPage(reported, setting), 1).replace(/\[\s+(-?[\d.]+(?:,\s+-?[\d.]+)*)\s+\]/g, (row) =>
       row.replace(/\s+/g, " "),
     );
     await expect(`${text}\n`).toMatchFileSnapshot(join(import.meta.dirname, "testing", "page.golden"));
-    expect(json(runPage(told, setting))).toBe(json(runPage(told, setting)));
+    expect(json(runPage(reported, setting))).toBe(json(runPage(reported, setting)));
   });
 
   it("says what the violated check demands: an invariant's theorem, else what every reader should know", () => {
     const asked = { ...setting, demands: () => "At most one leader is elected in a term." };
-    expect(runPage(told, asked).demands).toBe("At most one leader is elected in a term.");
-    expect(runPage(told, setting).demands).toMatch(/^There is one order/);
+    expect(runPage(reported, asked).demands).toBe("At most one leader is elected in a term.");
+    expect(runPage(reported, setting).demands).toMatch(/^There is one order/);
   });
 
   it("has the violation in its place among the records, led to by the answer that it speaks of", () => {
-    const { diagram } = runPage(told, setting);
+    const { diagram } = runPage(reported, setting);
     const records = unpack(diagram!.trace);
     const place = records.findIndex(({ n }) => n === diagram!.violation);
     expect(records[place]).toMatchObject({ kind: "violation", atUs: 203_000, n: 37.5 });
@@ -94,7 +94,7 @@ describe("the page of a failure", () => {
   });
 
   it("says so when it was built without its script", () => {
-    expect(htmlDocument(runPage(told, setting), setting.page)).toContain("npm run build");
+    expect(htmlDocument(runPage(reported, setting), setting.page)).toContain("npm run build");
   });
 });
 

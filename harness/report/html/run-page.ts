@@ -61,7 +61,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...(sentence === undefined ? {} : { sentence: cause?.headline ?? visible(sentence) }),
     ...(demands === undefined ? {} : { demands }),
     description: origin.description,
-    about: about(reported, setting),
+    about: aboutRows(reported, setting),
     commands: commands(reported, setting),
     ...(scenario.explicit === undefined ? {} : part("yaml", () => setting.yaml(scenario))),
     ...(cause === undefined ? {} : { cause: causePart(cause) }),
@@ -74,7 +74,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
       : { noReturn: { sentence: noReturnSentence(why.noReturn, run) ?? "", ...curve(why.noReturn) } }),
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
     faults: faultBands(run),
-    diagram: diagram(reported, numbered(trace, cause?.headline)),
+    diagram: diagram(reported, numberViolation(trace, cause?.headline)),
     ...part("history", () => runHistory(run, words, scenario.check.includes("linearizable"))),
     ...part("metrics", () => metricsOf(run.trace, run.history, run.samples, run.virtualUs)),
     ...(run.samples.length === 0 ? {} : { samples: run.samples }),
@@ -83,7 +83,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   };
 }
 
-function about(reported: ReportedRun, setting: Setting): [string, string][] {
+function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] {
   const { run, origin, scenario, failure } = reported;
   const breaks = setting.breaks(origin);
   const small = (before: number | undefined, after: number, noun: string): string =>
@@ -103,14 +103,14 @@ function about(reported: ReportedRun, setting: Setting): [string, string][] {
         small(before?.clients, scenario.clients.length, "client"),
         small(before?.operations, run.plan.operations.length, "operation"),
         small(before?.faults, run.plan.faults.length, "fault"),
-      ].join(", ") + (failure === undefined ? "" : ` in ${count(failure.shrinkRuns, "run")}${smallness(failure)}`),
+      ].join(", ") + (failure === undefined ? "" : ` in ${count(failure.shrinkRuns, "run")}${describeMinimality(failure)}`),
     ],
     ["seed", String(failure?.seed ?? run.seed)],
     ["digest", run.digest],
   ];
 }
 
-function smallness({ minimal, shrinkRuns }: Failure): string {
+function describeMinimality({ minimal, shrinkRuns }: Failure): string {
   if (minimal) return ": no operation and no fault can be left out";
   return shrinkRuns === 0 ? "" : ": not minimal, because the shrinking budget ran out";
 }
@@ -141,7 +141,7 @@ function lanesOf(scenario: Scenario, trace: readonly TraceRecord[]): Lane[] {
 }
 
 /** The violation says what the page says. One that was judged after the run gets a number between its neighbours', and the answer that it speaks of as its cause. */
-function numbered(trace: readonly TraceRecord[], headline: string | undefined): readonly TraceRecord[] {
+function numberViolation(trace: readonly TraceRecord[], headline: string | undefined): readonly TraceRecord[] {
   return trace.map((found, i) => {
     if (found.kind !== "violation") return found;
     const record = headline === undefined ? found : { ...found, sentence: headline };

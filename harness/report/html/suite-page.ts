@@ -23,7 +23,7 @@ export function suitePage(suite: Suite, setting: Setting): SuitePage {
     baseSeed,
     interrupted,
     scenarios: campaigns.map((campaign) => row(campaign, reported, setting)),
-    ...(notRun.length === 0 ? {} : { notRun: { why: whyNotRun(suite), scenarios: notRun.map(waiting) } }),
+    ...(notRun.length === 0 ? {} : { notRun: { why: whyNotRun(suite), scenarios: notRun.map(notRunEntry) } }),
     ...(setting.others === undefined || setting.others.length === 0 ? {} : { others: setting.others }),
     timing: {
       wallMs: campaigns.map(({ timing }) => Math.round(timing.wallMs)),
@@ -32,11 +32,11 @@ export function suitePage(suite: Suite, setting: Setting): SuitePage {
   };
 }
 
-function waiting(scenario: Scenario): { readonly name: string; readonly file: string; readonly description: string } {
+function notRunEntry(scenario: Scenario): { readonly name: string; readonly file: string; readonly description: string } {
   return { name: fullName(scenario), file: scenario.file, description: scenario.description };
 }
 
-function expects({ expect }: Scenario): string {
+function describeExpectation({ expect }: Scenario): string {
   return expect.kind === "valid" ? "valid" : `a violation of ${expect.check} within ${count(expect.within, "run")}`;
 }
 
@@ -55,7 +55,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     good: isGood(verdict),
     reason: visible(reason),
     thoroughness: thoroughnessSentence(campaign),
-    expects: expects(scenario),
+    expects: describeExpectation(scenario),
     runs,
     valid,
     invalid,

@@ -4,9 +4,9 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PageOperation } from "../html/model.ts";
 import { trace } from "../testing/sample.ts";
-import { clockAxis, eventAxis, moved, showing, storyAxis, ticks, timeText, zoomed } from "./axis.ts";
+import { clockAxis, eventAxis, moveWindow, scrollIntoWindow, storyAxis, ticks, timeText, zoomWindow } from "./axis.ts";
 import { historyRows, orderPoints, partsOf } from "./history-rows.ts";
-import { quantile, silences, slotsOf } from "./measures.ts";
+import { findOutages, quantile, slotsOf } from "./measures.ts";
 
 const moments = fc
   .array(fc.record({ atUs: fc.integer({ min: 0, max: 10_000_000 }), loud: fc.constantFrom<0 | 1 | 2>(0, 1, 2) }), {
@@ -68,12 +68,12 @@ describe("an axis for a story", () => {
 
 describe("a window", () => {
   it("zooms around a place, moves, and never leaves the axis", () => {
-    const half = zoomed({ from: 0, to: 100 }, 100, 50, 0.5);
+    const half = zoomWindow({ from: 0, to: 100 }, 100, 50, 0.5);
     expect(half).toEqual({ from: 25, to: 75 });
-    expect(zoomed(half, 100, 50, 10)).toEqual({ from: 0, to: 100 });
-    expect(moved(half, 100, 1000)).toEqual({ from: 50, to: 100 });
-    expect(showing({ from: 0, to: 20 }, 100, 60)).toEqual({ from: 50, to: 70 });
-    expect(showing({ from: 50, to: 70 }, 100, 60)).toEqual({ from: 50, to: 70 });
+    expect(zoomWindow(half, 100, 50, 10)).toEqual({ from: 0, to: 100 });
+    expect(moveWindow(half, 100, 1000)).toEqual({ from: 50, to: 100 });
+    expect(scrollIntoWindow({ from: 0, to: 20 }, 100, 60)).toEqual({ from: 50, to: 70 });
+    expect(scrollIntoWindow({ from: 50, to: 70 }, 100, 60)).toEqual({ from: 50, to: 70 });
   });
 
   it("has ticks at round times, not too near to each other", () => {
@@ -114,7 +114,7 @@ describe("measures", () => {
   });
 
   it("know how long nobody was answered while somebody asked", () => {
-    expect(silences([operation(0, 0, 10), operation(1, 20, 500), operation(0, 600, null)], 1_000, 100)).toEqual([
+    expect(findOutages([operation(0, 0, 10), operation(1, 20, 500), operation(0, 600, null)], 1_000, 100)).toEqual([
       { fromUs: 20, toUs: 500 },
       { fromUs: 600, toUs: 1_000 },
     ]);

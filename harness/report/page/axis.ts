@@ -117,34 +117,34 @@ export interface Window {
 }
 
 /** The same stretch of time on another axis. */
-export function carried({ from, to }: Window, before: Axis, after: Axis): Window {
+export function convertWindow({ from, to }: Window, before: Axis, after: Axis): Window {
   return { from: after.at(before.us(from)), to: after.at(before.us(to)) };
 }
 
 /** Zooms around a place, within the axis. */
-export function zoomed(window: Window, total: number, around: number, factor: number): Window {
+export function zoomWindow(window: Window, total: number, around: number, factor: number): Window {
   const least = Math.min(total, 4);
   const width = Math.max(least, Math.min(total, (window.to - window.from) * factor));
   const share = (around - window.from) / (window.to - window.from);
-  return kept({ from: around - share * width, to: around + (1 - share) * width }, total);
+  return clampWindow({ from: around - share * width, to: around + (1 - share) * width }, total);
 }
 
-export function moved(window: Window, total: number, by: number): Window {
-  return kept({ from: window.from + by, to: window.to + by }, total);
+export function moveWindow(window: Window, total: number, by: number): Window {
+  return clampWindow({ from: window.from + by, to: window.to + by }, total);
 }
 
-function kept({ from, to }: Window, total: number): Window {
+function clampWindow({ from, to }: Window, total: number): Window {
   const width = Math.min(total, to - from);
   const start = Math.max(0, Math.min(total - width, from));
   return { from: start, to: start + width };
 }
 
 /** Brings a place into the window, when it is not there or close to its edge. */
-export function showing(window: Window, total: number, place: number): Window {
+export function scrollIntoWindow(window: Window, total: number, place: number): Window {
   const width = window.to - window.from;
   const edge = width * 0.08;
   if (place >= window.from + edge && place <= window.to - edge) return window;
-  return kept({ from: place - width / 2, to: place + width / 2 }, total);
+  return clampWindow({ from: place - width / 2, to: place + width / 2 }, total);
 }
 
 /** Times to write at an axis: not nearer to each other than `least` pixels. */
@@ -158,7 +158,7 @@ export function ticks(
   const width = window.to - window.from;
   const found: { us: number; share: number }[] = [];
   for (let i = 0; i <= count; i++) {
-    const us = rounded(axis.us(window.from + (width * i) / count), axis.us(window.from + (width * (i + 1)) / count));
+    const us = roundestTime(axis.us(window.from + (width * i) / count), axis.us(window.from + (width * (i + 1)) / count));
     const share = (axis.at(us) - window.from) / width;
     const last = found.at(-1);
     if (share < 0 || share > 1) continue;
@@ -168,7 +168,7 @@ export function ticks(
 }
 
 /** The roundest time from `low` on and below `high`. */
-function rounded(low: number, high: number): number {
+function roundestTime(low: number, high: number): number {
   for (let step = 10_000_000; step >= 1; step /= 10) {
     for (const unit of [step, step / 2]) {
       if (unit < 1) continue;

@@ -13,12 +13,12 @@ interface Props {
   readonly onStep: (n: number) => void;
 }
 
-export function Beside({ departure, sources, verdict, onStep }: Props): JSX.Element {
+export function CodeComparison({ departure, sources, verdict, onStep }: Props): JSX.Element {
   const { n, atUs, node, occasion, right, wrong, sites, mends } = departure;
-  const side = (title: string, deeds: readonly string[], site: string | undefined, end: string, look: string): JSX.Element => (
+  const side = (title: string, effects: readonly string[], site: string | undefined, end: string, look: string): JSX.Element => (
     <div class={look}>
       <h4>{title}</h4>
-      {deeds.length === 0 ? <p>does nothing more</p> : deeds.map((deed) => <p key={deed}>{deed}</p>)}
+      {effects.length === 0 ? <p>does nothing more</p> : effects.map((effect) => <p key={effect}>{effect}</p>)}
       {site !== undefined && <Source sources={sources} site={site} />}
       <p class="end">{end}</p>
     </div>

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type Axes, moved, type Window, zoomed } from "./axis.ts";
+import { type Axes, moveWindow, type Window, zoomWindow } from "./axis.ts";
 import { type Colours, colours, type Theme } from "./theme.ts";
 
 export interface Surface {
@@ -85,8 +85,8 @@ export function Board<T>(props: Props<T>): JSX.Element {
       const sideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
       if (!event.ctrlKey && !event.metaKey && !sideways) return;
       event.preventDefault();
-      if (sideways) onWindow(moved(shown, total, (event.deltaX / Math.max(1, width - gutter)) * (shown.to - shown.from)));
-      else onWindow(zoomed(shown, total, place(event.offsetX), event.deltaY > 0 ? 1.2 : 1 / 1.2));
+      if (sideways) onWindow(moveWindow(shown, total, (event.deltaX / Math.max(1, width - gutter)) * (shown.to - shown.from)));
+      else onWindow(zoomWindow(shown, total, place(event.offsetX), event.deltaY > 0 ? 1.2 : 1 / 1.2));
     };
     element.addEventListener("wheel", turn, { passive: false });
     return () => element.removeEventListener("wheel", turn);
@@ -111,10 +111,10 @@ export function Board<T>(props: Props<T>): JSX.Element {
     const other = others[0];
     if (other === undefined) {
       if (dragged.current > 3)
-        onWindow(moved(shown, total, ((before.x - x) / Math.max(1, width - gutter)) * (shown.to - shown.from)));
+        onWindow(moveWindow(shown, total, ((before.x - x) / Math.max(1, width - gutter)) * (shown.to - shown.from)));
     } else {
       const spread = Math.max(10, Math.abs(x - other.x));
-      onWindow(zoomed(shown, total, place((x + other.x) / 2), Math.max(10, Math.abs(before.x - other.x)) / spread));
+      onWindow(zoomWindow(shown, total, place((x + other.x) / 2), Math.max(10, Math.abs(before.x - other.x)) / spread));
     }
     setHover(undefined);
   };
@@ -127,11 +127,11 @@ export function Board<T>(props: Props<T>): JSX.Element {
     const width = shown.to - shown.from;
     const middle = (shown.from + shown.to) / 2;
     if (onKey(event)) event.preventDefault();
-    else if (event.key === "+" || event.key === "=") onWindow(zoomed(shown, total, middle, 1 / zoomStep));
-    else if (event.key === "-") onWindow(zoomed(shown, total, middle, zoomStep));
+    else if (event.key === "+" || event.key === "=") onWindow(zoomWindow(shown, total, middle, 1 / zoomStep));
+    else if (event.key === "-") onWindow(zoomWindow(shown, total, middle, zoomStep));
     else if (event.key === "0") onWindow({ from: 0, to: total });
     else if (event.key === "PageDown" || event.key === "PageUp") {
-      onWindow(moved(shown, total, event.key === "PageDown" ? width * 0.8 : -width * 0.8));
+      onWindow(moveWindow(shown, total, event.key === "PageDown" ? width * 0.8 : -width * 0.8));
       event.preventDefault();
     }
   };
@@ -149,7 +149,7 @@ export function Board<T>(props: Props<T>): JSX.Element {
         onPointerUp={up}
         onPointerCancel={(event) => pointers.current.delete(event.pointerId)}
         onPointerLeave={() => setHover(undefined)}
-        onDblClick={(event) => onWindow(zoomed(shown, total, place(event.offsetX), 1 / 2.5))}
+        onDblClick={(event) => onWindow(zoomWindow(shown, total, place(event.offsetX), 1 / 2.5))}
       />
       {hover !== undefined && (
         <div
@@ -180,16 +180,16 @@ export function ZoomButtons({
   const step = (shown.to - shown.from) * 0.5;
   return (
     <fieldset class="group" aria-label="zoom and move">
-      <button type="button" aria-label="zoom in" onClick={() => onWindow(zoomed(shown, total, middle, 1 / zoomStep))}>
+      <button type="button" aria-label="zoom in" onClick={() => onWindow(zoomWindow(shown, total, middle, 1 / zoomStep))}>
         +
       </button>
-      <button type="button" aria-label="zoom out" onClick={() => onWindow(zoomed(shown, total, middle, zoomStep))}>
+      <button type="button" aria-label="zoom out" onClick={() => onWindow(zoomWindow(shown, total, middle, zoomStep))}>
         -
       </button>
-      <button type="button" aria-label="earlier" onClick={() => onWindow(moved(shown, total, -step))}>
+      <button type="button" aria-label="earlier" onClick={() => onWindow(moveWindow(shown, total, -step))}>
         &larr;
       </button>
-      <button type="button" aria-label="later" onClick={() => onWindow(moved(shown, total, step))}>
+      <button type="button" aria-label="later" onClick={() => onWindow(moveWindow(shown, total, step))}>
         &rarr;
       </button>
       <button type="button" onClick={() => onWindow({ from: 0, to: total })}>

@@ -33,7 +33,7 @@ export function effectsOf(view: View, n: number): number[] {
   return found.sort((a, b) => a - b);
 }
 
-export interface Followed {
+export interface OperationTrail {
   readonly op: string;
   readonly asked: TraceRecord | undefined;
   readonly records: readonly number[];
@@ -48,7 +48,7 @@ export interface Followed {
  * What an operation caused: all that its invocation led to, what led to its answer (another's message may have carried it
  * over a quorum), and whatever names its request.
  */
-export function follow(view: View, op: string): Followed {
+export function followOperation(view: View, op: string): OperationTrail {
   const invoke = view.records.find((record) => record.kind === "invoke" && record.op === op);
   const answer = view.records.find((record) => record.kind === "return" && record.op === op);
   const found = new Set<number>();
@@ -68,7 +68,7 @@ export function follow(view: View, op: string): Followed {
   }
   if (id !== undefined) {
     for (const record of view.records) {
-      if (record.n > (invoke?.n ?? 0) && record.kind !== "violation" && names(contentOf(record), id)) found.add(record.n);
+      if (record.n > (invoke?.n ?? 0) && record.kind !== "violation" && mentionsId(contentOf(record), id)) found.add(record.n);
     }
   }
   const records = [...found].sort((a, b) => a - b).map((n) => recordOf(view, n)!);
@@ -113,8 +113,8 @@ export function contentOf(record: TraceRecord): unknown {
   }
 }
 
-function names(value: unknown, id: string): boolean {
+function mentionsId(value: unknown, id: string): boolean {
   if (typeof value === "string") return value === id;
   if (typeof value !== "object" || value === null) return false;
-  return Object.values(value).some((inner) => names(inner, id));
+  return Object.values(value).some((inner) => mentionsId(inner, id));
 }

@@ -4,8 +4,8 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { PageOperation } from "../html/model.ts";
 import { messageName } from "../messages.ts";
 import { orderText } from "../order-text.ts";
-import { cut, fields, inWords } from "../text.ts";
-import { clockText, type Look, type View } from "./view.ts";
+import { cut, fields, formatData } from "../text.ts";
+import { clockText, type MessageFate, type View } from "./view.ts";
 
 export type Operations = ReadonlyMap<string, PageOperation>;
 
@@ -15,7 +15,7 @@ export function label(record: TraceRecord, operations: Operations): string {
     case "fact": {
       // "term {term: 2}" says nothing twice: "term 2".
       const own = fields(record.data ?? {}).map(([name, value]) =>
-        name === record.name ? inWords(value) : `${name} ${inWords(value)}`,
+        name === record.name ? formatData(value) : `${name} ${formatData(value)}`,
       );
       return [record.name, own.join(", ")].join(" ").trim();
     }
@@ -48,7 +48,7 @@ export function label(record: TraceRecord, operations: Operations): string {
   }
 }
 
-const looks: Readonly<Record<Look, string>> = {
+const looks: Readonly<Record<MessageFate, string>> = {
   delivered: "",
   late: ", which comes late",
   held: ", which is held back on the way",
@@ -66,7 +66,7 @@ const whys = {
   full: "the link is jammed",
 } as const;
 
-export function sentence(record: TraceRecord, view: View, operations: Operations): string {
+export function describeRecord(record: TraceRecord, view: View, operations: Operations): string {
   const { node } = record;
   switch (record.kind) {
     case "start":
@@ -161,10 +161,10 @@ export function sentence(record: TraceRecord, view: View, operations: Operations
 /** Contents as names and values, as far as there are names. */
 export function rows(content: unknown): [string, string][] {
   if (content === undefined) return [];
-  if (typeof content !== "object" || content === null || Array.isArray(content)) return [["", long(content)]];
-  return fields(content).map(([name, value]) => [name, long(value)]);
+  if (typeof content !== "object" || content === null || Array.isArray(content)) return [["", formatLongValue(content)]];
+  return fields(content).map(([name, value]) => [name, formatLongValue(value)]);
 }
 
-export function long(value: unknown): string {
-  return cut(inWords(value), 2000);
+export function formatLongValue(value: unknown): string {
+  return cut(formatData(value), 2000);
 }

@@ -4,12 +4,12 @@ import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { FaultBand, StoryStep } from "../html/model.ts";
-import { type Axes, carried, showing, type Window, zoomed } from "./axis.ts";
+import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } from "./axis.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { contentOf, recordOf } from "./causes.ts";
-import { type Operations, rows, sentence } from "./describe.ts";
+import { describeRecord, type Operations, rows } from "./describe.ts";
 import { drawDiagram, layout } from "./draw.ts";
-import { type Filter, groupNames, nothingHidden, shows, toggled } from "./filter.ts";
+import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
 import { Keys } from "./keys.tsx";
 import type { Theme } from "./theme.ts";
 import type { View } from "./view.ts";
@@ -55,7 +55,7 @@ export function DiagramSection(props: Props): JSX.Element {
   useEffect(() => {
     if (seen.current === cursor) return;
     seen.current = cursor;
-    if (current !== undefined) setShown((before) => showing(before, axis.total, axis.at(current.atUs)));
+    if (current !== undefined) setShown((before) => scrollIntoWindow(before, axis.total, axis.at(current.atUs)));
   }, [cursor]);
 
   useEffect(() => {
@@ -63,13 +63,13 @@ export function DiagramSection(props: Props): JSX.Element {
     const [from, to] = [axis.at(focus.fromUs) - 20, axis.at(focus.toUs) + 40];
     const middle = (from + to) / 2;
     const half = Math.max(to - from, 60) / 2;
-    setShown(zoomed({ from: middle - half, to: middle + half }, axis.total, middle, 1));
+    setShown(zoomWindow({ from: middle - half, to: middle + half }, axis.total, middle, 1));
   }, [focus]);
 
   useEffect(() => onShown({ from: axis.us(shown.from), to: axis.us(shown.to), axis: axisName }), [shown, axisName]);
 
   const change = (name: keyof Axes): void => {
-    setShown(carried(shown, axis, axes[name]));
+    setShown(convertWindow(shown, axis, axes[name]));
     setAxisName(name);
   };
   const visible = (record: TraceRecord): boolean =>
@@ -180,13 +180,13 @@ export function DiagramSection(props: Props): JSX.Element {
             name="nodes"
             items={view.lanes.map(({ id }) => ({ id, text: id }))}
             hidden={filter.nodes}
-            onToggle={(id) => onFilter({ ...filter, nodes: toggled(filter.nodes, id) })}
+            onToggle={(id) => onFilter({ ...filter, nodes: toggleItem(filter.nodes, id) })}
           />
           <Chips
             name="messages"
             items={view.names.map(({ name, count }) => ({ id: name, text: `${name} ${count}` }))}
             hidden={filter.names}
-            onToggle={(id) => onFilter({ ...filter, names: toggled(filter.names, id) })}
+            onToggle={(id) => onFilter({ ...filter, names: toggleItem(filter.names, id) })}
             onOnly={(id) =>
               onFilter({ ...filter, names: new Set(view.names.map(({ name }) => name).filter((name) => name !== id)) })
             }
@@ -195,7 +195,7 @@ export function DiagramSection(props: Props): JSX.Element {
             name="also"
             items={groupNames.map((id) => ({ id, text: id }))}
             hidden={filter.groups}
-            onToggle={(id) => onFilter({ ...filter, groups: toggled(filter.groups, id) })}
+            onToggle={(id) => onFilter({ ...filter, groups: toggleItem(filter.groups, id) })}
           />
         </fieldset>
       </details>
@@ -252,7 +252,7 @@ function Tip({
 }): JSX.Element {
   return (
     <>
-      <strong>{record.atUs / 1000} ms</strong> {sentence(record, view, operations)}
+      <strong>{record.atUs / 1000} ms</strong> {describeRecord(record, view, operations)}
       <Contents content={contentOf(record)} most={8} />
     </>
   );

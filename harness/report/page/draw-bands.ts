@@ -47,7 +47,7 @@ export function drawBands(
       const next = strip[i + 1];
       const end = next === undefined ? width : Math.max(gutter, x(next.fromUs));
       const room = Math.min(Math.max(to - start, 150), end - start - 4);
-      const name = fitting(pen, `${id}: ${what}${where === undefined ? "" : ` (${where})`}`, id, room - 8);
+      const name = fitLabel(pen, `${id}: ${what}${where === undefined ? "" : ` (${where})`}`, id, room - 8);
       pen.fillStyle = colours.ink;
       if (name !== "") pen.fillText(name, start + 4, y + (stripHeight - 3) / 2);
     }
@@ -55,7 +55,7 @@ export function drawBands(
 }
 
 /** As much of the words as has room: all, the short form, or none. */
-function fitting(pen: CanvasRenderingContext2D, whole: string, short: string, room: number): string {
+function fitLabel(pen: CanvasRenderingContext2D, whole: string, short: string, room: number): string {
   const wide = pen.measureText(whole).width;
   if (wide <= room) return whole;
   const fits = Math.floor((whole.length * room) / wide) - 1;

@@ -24,7 +24,7 @@ export interface Sheet {
 }
 
 /** Where a moment stands, in pixels. */
-export function placing({ axis, window, gutter }: Frame, { width }: Surface): (us: number) => number {
+export function createScale({ axis, window, gutter }: Frame, { width }: Surface): (us: number) => number {
   return (us) => gutter + ((axis.at(us) - window.from) / (window.to - window.from)) * (width - gutter);
 }
 

@@ -5,7 +5,7 @@ import { cut } from "../text.ts";
 import { timeText } from "./axis.ts";
 import type { Pick, Surface } from "./board.tsx";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./draw-bands.ts";
-import { drawGutter, drawTicks, type Frame, placing, startSheet } from "./draw-frame.ts";
+import { createScale, drawGutter, drawTicks, type Frame, startSheet } from "./draw-frame.ts";
 import { drawOperation } from "./draw-signs.ts";
 import type { orderPoints, Row } from "./history-rows.ts";
 import { Labels } from "./labels.ts";
@@ -33,7 +33,7 @@ export function drawHistory(scene: HistoryScene, surface: Surface): Pick<number>
   const { history, rows, points, faults, gutter, cursor } = scene;
   const { pen, width, colours } = surface;
   const top = topOf(faults);
-  const x = placing(scene, surface);
+  const x = createScale(scene, surface);
   const y = (row: number): number => top + row * rowHeight + rowHeight / 2 + 6;
   const { culprit, core = [] } = history.judged ?? {};
   const disputed = new Set(core);

@@ -3,7 +3,7 @@
 import { cut } from "../text.ts";
 import type { Labels } from "./labels.ts";
 import { cross, line, type Pen } from "./pen.ts";
-import type { Look } from "./view.ts";
+import type { MessageFate } from "./view.ts";
 
 export interface Line {
   readonly x1: number;
@@ -16,7 +16,7 @@ export interface Line {
 export function drawMessage(
   { pen, colours }: Pen,
   { x1, y1, x2, y2 }: Line,
-  look: Look,
+  look: MessageFate,
   name: string,
   bold: boolean,
   labels?: Labels,
@@ -59,7 +59,7 @@ export function drawMessage(
       pen.strokeRect(mx - 4, my - 4, 8, 8);
     }
     if (look === "dropped") cross(pen, x2, y2, 5);
-    else if (look !== "flying") head(pen, x2, y2, angle, look === "late" || look === "held" ? colours.paper : colour);
+    else if (look !== "flying") drawArrowhead(pen, x2, y2, angle, look === "late" || look === "held" ? colours.paper : colour);
   }
   if (length <= 74 || Math.abs(x2 - x1) <= 46) return;
   const [mx, my] = at(look === "lost" || look === "cut" ? 0.3 : 0.42);
@@ -76,7 +76,7 @@ export function drawMessage(
   });
 }
 
-function head(pen: CanvasRenderingContext2D, x: number, y: number, angle: number, fill: string): void {
+function drawArrowhead(pen: CanvasRenderingContext2D, x: number, y: number, angle: number, fill: string): void {
   const [long, wide] = [8, 0.42];
   pen.beginPath();
   pen.moveTo(x, y);

@@ -7,7 +7,7 @@ import type { Pick, Surface } from "./board.tsx";
 import { label, type Operations } from "./describe.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./draw-bands.ts";
 import { drawDensity, nearestIn } from "./draw-density.ts";
-import { drawGutter, drawTicks, type Frame, placing, type Sheet, startSheet } from "./draw-frame.ts";
+import { createScale, drawGutter, drawTicks, type Frame, type Sheet, startSheet } from "./draw-frame.ts";
 import { drawMessage } from "./draw-messages.ts";
 import { drawOperation, drawSign } from "./draw-signs.ts";
 import { type Filter, shows, showsMessage } from "./filter.ts";
@@ -50,11 +50,11 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   const { view, axis, window, faults, filter, lit, gutter, cursor } = scene;
   const { pen, width, height, colours } = surface;
   const { lanes, laneHeight, strips, top } = layout(view, filter, faults);
-  const x = placing(scene, surface);
+  const x = createScale(scene, surface);
   const rowOf = new Map(lanes.map((lane, row) => [lane, row]));
   const y = (lane: number): number => top + (rowOf.get(lane) ?? 0) * laneHeight + laneHeight / 2;
   const sheet: Sheet = { gutter, x, y, rowOf, laneHeight, top, labels: new Labels(gutter, width) };
-  const shown = within(drawnOf(view, filter), axis.us(window.from), axis.us(window.to));
+  const shown = recordsWithin(drawnOf(view, filter), axis.us(window.from), axis.us(window.to));
   startSheet(scene, surface);
   drawBands({ ...surface, gutter }, strips, x);
   drawTicks(scene, surface);
@@ -101,7 +101,7 @@ function drawnOf(view: View, filter: Filter): readonly TraceRecord[] {
 }
 
 /** Records are in the order of time. */
-function within(records: readonly TraceRecord[], fromUs: number, toUs: number): readonly TraceRecord[] {
+function recordsWithin(records: readonly TraceRecord[], fromUs: number, toUs: number): readonly TraceRecord[] {
   const first = (us: number): number => {
     let [low, high] = [0, records.length];
     while (low < high) {
@@ -215,7 +215,7 @@ function drawBadges({ view, steps }: Scene, { colours }: Surface, { x, y, rowOf,
   for (const [lane, badges] of lanes)
     for (const badge of badges)
       labels.add({
-        text: inShort(badge.numbers),
+        text: formatStepNumbers(badge.numbers),
         x: badge.x,
         y: y(lane) - 16,
         colour: colours.accent,
@@ -226,7 +226,7 @@ function drawBadges({ view, steps }: Scene, { colours }: Surface, { x, y, rowOf,
 }
 
 /** "8-9", "3, 5" */
-export function inShort(numbers: readonly number[]): string {
+export function formatStepNumbers(numbers: readonly number[]): string {
   const all = [...new Set(numbers)].sort((a, b) => a - b);
   const runs: [number, number][] = [];
   for (const number of all) {

@@ -28,7 +28,7 @@ export interface Filter {
 /** What is named here is left out. */
 export const nothingHidden: Filter = { nodes: new Set(), names: new Set(), groups: new Set() };
 
-export function toggled<T>(set: ReadonlySet<T>, item: T): ReadonlySet<T> {
+export function toggleItem<T>(set: ReadonlySet<T>, item: T): ReadonlySet<T> {
   const next = new Set(set);
   if (!next.delete(item)) next.add(item);
   return next;

@@ -3,15 +3,15 @@
 import type { JSX } from "preact";
 import type { PageOperation } from "../html/model.ts";
 import { ms } from "../text.ts";
-import { type Followed, recordOf } from "./causes.ts";
-import { type Operations, sentence } from "./describe.ts";
+import { type OperationTrail, recordOf } from "./causes.ts";
+import { describeRecord, type Operations } from "./describe.ts";
 import type { View } from "./view.ts";
 
 interface Props {
   readonly view: View;
   readonly list: readonly PageOperation[];
   readonly operations: Operations;
-  readonly found: Followed | undefined;
+  readonly found: OperationTrail | undefined;
   readonly cursor: number;
   readonly onFollow: (op: string | undefined) => void;
   readonly onCursor: (n: number) => void;
@@ -46,7 +46,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
               return (
                 <li key={n}>
                   <button type="button" aria-current={n === cursor ? "true" : undefined} onClick={() => onCursor(n)}>
-                    <span class="time">{ms(record.atUs)} ms</span> {sentence(record, view, operations)}
+                    <span class="time">{ms(record.atUs)} ms</span> {describeRecord(record, view, operations)}
                   </button>
                 </li>
               );

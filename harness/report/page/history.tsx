@@ -4,7 +4,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { FaultBand, PageHistory } from "../html/model.ts";
 import { ms } from "../text.ts";
-import { type Axes, carried, clockAxis, eventAxis, showing, type Window } from "./axis.ts";
+import { type Axes, clockAxis, convertWindow, eventAxis, scrollIntoWindow, type Window } from "./axis.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { drawHistory, historyHeight } from "./draw-history.ts";
 import { historyRows, orderPoints, partsOf } from "./history-rows.ts";
@@ -40,7 +40,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
   const [axisName, setAxisName] = useState<keyof Axes>("events");
   const axis = axes[axisName];
   const around = (place: number): Window =>
-    showing({ from: 0, to: Math.min(axis.total, readable) }, axis.total, axis.at(operations[place]!.fromUs));
+    scrollIntoWindow({ from: 0, to: Math.min(axis.total, readable) }, axis.total, axis.at(operations[place]!.fromUs));
   const [shown, setShown] = useState<Window>(() =>
     judged?.culprit === undefined || axis.total < 3 * readable ? { from: 0, to: axis.total } : around(judged.culprit),
   );
@@ -49,7 +49,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
   const rows = all.slice(0, mostRows);
   const points = useMemo(() => orderPoints(history, part), [history, part]);
   const change = (name: keyof Axes): void => {
-    setShown(carried(shown, axis, axes[name]));
+    setShown(convertWindow(shown, axis, axes[name]));
     setAxisName(name);
   };
   const goTo = (place: number): void => {
@@ -61,7 +61,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
     const next = order[Math.max(0, Math.min(order.length - 1, (cursor === undefined ? -1 : order.indexOf(cursor)) + direction))];
     if (next === undefined) return;
     setCursor(next);
-    setShown(showing(shown, axis.total, axis.at(operations[next]!.fromUs)));
+    setShown(scrollIntoWindow(shown, axis.total, axis.at(operations[next]!.fromUs)));
   };
   const key = (event: KeyboardEvent): boolean => {
     if (event.key === "ArrowRight") stepBy(1);

@@ -21,13 +21,13 @@ export function Holders({
   const all = 920;
   const tall = rows.length * rowHigh + below;
   const x = (us: number): number => nameWide + (us / Math.max(1, endUs)) * (all - nameWide);
-  const told = rows.map(([selector, spans]) => `${selector}: ${changes(spans)}`).join("; ");
+  const caption = rows.map(([selector, spans]) => `${selector}: ${describeChanges(spans)}`).join("; ");
   return (
     <figure class="chart">
       <figcaption>
-        selected nodes <span class="faint">({told})</span>
+        selected nodes <span class="faint">({caption})</span>
       </figcaption>
-      <svg viewBox={`0 0 ${all} ${tall}`} role="img" aria-label={`selected nodes over time; ${told}`}>
+      <svg viewBox={`0 0 ${all} ${tall}`} role="img" aria-label={`selected nodes over time; ${caption}`}>
         <Bands faults={faults} x={x} height={tall - below} />
         {rows.map(([selector, spans], row) => (
           <g key={selector}>
@@ -79,7 +79,7 @@ export function Holders({
 }
 
 /** "3 changes, vacant for 412 ms" */
-function changes(spans: NonNullable<RunPage["held"]>): string {
+function describeChanges(spans: NonNullable<RunPage["held"]>): string {
   const times = spans.filter(({ node }, i) => i > 0 && spans[i - 1]!.node !== node).length;
   const gaps = spans.reduce((sum, { fromUs }, i) => sum + Math.max(0, fromUs - (spans[i - 1]?.toUs ?? 0)), 0);
   return `${times === 0 ? "no change" : times === 1 ? "1 change" : `${times} changes`}${gaps === 0 ? "" : `, vacant for ${figure(gaps / 1000)} ms`}`;

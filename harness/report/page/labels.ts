@@ -1,6 +1,6 @@
 /** Places labels on a drawing so that none covers another. The most important come first; those without room are left out. */
 
-import { font, type Pen, written } from "./pen.ts";
+import { drawText, font, type Pen } from "./pen.ts";
 
 export interface Label {
   readonly text: string;
@@ -82,7 +82,7 @@ function write({ pen, colours }: Pen, { text, colour, badge }: Label, { x, y, w,
     pen.fillStyle = colours.paper;
     pen.font = `bold ${font}`;
     pen.fillText(text, 0, 0.5);
-  } else written({ pen, colours }, text, 0, 0, colour);
+  } else drawText({ pen, colours }, text, 0, 0, colour);
   pen.restore();
 }
 

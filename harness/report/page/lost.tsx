@@ -1,12 +1,12 @@
 /** The point of no return as a curve: how many runs fail that continue from each moment with other random choices, and where that jumps. */
 
 import type { JSX } from "preact";
-import type { FaultBand, Lost } from "../html/model.ts";
+import type { FaultBand, NoReturnCurve } from "../html/model.ts";
 import { ms } from "../text.ts";
 import { Bands, Times } from "./chart-marks.tsx";
 
 interface Props {
-  readonly lost: Lost;
+  readonly lost: NoReturnCurve;
   readonly faults: readonly FaultBand[];
   readonly endUs: number;
   readonly onStep: (n: number) => void;
@@ -14,7 +14,7 @@ interface Props {
 
 const [wide, high, left, top, below] = [720, 130, 44, 8, 20] as const;
 
-export function LostFigure({ lost, faults, endUs, onStep }: Props): JSX.Element {
+export function NoReturnFigure({ lost, faults, endUs, onStep }: Props): JSX.Element {
   const { sentence, points, jump } = lost;
   const untilUs = Math.max(1, points.at(-1)?.atUs ?? endUs);
   const x = (us: number): number => left + (Math.min(us, untilUs) / untilUs) * (wide - left - 8);

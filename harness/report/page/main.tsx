@@ -16,7 +16,7 @@ const sections = [
   ["measures", "measures"],
 ] as const;
 
-function Whole({ page }: { readonly page: Page }): JSX.Element {
+function App({ page }: { readonly page: Page }): JSX.Element {
   const [theme, setTheme] = useState<Theme>("system");
   const choose = (next: Theme): void => {
     if (next === "system") delete document.documentElement.dataset["theme"];
@@ -69,5 +69,5 @@ function Whole({ page }: { readonly page: Page }): JSX.Element {
 
 const page = JSON.parse(document.getElementById("data")!.textContent!) as Page;
 const root = document.getElementById("page")!;
-if (page.format === pageFormat) render(<Whole page={page} />, root);
+if (page.format === pageFormat) render(<App page={page} />, root);
 else root.textContent = `expected a page of format ${pageFormat}, found ${page.format}`;

@@ -67,7 +67,7 @@ export function quantile(sorted: readonly number[], share: number): number {
 }
 
 /** Stretches in which operations were open and none was answered, longer than `leastUs`. */
-export function silences(
+export function findOutages(
   operations: readonly PageOperation[],
   endUs: number,
   leastUs: number,

@@ -7,7 +7,7 @@ import type { RunPage } from "../html/model.ts";
 import { Chart, type Series } from "./chart.tsx";
 import { figure } from "./chart-marks.tsx";
 import { Holders } from "./holders.tsx";
-import { type Slot, silences, slotsOf } from "./measures.ts";
+import { findOutages, type Slot, slotsOf } from "./measures.ts";
 
 export function MeasuresSection({
   page,
@@ -29,7 +29,7 @@ export function MeasuresSection({
   const answers = operations.flatMap(({ outcome, fromUs, toUs }) =>
     outcome === "ok" && toUs !== null ? [{ atUs: toUs, value: (toUs - fromUs) / 1000 }] : [],
   );
-  const silent = useMemo(() => silences(operations, endUs, endUs / 50), [page]);
+  const silent = useMemo(() => findOutages(operations, endUs, endUs / 50), [page]);
   const gauges = useMemo(
     () =>
       Map.groupBy(

@@ -5,7 +5,7 @@ import { useMemo } from "preact/hooks";
 import type { NodeState } from "../../sim/model/trace.ts";
 import type { SourceFile } from "../html/model.ts";
 import { causesOf, contentOf, effectsOf, recordOf } from "./causes.ts";
-import { long, type Operations, sentence } from "./describe.ts";
+import { describeRecord, formatLongValue, type Operations } from "./describe.ts";
 import { Contents } from "./diagram.tsx";
 import { Source } from "./source.tsx";
 import { nodesAt } from "./states.ts";
@@ -38,7 +38,7 @@ export function EventPanel({
     return (
       <li key={n}>
         <button type="button" onClick={() => onCursor(n, pinned)}>
-          <span class="time">{other.atUs / 1000} ms</span> {sentence(other, view, operations)}
+          <span class="time">{other.atUs / 1000} ms</span> {describeRecord(other, view, operations)}
         </button>
       </li>
     );
@@ -49,7 +49,7 @@ export function EventPanel({
         {record.atUs / 1000} ms{pinned ? ", pinned" : ""}
       </h3>
       <p aria-live="polite" class="said">
-        {sentence(record, view, operations)}
+        {describeRecord(record, view, operations)}
       </p>
       <Contents content={contentOf(record)} />
       {record.site !== undefined && (
@@ -104,11 +104,11 @@ export function StatesPanel({
                       {field.changedFrom !== undefined && (
                         <>
                           <span class="hidden">changed from </span>
-                          <del>{long(field.changedFrom.value)}</del> <span aria-hidden="true">&rarr; </span>
+                          <del>{formatLongValue(field.changedFrom.value)}</del> <span aria-hidden="true">&rarr; </span>
                           <span class="hidden">to </span>
                         </>
                       )}
-                      {long(field.value)}
+                      {formatLongValue(field.value)}
                     </td>
                   );
                 })}
@@ -140,7 +140,7 @@ export function FlightPanel({ view, operations, cursor, onCursor }: Props): JSX.
           return (
             <li key={send.n}>
               <button type="button" onClick={() => onCursor(send.n)}>
-                {sentence(send, view, operations)}
+                {describeRecord(send, view, operations)}
                 <span class="faint">
                   {" "}
                   ({(atUs - send.atUs) / 1000} ms ago,{" "}

@@ -5,7 +5,7 @@ import type { RunPage } from "../html/model.ts";
 import { ms } from "../text.ts";
 import { Copyable } from "./copy.tsx";
 import { Fold } from "./fold.tsx";
-import { LostFigure } from "./lost.tsx";
+import { NoReturnFigure } from "./lost.tsx";
 
 interface Props {
   readonly page: RunPage;
@@ -51,7 +51,7 @@ export function Parts({ page, onStep }: Props): JSX.Element {
       )}
       {noReturn !== undefined && (
         <Fold id="lost" title="Point of no return" note={noReturn.sentence}>
-          <LostFigure lost={noReturn} faults={faults} endUs={endUs} onStep={onStep} />
+          <NoReturnFigure lost={noReturn} faults={faults} endUs={endUs} onStep={onStep} />
         </Fold>
       )}
       {about.length > 0 && (

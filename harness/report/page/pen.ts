@@ -22,7 +22,7 @@ export function cross(pen: CanvasRenderingContext2D, x: number, y: number, size:
 }
 
 /** Words that can be read on top of whatever is there. */
-export function written({ pen, colours }: Pen, text: string, x: number, y: number, colour: string): void {
+export function drawText({ pen, colours }: Pen, text: string, x: number, y: number, colour: string): void {
   pen.lineWidth = 3;
   pen.lineJoin = "round";
   pen.strokeStyle = colours.paper;

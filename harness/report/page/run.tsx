@@ -5,7 +5,7 @@ import { useCallback, useMemo, useState } from "preact/hooks";
 import type { RunPage, StoryStep } from "../html/model.ts";
 import { readAddress } from "./address.ts";
 import { clockAxis, storyAxis, type Window } from "./axis.ts";
-import { causesOf, effectsOf, follow } from "./causes.ts";
+import { causesOf, effectsOf, followOperation } from "./causes.ts";
 import { DiagramSection } from "./diagram.tsx";
 import { type Filter, nothingHidden } from "./filter.ts";
 import { Fold, show } from "./fold.tsx";
@@ -18,7 +18,7 @@ import { statesOf } from "./states.ts";
 import { StorySection } from "./story.tsx";
 import type { Theme } from "./theme.ts";
 import { useAddress } from "./use-address.ts";
-import { loudness, viewOf } from "./view.ts";
+import { prominenceOf, viewOf } from "./view.ts";
 
 const verdicts = { valid: "✓", invalid: "✗", unknown: "?" } as const;
 
@@ -29,9 +29,9 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   const operations = useMemo(() => new Map((history?.operations ?? []).map((operation) => [operation.id, operation])), [page]);
   const axes = useMemo(() => {
     if (view === undefined) return undefined;
-    const moments = view.records.map((record) => ({ atUs: record.atUs, loud: loudness(record, view) }));
-    const told = (cause?.steps ?? []).flatMap(({ n, atUs }) => (n === 0 ? [] : [atUs]));
-    return { events: storyAxis(moments, told), clock: clockAxis(view.records[0]?.atUs ?? 0, view.endUs) };
+    const moments = view.records.map((record) => ({ atUs: record.atUs, loud: prominenceOf(record, view) }));
+    const stepTimes = (cause?.steps ?? []).flatMap(({ n, atUs }) => (n === 0 ? [] : [atUs]));
+    return { events: storyAxis(moments, stepTimes), clock: clockAxis(view.records[0]?.atUs ?? 0, view.endUs) };
   }, [view]);
   const opened = useMemo(() => readAddress(location.hash), [page]);
   const [isWhole, setWhole] = useState(cause === undefined);
@@ -48,7 +48,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   const [followed, setFollowed] = useState(opened?.operation);
   const [filter, setFilter] = useState<Filter>(opened?.filter ?? nothingHidden);
   const found = useMemo(
-    () => (view === undefined || followed === undefined ? undefined : follow(view, followed)),
+    () => (view === undefined || followed === undefined ? undefined : followOperation(view, followed)),
     [view, followed],
   );
   const lit = useMemo<ReadonlySet<number> | undefined>(() => {

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
 import { ms } from "../text.ts";
-import { Beside } from "./beside.tsx";
+import { CodeComparison } from "./beside.tsx";
 import { Copyable } from "./copy.tsx";
 
 interface Props {
@@ -36,7 +36,7 @@ export function StorySection({ page, steps, cursor, isWhole, onWhole, onStep }: 
       )}
       {story !== undefined && isWhole && story.left > 0 && <p class="faint">{story.left} more events are in the diagram.</p>}
       {cause?.departure !== undefined && (
-        <Beside departure={cause.departure} sources={page.sources ?? []} verdict={page.headline} onStep={onStep} />
+        <CodeComparison departure={cause.departure} sources={page.sources ?? []} verdict={page.headline} onStep={onStep} />
       )}
       {replay !== undefined && (
         <div class="command">

@@ -9,11 +9,11 @@ const addressMs = 200;
 /** What a reader does on the page, whatever it leads to. */
 const touches = ["pointerdown", "click", "keydown", "wheel"] as const;
 
-type Shown = Required<Pick<Address, "from" | "to" | "axis">>;
+type Viewport = Required<Pick<Address, "from" | "to" | "axis">>;
 
 /** Returns how the diagram says what it shows. */
-export function useAddress(address: Address): (shown: Shown) => void {
-  const shown = useRef<Shown | undefined>(undefined);
+export function useAddress(address: Address): (shown: Viewport) => void {
+  const shown = useRef<Viewport | undefined>(undefined);
   const timer = useRef<number | undefined>(undefined);
   const isTouched = useRef(false);
   const latest = useRef(address);
@@ -34,7 +34,7 @@ export function useAddress(address: Address): (shown: Shown) => void {
     return () => touches.forEach((kind) => void document.removeEventListener(kind, touch, { capture: true }));
   }, []);
   useEffect(write, [address.event, address.operation, address.filter]);
-  return useCallback((now: Shown): void => {
+  return useCallback((now: Viewport): void => {
     shown.current = now;
     write();
   }, []);

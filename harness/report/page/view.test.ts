@@ -4,16 +4,16 @@ import { describe, expect, it } from "vitest";
 import type { Lane } from "../html/model.ts";
 import { pack, packState, Values } from "../html/pack.ts";
 import { trace, traceOf } from "../testing/sample.ts";
-import { causesOf, effectsOf, follow } from "./causes.ts";
-import { sentence } from "./describe.ts";
-import { nothingHidden, shows, toggled } from "./filter.ts";
+import { causesOf, effectsOf, followOperation } from "./causes.ts";
+import { describeRecord } from "./describe.ts";
+import { nothingHidden, shows, toggleItem } from "./filter.ts";
 import { nodesAt, statesOf } from "./states.ts";
-import { loudness, type View, viewOf } from "./view.ts";
+import { prominenceOf, type View, viewOf } from "./view.ts";
 
 const lane = (id: string): Lane => ({ id, kind: id.startsWith("c") ? "client" : "server", role: "" });
 const lanes = ["c1", "c2", "n1", "n2", "n3"].map(lane);
-const viewed = (records: Parameters<typeof pack>[0]): View => viewOf({ lanes, trace: pack(records) });
-const view = viewed(trace);
+const buildView = (records: Parameters<typeof pack>[0]): View => viewOf({ lanes, trace: pack(records) });
+const view = buildView(trace);
 const ping = { type: "Ping" };
 const sent = (to: string, fate: "sent" | "lost" = "sent") =>
   ({ kind: "send", channel: "message", to, message: ping, fate }) as const;
@@ -27,7 +27,7 @@ describe("a message", () => {
   });
 
   it("is late when it took far longer than most, dropped when nobody took it, under way when it never came", () => {
-    const { messages } = viewed(
+    const { messages } = buildView(
       traceOf([
         ...[0, 1, 2, 3].map((at) => [at * 10_000, "n1", sent("n2")] as const),
         ...[0, 1, 2].map((at) => [at * 10_000 + 2_000, "n2", got("n1"), at + 1] as const),
@@ -43,7 +43,7 @@ describe("a message", () => {
 
 describe("spans of a node's life", () => {
   it("last from crash to restart, from pause to resume, and while a clock is wrong", () => {
-    const { spans } = viewed(
+    const { spans } = buildView(
       traceOf([
         [1, "n1", { kind: "crash", lost: 0, torn: 0, by: "f" }],
         [2, "n1", { kind: "restart" }],
@@ -69,7 +69,7 @@ describe("causes and effects", () => {
   });
 
   it("do not go on through a timer: else the first heartbeat has caused everything", () => {
-    const tick = viewed(
+    const tick = buildView(
       traceOf([
         [0, "n1", { kind: "start" }],
         [1, "n1", { kind: "timer", name: "tick" }, 1],
@@ -82,7 +82,7 @@ describe("causes and effects", () => {
 
   it("of one operation are what it asked for, what led to its answer, and what names its request", () => {
     const request = { id: "c1#1", op: { f: "write" } };
-    const one = viewed(
+    const one = buildView(
       traceOf([
         [0, "n1", sent("n2")],
         [1, "c1", { kind: "invoke", op: "o1", process: 0, input: {} }],
@@ -97,7 +97,7 @@ describe("causes and effects", () => {
         [8, "n3", { kind: "sync" }],
       ]),
     );
-    expect(follow(one, "o1")).toMatchObject({
+    expect(followOperation(one, "o1")).toMatchObject({
       records: [2, 3, 4, 5, 6, 7, 8, 9, 10],
       messages: 2,
       writes: 1,
@@ -148,20 +148,22 @@ describe("what is left out", () => {
     expect(count({ ...nothingHidden, groups: new Set(["disk"]) })).toBe(all - 3);
     const without = view.records.filter((record) => shows({ ...nothingHidden, nodes: new Set(["n3"]) }, view, record));
     expect(without.some((record) => record.node === "n3" || (record.kind === "send" && record.to === "n3"))).toBe(false);
-    expect([...toggled(toggled(new Set(["a"]), "b"), "a")]).toEqual(["b"]);
+    expect([...toggleItem(toggleItem(new Set(["a"]), "b"), "a")]).toEqual(["b"]);
   });
 });
 
 describe("words", () => {
   it("say of every record what it is", () => {
-    const told = view.records.map((record) => sentence(record, view, new Map()));
-    expect(told.every((text) => text.length > 5 && !text.includes("undefined"))).toBe(true);
-    expect(told[21]).toBe("n1 sends Heartbeat to n3, which is held back on the way (lonely-leader)");
-    expect(told[24]).toContain("n3 crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write is lost");
+    const sentences = view.records.map((record) => describeRecord(record, view, new Map()));
+    expect(sentences.every((text) => text.length > 5 && !text.includes("undefined"))).toBe(true);
+    expect(sentences[21]).toBe("n1 sends Heartbeat to n3, which is held back on the way (lonely-leader)");
+    expect(sentences[24]).toContain(
+      "n3 crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write is lost",
+    );
   });
 
   it("are louder for what a story tells than for a message that simply arrives", () => {
-    const loud = (n: number): number => loudness(view.records[n - 1]!, view);
+    const loud = (n: number): number => prominenceOf(view.records[n - 1]!, view);
     expect([11, 21, 7].map(loud)).toEqual([2, 1, 0]);
   });
 });

@@ -6,7 +6,7 @@ import { unpack } from "../html/pack.ts";
 import { isBookkeeping, messageName } from "../messages.ts";
 
 /** What became of a message. Late: it took far longer than most; dropped: it came to the other end, and nobody took it. */
-export type Look = "delivered" | "late" | "held" | "doubled" | "lost" | "cut" | "dropped" | "flying";
+export type MessageFate = "delivered" | "late" | "held" | "doubled" | "lost" | "cut" | "dropped" | "flying";
 
 export type Send = Extract<TraceRecord, { kind: "send" }>;
 
@@ -14,7 +14,7 @@ export interface Arrival {
   readonly n: number;
   readonly atUs: number;
   readonly taken: boolean;
-  readonly look: Look;
+  readonly look: MessageFate;
 }
 
 export interface Message {
@@ -22,7 +22,7 @@ export interface Message {
   readonly from: number;
   readonly to: number;
   readonly name: string;
-  readonly look: Look;
+  readonly look: MessageFate;
   /** None when it never came; two when it was doubled. */
   readonly arrivals: readonly Arrival[];
 }
@@ -105,7 +105,7 @@ function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string,
     const came = (arrivals.get(send.n) ?? []).map((record): Arrival => {
       const taken = record.kind === "deliver";
       const late = record.atUs - send.atUs > Math.max(lateUs, 1000);
-      const look: Look = !taken
+      const look: MessageFate = !taken
         ? "dropped"
         : send.fate === "held"
           ? "held"
@@ -121,14 +121,14 @@ function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string,
       from: laneOf.get(send.node) ?? 0,
       to: laneOf.get(send.to) ?? 0,
       name: messageName(send.channel, send.message),
-      look: lookOf(send.fate, came),
+      look: fateOf(send.fate, came),
       arrivals: came,
     });
   }
   return messages;
 }
 
-function lookOf(fate: Send["fate"], arrivals: readonly Arrival[]): Look {
+function fateOf(fate: Send["fate"], arrivals: readonly Arrival[]): MessageFate {
   if (fate === "lost" || fate === "cut" || fate === "held" || fate === "doubled") return fate;
   return arrivals[0]?.look ?? "flying";
 }
@@ -174,7 +174,7 @@ export function clockText(offsetUs: number, ppm: number, frozen?: string): strin
 }
 
 /** 2: what a story might tell. 1: a message that did not simply arrive. 0: the ordinary course of things. */
-export function loudness(record: TraceRecord, view: Pick<View, "messageOf">): 0 | 1 | 2 {
+export function prominenceOf(record: TraceRecord, view: Pick<View, "messageOf">): 0 | 1 | 2 {
   switch (record.kind) {
     case "fact":
     case "goal":

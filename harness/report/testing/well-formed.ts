@@ -9,7 +9,7 @@ export interface XmlNode {
 
 const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 
-function unescaped(text: string): string {
+function unescapeXml(text: string): string {
   if (/[<]/.test(text)) throw new Error(`a bare < in ${JSON.stringify(text)}`);
   for (const character of text) {
     const code = character.codePointAt(0)!;
@@ -28,7 +28,7 @@ function attributesOf(text: string): Record<string, string> {
   const attributes: Record<string, string> = {};
   const rest = text.replace(/\s+([\w-]+)="([^"]*)"/g, (_whole, name: string, value: string) => {
     if (name in attributes) throw new Error(`the attribute ${name} stands twice`);
-    attributes[name] = unescaped(value);
+    attributes[name] = unescapeXml(value);
     return "";
   });
   if (rest.trim() !== "") throw new Error(`no attribute: ${rest}`);
@@ -36,7 +36,7 @@ function attributesOf(text: string): Record<string, string> {
 }
 
 /** The root element of a document. */
-export function wellFormed(document: string): XmlNode {
+export function parseStrictXml(document: string): XmlNode {
   const declaration = /^<\?xml version="1\.0" encoding="UTF-8"\?>\n/.exec(document);
   if (declaration === null) throw new Error("no XML declaration");
   const top = { name: "", attributes: {}, children: [] as XmlNode[], text: "" };
@@ -48,7 +48,7 @@ export function wellFormed(document: string): XmlNode {
     const [whole, closing, name = "", attributes = "", empty, text] = piece;
     rest = rest.slice(whole.length);
     const current = open.at(-1)!;
-    if (text !== undefined) current.text += unescaped(text);
+    if (text !== undefined) current.text += unescapeXml(text);
     else if (closing === "/") {
       if (current.name !== name) throw new Error(`</${name}> closes <${current.name}>`);
       open.pop();

@@ -28,7 +28,7 @@ export function survives(text: string, catalogue: Catalogue): boolean {
 }
 
 /** Any value where any other value stood: what passes the parser must be stopped by the schema. */
-export const swapped = (texts: readonly string[]): fc.Arbitrary<string> =>
+export const swappedValueArbitrary = (texts: readonly string[]): fc.Arbitrary<string> =>
   fc
     .record({ text: fc.constantFrom(...texts), at: fc.nat(), value: fc.jsonValue({ maxDepth: 2 }) })
     .map(({ text, at, value }) => {
