@@ -78,7 +78,7 @@ describe("seedquake", () => {
     expect(readFileSync(join(folder, "calm-reports", "junit.xml"), "utf8")).toContain("<testsuite");
   });
 
-  it("exits 1 for a violation, tells its story, and replays it in a new process to the same digest", async () => {
+  it("exits 1 for a violation, prints its story, and replays it in a new process to the same digest", async () => {
     const { status, out } = await seedquake("run", file("stale.yaml", stale("")), "--bail", "--out", "reports", ...one);
     expect(status).toBe(1);
     expect(out).toContain("linearizable is violated");
@@ -215,7 +215,7 @@ describe("seedquake check", () => {
     expect(out).toContain("stale.jsonl: invalid");
   });
 
-  it("exits 3 when its time is up before it knows", async () => {
+  it("exits 3 when it times out before a verdict", async () => {
     const slow = `export default { init: 0, step(state) { const until = Date.now() + 5; while (Date.now() < until); return state; } };`;
     const many = Array.from({ length: 80 }, (_, i) => line(i, "invoke", "wait", i, i) + line(i, "ok", "wait", i, i)).join("");
     const args = ["check", file("many.jsonl", many), "--model", file("slow.mjs", slow).replace(/^/, "./"), "--timeout", "100ms"];
@@ -224,7 +224,7 @@ describe("seedquake check", () => {
     expect(out).toContain("it ran out of time");
   });
 
-  it("prints one object a file with --json, and nothing else", async () => {
+  it("prints only one object per file with --json", async () => {
     const { status, out, err } = await check("fresh.jsonl", "stale.jsonl", "--json");
     expect([status, err]).toEqual([1, ""]);
     const rows = out
@@ -251,7 +251,7 @@ describe("seedquake check", () => {
     expect(out.indexOf("read -> 5")).toBeGreaterThan(out.indexOf("write 5"));
   });
 
-  it("draws a history with --html, one on a page", async () => {
+  it("draws one history per page with --html", async () => {
     expect(await check("stale.jsonl", "--html", "stale.html")).toMatchObject({
       status: 1,
       out: expect.stringContaining("stale.html"),

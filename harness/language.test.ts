@@ -1,4 +1,4 @@
-/** The language as a user meets it on the command line: cases, files of one's own, and what shows a scenario. On the built dist/. */
+/** The scenario language on the command line: cases, user modules, and commands that describe a scenario. Uses the built dist/. */
 
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -68,7 +68,7 @@ describe("cases", () => {
   });
 });
 
-describe("what shows a scenario", () => {
+describe("commands that describe a scenario", () => {
   it("why, show, points and fmt", async () => {
     const name = file(
       "shown.yaml",
@@ -96,7 +96,7 @@ describe("what shows a scenario", () => {
   });
 });
 
-describe("files of one's own", () => {
+describe("user modules", () => {
   const copies = `import type { Context, Node, Protocol, Request } from "seedquake";
 type Op = { f: "read" } | { f: "write"; value: number };
 class Copies implements Node<{ type: "copy"; value: number }, Op> {
@@ -168,7 +168,7 @@ cases:
     expect([again.status, again.out.includes("the digest matches")]).toEqual([0, true]);
   });
 
-  it("may be what clients do and what goes wrong, too", async () => {
+  it("may also define workloads and faults", async () => {
     all();
     file(
       "code/ticks.ts",
@@ -215,7 +215,7 @@ runs: 5
     });
   });
 
-  it("that throw, do not compile, export nothing or are not there, are told with their own place", async () => {
+  it("that throw, do not compile, export nothing or are missing are reported with their location", async () => {
     const errorOf = async (name: string, text: string, alone = false): Promise<string> => {
       all();
       file(name, text);

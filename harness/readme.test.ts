@@ -18,7 +18,7 @@ function save(files: Readonly<Record<string, string>>): void {
   }
 }
 
-/** Replaces what stands between two markers when asked to, and returns what stands there. */
+/** Returns the text between two markers, after replacing it if SEEDQUAKE_UPDATE is set. */
 function between(name: string, now: string): string {
   const readme = readFileSync(file, "utf8");
   const [begin, end] = [`<!-- ${name}: begin -->\n`, `<!-- ${name}: end -->`];
@@ -61,7 +61,7 @@ describe("docs/writing-a-protocol.md", () => {
     return type(folder, "run", "scenarios/tickets.yaml", "--workers", "1");
   };
 
-  it("shows a protocol with a bug, which is found, made small, and repeated", async () => {
+  it("shows a protocol with a bug, which is found, shrunk and replayed", async () => {
     const { status, out } = await run(code);
     expect([status, out]).toEqual([1, expect.stringContaining("unique numbers")]);
     const [, nodes, operations, faults] = /3 nodes -> (\d), 60 operations -> (\d+), \d+ faults -> (\d+)/.exec(out)!.map(Number);

@@ -1,4 +1,4 @@
-/** The house checks itself: who imports whom, what is banned where, and whether every file says what it is. */
+/** Rules for the source tree: allowed imports, banned calls, and an opening comment in every file. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
@@ -34,7 +34,7 @@ const harness = sources("harness");
 const protocols = sources("protocols");
 const shipped = [...harness, ...protocols].filter((source) => !isTest(source));
 
-/** Rooms, with the rooms that each may import. */
+/** Folders, with the folders that each may import. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   text: [],
   check: ["text"],
@@ -49,7 +49,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   bench: ["app", "report", "run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
 };
 
-/** The rooms inside the simulator, each with those that it may import. Files beside the rooms may import all of them. */
+/** The simulator's subfolders, each with those that it may import. Files directly in sim/ may import all of them. */
 const simMayImport: Readonly<Record<string, readonly string[]>> = {
   model: [],
   core: ["model"],
@@ -61,13 +61,13 @@ const simMayImport: Readonly<Record<string, readonly string[]>> = {
   clients: ["node", "observe", "contract", "core", "model"],
 };
 
-/** What runs in the browser, inside the HTML reports. It reaches for the document, and for nothing that is banned elsewhere. */
+/** The browser code of the HTML reports. It may use the DOM, but nothing that is banned elsewhere. */
 const browser = "report/page/";
 
-/** At the bottom: every room may import it. */
+/** The lowest layer: every folder may import it. */
 const bottom = "codes.ts";
 
-/** The doors to the outside, each with its reason. */
+/** The files that may use the outside world, each with its reason. */
 const doors: Readonly<Record<string, string>> = {
   // With harness/cli/, the files of its commands.
   "harness/cli.ts": "process and terminal",
@@ -97,7 +97,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\bMath\.(log|exp|pow|sin|cos|tan|cbrt|hypot)\w*\(/,
     instead: "integer tables: V8 may change the last bit",
-    // Pixels, and means of what was measured, which nobody compares.
+    // Pixels and measured means, which are never compared exactly.
     allowed: ["compare.ts", "page/draw.ts", "page/draw-messages.ts", "page/labels.ts"].map((file) => `harness/report/${file}`),
   },
   {
@@ -133,12 +133,12 @@ function code(line: string): string {
     : line.replace(/\/\/.*$/, "").replace(/"(?:[^"\\]|\\.)*"|`[^`]*`/g, (text) => (/^"node:/.test(text) ? text : '""'));
 }
 
-/** Circles of imports, each as the files along it. No file is in two of them. */
+/** Import cycles, each as a list of files. No file is in two of them. */
 function circlesIn(sources: readonly Pick<Source, "path" | "imports">[]): readonly (readonly string[])[] {
   const left = new Map(sources.map(({ path, imports }) => [path, imports]));
   const circles: string[][] = [];
   for (;;) {
-    // A file whose imports are all gone is in no circle, so whatever is left after this leads into one.
+    // Removes files without remaining imports. Every file that is left leads into a cycle.
     for (let before = -1; before !== left.size; ) {
       before = left.size;
       for (const [path, imports] of left) if (!imports.some((other) => left.has(other))) left.delete(path);
@@ -153,8 +153,8 @@ function circlesIn(sources: readonly Pick<Source, "path" | "imports">[]): readon
   }
 }
 
-describe("the house", () => {
-  it("has no circle of files that import each other, type imports included", () => {
+describe("the source tree", () => {
+  it("has no import cycles, type imports included", () => {
     const file = (path: string, ...imports: string[]): Pick<Source, "path" | "imports"> => ({ path, imports });
     const known = [file("a", "b"), file("b", "c", "d"), file("c"), file("d", "e"), file("e", "b"), file("f", "f")];
     expect(circlesIn(known)).toEqual([["b", "d", "e"], ["f"]]);
@@ -163,7 +163,7 @@ describe("the house", () => {
     expect(found.map((circle) => [...circle, circle[0]].join(" -> "))).toEqual([]);
   });
 
-  it("the simulator's rooms import one way", () => {
+  it("the simulator's folders import one way", () => {
     const wrong = shipped.flatMap(({ path, imports }) => {
       const room = /^harness\/sim\/(\w+)\//.exec(path)?.[1];
       if (room === undefined) return [];
@@ -215,7 +215,7 @@ describe("the house", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("keeps chance, time, files and threads behind its doors", () => {
+  it("uses randomness, time, files and threads only in the allowed files", () => {
     const wrong: string[] = [];
     for (const { path, lines } of shipped) {
       if (
@@ -253,7 +253,7 @@ describe("the house", () => {
     expect(escapes).toEqual([]);
   });
 
-  it("singles out and skips no test without a reason on its line", () => {
+  it("focuses or skips no test without a reason on its line", () => {
     const odd = [...harness, ...protocols]
       .filter(notItself)
       .flatMap(({ path, lines }) =>

@@ -1,4 +1,4 @@
-/** seedquake in vitest: a history of one's own is judged, and scenarios are tests. */
+/** seedquake in vitest: checking a recorded history, and running scenarios as tests. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -34,7 +34,7 @@ describe("toBeLinearizable", () => {
     );
   });
 
-  it("takes a model of one's own, and what the object holds at first", () => {
+  it("takes a user's model and an initial value", () => {
     const counting = {
       name: "counting",
       init: 0,
@@ -74,7 +74,7 @@ describe("scenarios", () => {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-vitest-"));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("are tests of their own; one that fails tells the story and the command that repeats it", () => {
+  it("become separate tests; a failing one prints the story and the replay command", () => {
     const scenario = `
 description: takes the wrong one for right
 protocol: lock-redis

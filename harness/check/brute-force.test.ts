@@ -1,4 +1,4 @@
-/** The checker against its dumb twin, and against what must be true of any history. */
+/** Compares the checker with brute force, and tests properties that hold for any history. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -44,7 +44,7 @@ const byKey: Drawable = {
   answers: [null, 0, 1, 2, true, false],
 };
 
-/** Both keys in one state: what key-value is, without the knowledge that keys are independent. */
+/** A key-value model with both keys in one state, which does not use their independence. */
 function stepBoth(state: Record<string, null>, input: { readonly key: string }, output: unknown): unknown {
   const next = keyValue.step(state[input.key]!, input as never, output);
   return next === undefined ? undefined : { ...state, [input.key]: next };
@@ -59,7 +59,7 @@ const unlimited = { steps: 1e7, configurations: 1e6 };
 const small = { operations: 7, processes: 4, lies: 2 };
 const seed = 20_241;
 
-/** Counts verdicts, so that no property is true for want of examples. */
+/** Counts verdicts, so that no property passes vacuously. */
 function tally() {
   const counts = { valid: 0, invalid: 0, crashed: 0 };
   return {
@@ -79,7 +79,7 @@ function tally() {
 describe.each(Object.entries(drawables))("on random histories of a %s", (_, drawable) => {
   const { model } = drawable;
 
-  it("the checker and its dumb twin agree, however the search goes about it", () => {
+  it("the checker agrees with brute force under every search configuration", () => {
     const seen = tally();
     fc.assert(
       fc.property(histories(drawable, small), (history) => {
@@ -98,7 +98,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
     seen.check();
   });
 
-  it("larger ones get the same verdict and the same culprit, however the search goes about it", () => {
+  it("larger histories get the same verdict and culprit under every search configuration", () => {
     fc.assert(
       fc.property(histories(drawable, { operations: 24, processes: 6, lies: 2 }), (history) => {
         const [first, ...others] = Object.values(modes).map((patience) => {
@@ -121,7 +121,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
     );
   });
 
-  it("a correct copy is never called wrong", () => {
+  it("a history of a correct object is never invalid", () => {
     fc.assert(
       fc.property(histories(drawable, { operations: 60, processes: 5, lies: 0 }), (history) => {
         const { verdict, reason } = checkLinearizable(history, model);
@@ -131,7 +131,7 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
     );
   });
 
-  it("what was valid stays valid when an operation takes longer, crashes, or a crashed one joins in", () => {
+  it("a valid history stays valid when an operation takes longer or crashes, or a crashed one is added", () => {
     const drawn = fc.tuple(histories(drawable, { ...small, lies: 1 }), fc.nat(100), fc.nat(20), fc.nat(20));
     fc.assert(
       fc.property(drawn, ([history, which, earlier, later]) => {
@@ -184,8 +184,8 @@ describe.each(Object.entries(drawables))("on random histories of a %s", (_, draw
   });
 });
 
-it("the core of a long history, which is cut off before it, is a contradiction whatever became of all the others", () => {
-  // Many values, so that one that a write sets which is open at the cut is not there anyway.
+it("the core of a long, truncated history is a contradiction whatever the other operations did", () => {
+  // Many values, so that the value of a write that is open at the cut is unlikely to be present already.
   const many = fc.integer({ min: 0, max: 30 });
   const writes = fc.record({ f: fc.constant("write" as const), value: many });
   const swaps = fc.record({ f: fc.constant("cas" as const), from: many, to: many });
@@ -212,7 +212,7 @@ it("the core of a long history, which is cut off before it, is a contradiction w
   expect(shown).toBeGreaterThan(5);
 });
 
-it("a handful is judged as any other: an operation that is optional is gone when it has returned", () => {
+it("in a short history too, an optional operation cannot take effect after it returned", () => {
   const write = timeline("|write 1-|  |read nil-|  |read 1-|");
   expect(judgeFew(write, casRegister).valid).toBe(false);
   expect(judgeFew(write, casRegister, new Set([write[0]!])).valid).toBe(false);
@@ -259,7 +259,7 @@ function renumberPositions<In>(others: readonly Operation<In>[], changed: Operat
   }));
 }
 
-it("keys judged apart get the verdict that the twin gives to both together", () => {
+it("checking keys separately gives the verdict of brute force on both keys", () => {
   const seen = tally();
   fc.assert(
     fc.property(histories(byKey, small), (history) => {
@@ -273,7 +273,7 @@ it("keys judged apart get the verdict that the twin gives to both together", () 
   seen.check();
 });
 
-it("texts that only grow are looked ahead to, and that changes no verdict", () => {
+it("lookahead on append-only strings changes no verdict", () => {
   const kv = models["kv"]!;
   const grow: Drawable = {
     model: kv,
@@ -295,7 +295,7 @@ it("texts that only grow are looked ahead to, and that changes no verdict", () =
   );
 });
 
-it("an operation that is optional is as if it were there or not", () => {
+it("an optional operation may be included or left out", () => {
   const seen = tally();
   const drawn = histories(drawables["cas-register"]!, { ...small, operations: 6, lies: 3 });
   fc.assert(
@@ -320,7 +320,7 @@ it("an operation that is optional is as if it were there or not", () => {
   seen.check();
 });
 
-it("an operation that is optional does not stand in for an equal one that must happen", () => {
+it("an optional operation cannot replace an equal one that must happen", () => {
   const enqueue = { process: 0, input: { f: "enqueue", value: 1 }, output: undefined, outcome: "ok" } as const;
   const dequeue = { process: 0, input: { f: "dequeue" }, outcome: "ok" } as const;
   const maybe: Operation = { ...enqueue, invoked: 0, returned: 10 };

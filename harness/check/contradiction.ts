@@ -27,7 +27,7 @@ const SEARCHABLE = 400;
 /** What a search may take that finds out where a history goes wrong; and one that only helps to explain. */
 const THOROUGH = { steps: 2_000_000, configurations: 200_000 };
 const HELP = { steps: 20_000, configurations: 10_000 };
-/** Histories up to this long are searched for where they go wrong when their closed form cannot tell. */
+/** Up to this length, a search locates the contradiction if the closed form cannot. */
 const SHORT = 200;
 
 /** @param frontier has just judged `part` invalid; it is not to be used elsewhere until the explanation has been read */
@@ -78,7 +78,7 @@ function describeContradiction<O extends Operation>(
   return `${formatOperation(culprit, model)}: ${explained}${where}`;
 }
 
-/** Where a part goes wrong, as far as its closed form, or a search of what that leaves over, can tell. */
+/** The location of a contradiction, as found by the closed form or by a search of the operations that it does not cover. */
 interface Location<O extends Operation> extends Pick<FirstInvalidReturn<O>, "culprit" | "order"> {
   readonly says: string;
   /** These contradict each other by themselves. */

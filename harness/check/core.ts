@@ -34,7 +34,7 @@ const SHORT = 24;
  * @param culprit the operation whose return no order got past
  * @param steps how many steps all attempts together may take
  * @param names may be shared with what looks at the same operations
- * @param doomed true when nothing whatever can bring about the culprit's answer: then it stands alone
+ * @param doomed true if no operation can produce the culprit's answer; the core is then the culprit alone
  */
 export function minimalCore<O extends Operation>(
   operations: readonly O[],

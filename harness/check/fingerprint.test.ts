@@ -3,12 +3,12 @@
 import { expect, it } from "vitest";
 import { fingerprint } from "./fingerprint.ts";
 
-it("the order of fields says nothing, that of items does", () => {
+it("the order of fields does not matter, the order of items does", () => {
   expect(fingerprint({ a: 1, b: [1, 2] })).toBe(fingerprint({ b: [1, 2], a: 1 }));
   expect(fingerprint([1, 2])).not.toBe(fingerprint([2, 1]));
 });
 
-it("what JSON would confuse stays apart", () => {
+it("values with equal JSON get different fingerprints", () => {
   const values = [
     ...[null, undefined, true, false, "", "null", "undefined", "1", "-0", "1n", 0, -0, 1, 1n, Number.NaN, Infinity, -Infinity],
     ...[[], [null], [undefined], [[]], ["1,2"], ["1", "2"], {}, { a: undefined }, { a: null }, { "a:1": 1 }, { a: { b: 1 } }],
@@ -18,7 +18,7 @@ it("what JSON would confuse stays apart", () => {
   expect(new Set(texts).size).toBe(values.length);
 });
 
-it("what has no readable contents has no text, however deep it is", () => {
+it("an opaque value has no fingerprint, at any depth", () => {
   class Box {}
   for (const value of [new Box(), () => 1, Symbol("s"), [new Box()], { a: { b: new Box() } }, new Map([["a", new Box()]])]) {
     expect(fingerprint(value)).toBe(undefined);

@@ -25,7 +25,7 @@ export interface Operation<In = unknown, Out = unknown> {
    * then: its process is free again, but it may take effect later all the same.
    */
   readonly returned: number;
-  /** The lines of its invocation and of its return, when it stands in a file: for people. */
+  /** The line numbers of its invocation and return, if it comes from a file. Used in messages. */
   readonly line?: number;
   readonly returnedLine?: number;
   /** Virtual (or recorded) time, for people; the checkers look at positions only. */

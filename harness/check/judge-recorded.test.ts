@@ -92,7 +92,7 @@ describe("an answer of false", () => {
     expect(judge(shorthand, model)).toBe(expected);
   });
 
-  it("is told from what else a cas may answer", () => {
+  it("is distinguished from other answers of a cas", () => {
     expect(() => judge("0>write:4 0<4 1>cas:[5,6] 1<4", "cas-register")).toThrow(
       "expected the answer to a cas to be true, false or the two values, found 4",
     );
@@ -134,13 +134,13 @@ describe("recorded times", () => {
     expect(judge(shorthand, model)).toBe(expected);
   });
 
-  it("count when the newest line comes first", () => {
+  it("decide the order when the newest line comes first", () => {
     const newest = events("1>write:1@10 1<1@20 0>read@30 0<1@40").toReversed();
     expect(verdict(asJsonLines(newest), "register")).toBe("valid");
     expect(verdict(asJsonLines(newest).replaceAll('"value":1,"time":40', '"value":null,"time":40'), "register")).toBe("invalid");
   });
 
-  it("are said to count when the lines stand in another order; an index counts more", () => {
+  it("override the order of the lines, with a remark; an index overrides both", () => {
     const all = events(inTurn);
     expect(remarks(read(asJsonLines(all), "register"), "")).toEqual([
       "Events are ordered by the recorded times; the lines are in a different order.",
@@ -159,7 +159,7 @@ describe("recorded times", () => {
     expect(verdict(asJsonLines(all), "register", undefined, { order: "lines" })).toBe("invalid");
   });
 
-  it("that some events lack leave it to the lines, which is said where the other times contradict these", () => {
+  it("are ignored if some events lack them, with a remark if they contradict the order of the lines", () => {
     const text = asJsonLines(events("0>write:1@100 0<1@200 0>write:2@500 0<2@600 1>read@300 1<1"));
     expect(remarks(read(text, "register"), "")).toEqual([
       "Events are ordered by the lines, because 1 event has no time; the other times give a different order.",
@@ -204,7 +204,7 @@ describe("a history that shows nothing", () => {
     expect(judge(shorthand, "register")).toBe(expected);
   });
 
-  it("is one whose reads all answered nil, unless nil is said to mean that there was no value", () => {
+  it("is one whose reads all returned nil, unless nil is declared to mean absent", () => {
     const text = asEdn(events("0>write:1 0? 1>read 1<"));
     expect(verdict(text, "register")).toBe("unknown");
     expect(verdict(text, "register", undefined, { nilReads: "absent" })).toBe("valid");
@@ -217,7 +217,7 @@ describe("a history that shows nothing", () => {
     expect(verdict(stale, "register", undefined, { nilReads: "absent" })).toBe("invalid");
   });
 
-  it("counts what has no meaning here", () => {
+  it("counts the input that was ignored", () => {
     const text = asJsonLines([
       { process: "nemesis", type: "info", f: "kill", value: null },
       ...events("0>write:1 0<1 0>read 0<1").map((event) => ({ ...event, tag: "x", error: "none" })),
@@ -254,7 +254,7 @@ describe("Jepsen's rules", () => {
     expect(verdict(asEdn(events(shorthand)), model)).toBe(expected);
   });
 
-  it("a process that goes on after an unknown outcome is a new client, and its operation stays open", () => {
+  it("a process that continues after an unknown outcome is a new client, and its operation stays open", () => {
     const shorthand = "0>write:1 0? 0>read 0< 0>read 0<1";
     expect(judge(shorthand, "register")).toBe("valid");
     expect(judge("0>write:1 0? 0>read 0<1 0>read 0<", "register")).toBe("invalid");
@@ -278,7 +278,7 @@ describe("Jepsen's rules", () => {
     }
   });
 
-  it("a read of nil in a transaction says nothing in EDN, and that there was no value in JSON", () => {
+  it("a read of nil in a transaction means unknown in EDN and absent in JSON", () => {
     const all = events(
       '0>txn:[["w","x",1]] 0<[["w","x",1]] 1>txn:[["r","x",null],["r","y",null]] 1<[["r","x",null],["r","y",null]]',
     );
@@ -288,7 +288,7 @@ describe("Jepsen's rules", () => {
     expect(verdict(asEdn(all), "multi-register", undefined, { nilReads: "absent" })).toBe("invalid");
   });
 
-  it("a model of one's own gets the same data from EDN as from JSON Lines", () => {
+  it("a user's model gets the same data from EDN as from JSON Lines", () => {
     const all = events('0>move:{"from":{"name":"a"},"tags":[{"n":1}]} 0<{"left":{"a":3}} 1>read 1<');
     const both = [asJsonLines(all), asEdn(all)].map((text) => read(text, "").operations);
     expect(both[1]).toEqual(
@@ -302,7 +302,7 @@ describe("Jepsen's rules", () => {
   });
 });
 
-describe("the near cause", () => {
+describe("the likely cause", () => {
   function cause(shorthand: string, model: string): string | undefined {
     const history = read(asJsonLines(events(shorthand)), model);
     return findLikelyCause(

@@ -171,7 +171,7 @@ describe("an invalid verdict", () => {
     expect(result.reason).toContain('key x: process 0, "read x -> 1" in [28.000 ms, 36.000 ms]: no order');
   });
 
-  it("gives the very objects of the history, and an order of what came before", () => {
+  it("returns the history's own objects, and an order of the valid prefix", () => {
     const result = checkLinearizable(stale, casRegister);
     expect(result.culprit).toBe(stale.find(({ output }) => output === 1));
     expect(result.longestPrefix).toEqual([stale[0], stale[1]]);
@@ -179,7 +179,7 @@ describe("an invalid verdict", () => {
     expect(result).toMatchObject({ operations: 4, engine: "frontier" });
   });
 
-  it("can be sent to another thread, core and all", () => {
+  it("can be sent to another thread, including its core", () => {
     expect(structuredClone(checkLinearizable(stale, casRegister)).core).toHaveLength(3);
   });
 });
@@ -194,13 +194,13 @@ describe("independent keys", () => {
       returned: one.returned + 1000 * from,
     }));
 
-  it("are judged apart", () => {
+  it("are judged separately", () => {
     const history = [...on("x", "|write 1-|  |read 1-|", 0), ...on("y", "|read nil-|  |write 2-|", 5)];
     const result = checkLinearizable(history, keyValue);
     expect(result.reason).toBe("4 operations on 2 keys: an order within real time explains every answer.");
   });
 
-  it("are all wrong when one is", () => {
+  it("make the history invalid if one of them is", () => {
     const history = [...on("x", "|write 1-|  |read 1-|", 0), ...on("y", "|write 2-|  |read nil-|", 5)];
     expect(checkLinearizable(history, keyValue)).toMatchObject({ verdict: "invalid", part: "y" });
   });
@@ -270,7 +270,7 @@ describe("any model will do", () => {
     expect(checkLinearizable(history.with(2, added("c", 4, 5, ["b"])), set).verdict).toBe("invalid");
   });
 
-  it("but one whose hints contradict its steps is told so", () => {
+  it("but one whose hints contradict its steps is rejected", () => {
     const wrong: Model<unknown, CasRegisterInput, unknown> = { ...casRegister, name: "wrong", sets: () => 7 };
     const writes = Array.from({ length: 12 }, (_, value): Operation<CasRegisterInput> => {
       const input: CasRegisterInput = { f: "write", value };
@@ -280,7 +280,7 @@ describe("any model will do", () => {
     expect(() => checkLinearizable([...writes, read], wrong)).toThrow('The model "wrong" contradicts itself');
   });
 
-  it("but one that calls a write read-only is told so", () => {
+  it("but one that calls a write read-only is rejected", () => {
     const wrong: Model<unknown, CasRegisterInput, unknown> = { ...casRegister, name: "wrong", readOnly: () => true };
     expect(() => checkLinearizable(timeline("|write 1-|"), wrong)).toThrow(
       'The model "wrong" calls "write 1" read-only, but its step changed the state',
@@ -360,7 +360,7 @@ describe("a budget", () => {
     );
   });
 
-  it("of configurations is one, too", () => {
+  it("can also limit configurations", () => {
     const { verdict, reason } = checkLinearizable(hard, bare, { configurations: 100 });
     expect(verdict).toBe("unknown");
     expect(reason).toContain("it went through too many configurations");

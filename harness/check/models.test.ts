@@ -1,4 +1,4 @@
-/** Each model says yes to what a correct register does, no to the rest, and tells an operation in words. */
+/** Each model accepts what a correct object does, rejects the rest, and describes its operations. */
 
 import { describe, expect, it } from "vitest";
 import { bruteForce } from "./brute-force.ts";
@@ -73,7 +73,7 @@ it("an unordered queue leaves open what a dequeue of unknown answer took, and th
   expect(Math.min(verdicts.true, verdicts.false)).toBeGreaterThan(10);
 });
 
-/** An unordered queue that is told what each dequeue took. */
+/** An unordered queue in which the result of each dequeue is known. */
 const bag: Model<readonly unknown[], { readonly f: string; readonly value?: unknown; readonly took?: unknown }, unknown> = {
   name: "bag",
   init: [],
@@ -85,7 +85,7 @@ const bag: Model<readonly unknown[], { readonly f: string; readonly value?: unkn
   },
 };
 
-it("operations are told in words", () => {
+it("operations are described in words", () => {
   expect(register.describe?.(read, "a")).toBe('read -> "a"');
   expect(register.describe?.(read, undefined)).toBe("read -> ?");
   expect(casRegister.describe?.(cas, true)).toBe("cas 1 to 2 -> true");

@@ -58,12 +58,12 @@ it.each([
   expect(() => checkLinearizable(history as never, register)).toThrow(new HistoryError(sentence));
 });
 
-it("a history in another order than that of invocation is put in order", () => {
+it("an unsorted history is sorted by invocation", () => {
   const history = [read(1, 5, 8), read(0, 0, 9), read(2, 3, 4)];
   expect(sortByInvocation(history).map(({ process }) => process)).toEqual([0, 2, 1]);
 });
 
-it("an info that knows when its client gave up lets the process go on, and stays open all the same", () => {
+it("an info with a return position lets the process continue, and still stays open", () => {
   const write: Operation = { ...read(0, 0, 1, "info"), input: { f: "write", value: 7 } };
   const history = [write, read(0, 2, 3), { ...read(0, 4, 5), output: 7 }];
   expect(checkLinearizable(history as never, register).verdict).toBe("valid");

@@ -3,7 +3,7 @@
 /**
  * Maps become objects, sets arrays, bytes text, dates ISO 8601, and numbers that JSON cannot write their names, so that two different values stay
  * different.
- * @throws TypeError for a function or a symbol, which is no data
+ * @throws TypeError for a function or a symbol
  */
 export function plainData(value: unknown): unknown {
   switch (typeof value) {

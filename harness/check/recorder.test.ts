@@ -1,4 +1,4 @@
-/** Recording one's own tests: what was asked and what came back, in that order. */
+/** Recording a user's test: invocations and returns, in order. */
 
 import { describe, expect, it } from "vitest";
 import { HistoryReader } from "./formats/index.ts";
@@ -13,7 +13,7 @@ function verdict(history: HistoryRecorder, model: string): string {
 }
 
 describe("a recorder of histories", () => {
-  it("writes down what a test against the real thing did", async () => {
+  it("records the operations of a test against a real system", async () => {
     let stored: unknown = null;
     const history = new HistoryRecorder();
     const write = (client: string, value: number): Promise<void> =>
@@ -28,7 +28,7 @@ describe("a recorder of histories", () => {
     expect(verdict(history, "register")).toBe("valid");
   });
 
-  it("has a stale read refused", () => {
+  it("records a stale read so that the checker rejects it", () => {
     const history = new HistoryRecorder();
     history.invoke("anna", { f: "write", value: 1 }).ok();
     history.invoke("anna", { f: "write", value: 2 }).ok();
@@ -36,7 +36,7 @@ describe("a recorder of histories", () => {
     expect(verdict(history, "register")).toBe("invalid");
   });
 
-  it("takes an error for open, unless it says that nothing happened", async () => {
+  it("treats an error as an unknown outcome, unless it says that nothing happened", async () => {
     const history = new HistoryRecorder();
     await history.record("anna", { f: "write", value: 1 }, () => Promise.reject(new Error("socket hang up")));
     await history.record("anna", { f: "write", value: 2 }, () => Promise.reject(new DidNotHappen("refused")));

@@ -10,7 +10,7 @@ import type { Model } from "./model.ts";
 import { States } from "./states.ts";
 import { growArray, Windows } from "./windows.ts";
 
-/** How a search goes about it. None of it changes a verdict, but a shorter horizon asks a smaller question. */
+/** Options of a search. None changes a verdict, but a shorter horizon checks only a part of the history. */
 export interface SearchOptions {
   /** Crashed operations: tried last at every turn (false), or by how many are used, fewest first (true). */
   readonly patient: boolean;

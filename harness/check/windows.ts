@@ -27,7 +27,7 @@ export class Windows {
 
   /** By window: the operation that returns at its end. */
   blocking = new Int32Array(64);
-  /** By window: where in `open` stand the operations that return and are open, soonest return first (the blocking one). */
+  /** By window: the range in `open` of the open operations that return, soonest return first (the blocking one). */
   openFrom = new Int32Array(64);
   openTo = new Int32Array(64);
   open = new Int32Array(256);
@@ -52,7 +52,7 @@ export class Windows {
     const returned = this.returned;
     let slots = 0;
     let free = 0;
-    // The operations open now stand in open[from..to), soonest return first. A window shares the list until it changes.
+    // The operations open now are open[from..to), soonest return first. A window shares the list until it changes.
     let from = 0;
     let to = 0;
     let shared = false;

@@ -12,7 +12,7 @@ const shown = (words: readonly string[], env: Readonly<Record<string, string>> =
 };
 
 describe("--reporter", () => {
-  it("takes one for the terminal, and any number with a file each; the console stays where none is for the terminal", () => {
+  it("accepts one reporter for the terminal (default: console) and any number with a file each", () => {
     expect(shown(["console"])).toEqual({ terminal: "console", beside: [], files: [] });
     expect(shown(["dots", "junit:out/junit.xml", "gitlab:quality.json"])).toEqual({
       terminal: "dots",
@@ -38,7 +38,7 @@ describe("--reporter", () => {
     [["tap:x", "junit:x"], "reporters", "same file x"],
     [["console", "junit"], "reporters", "junit:out/junit.xml"],
     [["tap", "github"], "reporters", "tap:out/tap.txt"],
-  ])("%j is refused, and the sentence names the way out", (words, code, way) => {
+  ])("%j is rejected with a message that says what to do", (words, code, way) => {
     expect(() => destinations(words, {})).toThrow(expect.objectContaining({ code, message: expect.stringContaining(way) }));
   });
 });

@@ -1,4 +1,4 @@
-/** Told where to read on, and read on: a sentence of the tool's leads to its explanation. */
+/** Commands point to `seedquake explain`, which finds the explanation of a code or a message. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +27,7 @@ describe("seedquake explain", () => {
     for (const { code, title } of explanations) expect(out).toMatch(new RegExp(`^ {2}${code} +${title.slice(0, 10)}`, "m"));
   });
 
-  it("explains codes, and sentences as they were said, quoted or not", async () => {
+  it("explains codes and pasted messages, quoted or not", async () => {
     const byCode = await seedquake("explain", "no-effect");
     expect(byCode.status).toBe(0);
     for (const part of ["no-effect: a fault", "Usual causes", "What to do", "`seedquake points <scenario>`", "For example"])
@@ -51,7 +51,7 @@ describe("seedquake explain", () => {
 });
 
 describe("at the end of a command", () => {
-  it("names the codes of what is not as expected", async () => {
+  it("names the codes of unexpected results", async () => {
     writeFileSync(join(folder, "idle.yaml"), idle);
     const run = ["run", "idle.yaml", "--workers", "1", "--out", "reports"];
     expect(await seedquake(...run)).toMatchObject({ status: 3, err: "", codes: ["no-effect"] });
@@ -61,7 +61,7 @@ describe("at the end of a command", () => {
     expect(await seedquake("replay", "idle.yaml", "--seed", "1", "--out", "reports")).toMatchObject({ status: 0, codes: [] });
   });
 
-  it("names three at most, and none beside JSON", async () => {
+  it("names at most three codes, and none with --json", async () => {
     const wrong =
       "protocol: abd-register\nnodes: 5.5\nwrokload: 3\nfaults: [{ crsh: any }, { crash: any, at: 2s..1s, for: 0s }]\n";
     writeFileSync(join(folder, "wrong.yaml"), wrong);

@@ -46,7 +46,7 @@ describe("the exit status", () => {
 });
 
 describe("--bail", () => {
-  it("ends the suite at the first scenario that is not as expected, and tells what did not run", async () => {
+  it("stops at the first unexpected result, and reports which scenarios did not run", async () => {
     const { status, out } = await run("suite", "--bail");
     expect(status).toBe(1);
     expect(out).toContain("1 scenario not run: the suite stopped at an earlier scenario with an unexpected result (--bail)");
@@ -67,7 +67,7 @@ describe("--bail", () => {
 describe("--baseline", () => {
   const baseline = ["--baseline", "suite/baseline.json"];
 
-  it("keeps the gate open for what is known, shuts it for what is new, and says what is fixed", async () => {
+  it("passes known failures, fails on new ones, and reports fixed ones", async () => {
     expect(await run("suite", ...baseline)).toMatchObject({ status: 2, codes: ["baseline-file"] });
     const written = await run("suite", ...baseline, "--update-baseline");
     expect([written.status, written.out]).toEqual([
@@ -87,7 +87,7 @@ describe("--baseline", () => {
   });
 });
 
-it("a scenario with a known failure does not end at its first one, behind which a new one may be", () => {
+it("a scenario continues after a known failure, which could hide a new one", () => {
   const known = join(folder, "known.json");
   writeFileSync(known, baselineText([{ scenario: "mutants/raft-local-reads", verdict: "violation", check: "linearizable" }]));
   const gate = new Gate({ baseline: known, bail: true });
@@ -101,7 +101,7 @@ it("a scenario with a known failure does not end at its first one, behind which 
 });
 
 describe("wrong input", () => {
-  it("is told in a sentence: retries, a baseline to write without a name, one that is none, a place that cannot be written", async () => {
+  it("is reported in a sentence: --retries, a missing or invalid baseline, an unwritable path", async () => {
     file("no-baseline.json", "[]");
     const said = [];
     for (const args of [
@@ -125,7 +125,7 @@ describe("wrong input", () => {
 });
 
 describe("on GitHub", () => {
-  it("annotations come of themselves, and the job gets its summary", async () => {
+  it("annotations are added automatically, and the job gets its summary", async () => {
     const summary = join(folder, "step.md");
     const env = { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: summary, GITHUB_WORKSPACE: join(folder, "..") };
     Object.assign(environment, env);
@@ -143,7 +143,7 @@ describe("on GitHub", () => {
 });
 
 describe("seedquake trend", () => {
-  it("keeps a line a commit, and tells what differs", async () => {
+  it("keeps one line per commit, and prints the differences", async () => {
     const git = (...args: string[]): string =>
       execFileSync("git", ["-c", "user.name=x", "-c", "user.email=x@example.org", "-c", "commit.gpgsign=false", ...args], {
         cwd: folder,
@@ -175,7 +175,7 @@ describe("seedquake trend", () => {
 });
 
 describe("--watch", () => {
-  it("runs, runs again what a change concerns, and ends with q", async () => {
+  it("runs, reruns the scenarios that a change affects, and quits on q", async () => {
     const child = spawn(
       process.execPath,
       [command, "run", "suite/a.yaml", "suite/c.yaml", "--watch", "--workers", "1", "--out", "watched"],

@@ -42,7 +42,7 @@ class Bench {
 const breath = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe("work in turn", () => {
-  it("begins with the next when the one before has passed, and tells results in order", async () => {
+  it("starts the next task when the previous one passes its turn, and yields results in order", async () => {
     const bench = new Bench(3, 2);
     expect(bench.log).toEqual(["begin 0"]);
     bench.passed[0]!();
@@ -55,7 +55,7 @@ describe("work in turn", () => {
     expect(await bench.ended).toBe("zero one two");
   });
 
-  it("has no more under way than it may", async () => {
+  it("respects the concurrency limit", async () => {
     const alone = new Bench(3, 0);
     alone.passed[0]!();
     alone.passed[0]!();
@@ -75,7 +75,7 @@ describe("work in turn", () => {
     expect(two.log).toEqual(["begin 0", "begin 1", "begin 2"]);
   });
 
-  it("begins nothing once there is to be no more, and tells what was under way", async () => {
+  it("starts nothing after a stop, and yields the results of running tasks", async () => {
     const bench = new Bench(4, 4);
     bench.passed[0]!();
     bench.open = false;
@@ -86,7 +86,7 @@ describe("work in turn", () => {
     expect(bench.log).toEqual(["begin 0", "begin 1"]);
   });
 
-  it("tells an error in its turn, and begins nothing after it", async () => {
+  it("throws an error in task order, and starts nothing after it", async () => {
     const bench = new Bench(4, 4);
     bench.passed[0]!();
     bench.failed[1]!(new Error("one is broken"));

@@ -44,7 +44,7 @@ function nameOf(path: string): string {
   return /^(?:index|main|app)$/.test(own) && !/^(?:src|lib|dist|)$/.test(above) ? plain(above) : own;
 }
 
-/** The port that stands in the text, if one does. */
+/** The port that appears in the text, if any. */
 function portOf(text: string): number {
   return Number(
     /\blisten\(\s*(?:\{\s*port:\s*)?(\d{2,5})\b/.exec(text)?.[1] ?? /\bPORT\b\D{0,20}(\d{2,5})\b/i.exec(text)?.[1] ?? 3000,

@@ -70,7 +70,7 @@ describe("seedquake init", () => {
     expect(existsSync(at("there/tsconfig.json"))).toBe(true);
   });
 
-  it("refuses a file as the folder, and what is no package of ours", () => {
+  it("rejects a file as the folder, and a package that is not seedquake", () => {
     const refused = (name: string, from = tarball): unknown => {
       try {
         return init(at(name), from);

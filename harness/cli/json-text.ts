@@ -30,7 +30,7 @@ function pairOf(map: YAMLMap, name: string): Pair | undefined {
   return map.items.find(({ key }) => isScalar(key) && key.value === name);
 }
 
-/** Puts an entry behind the last one of an object, in the way in which that one is written. */
+/** Appends an entry to an object, formatted like its last entry. */
 function insert(text: string, map: YAMLMap, entry: string, indent: string, newline: string): string {
   const [start, end] = map.range!;
   const last = map.items.at(-1);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { tableLines } from "./list.ts";
 
 describe("a table of `seedquake list`", () => {
-  it("aligns its columns, and leaves out those that nothing stands in", () => {
+  it("aligns its columns, and omits empty ones", () => {
     const rows = [
       ["raft.yaml", "", "a log"],
       ["a.yaml", "", "a"],
@@ -17,7 +17,7 @@ describe("a table of `seedquake list`", () => {
     expect(lines).toEqual(["x  one two three four five six", "   seven eight nine", ""]);
   });
 
-  it("is nothing when it has no rows", () => {
+  it("is empty when it has no rows", () => {
     expect(tableLines(["A"], [], 80)).toEqual([]);
   });
 });

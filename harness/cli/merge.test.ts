@@ -43,7 +43,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe("a suite on three machines", () => {
-  it("merges to the report and the exit status of one; no shard is red for what only the whole can lack", async () => {
+  it("merges to the report and exit status of one machine; no shard fails on a requirement of the whole suite", async () => {
     expect([whole.status, whole.out]).toEqual([1, expect.stringContaining("too-short") as unknown]);
     for (const index of [1, 2, 3]) {
       const said = await run(`part${index}`, "--shard", `${index}/3`);
@@ -54,7 +54,7 @@ describe("a suite on three machines", () => {
     expect(summary("merged")).toEqual(summary("whole"));
   });
 
-  it("has its failures made small where it is merged, when no shard did it", async () => {
+  it("shrinks failures during the merge if no shard did", async () => {
     const shrunk = (out: string): unknown[] => {
       const { campaigns } = summary(out) as { campaigns: { failures: { shrinkRuns: number; minimal: boolean }[] }[] };
       return campaigns.flatMap(({ failures }) => failures.map(({ shrinkRuns, minimal }) => shrinkRuns > 0 && minimal));
@@ -81,7 +81,7 @@ describe("a suite on three machines", () => {
 });
 
 describe("a suite that was killed", () => {
-  it("goes on where its journal ends, even in the middle of a line, and comes to the same", async () => {
+  it("resumes where its journal ends, even in the middle of a line, with the same result", async () => {
     await run("killed", "--shard", "1/1");
     const journal = join(folder, "killed", "journal.jsonl");
     const lines = readFileSync(journal, "utf8").split("\n");
@@ -95,7 +95,7 @@ describe("a suite that was killed", () => {
     expect(summary("revived")).toEqual(summary("whole"));
   });
 
-  it("is left alone by another run, as long as it lives", async () => {
+  it("is not touched by another run while its process is alive", async () => {
     const journal = join(folder, "killed", "journal.jsonl");
     const before = readFileSync(journal, "utf8");
     writeFileSync(journal, before.replace(/"pid":\d+/, `"pid":${process.ppid}`));
@@ -104,7 +104,7 @@ describe("a suite that was killed", () => {
     expect(refused).toMatchObject({ status: 2, codes: ["resume"], err: expect.stringContaining(`process ${process.ppid}`) });
   });
 
-  it.runIf(process.platform === "linux")("is not kept by one who is dead and was never buried", async () => {
+  it.runIf(process.platform === "linux")("is not locked by a zombie process", async () => {
     const journal = join(folder, "killed", "journal.jsonl");
     const before = readFileSync(journal, "utf8");
     const careless = spawn("sh", ["-c", "true & echo $!; exec sleep 60"]);
@@ -115,7 +115,7 @@ describe("a suite that was killed", () => {
     writeFileSync(journal, before);
   });
 
-  it("is told when the code has changed since, and when there is nothing to go on with", async () => {
+  it("reports that the code has changed, or that there is nothing to resume", async () => {
     const journal = join(folder, "killed", "journal.jsonl");
     const before = readFileSync(journal, "utf8");
     writeFileSync(journal, before.replace(/"digest":"[0-9a-f]{16}"/, '"digest":"0000000000000000"'));

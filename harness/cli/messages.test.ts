@@ -1,5 +1,5 @@
 /**
- * What the commands say about wrong command lines and files. The sentences stand in testing/messages.golden, to be read as a first-time
+ * The messages for wrong command lines and files. They are in testing/messages.golden; read them as a first-time
  * reader would; `npx vitest run harness/cli/messages.test.ts -u` rewrites them. Other tests check codes and data.
  */
 
@@ -138,7 +138,7 @@ const typed: Readonly<Record<string, readonly string[]>> = {
 const words = (line: string): string[] => [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain!);
 const plain = (text: string): string => text.replaceAll(folder, "<folder>").replaceAll("\\", "/");
 
-it("names the place and the way out in sentences", async () => {
+it("each message names the location and the fix", async () => {
   delete environment["CI_NODE_INDEX"];
   const said: { line: string; result: Said }[] = [];
   const pages: string[] = [];

@@ -1,4 +1,4 @@
-/** seedquake mutants in a project of one's own: its protocols, its scenarios, what is kept of them, and what is no question to it. */
+/** seedquake mutants in a user's project: its protocols, its scenarios, stored measurements, and rejected input. */
 
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const empty = join(folder, "empty");
 mkdirSync(empty);
 
-/** What `seedquake init` writes, but that both mutants are found at once. */
+/** The project of `seedquake init`, changed so that both mutants are found at once. */
 const mirror = readFileSync(join(import.meta.dirname, "template", "scenarios", "mirror.ts"), "utf8").replace(
   "new ReadsAnywhere",
   "new AnswersEarly",
@@ -31,7 +31,7 @@ const files: Readonly<Record<string, string>> = {
     "./mirror.ts",
     "runs: 5\ncases:\n  right: { expect: valid }\n  early: { mutant: answers-early, expect: { violation: any, within: 5 runs } }\n",
   ),
-  // Another one of the same protocol, which is called otherwise.
+  // Another scenario of the same protocol, with a different name.
   "scenarios/other.yaml": scenario("./mirror.ts", "runs: 3\n"),
   "more/early.ts": mirror.replace("return 0;", "return 1;"),
   "more/early.yaml": scenario("./early.ts", "runs: 20\n"),
@@ -67,8 +67,8 @@ const measured = {
   on: { files: expect.any(Array), code: expect.stringMatching(/^[0-9a-f]{64}$/) },
 };
 
-describe("the mutants of one's own protocol", () => {
-  it("are found by the scenario that is called as it is, and a green suite says so from then on", async () => {
+describe("the mutants of a user's protocol", () => {
+  it("are found by the scenario with the protocol's name, and later passing suites report that", async () => {
     const { status, out, err } = await mutants("./scenarios/mirror.ts", "--slice");
     expect([status, err]).toEqual([0, ""]);
     const [right, head, early, anywhere, ...rest] = out.split("\n");
@@ -80,14 +80,14 @@ describe("the mutants of one's own protocol", () => {
     expect(kept()).toEqual([measured]);
     const green = async (): Promise<string> => (await type(folder, "run", "scenarios/other.yaml", "--workers", "1")).out;
     expect(await green()).toMatch(/ 2 of 2 /);
-    // Of other code nothing is known, until it is measured.
+    // Changed code has no measurement until it is measured again.
     writeFileSync(join(folder, "scenarios", "mirror.ts"), `${mirror}\n`);
     expect(await green()).not.toMatch(/ 2 of 2 /);
     writeFileSync(join(folder, "scenarios", "mirror.ts"), mirror);
     expect(await green()).toMatch(/ 2 of 2 /);
   });
 
-  it("are all meant where none is named; a part of them tells nothing of the protocol", async () => {
+  it("all run by default; a subset does not count as a measurement of the protocol", async () => {
     const { status, out } = await mutants("--mutants", "mirror/answers-early", "--slice", "--out", "part");
     expect([status, out.split("\n").filter((line) => line.startsWith("mirror"))]).toEqual([
       0,
@@ -96,12 +96,12 @@ describe("the mutants of one's own protocol", () => {
     expect(kept("part")).toEqual([]);
   });
 
-  it("are told of the one scenario that is named, when one is", async () => {
+  it("are reported for the named scenario, if one is given", async () => {
     expect((await mutants("scenarios/other.yaml", "--slice", "--out", "other")).status).toBe(0);
     expect(kept("other")).toEqual([{ ...measured, scenario: "other" }]);
   });
 
-  it("are compared; what was measured stands until the code is another", async () => {
+  it("are compared; measurements stay valid until the code changes", async () => {
     const compare = (): Promise<Said> =>
       mutants("scenarios/mirror.yaml", "--compare", "--campaigns", "2", "--strategies", "random", "--mutants", "answers-early");
     const first = await compare();
@@ -118,7 +118,7 @@ describe("the mutants of one's own protocol", () => {
 });
 
 describe("no table", () => {
-  it("is given where the right protocol fails: the violation is told", async () => {
+  it("is printed if the correct protocol fails: the violation is reported", async () => {
     const { status, out } = await mutants("./more/early.ts", "--out", "early");
     expect(status).toBe(1);
     expect(out).toMatch(
@@ -135,13 +135,13 @@ describe("no table", () => {
     ["primary-backup", "no-wrong-variants", "`seedquake mutate "],
     // A plan that is written out has a single run.
     ["more/plan.yaml", "seed-needed", "format: 1"],
-  ])("is given for %s", async (what, code, named) => {
+  ])("is printed for %s", async (what, code, named) => {
     const { status, out, err, codes } = await mutants(what);
     expect([status, out, codes, err]).toEqual([2, "", [code], expect.stringContaining(named)]);
     expect(err.startsWith(`${what}: `)).toBe(true);
   });
 
-  it("is given in a folder without scenarios", async () => {
+  it("is printed in a folder without scenarios", async () => {
     expect(await type(empty, "mutants")).toMatchObject({ status: 2, codes: ["no-wrong-variants"] });
   });
 });

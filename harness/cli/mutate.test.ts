@@ -1,4 +1,4 @@
-/** seedquake mutate as a user meets it: a score, its files, a gate, an interrupted one that goes on, and what is no score. */
+/** seedquake mutate end to end: the score, its files, --at-least, resuming, and the cases without a score. */
 
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -45,7 +45,7 @@ describe("seedquake mutate", () => {
     said = await mutate("abd-register");
   });
 
-  it("says what share a scenario catches, each survivor by file and line, and what no run came by", () => {
+  it("reports the score, each survivor by file and line, and the code that no run reached", () => {
     expect([said.status, said.err]).toEqual([0, ""]);
     expect(said.out).toMatch(/^abd-register-harsh passes 3 runs from seed 1; trying \d+ mutations with up to 3 runs each\n/);
     expect(said.out).toMatch(/the scenario catches \d+ of \d+ mutations, [\d.]+%/);
@@ -59,7 +59,7 @@ describe("seedquake mutate", () => {
     ]);
   });
 
-  it("comes to the same in another process, with other workers", () => {
+  it("gives the same result in another process, with other workers", () => {
     const args = ["mutate", "scenarios/abd-register-harsh.yaml", "--workers", "2", "--out", "others", "--json"];
     const other = processOf(folder, args);
     expect(other.status).toBe(0);
@@ -67,11 +67,11 @@ describe("seedquake mutate", () => {
     expect(JSON.parse(other.out)).toMatchObject(read("others"));
   });
 
-  it("goes on where it was interrupted, and keeps what was found; it fails below the share that is asked for", async () => {
+  it("resumes after an interruption with its results so far, and fails below the required score", async () => {
     const whole = read("reports");
     const half = { ...whole, complete: false, mutations: whole.mutations.slice(0, 5) };
     const [first, ...others] = half.mutations as [Scored["mutations"][number]];
-    // What has been decided is not tried again: even what is wrong stands.
+    // Finished mutations are not run again, so even a wrong stored result is kept.
     const marked = { ...half, mutations: [{ ...first, id: first.id, outcome: "unreached" }, ...others] };
     writeFileSync(scoreOf("reports"), JSON.stringify(marked));
     const again = await mutate("abd-register", "--at-least", "100%");
@@ -83,7 +83,7 @@ describe("seedquake mutate", () => {
     );
   });
 
-  it("plays a catch again by the mutation's name", async () => {
+  it("replays a caught mutation by its id", async () => {
     const { id, by } = read("reports").mutations.find(
       (mutation) => mutation.outcome === "caught" && mutation.id.startsWith("no-"),
     )!;
@@ -99,7 +99,7 @@ describe("seedquake mutate", () => {
 });
 
 describe("no score", () => {
-  it("is given where the protocol fails as it is: the violation is told", async () => {
+  it("is given if the unmutated protocol fails: the violation is reported", async () => {
     const { status, out } = await mutate("wrong.yaml");
     expect(status).toBe(1);
     expect(out).toMatch(/^no score: wrong .* Seed \d+ violates [\w ]+: .+\nnpx seedquake replay wrong\.yaml --seed \d+\n$/);
@@ -111,7 +111,7 @@ describe("no score", () => {
     expect([status, out]).toEqual([3, expect.stringMatching(/^no score: idle .*"majority only after asking again"/)]);
   });
 
-  it("is given for what is no scenario and no protocol", async () => {
+  it("is given for an argument that is neither a scenario nor a protocol", async () => {
     expect(await mutate("paxoz")).toMatchObject({ status: 2, codes: ["whose-scenario"] });
     expect(await mutate("abd-register", "--at-least", "many")).toMatchObject({ status: 2, codes: ["option-value"] });
   });

@@ -1,4 +1,4 @@
-/** Every way to name a scenario on the command line, and what a near miss is told. */
+/** Every way to name a scenario on the command line, and the suggestions for near misses. */
 
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -61,7 +61,7 @@ const names = async (all: readonly Scenario[], choice: Partial<Choice>): Promise
   return [...scenarios.map(({ name, case: own }) => (own === undefined ? name : `${name}.${own}`)), ...notes];
 };
 
-describe("what a scenario stands on", () => {
+describe("what a scenario depends on", () => {
   it("is its file, what it names by path, and what that imports: not types, not packages", async () => {
     write("scenarios/a.yaml", "protocol: ./own/queue.ts\nworkload: { ../shared.ts: { operations: 3 } }\n");
     write("scenarios/b.yaml", "protocol: raft\n");
@@ -101,7 +101,7 @@ describe("what a scenario stands on", () => {
 });
 
 describe("a suite file", () => {
-  it("stands on all that its regressions stand on, and leads to them", async () => {
+  it("depends on all dependencies of its regressions, and selects them", async () => {
     write(
       "scenarios/suite.yaml",
       "suite:\n  regressions:\n    - { file: regressions/lost.yaml, seed: 3 }\n    - { file: gone.yaml, seed: 4 }\n",
@@ -146,7 +146,7 @@ describe("--changed", () => {
     git("commit", "-qam", "second");
     expect(await names(all, { changed: true })).toHaveLength(1);
     expect(await names(all, { changed: "main" })).toEqual(["b.one", "b.two", expect.any(String)]);
-    // What happened on the other branch meanwhile is none of ours.
+    // Later changes on the other branch do not count.
     git("checkout", "-q", "main");
     write("scenarios/a.yaml", "protocol: ./pa.ts\n# later\n");
     git("commit", "-qam", "on main");
@@ -185,7 +185,7 @@ describe("--changed", () => {
   });
 });
 
-describe("what runs first, and what only", () => {
+describe("the order and selection of scenarios", () => {
   const all = [of("scenarios/abd.yaml"), scenario, of("scenarios/regressions/lost-ack.yaml"), of("scenarios/zab.yaml")];
   const last = (): void => write("reports/summary.json", summaryReporter.render(suite, setting));
 
@@ -193,7 +193,7 @@ describe("what runs first, and what only", () => {
     expect(await names(all, {})).toEqual(["regressions/lost-ack", "abd", "mutants/raft-local-reads", "zab"]);
   });
 
-  it("--last-failed: those that were not as expected, less what the baseline knew; where there are none, all, and it says so", async () => {
+  it("--last-failed: the failures that are not in the baseline, or all scenarios with a note if there are none", async () => {
     const everything = ["regressions/lost-ack", "abd", "mutants/raft-local-reads", "zab"];
     expect(await names(all, { lastFailed: true })).toEqual([...everything, expect.stringMatching(/^--last-failed: .*reports\//)]);
     last();
@@ -221,11 +221,11 @@ describe("what runs first, and what only", () => {
     expect(await names(all, { failedFirst: true })).toEqual(["mutants/raft-local-reads", "regressions/lost-ack", "abd", "zab"]);
   });
 
-  it("what shards have chosen is what is put together, whatever has changed since", async () => {
+  it("a merge uses the selection of the shards, regardless of later changes", async () => {
     expect(await names(all, { chosen: ["zab", "abd"] })).toEqual(["abd", "zab"]);
   });
 
-  it("--case leaves one case of each file, and says what there is when none has it", async () => {
+  it("--case selects one case of each file, and lists the cases if none matches", async () => {
     const cases = [of("scenarios/lock.yaml", "fenced"), of("scenarios/lock.yaml", "bare"), of("scenarios/raft.yaml")];
     const { scenarios } = await select(cases, { out: "reports", case: "bare" });
     expect(scenarios).toEqual([cases[1]]);
@@ -236,7 +236,7 @@ describe("what runs first, and what only", () => {
     await expect(select([cases[2]!], { out: "reports", case: "bare" })).rejects.toMatchObject({ code: "unknown-name" });
   });
 
-  it("--grep says so when it leaves nothing", async () => {
+  it("--grep reports that nothing matches", async () => {
     expect(await names(all, { grep: "zab" })).toEqual(["zab"]);
     await expect(names(all, { grep: "zebra" })).rejects.toMatchObject({ code: "unknown-name" });
   });
@@ -248,7 +248,7 @@ describe("--watch", () => {
     ["b.yaml", new Set(["/s/b.yaml", "/lib/x.ts", `/protocols/raft${sep}`])],
   ]);
 
-  it("runs what a change concerns; a letter runs all, or the same again", () => {
+  it("runs the scenarios that a change affects; a key runs all, or the same again", () => {
     expect(nextRound(new Set(["/lib/x.ts", "/s/notes.md"]), on, [])).toEqual(["b.yaml"]);
     expect(nextRound(new Set(["/s/notes.md"]), on, ["a.yaml"])).toEqual([]);
     expect(nextRound("all", on, [])).toEqual(["a.yaml", "b.yaml"]);
@@ -257,7 +257,7 @@ describe("--watch", () => {
     expect(["a", "\r", "\n", "q", "\u0003", "x"].map(causeOf)).toEqual(["all", "same", "same", "quit", "quit", undefined]);
   });
 
-  it("listens to the folders of all of it", () => {
+  it("watches the folders of all dependencies", () => {
     expect(foldersOf(on, [home])).toEqual(["/lib", "/protocols/raft", "/s", home].sort());
   });
 

@@ -1,4 +1,4 @@
-/** Which machine this one is: said, or as each CI server says it. */
+/** The shard of this machine: given explicitly, or read from each CI server's variables. */
 
 import { describe, expect, it } from "vitest";
 import { readShard } from "./shard.ts";

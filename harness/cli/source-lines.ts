@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { SourceLines } from "../report/reporter.ts";
 
-/** So many lines before the place, and behind it. */
+/** The number of context lines before and after the marked line. */
 const around = 4;
-/** dist/harness/cli/ stands in the package as harness/cli/ does in a checkout. */
+/** dist/harness/cli/ in the package corresponds to harness/cli/ in a checkout. */
 const packages = ["../../..", "../.."].map((up) => fileURLToPath(new URL(up, import.meta.url)));
 
 /**

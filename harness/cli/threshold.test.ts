@@ -1,4 +1,4 @@
-/** What a user types to find where a scenario breaks, and where two runs part. On the built dist/. */
+/** The commands that find where a scenario breaks and where two runs diverge. Uses the built dist/. */
 
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -75,7 +75,7 @@ describe("seedquake threshold", () => {
 });
 
 describe("seedquake diff", () => {
-  it("shows where the wrong protocol parts from the right one, and what became of both", async () => {
+  it("shows where the mutant diverges from the correct protocol, and how both runs end", async () => {
     const { status, out } = await seedquake("diff", nap, "--seed", "2");
     expect(status).toBe(1);
     expect(out).toMatch(/^nap\.article, seed 2: .* \d+ records.* \d+\.\d+ ms:\n {2}right {2,}.*\n {2}setnx-expire-del {2}/);

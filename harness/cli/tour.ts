@@ -16,7 +16,7 @@ import { exit, out, paint, takeProblems } from "./terminal.ts";
 
 export interface Stop {
   readonly title: string;
-  /** One or two sentences for somebody who sees the product for the first time. */
+  /** One or two sentences for a first-time user. */
   readonly says: string;
   /** The command line, as a user types it in the folder with the scenarios. */
   readonly args: readonly string[];

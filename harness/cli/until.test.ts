@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, "..", "..");
 const replay = ["replay", "scenarios/two-phase-commit-calm.yaml", "--seed", "3"];
 
 describe("replay --until", () => {
-  it("shows what had happened by a record, and what every node was then", async () => {
+  it("shows the events up to a record, and the state of every node there", async () => {
     const { status, out } = await type(root, ...replay, "--until", "30");
     expect(status).toBe(0);
     expect(out).toMatch(/states at \d+.*, after record 30 of \d+\n {2}coordinator {2}\{/);

@@ -50,13 +50,13 @@ describe("a baseline knows a failure", () => {
     const another = { ...violated, failures: [{ ...failure, signature: "led to by a crash" }] };
     expect(isKnown(another, [stale])).toBe(false);
     expect(isKnown(another, [anyOf])).toBe(true);
-    // Without a shrunk story nobody can say which of them it is.
+    // A failure that was not shrunk cannot be matched to one signature.
     const unshrunk = { ...violated, failures: [{ ...failure, shrinkRuns: 0, signature: "linearizable" }] };
     expect(failuresOf(unshrunk)).toEqual([anyOf]);
     expect(isKnown(unshrunk, [stale])).toBe(true);
   });
 
-  it("of a limit, of what was not found, and of what proves nothing, each by its verdict", () => {
+  it("by its verdict, for an exceeded limit, a violation that was not found, or an inconclusive campaign", () => {
     const limits = [
       { figure: "failover", quantile: "p95", most: 1_000 },
       { figure: "latency", quantile: "max", most: 9_000 },
@@ -76,7 +76,7 @@ describe("a baseline knows a failure", () => {
     expect(isKnown(violated, [{ scenario: name, verdict: "inconclusive" }])).toBe(false);
   });
 
-  it("of no scenario that is as expected, or that was interrupted", () => {
+  it("never for a scenario that is as expected or was interrupted", () => {
     for (const campaign of [valid, expected, { ...valid, verdict: "interrupted" as const }])
       expect(failuresOf(campaign)).toEqual([]);
   });
@@ -86,7 +86,7 @@ describe("a suite against its baseline", () => {
   const gone: BaselineEntry = { ...stale, check: "invariant/election safety" };
   const elsewhere: BaselineEntry = { ...stale, scenario: "did not run" };
 
-  it("tells known from new, and what is fixed of the scenarios that ran", () => {
+  it("separates known, new and fixed failures of the scenarios that ran", () => {
     expect(compareWithBaseline(file, [valid, violated], [stale, gone, elsewhere], false)).toEqual({
       file,
       known: new Set([violated]),
@@ -94,12 +94,12 @@ describe("a suite against its baseline", () => {
     });
   });
 
-  it("calls nothing fixed that may only not have been reached", () => {
+  it("does not call a failure fixed if the run may not have reached it", () => {
     expect(compareWithBaseline(file, [violated], [stale, gone], true).fixed).toEqual([]);
     expect(compareWithBaseline(file, [{ ...valid, scenario, verdict: "interrupted" }], [stale], false).fixed).toEqual([]);
   });
 
-  it("is written anew with what fails now; other scenarios and the user's notes stay, in one order", () => {
+  it("is rewritten with the current failures in a stable order, keeping other scenarios and the user's notes", () => {
     const old = [{ ...stale, note: "issue 412" }, gone, elsewhere];
     const now = updateBaseline(old, [failing(["linearizable", "linearizable"], ["liveness", "liveness"]), valid]);
     expect(now).toEqual([elsewhere, { ...stale, note: "issue 412" }, { ...stale, check: "liveness" }]);

@@ -22,7 +22,7 @@ const campaignSaying = (sentence: string): Campaign => ({
 });
 
 describe("GitHub's annotations", () => {
-  it("stand on one line each, whatever a protocol says: nothing in a message can become a command or a property", () => {
+  it("take one line each, and a protocol's text cannot inject a command or a property", () => {
     const text = github(suiteOf({ ...campaignSaying(evil), scenario: { ...scenario, name: "a:b,c" } }), setting);
     expect(text.split("\n")).toHaveLength(2);
     expect(text).toContain(
@@ -34,7 +34,7 @@ describe("GitHub's annotations", () => {
     expect(github(suiteOf(violated), { ...setting, prefix: "tools/sim/" })).toContain("file=tools/sim/scenarios/mutants/");
   });
 
-  it("tell first what breaks the gate, as only ten of a step are shown", () => {
+  it("list errors first, because GitHub shows only ten per step", () => {
     const commands = github(everything, withBaseline)
       .trimEnd()
       .split("\n")
@@ -48,7 +48,7 @@ describe("GitLab's Code Quality", () => {
   const findings = (...campaigns: Campaign[]) =>
     JSON.parse(codeQuality(suiteOf(...campaigns), setting)) as { fingerprint: string; severity: string; location: unknown }[];
 
-  it("knows a failure again after other seeds, and tells another from it", () => {
+  it("gives a failure the same fingerprint with other seeds, and another failure a different one", () => {
     const [first] = findings(violated);
     const later = { ...campaignSaying("other words"), baseSeed: 9 };
     expect(findings(later)[0]!.fingerprint).toBe(first!.fingerprint);
@@ -69,7 +69,7 @@ describe("GitLab's Code Quality", () => {
 });
 
 describe("TAP", () => {
-  it("keeps what is said apart from directives and lines of its own", () => {
+  it("escapes text so that it cannot become a directive or a new line", () => {
     const text = tap(suiteOf({ ...campaignSaying(evil), scenario: { ...scenario, name: "a # SKIP b\\" } }), setting);
     expect(text).toContain("not ok 1 - a \\# SKIP b\\\\\n");
     const message = /^ {2}message: (.*)$/m.exec(text)![1]!;
@@ -77,9 +77,7 @@ describe("TAP", () => {
     expect(text.split("\n").filter((line) => !line.startsWith("  "))).toEqual(["TAP version 13", "1..1", expect.any(String), ""]);
   });
 
-  it("is no failure to a harness where all is known or as expected, and one where anything is not (skipped where there is no prove)", ({
-    skip,
-  }) => {
+  it("passes in prove only if every result is known or as expected (skipped where there is no prove)", ({ skip }) => {
     if (spawnSync("prove", ["--version"]).status !== 0)
       skip("there is no prove on this machine: Debian has it in the package perl");
     const folder = mkdtempSync(join(tmpdir(), "seedquake-tap-"));
@@ -106,7 +104,7 @@ describe("TAP", () => {
 });
 
 describe("Markdown", () => {
-  it("shows what a protocol says as text: no tag, no cell, no end of a fence comes of it", () => {
+  it("escapes a protocol's text so that it cannot open a tag, add a cell or close a fence", () => {
     const text = markdown(suiteOf(campaignSaying(evil)), setting);
     expect(text).not.toContain("<img");
     const row = text.split("\n").find((line) => line.includes("violation"))!;
@@ -114,7 +112,7 @@ describe("Markdown", () => {
     expect(text).not.toContain("\u001b");
   });
 
-  it("is short where all is well", () => {
+  it("is short when everything passes", () => {
     expect(markdown(suiteOf(valid), setting)).toMatch(
       /^## seedquake: 1 scenario as expected\n\n500 runs, base seed 1\.\n\n<details>/,
     );

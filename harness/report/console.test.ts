@@ -41,7 +41,7 @@ describe("the console", () => {
     `);
   });
 
-  it("tells an expected violation as found, in two lines among many", () => {
+  it("prints an expected violation in two lines when many scenarios run", () => {
     expect(`\n${shown(expected, valid)}`).toMatchInlineSnapshot(`
       "
       ✓ as expected   mutants/raft-local-reads  linearizable violated at seed 408, after 8 runs  3.2 s
@@ -52,7 +52,7 @@ describe("the console", () => {
     `);
   });
 
-  it("tells an expected violation with its story to whoever runs only that", () => {
+  it("prints the story of an expected violation when its scenario runs alone", () => {
     const text = shown(expected);
     expect(text).toContain("  linearizable violated at seed 408, after 8 runs  ");
     expect(text).toContain("203.000 ms  c1     read x -> 1, after 3 ms\n");
@@ -97,7 +97,7 @@ describe("the console", () => {
     expect(coloured.replace(/<\/?\w+>/g, "")).toBe(consoleReporter.render(suite, setting));
   });
 
-  it("shows nothing of a protocol's that could move the cursor", () => {
+  it("escapes control characters in a protocol's text", () => {
     const sentence = "x was \u001b[2J\nforged";
     const text = shown({
       ...violated,
@@ -107,7 +107,7 @@ describe("the console", () => {
     expect(text).toContain("x was \\u001b[2J\\u000aforged");
   });
 
-  it("rounds no share up, and speaks of no faults and no operations where there are none", () => {
+  it("never rounds a share up, and omits faults and operations when there are none", () => {
     const line = (own: Partial<Campaign>) => campaignLine({ ...valid, ...own }, 3, { ...setting, verbose: true });
     expect(line({ operations: { asked: 10_000, ok: 9_998, fail: 1, info: 1 } })).toContain("answered 99.9%");
     expect(line({ operations: { asked: 0, ok: 0, fail: 0, info: 0 } })).toContain("no faults, nothing asked");

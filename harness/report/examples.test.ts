@@ -1,5 +1,5 @@
 /**
- * The kept reports in reports/examples/, compared byte by byte less `timing` and the numbers of source lines. SEEDQUAKE_UPDATE=1 writes them anew: read the
+ * The reports in reports/examples/, compared byte by byte except for `timing` and source line numbers. SEEDQUAKE_UPDATE=1 rewrites them: read the
  * difference before you commit it. The pages are not kept: their data has a golden file of its own, html/testing/page.golden.
  */
 
@@ -88,7 +88,7 @@ function report(name: string, text: string): string {
   const suite: Suite = { campaigns: [campaign], baseSeed: 1, interrupted: false };
   const how = setting([campaign]);
   writeReports(folder, suite, how);
-  // A valid campaign has no failure to tell of: its first run is kept, as `replay` writes it.
+  // A valid campaign has no failure, so its first run is kept, as `replay` writes it.
   if (campaign.failures.length === 0) writeRun(folder, reportedRun(scenario, runTraced(prepare(scenario, catalogue), 1)), how);
   return folder;
 }

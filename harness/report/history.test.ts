@@ -10,7 +10,7 @@ const eventsOf = (one: TracedRun): Record<string, unknown>[] =>
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
 describe("history.jsonl", () => {
-  it("tells what was asked and answered, with the faults between, as Jepsen does", () => {
+  it("lists invocations, returns and faults in order, as Jepsen does", () => {
     expect(historyLines(run, words)).toMatchInlineSnapshot(`
       "{"process":0,"type":"invoke","f":"write","key":"x","value":1,"time":20000000}
       {"process":0,"type":"ok","f":"write","key":"x","value":1,"time":23250000}
@@ -54,7 +54,7 @@ describe("history.jsonl", () => {
     ]);
   });
 
-  it("writes an info where the client gave up, before it goes on as another process in the same microsecond", () => {
+  it("writes an info where the client gave up, before it continues as another process in the same microsecond", () => {
     const gaveUp = { ...history[2]!, invoked: 0, infoAt: 1 };
     const next = {
       ...history[3]!,
@@ -98,7 +98,7 @@ describe("history.jsonl", () => {
     expect(nemesis.every(({ type, key }) => type === "info" && key === null)).toBe(true);
   });
 
-  it("is empty when nothing was asked", () => {
+  it("is empty when there were no operations", () => {
     expect(historyLines({ ...run, history: [], trace: traceOf([]) }, words)).toBe("");
   });
 });

@@ -72,7 +72,7 @@ describe("junit.xml", () => {
     `);
   });
 
-  it("calls a violation a failure, what proves nothing an error, and what was not finished skipped", () => {
+  it("maps a violation to failure, inconclusive to error, and unfinished to skipped", () => {
     const verdicts = ["as expected", "violation", "not found", "inconclusive", "unknown", "interrupted"] as const;
     const root = rootOf(...verdicts.map((verdict) => ({ ...valid, verdict, reason: `because ${verdict}` })));
     expect(casesOf(root).map(({ children }) => children[0]?.name)).toEqual([
@@ -88,14 +88,14 @@ describe("junit.xml", () => {
     expect(casesOf(root)[3]!.children[0]!.attributes).toEqual({ type: "inconclusive", message: "because inconclusive" });
   });
 
-  it("does not hide in an interrupted campaign what had been found", () => {
+  it("keeps the violations of an interrupted campaign", () => {
     const found = casesOf(rootOf({ ...violated, verdict: "interrupted" }))[0]!.children[0]!;
     expect(found.name).toBe("failure");
     expect(found.attributes["message"]).toBe(failure.violation.sentence);
     expect(casesOf(rootOf({ ...expected, verdict: "interrupted" }))[0]!.children[0]!.name).toBe("skipped");
   });
 
-  it("passes an expected violation, and tells it in its output", () => {
+  it("passes an expected violation, and includes it in its output", () => {
     const [output] = casesOf(rootOf(expected))[0]!.children;
     expect(output?.name).toBe("system-out");
     expect(output?.text).toContain("linearizable violated at seed 408, after 8 runs");
@@ -122,7 +122,7 @@ describe("junit.xml", () => {
     expect(rootOf({ ...valid, virtualUs: 1_502_001 }).attributes["time"]).toBe("1.502");
   });
 
-  it("is well-formed whatever a protocol says, and says it still", () => {
+  it("is well-formed for any text of a protocol, and preserves that text", () => {
     const sentence = `<b> & "quotes" ]]> \u0000\u001b[31m\uffff\ud800 tab\t line\nbreak 鳥 \u{1f600}`;
     const root = rootOf({ ...violated, failures: [{ ...failure, violation: { ...failure.violation, sentence } }] });
     const element = casesOf(root)[0]!.children[0]!;
@@ -138,7 +138,7 @@ describe("its schema", () => {
     return found.map(({ message }) => message);
   };
 
-  it("is kept to by every verdict, by what is known and what did not run; only GitLab's testcases name their files", async () => {
+  it("validates every verdict, known failures and scenarios that did not run; only GitLab's testcases name their files", async () => {
     expect(await errors(junit(everything, withBaseline))).toEqual([]);
     const files = everything.campaigns.length + everything.notRun!.length;
     const wrong = await errors(junit(everything, withBaseline, "with files"));
@@ -147,7 +147,7 @@ describe("its schema", () => {
   });
 });
 
-it("passes over a failure that the baseline knows, and tells it all the same", () => {
+it("skips a failure that is in the baseline, but still reports it", () => {
   const known = { ...setting, baseline: { file: "scenarios/baseline.json", known: new Set([violated]), fixed: [] } };
   const root = parseStrictXml(junit(suite, known));
   expect(root.attributes).toMatchObject({ failures: "0", errors: "0" });

@@ -4,7 +4,7 @@ import { noPaint } from "./reporter.ts";
 import { run, traceOf } from "./testing/sample.ts";
 
 describe("run.log", () => {
-  it("is pino's lines, with virtual time and nothing of the machine", () => {
+  it("has pino's format, with virtual time and no machine details", () => {
     expect(logLines(run)).toMatchInlineSnapshot(`
       "{"level":"info","vt":13.700,"node":"n1","n":11,"kind":"fact","data":{"term":1},"msg":"leader"}
       {"level":"debug","vt":13.700,"node":"n1","n":12,"kind":"goal","msg":"leader elected"}
@@ -50,7 +50,7 @@ describe("run.log", () => {
     expect(levels(logLines(run, "error"))).toEqual(["error"]);
   });
 
-  it("is told to people line by line, and no message acts upon their terminal", () => {
+  it("is pretty-printed line by line, with control characters escaped", () => {
     expect(`\n${prettyLog(run, "warn", noPaint).join("\n")}\n`).toMatchInlineSnapshot(`
       "
          100.000 ms      WARN   partition n1 | n2 n3 {fault: lonely-leader, phase: begin}

@@ -1,4 +1,4 @@
-/** summary.md: what went wrong and how to repeat it, as Markdown: GitHub's job summary, or a comment that somebody pastes. */
+/** summary.md: what went wrong and how to repeat it, as Markdown for GitHub's job summary or a comment. */
 
 import type { Campaign, Failure, Suite } from "../run/campaign.ts";
 import { fullName } from "../scenario/scenario.ts";

@@ -1,4 +1,4 @@
-/** The score of a scenario in words: in what order the gaps are read. */
+/** The order in which a mutation score lists its survivors. */
 
 import { describe, expect, it } from "vitest";
 import type { Outcome, Score } from "../run/mutate.ts";
@@ -37,7 +37,7 @@ const score: Score = {
 const inOrder = ["older:vote", "no-sync", "late-write:log", "no-timer:tick", "twice:ask", "no-reply:ok"];
 
 describe("survivors", () => {
-  it("are told with what must outlive a crash first, then the rest, each by place", () => {
+  it("are listed with durability mutations first, then by location", () => {
     const ids = (text: string): string[] => [...text.matchAll(/([\w:-]+)@code/g)].map(([, id]) => id!);
     expect(ids(scoreLines(score).join("\n"))).toEqual(inOrder);
     expect(ids(scoreMarkdown(score))).toEqual(inOrder);

@@ -9,7 +9,7 @@ describe("the folder of a report", () => {
     expect(folderName({ name: "raft", case: "reads-locally" }, 1)).toBe("raft.reads-locally-1");
   });
 
-  it("stays inside the reports folder and is a name everywhere, whatever path the user gave", () => {
+  it("stays inside the reports folder and is a portable name, whatever path the user gave", () => {
     const names = ["../../etc/passwd", "/abs/x", "..", "", "C:\\x\\y", 'a"b<c>|d?*:e', "bad\u0000\n", ".hidden", "mésange/鳥"];
     const folders = names.map((name) => folderName({ name }, 1));
     expect(folders).toEqual([
@@ -26,7 +26,7 @@ describe("the folder of a report", () => {
     expect(folderName({ name: "x".repeat(500) }, 1)).toHaveLength(102);
   });
 
-  it("is another one for each failure, also where two scenarios are called alike", () => {
+  it("is unique for each failure, even if two scenarios have the same name", () => {
     const named = (name: string) => ({ ...violated, scenario: { ...scenario, name }, failures: [{ ...failure }] });
     const folders = (...names: string[]) => [...reportedFailures(names.map(named)).values()].map(({ folder }) => folder);
     expect(folders("a/b", "a-b", "A-b")).toEqual(["a-b-408", "a-b-408.2", "A-b-408.3"]);
@@ -35,7 +35,7 @@ describe("the folder of a report", () => {
 });
 
 describe("the replay command", () => {
-  it("is one line that a shell takes as it stands", () => {
+  it("is one line that can be pasted into a shell", () => {
     expect(replayCommand("scenarios/a.yaml", 408)).toBe("npx seedquake replay scenarios/a.yaml --seed 408");
     expect(replayCommand("my scenarios/it's.yaml")).toBe(`npx seedquake replay 'my scenarios/it'\\''s.yaml'`);
     expect(replayCommand("-rf.yaml")).toBe("npx seedquake replay ./-rf.yaml");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { orderText } from "./order-text.ts";
 
-it("says of an app's process which connections break, and of a protocol's node which order it gets", () => {
+it("describes broken connections for an app's process, and the order for a protocol's node", () => {
   expect(orderText("reset c1")).toBe("loses its connections to c1");
   expect(orderText("drop c1")).toBe("loses its connections to c1, which does not notice");
   expect(orderText("add-server")).toBe("receives the order add-server");

@@ -1,4 +1,4 @@
-/** What every reporter and every file keeps to. `vitest -u` writes the golden files anew: read the difference before you commit it. */
+/** The contract of every reporter and report file. `vitest -u` rewrites the golden files: read the diff before you commit it. */
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -18,7 +18,7 @@ const { violation: _none, ...rest } = run;
 const bare = { ...rest, verdict: "unknown", unknown: "the budget of events ran out.", history: [], trace: [] } as const;
 
 describe.each(reporters)("the reporter $name", ({ name, render, doc }) => {
-  it("says of every verdict, of what is known, fixed and not run, what stands in its golden file", async () => {
+  it("matches its golden file for every verdict, and for known, fixed and skipped scenarios", async () => {
     const golden = join(import.meta.dirname, "testing", "golden", `${name}.golden`);
     await expect(render(everything, withBaseline)).toMatchFileSnapshot(golden);
   });
@@ -27,7 +27,7 @@ describe.each(reporters)("the reporter $name", ({ name, render, doc }) => {
     expect(render(frozen(suite), setting)).toBe(render(suite, setting));
   });
 
-  it("speaks of a suite in which nothing ran, and ends its last line", () => {
+  it("handles an empty suite, and ends with a newline", () => {
     for (const campaigns of [[], [valid], suite.campaigns]) {
       expect(render({ campaigns, baseSeed: 1, interrupted: true }, setting)).toMatch(/[^\n]\n$/);
     }
@@ -36,7 +36,7 @@ describe.each(reporters)("the reporter $name", ({ name, render, doc }) => {
 });
 
 describe.each(reporters.filter(({ live }) => live !== undefined))("the live reporter $name", ({ render, live }) => {
-  it("says while the scenarios run, piece by piece, what it says at the end", () => {
+  it("prints the same text incrementally as in the final report", () => {
     const { campaigns, notRun = [] } = everything;
     const look = lookAt([...campaigns.map((campaign) => campaign.scenario), ...notRun]);
     const pieces = campaigns.map((_, i) => {
@@ -56,7 +56,7 @@ describe.each(runFiles)("the file $name", ({ render }) => {
     expect(render(reported, setting)).toBe(text);
   });
 
-  it("knows nothing of how long anything took", () => {
+  it("does not depend on wall-clock time", () => {
     const [one, other] = [1, 2].map((wallMs) => {
       const campaigns = suite.campaigns.map((campaign) => ({ ...campaign, timing: { wallMs, workers: wallMs } }));
       return render(reportedFailures(campaigns).get(failure)!, setting);
@@ -64,7 +64,7 @@ describe.each(runFiles)("the file $name", ({ render }) => {
     expect(one).toBe(other);
   });
 
-  it("can be written of a run of which there is nothing to tell", () => {
+  it("can be written for an empty run", () => {
     expect(render(reportedRun(scenario, bare), setting) ?? "").toMatch(/^$|\n$/);
   });
 });

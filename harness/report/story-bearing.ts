@@ -65,7 +65,7 @@ function linesAbout(lines: readonly StoryLine[], nodes: readonly string[], names
   return new Set([...direct, ...weighty.filter(({ op }) => op !== undefined && (theirs.has(op.id) || !ended.has(op.id)))]);
 }
 
-/** What bears on a violation, with at most about `most` lines to be kept. A run without a violation has none. */
+/** The lines that are relevant to a violation, of which about `most` at most are kept. A run without a violation has none. */
 export function findRelevantLines(lines: readonly StoryLine[], accusation: Accusation | undefined, most: number): RelevantLines {
   if (accusation === undefined) return { kept: new Set(), concerned: linesAbout(lines, [], new Set()) };
   const { names } = accusation;

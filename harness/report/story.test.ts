@@ -25,7 +25,7 @@ const many = <T>(n: number, make: (i: number) => T): T[] => Array.from({ length:
 const texts = (lines: readonly string[]): string[] => lines.map((line) => line.replace(/^ *[\d.]+ ms +/, "").trim());
 
 describe("a story", () => {
-  it("tells of what a node heard that it was a second copy, or an old message", () => {
+  it("marks a received message as a duplicate or as old", () => {
     const vote = { type: "Vote" };
     const heard = (atUs: number, cause: number): Records[number] => [
       atUs,
@@ -49,7 +49,7 @@ describe("a story", () => {
     expect(texts(story(late, words))[1]).toBe("n1  counted 1, on Vote from n2, sent at 1.000 ms");
   });
 
-  it("tells faults, operations, facts and what the network did, and ends in the violation", () => {
+  it("lists faults, operations, facts and network events, and ends in the violation", () => {
     expect(story(run, words).join("\n")).toMatchInlineSnapshot(`
       " 12.000 ms  n1     Heartbeat to n3 is sent twice
        13.700 ms  n1     leader {term: 1}
@@ -71,7 +71,7 @@ describe("a story", () => {
     `);
   });
 
-  it("tells of streams who lost whom and why, and names the lines of the source where the trace has them", () => {
+  it("says which connections broke and why, and names source lines where the trace has them", () => {
     const traced = runOf([
       [1000, "n1", { kind: "connect", peer: "n2", connection: 1 }],
       [2000, "n1", { kind: "disconnect", peer: "n2", connection: 1, why: "time-out", by: ["split"] }],
@@ -124,7 +124,7 @@ describe("a story", () => {
     ]);
   });
 
-  it("says once that all faults end, and not of each that lasted until then", () => {
+  it("says once that all faults end, not once per fault", () => {
     const end = (atUs: number, id: string): Records[number] => [atUs, "", { kind: "fault", id, phase: "end", what: "" }];
     expect(texts(story(runOf([end(100, "short"), end(900, "long"), [900, "", { kind: "heal" }]]), words))).toEqual([
       "fault  short ends",
@@ -133,7 +133,7 @@ describe("a story", () => {
     ]);
   });
 
-  it("says of a fact on which message or timer it was stated", () => {
+  it("names the message or timer that triggered a fact", () => {
     const got: Records[number] = [100, "n1", { kind: "deliver", channel: "message", from: "n2", message: { type: "Vote" } }];
     const due: Records[number] = [200, "n1", { kind: "timer", name: "election" }];
     const because = (of: Records[number], cause: number) => [...of.slice(0, 3), cause] as unknown as Records[number];
@@ -152,7 +152,7 @@ describe("a story", () => {
     expect(texts(story(runOf(trace), words))[0]).toBe("c1  write x = 7 -> ok, from n2 (after 0.500 ms)");
   });
 
-  it("counts what the network does again and again, anew after each event of weight", () => {
+  it("counts repeated network events, and restarts the count after each important event", () => {
     const lines = story(
       runOf(
         many(40, cutOff),
@@ -206,18 +206,18 @@ describe("a story that does not fit", () => {
     expect(traced.some((line) => line.includes("cut off"))).toBe(false);
   });
 
-  it("accounts for every event, told or left out", () => {
+  it("accounts for every event, shown or omitted", () => {
     const left = Number(/\((\d+) events/.exec(story(long, words).join("\n"))?.[1]);
     const shown = texts(story(long, words)).slice(0, -2);
     const events = shown.reduce((sum, line) => sum + (line.includes("(after ") ? 2 : 1), 0);
     expect(events + left).toBe(30 + 60 * 5);
   });
 
-  it("counts what happened again and again as often as it happened, told or left out", () => {
+  it("counts every repetition of an event, shown or omitted", () => {
     const named = (i: number): Records =>
       many(3, (): Records[number] => [i, "n1", { kind: "fact", name: `fact ${i}`, data: {} }]);
     const text = story(runOf(...many(40, named)), words).join("\n");
-    // Ten last facts stand for themselves; those of the same name before them are counted where there is room.
+    // The last ten facts are shown individually; earlier ones of the same name are counted if there is room.
     const [thrice, twice] = [text.split("(the first of 3)").length - 1, text.split("(the first of 2)").length - 1];
     expect([thrice, twice]).toEqual([5, 8]);
     expect(text).toContain(`(${40 * 3 - 5 * 3 - 8 * 2 - 10} events left out in between;`);
@@ -249,17 +249,17 @@ describe("a crash in a story", () => {
     expect(texts(story(armed, words))[0]).toBe("fault  c.1 begins: crash: n1, between: effects");
   });
 
-  it("says as what its fault had chosen the node", () => {
+  it("names the target by which its fault chose the node", () => {
     const traced = runOf([begins(100, "c.1", "crash: primary"), crash(100, "n1", "c.1")]);
     expect(texts(story(traced, words))[0]).toBe("n1  crashes (c.1: crash: primary)");
   });
 
-  it("does not swallow a fault that is more than a crash, though its node died of it at once", () => {
+  it("does not hide a fault that does more than crash, even if the node crashed at once", () => {
     const traced = runOf([begins(100, "d.1", "disk: n1, error: sync"), crash(100, "n1", "d.1")]);
     expect(texts(story(traced, words))[0]).toBe("fault  d.1 begins: disk: n1, error: sync");
   });
 
-  it("goes without the beginning of a fault that waited for it, when not everything fits", () => {
+  it("omits the start of the fault that waited for it, when space is short", () => {
     const waited = [begins(100, "c.1", "crash: n1, between: effects"), begins(110, "c.2", "crash: n2, between: effects")];
     const traced = runOf(waited, [crash(150, "n1", "c.1")], ...many(3, (i) => operation(1000 * i + 1000, i)));
     const lines = texts(story(traced, words, 6));
@@ -267,7 +267,7 @@ describe("a crash in a story", () => {
     expect(lines.at(-2)).toMatch(/events left out in between/);
   });
 
-  it("has its fault's beginning before it where the violation came before the crash", () => {
+  it("shows only the start of its fault if the violation came before the crash", () => {
     const violated: Records[number] = [120, "", { kind: "violation", check: "c", sentence: "two leaders" }];
     const long = runOf([begins(100, "c.1", "crash: n1, between: effects")], ...many(9, (i) => operation(110, i)), [
       violated,
@@ -276,7 +276,7 @@ describe("a crash in a story", () => {
     expect(texts(story(long, words, 6))[0]).toBe("fault  c.1 begins: crash: n1, between: effects");
   });
 
-  it("is told with its restart or not at all", () => {
+  it("is shown with its restart or not at all", () => {
     const crashes = many(20, (i): Records => [crash(i * 1000, `n${i}`, `c.${i}`), ...operation(i * 1000 + 10, i)]);
     const restarts = many(20, (i) => restart(100_000 + i * 1000, `n${i}`));
     const traced = runOf(...crashes, restarts);
@@ -341,7 +341,7 @@ describe("a story of a violation with many faults", () => {
     const about = texts(story({ ...traced, violation: { ...violation, sentence: stale } }, words));
     expect(about.some((line) => line.includes("write x = 3 -> ok"))).toBe(true);
     expect(lines.some((line) => line.includes("write x = 3 -> ok"))).toBe(false);
-    // The number of a process says nothing of what nodes state.
+    // A process number must not match numbers in facts.
     const another = { ...violation, sentence: stale.replace("process 0", "process 36") };
     expect(texts(story({ ...traced, violation: another }, words))).toEqual(about);
   });
@@ -352,7 +352,7 @@ describe("a story of a violation with many faults", () => {
     expect(texts(story({ ...traced, trace, violation: { ...violation, sentence } }, words)).join()).toContain("write x = 77");
   });
 
-  it("tells of a run without a violation by rank alone", () => {
+  it("chooses lines by rank alone if there is no violation", () => {
     const { violation: _none, ...valid } = traced;
     const trace = traced.trace.slice(0, -1);
     expect(story({ ...valid, trace, verdict: "valid" }, words).some((line) => line.includes("executed"))).toBe(false);

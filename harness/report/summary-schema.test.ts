@@ -54,7 +54,7 @@ describe("the schema of summary.json", () => {
     expect(JSON.parse(published)).toEqual(schema);
   });
 
-  it("refuses what is no summary, or of another version, in a sentence", () => {
+  it("rejects other JSON and other versions with a message", () => {
     const [text] = kept as [string];
     const wrong: readonly (readonly [string, RegExp])[] = [
       [text.slice(1), /^r\/summary\.json: expected the summary of a run, found no JSON; `seedquake run` writes a new one$/],

@@ -5,7 +5,7 @@ import { failure, run, scenario, setting, suite, violated } from "./testing/samp
 
 const summary = summaryReporter.render(suite, setting);
 
-/** Every path at which `key` stands. */
+/** Every path at which `key` appears. */
 function pathsOf(value: unknown, key: string, path = ""): string[] {
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([name, field]) => [
@@ -24,7 +24,7 @@ describe("summary.json", () => {
     });
   });
 
-  it("tells of each campaign everything that counts", () => {
+  it("has all figures of each campaign", () => {
     const { campaigns } = JSON.parse(summary) as { campaigns: Record<string, unknown>[] };
     const { scenario: reported, failures, ...figures } = campaigns[1]!;
     const { scenario: _scenario, failures: _failures, ...counted } = violated;
@@ -59,7 +59,7 @@ describe("summary.json", () => {
     ]);
   });
 
-  it("keeps the wall clock in `timing`: less that, a slower machine writes the same bytes", () => {
+  it("keeps wall-clock time in `timing`: apart from that, a slower machine writes the same bytes", () => {
     const slower = { ...suite, campaigns: suite.campaigns.map((one) => ({ ...one, timing: { wallMs: 99_999, workers: 7 } })) };
     const lessTiming = (text: string): string => text.replace(/"timing": \{[^}]*\}/g, "");
     expect(summaryReporter.render(slower, setting)).not.toBe(summary);
@@ -69,7 +69,7 @@ describe("summary.json", () => {
 });
 
 describe("failure.json", () => {
-  it("says of itself what the summary says of it, and what happened in the run", () => {
+  it("has the failure's entry from the summary, and the events of the run", () => {
     const reported = reportedFailures([violated]).get(failure)!;
     expect(JSON.parse(failureFile.render(reported, setting)!)).toMatchObject({
       schemaVersion: 1,
@@ -80,7 +80,7 @@ describe("failure.json", () => {
     });
   });
 
-  it("is not written for a run that is no failure of a campaign", () => {
+  it("is written only for the failures of a campaign", () => {
     expect(failureFile.render(reportedRun(scenario, run), setting)).toBeUndefined();
   });
 });

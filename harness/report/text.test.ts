@@ -32,13 +32,13 @@ describe("counts and shares", () => {
 });
 
 describe("plain data", () => {
-  it("stands on one line without needless quotes", () => {
+  it("is printed on one line without needless quotes", () => {
     expect(formatData({ term: 2, to: "n1", none: undefined, list: [1n, null, true], text: "two words" })).toBe(
       '{term: 2, to: n1, list: [1, null, true], text: "two words"}',
     );
   });
 
-  it("cannot talk to the terminal that shows it", () => {
+  it("cannot send control sequences to the terminal", () => {
     expect(formatData({ evil: "\u001b[2J" })).not.toContain("\u001b");
     expect(visible("a\u001b[31m\nb\u2028\u0085")).toBe("a\\u001b[31m\\u000ab\\u2028\\u0085");
   });

@@ -61,7 +61,7 @@ export function wordsOf(text: string): Set<string> {
   return new Set(words.filter((word) => word !== ""));
 }
 
-/** Plain data on one line, without the quotes that nobody needs: {term: 2, to: n1}. */
+/** Plain data on one line, without needless quotes: {term: 2, to: n1}. */
 export function formatData(value: unknown): string {
   if (typeof value === "string") return /^[\w.:/#@-]+$/.test(value) ? value : JSON.stringify(visible(value));
   if (typeof value === "number" && !Number.isInteger(value)) return String(Number(value.toFixed(3)));

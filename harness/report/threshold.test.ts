@@ -1,4 +1,4 @@
-/** What a search for a threshold says at its head: a threshold only where there is one. */
+/** The summary of a threshold search claims a threshold only if there is one. */
 
 import { describe, expect, it } from "vitest";
 import { search } from "../run/threshold.ts";
@@ -20,7 +20,7 @@ function sentences(start: number, breaks: (value: number) => boolean, idle: (val
   return thresholdSentences({ scenario: "x", amount, runs: 20, baseSeed: 1, threshold: step.value, tried });
 }
 
-describe("the head of a search for a threshold", () => {
+describe("the summary of a threshold search", () => {
   it("is the two ends, where everything below holds and everything above fails", () => {
     expect(sentences(3 * s, (value) => value > 5 * s)).toEqual([
       "nap.for: holds to 5s (20 runs), fails from 5.05s: linearizable, seed 4",
@@ -43,7 +43,7 @@ describe("the head of a search for a threshold", () => {
     expect(none).toMatch(/^no threshold: nap had no effect in any run, from /);
   });
 
-  it("says that it is none, where it holds again above; the least that broke it, and each value that does not fit", () => {
+  it("reports no clear threshold if higher values hold again, with the smallest failing value and each outlier", () => {
     const [head, ...notes] = sentences(3 * s, (value) => value > 5 * s && (value < 5.4 * s || value > 5.8 * s));
     expect(head).toBe(
       "no clear threshold of nap.for: it holds from 2.5s to 5s, fails from 5.05s to 5.25s, holds at 5.5s, fails from 6s to 10s; the smallest value that was seen to break it: 5.05s (linearizable, seed 4)",
@@ -52,7 +52,7 @@ describe("the head of a search for a threshold", () => {
     expect(notes).toHaveLength(1);
   });
 
-  it("tells the most that broke it where too little breaks it, and no more turns than can be read", () => {
+  it("reports the largest failing value if small values fail, and abbreviates a long list of ranges", () => {
     const [head] = sentences(3 * s, (value) => value < s || (value > 1.05 * s && value < 1.15 * s));
     expect(head).toMatch(
       /^no clear threshold of nap\.for: it fails from .*; the largest value that was seen to break it: 1\.1\d?s /,

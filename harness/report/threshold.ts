@@ -103,7 +103,7 @@ function describeRanges({ amount, tried }: ThresholdReport): string[] {
   return left <= 1 ? said : [...said.slice(0, eachEnd), `changes ${left} more times`, ...said.slice(-eachEnd)];
 }
 
-/** The table: values in order of size, what came of each. */
+/** The table of values in ascending order, each with its outcome. */
 export function triedLines({ amount, tried }: ThresholdReport): string[] {
   const rows = tried
     .toSorted((a, b) => a.value - b.value)

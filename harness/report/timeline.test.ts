@@ -66,7 +66,7 @@ describe("timeline.txt", () => {
     `);
   });
 
-  it("explains its own signs", () => {
+  it("has a legend", () => {
     const text = timelineFile.render(reportedRun(scenario, run), setting)!;
     for (const sign of ["->", "=>", "-h", "-/", "<-", "x-", "@", "^", "Z"])
       expect(text.split("\n").slice(4, 9).join("\n")).toContain(sign);

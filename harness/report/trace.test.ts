@@ -18,7 +18,7 @@ it("names a record's fields in one order, however it was built", () => {
   expect(traceLine(reversed)).toBe(traceLine(record));
 });
 
-it("writes bigints so that they can be told from numbers", () => {
+it("writes bigints so that they can be distinguished from numbers", () => {
   const record = traceOf([[0, "n1", { kind: "fact", name: "commit", data: { index: 12n } }]])[0]!;
   expect(traceLine(record)).toContain('"data":{"index":{"$bigint":"12"}}');
 });

@@ -14,7 +14,7 @@ const commit = (hash: string, dirty = false) => ({
 const first = trendLine(summary, commit("aaa"));
 const scenario = "mutants/raft-local-reads";
 
-/** The line of a later commit in which a scenario came to something else. */
+/** The line of a later commit in which a scenario had a different result. */
 function later(change: Partial<TrendLine["scenarios"][string]>): TrendLine {
   const own = first.scenarios[scenario]!;
   const figures = { ...own.figures, ...change.figures };
@@ -46,7 +46,7 @@ describe("a line of the trend", () => {
     expect(trendLine(readSummary(summaryReporter.render(everything, withBaseline), "s"), commit("b", true)).dirty).toBe(true);
   });
 
-  it("comes at the end, or in the place of the same commit's, and is read again", () => {
+  it("is appended, or replaces the line of the same commit, and can be read back", () => {
     const [a, b, c] = ["a", "b", "c"].map((hash) => trendLine(summary, commit(hash))) as [TrendLine, TrendLine, TrendLine];
     expect(withLine([], a)).toEqual({ lines: [a], before: undefined });
     expect(withLine([a, b], c)).toEqual({ lines: [a, b, c], before: b });
@@ -55,7 +55,7 @@ describe("a line of the trend", () => {
     expect(readTrend(trendText([a, b]), "trend.jsonl")).toEqual([a, b]);
   });
 
-  it("is refused with its place when it is none", () => {
+  it("is rejected with its location if it is malformed", () => {
     for (const bad of ["{}", "<html>"])
       expect(() => readTrend(`${trendText([first])}${bad}\n`, "t.jsonl")).toThrow(
         /^t\.jsonl:2: expected a line as `seedquake trend` writes it, found another/,
@@ -68,7 +68,7 @@ describe("the differences of two commits", () => {
     expect(trendDifferences(first, { ...first, commit: "bbb" })).toEqual(["nothing differs in 2 scenarios"]);
   });
 
-  it("are told by scenario: verdicts, figures that moved by a twentieth, the others counted", () => {
+  it("are listed by scenario: verdicts, figures that changed by over 5%, and a count of the others", () => {
     const now = later({ verdict: "as expected", figures: { "failover.p95": 1_800_000, "latency.p99": 411_000, messages: 10 } });
     expect(trendDifferences(first, now)).toEqual([
       `${scenario}: violation -> as expected, failover.p95 900ms -> 1.8s (+100%), messages 11.43 -> 10 (-13%), 1 figure by less than 5%`,
@@ -76,7 +76,7 @@ describe("the differences of two commits", () => {
     expect(trendDifferences(first, later({}))).toEqual([`${scenario}: different runs with the same figures`]);
   });
 
-  it("name scenarios that came and went, and other seeds", () => {
+  it("name added and removed scenarios, and a changed base seed", () => {
     const { abd: _gone, ...rest } = first.scenarios;
     expect(trendDifferences({ ...first, scenarios: rest }, first)).toEqual(["abd: new: as expected"]);
     expect(trendDifferences(first, { ...first, baseSeed: 7, scenarios: rest })).toEqual([

@@ -32,7 +32,7 @@ const lineSchema = z.looseObject({
 export type TrendLine = z.output<typeof lineSchema>;
 type Point = z.output<typeof point>;
 
-/** A file that is no trend; the message is a whole sentence. */
+/** The file is not a valid trend. The message is a whole sentence. */
 export class TrendError extends CodedError {}
 
 function pointOf({ verdict, runs, digest, goals, operations, metrics }: SummaryCampaign): Point {

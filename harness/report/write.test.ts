@@ -61,7 +61,7 @@ describe("writing reports", () => {
     expect(paths).toEqual([folder, "junit.xml", "summary.md", "index.html", "summary.json"].map((name) => join(out, name)));
   });
 
-  it("says everywhere that a failure is not the smallest, and how to go on", () => {
+  it("says in every report that a failure is not minimal, and how to continue shrinking", () => {
     writeReports(out, { ...suite, campaigns: [{ ...violated, failures: [{ ...failure, minimal: false }] }] }, setting);
     const files = everything(out);
     const command = `npx seedquake run ${setting.out}/${folder}/counterexample.yaml`;
@@ -142,7 +142,7 @@ describe("index.html", () => {
 });
 
 describe("a write that fails", () => {
-  /** What stood there before must stand there after, byte by byte, and nothing beside it. */
+  /** The folder must be unchanged afterwards, byte by byte, with no extra files. */
   function leavesAllAsItWas(action: () => void, message: RegExp): void {
     const before = everything(home);
     const names = readdirSync(out).sort();
@@ -176,7 +176,7 @@ describe("a write that fails", () => {
     );
   });
 
-  it("because a failure's place is taken by a file, or by a folder that is no report, touches neither", () => {
+  it("because a file or an unrelated folder has a failure's path, touches neither", () => {
     mkdirSync(out, { recursive: true });
     writeFileSync(join(out, folder), "a thesis");
     leavesAllAsItWas(
@@ -192,9 +192,9 @@ describe("a write that fails", () => {
     );
   });
 
-  it("at the very last step takes the steps before it back", () => {
+  it("at the last step rolls back the earlier steps", () => {
     writeReports(out, suite, setting);
-    // A temporary file vanishes before it is put in place: as when somebody cleans up meanwhile.
+    // A temporary file vanishes before it is renamed, as if another process had cleaned up.
     const vanishing = {
       ...setting,
       page: {
@@ -239,7 +239,7 @@ describe("a write that fails", () => {
   );
 });
 
-it("asks before a long run whether there is room for its reports, and leaves no trace of asking", () => {
+it("checks before a long run that the reports folder is writable, and leaves no file behind", () => {
   ensureWritable(out);
   expect(readdirSync(out)).toEqual([]);
 });

@@ -100,7 +100,7 @@ function remove(path: string): void {
   rmSync(path, { recursive: true, force: true });
 }
 
-/** A folder that this tool did not write is not replaced, even when it bears the right name. */
+/** A folder that this tool did not write is not replaced, even if its name matches. */
 function refuseForeign(target: string): void {
   if (!existsSync(target)) return;
   if (!isFolder(target)) {
@@ -200,7 +200,7 @@ function makeFolders(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // Somebody else may have made it in the meantime.
+    // Another process may have created it in the meantime.
     if (!isFolder(path)) throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Which amounts of a scenario can be varied, how each is named, and what the file is with another one. */
+/** Which amounts of a scenario can be varied, how each is named, and how the file changes. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
@@ -54,7 +54,7 @@ describe("the amounts of a scenario", () => {
     expect(paths).not.toContain("skewed.at");
   });
 
-  it("go by the fault's word too: `skewed.drift`, and by the item alone where it has one", () => {
+  it("can also be named by the fault's keyword (`skewed.drift`), or by the item alone if it has one amount", () => {
     expect(one("skewed.drift")).toMatchObject({ path: "skewed.by", kind: "rate", sign: 0, size: 50_000 });
     expect(one("late.offset")).toMatchObject({ path: "late.by", kind: "duration", sign: -1, size: 3_000_000 });
     expect(one("slow-1.extra")).not.toHaveProperty("size");
@@ -68,14 +68,14 @@ describe("the amounts of a scenario", () => {
     ["workload.lease", 1_500_000, "lease: 1.5s"],
     ["options.try", 90_000, "try: 90ms"],
     ["network.loss", 20_000, "loss: 2%"],
-  ])("%s can be another one, and the file loads", (path, size, expected) => {
+  ])("%s can be changed, and the file still loads", (path, size, expected) => {
     const varied = withAmount(parts, one(path), size);
     expect(varied).toContain(expected);
     expect(loadScenario(varied, "x.yaml", catalogue).workload.settings).toMatchObject({ operations: 20 });
     expect(varied).not.toContain("cases");
   });
 
-  it("that are not there are answered with those that may have been meant", () => {
+  it("that do not exist get suggestions", () => {
     expect(amountAt(parts.amounts, "skewed.bye")).toContain('did you mean "skewed.by"?');
     expect(amountAt(parts.amounts, "late.for.ever")).toMatch(/expected one of .*late\.by/);
   });

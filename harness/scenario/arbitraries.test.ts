@@ -1,4 +1,4 @@
-/** The arbitraries of a scenario's parts, in properties of one's own. */
+/** The arbitraries of a scenario's parts, as used in a user's property tests. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -15,7 +15,7 @@ const cluster = {
 const keyValue = workloads.find(({ name }) => name === "key-value")!;
 
 describe("arbitraries", () => {
-  it("draw what clients ask, as many as the settings state, in order of time", () => {
+  it("draw as many operations as the settings state, sorted by time", () => {
     fc.assert(
       fc.property(operationsArbitrary(keyValue, { operations: 12, within: "2s" }, clients), (operations) => {
         expect(operations).toHaveLength(12);
@@ -29,7 +29,7 @@ describe("arbitraries", () => {
     );
   });
 
-  it("draw whom a fault hits", () => {
+  it("draw the targets of a fault", () => {
     const hit = new Set<string>();
     fc.assert(
       fc.property(faultArbitrary({ crash: "one" }, cluster, faults), ({ fault, params }) => {

@@ -1,4 +1,4 @@
-/** Claims: their verdict is what their cases expect, and scenarios/claims/README.md tells them all. */
+/** A claim's verdict follows from what its cases expect, and scenarios/claims/README.md lists all claims. */
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -24,7 +24,7 @@ test("scenarios/claims/README.md is current (SEEDQUAKE_UPDATE=1 rewrites it)", (
   expect(readFileSync(page, "utf8")).toBe(text);
 });
 
-test("each file in the folder puts one claim to the test, and no sentence stands twice", () => {
+test("each file in the folder tests one claim, and no claim appears twice", () => {
   const said = files.map(([first]) => first!.claim?.says);
   expect(said).not.toContain(undefined);
   expect(new Set(said).size).toBe(said.length);

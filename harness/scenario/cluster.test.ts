@@ -1,4 +1,4 @@
-/** Who takes part: spares and their names, and whom clients ask. */
+/** The cluster: spares, their names, and the role that clients send requests to. */
 
 import { expect, test } from "vitest";
 import type { Protocol } from "../protocol.ts";
@@ -21,7 +21,7 @@ const group: Protocol = {
     { name: "acceptor", default: 3, min: 1, spares: true },
   ],
 };
-/** Whose clients ask a role of which there may be none. */
+/** A protocol whose clients use a role that may have no nodes. */
 const idle: Protocol = {
   ...paxos!,
   name: "idle",
@@ -50,7 +50,7 @@ function complaint(text: string): string {
   return `loaded:\n${text}`;
 }
 
-test("spares are named on after the members of their role", () => {
+test("the names of spares continue those of their role's members", () => {
   expect(spares(and("paxos", "nodes: 5", "spare: 2"))).toEqual(["n6 (server)", "n7 (server)"]);
   expect(spares(and("paxos", "spare: { server: 1 }"))).toEqual(["n4 (server)"]);
   expect(spares(and("group", "spare: 2"))).toEqual(["acceptor4 (acceptor)", "acceptor5 (acceptor)"]);
@@ -68,7 +68,7 @@ test("a fault counts them, and may name them", () => {
   expect(complaint(and("paxos", "faults: [{ crash: n5 }]"))).toContain('there is no node "n5"');
 });
 
-test("spares that cannot be", () => {
+test("invalid spares", () => {
   expect(
     `\n${[
       and("commit", "spare: 2"),
@@ -96,7 +96,7 @@ test("spares that cannot be", () => {
   `);
 });
 
-test("they stand in an explicit scenario by their names, and are told", () => {
+test("spares are listed by name in an explicit scenario, and are described", () => {
   const scenario = load(and("group", "nodes: { acceptor: 2 }", "spare: 2"));
   const explicit = asExplicit(scenario, 7, drawPlan(scenario, catalogue, source(7)), catalogue);
   const text = writeExplicit(explicit, catalogue);
@@ -109,7 +109,7 @@ test("they stand in an explicit scenario by their names, and are told", () => {
   expect(why(scenario, catalogue)).toMatch(/^1 proposer and 2 acceptors, with 2 spares beside them, run group\./);
 });
 
-test("whom clients ask", () => {
+test("the role that clients send requests to", () => {
   expect(load(and("group", "clients: { count: 1, role: acceptor }")).policy.role).toBe("acceptor");
   const explicit = (text: string) => {
     const scenario = load(text);

@@ -24,7 +24,7 @@ test("accepts a scenario with something under every key", () => {
     expect([more, fits(`${minimal}${more}\n`)]).toEqual([more, true]);
 });
 
-test("accepts files of one's own wherever a scenario may name them, and nowhere else", () => {
+test("accepts user modules wherever a scenario may name them, and nowhere else", () => {
   const mine = "protocol: ./mine.ts\nworkload: { ../mine.mts: { anything: 1 } }\ncheck: [./mine.ts, linearizable]\n";
   const item = "./mine.ts: leader, at: 3s, anything: 1";
   expect(fits(mine)).toBe(true);
@@ -93,7 +93,7 @@ test("has a branch with hover text for each fault word, and for every key", () =
     string,
     { description?: string; items?: { anyOf: { required?: string[]; description: string }[] } }
   >;
-  // The last one is for files of one's own, which have no word.
+  // The last branch is for user modules, which have no keyword.
   const branches = properties["faults"]!.items!.anyOf.slice(0, -1);
   expect(branches.map(({ required }) => required![0])).toEqual(["crash", "loss", "clock-jump"]);
   expect(branches.map(({ description }) => description)).toEqual([

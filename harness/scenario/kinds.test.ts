@@ -1,4 +1,4 @@
-/** Every kind of thing that may stand in a scenario: one right file and three wrong ones each, with all that is said about them. */
+/** Every element of a scenario: one valid file and three invalid ones each, with all their error messages. */
 
 import { describe, expect, test } from "vitest";
 import { faults } from "../faults/index.ts";
@@ -38,10 +38,10 @@ function complaints(text: string, given = catalogue): string {
   return `loaded: ${text}`;
 }
 
-/** A right text, and wrong ones. */
+/** A valid text, and invalid ones. */
 type Kind = readonly [right: string, ...wrong: [string, string, string, ...string[]]];
 
-/** That each kind loads when it is right, and what is said when it is not. */
+/** Checks that each valid text loads, and returns the messages for the invalid ones. */
 function messagesOf(kinds: Readonly<Record<string, Kind>>, given = catalogue): string {
   return `\n${Object.entries(kinds)
     .map(([kind, [right, ...wrong]]) => {
@@ -722,7 +722,7 @@ const moments: Readonly<Record<string, Kind>> = {
   ],
 };
 
-test("every word about time, and the name", () => {
+test("every timing key, and the name", () => {
   expect(Object.keys(moments)).toEqual([...whenWords, "for", "name"]);
   expect(messagesOf(moments)).toMatchInlineSnapshot(`
     "
@@ -765,7 +765,7 @@ const module: OwnModules = {
   "./my/selector.ts": { selector: { states: "who writes", track: () => expect.fail() } },
   "./my/check.ts": { invariant: { name: "few", states: "few writes", monitor: () => expect.fail() } },
 };
-/** As it stands in the file; the module is named from the working directory. */
+/** As written in the file; the module's name is relative to the working directory. */
 const mine = (kind: string): string => `../my/${kind}.ts`;
 
 const own: Readonly<Record<string, Kind>> = {
@@ -796,7 +796,7 @@ const own: Readonly<Record<string, Kind>> = {
   ],
 };
 
-test("everything of the user's own, by path", () => {
+test("every kind of user module", () => {
   const names = Object.fromEntries(Object.keys(module).map((name) => [`.${name}`, name]));
   const files = { url: "", sha256: "", names: { "x.yaml": names } };
   expect(messagesOf(own, withOwn(catalogue, files, module))).toMatchInlineSnapshot(`

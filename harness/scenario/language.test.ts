@@ -1,4 +1,4 @@
-/** Cases, matrices, moments, goals and limits: what right files become, and what is said about wrong ones. */
+/** Cases, matrices, moments, goals and limits: how valid files compile, and the messages for invalid ones. */
 
 import { expect, test } from "vitest";
 import { asExplicit } from "./explicit.ts";
@@ -35,7 +35,7 @@ function complaints(...texts: (readonly string[])[]): string {
 
 const nap = "faults: [{ name: nap, crash: any, at: 1s..3s, for: 2s }]";
 
-test("a case is the file with its own fields laid over it", () => {
+test("a case overrides fields of the file", () => {
   const [right, wrong, slow] = load(
     nap,
     "options: { window: 4, batching: true }",
@@ -75,13 +75,13 @@ test("a case is the file with its own fields laid over it", () => {
   ]);
 });
 
-test("a case may have other faults altogether, or go back to the right protocol", () => {
+test("a case may replace all faults, or return to the correct protocol", () => {
   const [calm] = load(nap, "mutant: R02", "cases: { calm: { mutant: none, faults: [] } }");
   expect(calm).toMatchObject({ case: "calm", faults: [] });
   expect(calm).not.toHaveProperty("mutant");
 });
 
-test("a case that is wrong is told where it stands, and what is wrong in the file only once", () => {
+test("an error in a case is reported at the case, and an error in the file only once", () => {
   expect(
     complaints(
       ["cases: 5"],
@@ -188,7 +188,7 @@ test("a matrix that is wrong", () => {
   `);
 });
 
-test("a file with several cases is no single scenario", () => {
+test("a file with several cases cannot be loaded as a single scenario", () => {
   expect(() => loadScenario(and("cases: { one: { runs: 1 }, two: { runs: 2 } }"), "x.yaml", catalogue)).toThrow(
     "x.yaml:4:1: expected one scenario, found the cases one, two; choose one with --case.",
   );
@@ -251,7 +251,7 @@ test("a moment that is wrong", () => {
   `);
 });
 
-test("which of the moments is drawn, evenly; every effect comes with the number of the run", () => {
+test("nth is drawn uniformly; every effect is chosen by the index of the run", () => {
   const [drawn] = load(...fault("{ crash: n1, when: { fact: acquired, nth: 1..5 }, for: 1s }"));
   const draw = planDrawer(drawn!, catalogue);
   const nths = Array.from({ length: 500 }, (_, seed) => draw(source(seed)).faults[0]!.moment!.nth);

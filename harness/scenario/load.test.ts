@@ -1,4 +1,4 @@
-/** Wrong files, each beside a right one: the sentence, its line and its column. */
+/** Invalid files, each beside a valid one: the message, its line and its column. */
 
 import { expect, test } from "vitest";
 import { loadScenario } from "./load.ts";
@@ -32,7 +32,7 @@ function complaint(text: string): string {
   return `loaded:\n${text}`;
 }
 
-test("an unknown key is told from the one that was meant, and from one that stands in the wrong place", () => {
+test("an unknown key gets a suggestion, and a misplaced key its correct location", () => {
   load(and("nodes: 5"));
   expect(
     complaints(
@@ -84,7 +84,7 @@ test("a key inside of another", () => {
   `);
 });
 
-test("a missing key is told where it should stand", () => {
+test("a missing key is reported where it belongs", () => {
   expect(
     complaints(
       "workload:\n  key-value: { within: 8s }\n",
@@ -136,7 +136,7 @@ test("names are looked up", () => {
   `);
 });
 
-test("a workload is one, with its settings", () => {
+test("there is exactly one workload, with its settings", () => {
   expect(
     complaints(
       "protocol: paxos\nworkload: key-value\n",
@@ -211,7 +211,7 @@ test("a value of the wrong kind", () => {
   `);
 });
 
-test("a value that cannot be", () => {
+test("an impossible value", () => {
   load(and("nodes: 9", "clients: 100", "network: { latency: 1ms..15ms }"));
   expect(
     complaints(
@@ -285,7 +285,7 @@ test("nodes of several roles, and checks that the protocol does not offer", () =
   `);
 });
 
-test("options are what the protocol says that they are", () => {
+test("options must match the protocol's declarations", () => {
   load(and("options: { window: 1, election: 1s..2s }"));
   expect(
     complaints(
@@ -318,7 +318,7 @@ test("options are what the protocol says that they are", () => {
   `);
 });
 
-test("what is expected must be judged", () => {
+test("an expected violation must be among the checks", () => {
   for (const check of ["election safety", "invariants", "any", "contract"])
     load(and(`expect: { violation: ${check}, within: 1 run }`));
   load(and("check: election safety", "expect: { violation: invariants }"));
@@ -497,12 +497,12 @@ test("what only an explicit scenario has", () => {
   `);
 });
 
-test("a key that other tools have is told by our word, and a decimal comma for what it is", () => {
+test("a key from another tool gets seedquake's equivalent, and a decimal comma is recognised", () => {
   expect(complaint(fault("{ crash: any, every: 1s, duration: 2s }"))).toContain('faults[0].duration: unknown key; write "for".');
   expect(complaint(fault("{ crash: any, every: 1,5s }"))).toContain("unknown key; write decimals with a point, such as 1.5s.");
 });
 
-test("all mistakes of a kind are told at once, in order", () => {
+test("all mistakes of a kind are reported at once, in order", () => {
   expect(
     complaints(`colour: red\n${and("runs: 0", "faults:", "  - crsh: any", "  - { crash: any, at: 5 }")}`),
   ).toMatchInlineSnapshot(`
@@ -515,7 +515,7 @@ test("all mistakes of a kind are told at once, in order", () => {
   `);
 });
 
-test("text that is no YAML", () => {
+test("text that is not YAML", () => {
   expect(
     complaints(
       "protocol: paxos\n  workload: x\n",
@@ -555,7 +555,7 @@ test("text that is no YAML", () => {
   `);
 });
 
-test("YAML that is no data", () => {
+test("YAML that is not plain data", () => {
   load(and("faults: [{ crash: &who any, at: 1s }, { crash: *who, at: 2s }]"));
   const bomb = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${`*a${i}, `.repeat(9)}]`);
   expect(
@@ -594,7 +594,7 @@ test("nesting so deep that the parser itself gives up", () => {
   expect(complaints("[".repeat(20_000))).toMatch(/^\n1:\d+: this is nested too deeply for a scenario\.\n$/);
 });
 
-test("a file that is no scenario at all", () => {
+test("a file that is not a scenario", () => {
   expect(
     complaints(
       "",

@@ -1,4 +1,4 @@
-/** Which of several ways of writing a value was meant, and words that a schema brings along. */
+/** Which alternative of a schema a value was meant to match, and a schema's own messages. */
 
 import { expect, test } from "vitest";
 import { z } from "zod";
@@ -21,7 +21,7 @@ const link = z.strictObject({ from: z.string(), to: z.string(), loss: z.string()
 const groups = z.strictObject({ groups: z.array(z.string()) });
 const either = z.union([z.enum(["ring", "bridge"]), link, groups]);
 
-test("what fits is handed back with its defaults, in silence", () => {
+test("valid data is returned with its defaults, without messages", () => {
   const schema = z.strictObject({ a: z.number().default(3) });
   const messages: string[] = [];
   expect(
@@ -36,13 +36,13 @@ test("what fits is handed back with its defaults, in silence", () => {
   expect(messages).toEqual([]);
 });
 
-test("of two maps the one with fewer mistakes was meant, and only its mistakes are told", () => {
+test("of two alternative maps, only the one with fewer mistakes is reported", () => {
   expect(messagesOf(either, { from: "n1", to: 5 })).toEqual(["value x.to: expected text, found the number 5."]);
   expect(messagesOf(either, { groups: [5] })).toEqual(["value x.groups[0]: expected text, found the number 5."]);
   expect(messagesOf(either, { from: "n1", to: "n2", los: "5%" })).toEqual(['key x.los: unknown key; did you mean "loss"?']);
 });
 
-test("an unknown key may be meant for any of the ways", () => {
+test("suggestions for an unknown key come from all alternatives", () => {
   const spread = z.union([
     z.strictObject({ first: z.string(), second: z.string() }),
     z.strictObject({ third: z.string(), fourth: z.string() }),
@@ -57,12 +57,12 @@ test("an unknown key may be meant for any of the ways", () => {
   ]);
 });
 
-test("where no way fits, all are told", () => {
+test("if no alternative matches, all are listed", () => {
   expect(messagesOf(either, 5)).toEqual(["value x: expected one of ring, bridge or a map, found the number 5."]);
   expect(messagesOf(either, "rign")).toEqual(['value x: unknown value "rign"; did you mean "ring"?']);
 });
 
-test("a schema's own words win: what was found is added to what it expects, its whole sentences are left alone", () => {
+test("a schema's own messages win: an expectation gets the found value appended, a full sentence stays unchanged", () => {
   expect(messagesOf(z.string({ error: "expected a colour" }), 5)).toEqual(["value x: expected a colour, found the number 5."]);
   expect(
     messagesOf(
@@ -78,7 +78,7 @@ test("a schema's own words win: what was found is added to what it expects, its 
   ).toEqual(["value x: never?"]);
 });
 
-test("a key that belongs elsewhere is told so before anything similar is offered", () => {
+test("a misplaced key is reported as such before similar keys are suggested", () => {
   expect(messagesOf(link, { from: "a", to: "b", los: 3 }, (key) => (key === "los" ? "it lives elsewhere" : undefined))).toEqual([
     "key x.los: unknown key; it lives elsewhere.",
   ]);

@@ -1,4 +1,4 @@
-/** An amount where a fault's target belongs: the sentence can be pasted as it stands. */
+/** An amount where a fault's target belongs: the suggested fix can be pasted unchanged. */
 
 import { expect, test } from "vitest";
 import { protocols } from "../../protocols/index.ts";

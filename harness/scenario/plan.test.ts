@@ -18,7 +18,7 @@ function plans(scenario: ReturnType<typeof load>, count: number): Plan[] {
   return Array.from({ length: count }, (_, seed) => draw(source(seed)));
 }
 
-test("the same numbers give the same plan, others another", () => {
+test("the same random numbers give the same plan, different ones a different plan", () => {
   const scenario = load(good);
   expect(drawPlan(scenario, catalogue, source(1))).toEqual(drawPlan(scenario, catalogue, source(1)));
   expect(drawPlan(scenario, catalogue, source(1))).not.toEqual(drawPlan(scenario, catalogue, source(2)));
@@ -44,7 +44,7 @@ test("a repeated fault without a length ends before it happens again", () => {
 describe("a fault without a time", () => {
   const startsOf = (item: string) => plans(withFaults(item), 400).map((plan) => plan.faults[0]!.atUs);
 
-  test("happens at any time when it is soon over: at the start there would be nothing to harm", () => {
+  test("happens at a random time if it is brief, because at the start it could harm nothing", () => {
     const starts = startsOf("{ clock-jump: any, by: 1s }");
     expect(Math.min(...starts)).toBeLessThan(400_000);
     expect(Math.max(...starts)).toBeGreaterThan(7_600_000);
@@ -93,7 +93,7 @@ describe("a fault that is repeated", () => {
     }
   });
 
-  test("lasts anew each time, never less than its range says", () => {
+  test("draws a new duration each time, never below its range", () => {
     const lengths = plans(withFaults("{ crash: any, every: 1s, for: 500ms..2s }"), 100).flatMap((plan) =>
       plan.faults.map(({ forUs }) => forUs!),
     );
@@ -104,7 +104,7 @@ describe("a fault that is repeated", () => {
   });
 });
 
-test("without for a fault lasts as long as it says itself, else until the heal", () => {
+test("without `for`, a fault lasts for its default duration, or else until the heal", () => {
   const [{ faults }] = plans(withFaults("{ crash: any, at: 1s }"), 1) as [Plan];
   expect(faults[0]).not.toHaveProperty("forUs");
 

@@ -25,7 +25,7 @@ test("protocols/README.md is current (SEEDQUAKE_UPDATE=1 rewrites it)", () => {
   expect(readFileSync(place, "utf8")).toBe(text);
 });
 
-test("the catalogue names every protocol, guarantee and mutant, and every scenario that a mutant needs stands in it", () => {
+test("the catalogue names every protocol, guarantee and mutant, and every scenario that a mutant needs", () => {
   const text = protocolsPage(protocols, scenarios);
   for (const { name, invariants, mutants } of protocols) {
     expect(text).toContain(`\n## ${name}\n`);

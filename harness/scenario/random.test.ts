@@ -1,4 +1,4 @@
-/** Our numbers reach fast-check whole. */
+/** Our random numbers reach fast-check with all their bits. */
 
 import { expect, test } from "vitest";
 import { randomFrom } from "./random.ts";

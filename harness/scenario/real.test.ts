@@ -56,7 +56,7 @@ describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed)
     }
   });
 
-  test("is laid out as fmt lays it out, which changes nothing in it, nor anything a second time", () => {
+  test("is formatted, and fmt is idempotent and preserves its meaning", () => {
     const tidy = formatScenario(text, file);
     expect(parse(tidy)).toEqual(parse(text));
     expect(formatScenario(tidy, file)).toBe(tidy);
@@ -76,7 +76,7 @@ test("faults and workloads check whatever passes their schemas", () => {
 
 test("every fault has a branch, under its own word, with no option that an item has already", () => {
   const items = schema["properties"] as { faults: { items: { anyOf: { required: string[]; properties: object }[] } } };
-  // The last branch is for files of one's own.
+  // The last branch is for user modules.
   const branches = items.faults.items.anyOf.slice(0, -1);
   expect(branches.map(({ properties }) => Object.keys(properties)[0])).toEqual(faults.map(({ word }) => word));
   for (const fault of faults)

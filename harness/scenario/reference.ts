@@ -223,7 +223,7 @@ The file exports a \`protocol\`, \`workload\`, \`fault\`, \`selector\` or \`inva
 Reports contain the sha256 of the bundled code.`;
 
 function faultPart(word: string, { description, properties }: Part): string[] {
-  // The table of targets stands above; in every fault's own table the list would hide what is special to it.
+  // Links to the table of targets above. Repeating the list in each fault's table would hide what is special to that fault.
   const options = Object.entries(properties!)
     .filter(([key]) => !Object.hasOwn(envelope, key))
     .map(([key, part]) => [key, { ...part, description: linkTargets(part.description) }] as const);

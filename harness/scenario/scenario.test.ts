@@ -1,4 +1,4 @@
-/** What a right file becomes: names, defaults, units, ids. */
+/** How a valid file compiles: names, defaults, units, ids. */
 
 import { describe, expect, test } from "vitest";
 import { loadScenario } from "./load.ts";
@@ -10,7 +10,7 @@ const load = (text: string, file = "x.yaml"): Scenario => loadScenario(text, fil
 const and = (...lines: string[]): Scenario => load(`${minimal}${lines.join("\n")}\n`);
 const ids = (scenario: Scenario): string => [...scenario.servers.map(({ id }) => id), ...scenario.clients].join(" ");
 
-test("what is not said has its default", () => {
+test("omitted keys have their defaults", () => {
   expect(load(minimal)).toEqual({
     file: "x.yaml",
     name: "x",
@@ -34,7 +34,7 @@ test("what is not said has its default", () => {
   });
 });
 
-test("what is said is there, in microseconds and parts per million", () => {
+test("given values are converted to microseconds and parts per million", () => {
   expect(load(good)).toMatchObject({
     description: "the old leader must not answer",
     mutant: "vote-not-persisted",
@@ -85,7 +85,7 @@ test("checks are those that workload and protocol offer", () => {
   expect(and("check: linearizable").check).toEqual(["linearizable"]);
 });
 
-test("a violation is waited for as long as there are runs, and there are as many as it may take", () => {
+test("`within` defaults to `runs`, and `runs` to `within`", () => {
   const runs = (...lines: string[]): [number, number] => {
     const { expect, runs } = and(...lines);
     return [expect.kind === "violation" ? expect.within : 0, runs];
@@ -124,7 +124,7 @@ test("the weather is a preset or its parts", () => {
 describe("a fault item", () => {
   const items = (...faults: string[]) => and("faults:", ...faults.map((fault) => `  - ${fault}`)).faults;
 
-  test("is called by its name, else by its word and how many of that word had no name before", () => {
+  test("has its name as its id, or else its keyword and a sequence number", () => {
     expect(items("crash: any", "{ name: nap, crash: any }", "loss: 5%", "crash: n1", "crash: n2").map(({ id }) => id)).toEqual([
       "crash-1",
       "nap",
@@ -134,7 +134,7 @@ describe("a fault item", () => {
     ]);
   });
 
-  test("holds what the fault takes, and apart from that when it happens and for how long", () => {
+  test("holds the fault's parameters separately from its time and duration", () => {
     expect(items("{ name: nap, loss: 5%, at: 1s..3s, for: 2s }", "{ clock-jump: n1, by: 1s, every: 2s }", "crash: 2")).toEqual([
       {
         id: "nap",
@@ -155,7 +155,7 @@ describe("a fault item", () => {
     ]);
   });
 
-  test("may begin after the clients are done when it says, itself or its fault, how long it lasts", () => {
+  test("may begin after the clients finish if it has a duration, given or default", () => {
     expect(items("{ crash: any, at: 9s, for: 1s }")).toHaveLength(1);
     const lasting = { ...catalogue, faults: catalogue.faults.map((fault) => ({ ...fault, usualForUs: () => expect.fail() })) };
     expect(loadScenario(`${minimal}faults: [{ crash: any, at: 9s }]\n`, "x.yaml", lasting).faults).toHaveLength(1);
@@ -169,7 +169,7 @@ test("an explicit scenario heals when it says, else when the clients and its fau
   expect(heal("faults: [{ crash: n1, at: 7s, for: 2s }]")).toBe(9_000_000);
 });
 
-test("an explicit scenario's faults are planned as they stand there", () => {
+test("an explicit scenario's faults are planned as written", () => {
   const explicit = and(
     "format: 1",
     "seed: 408",

@@ -30,7 +30,7 @@ suite:
 `;
 
 describe("a suite file", () => {
-  it("names regressions, with what its defaults say of them", () => {
+  it("lists regressions, with its defaults applied", () => {
     expect(readSuite(suite, "suite.yaml")).toEqual([
       {
         file: "a.yaml",
@@ -63,11 +63,11 @@ describe("a suite file", () => {
     ["suite: { regressions: [{ file: a.yaml, seed: 1, arround: 5 runs }] }", 'did you mean "around"?'],
     ["suite: { regressions: [{ file: a.yaml, seed: 1, around: 5 }] }", "expected a number of runs such as 50 runs"],
     ["suite: { regressions: [] }\nprotocol: raft", "a suite only lists scenarios; put this one into a separate file"],
-  ])("%s is told", (text, sentence) => {
+  ])("%s is reported", (text, sentence) => {
     expect(() => readSuite(text, "s.yaml")).toThrow(sentence);
   });
 
-  it("grows by a line, and is begun when there is none", () => {
+  it("gets a new line, and is created if it is missing", () => {
     const first = withRegression(undefined, "{ file: a.yaml, seed: 7, was: one }");
     const second = withRegression(first, "{ file: b.yaml, seed: 8, was: two }");
     expect(readSuite(second, "s.yaml")!.map(({ file, seed, around }) => [file, seed, around])).toEqual([
@@ -90,7 +90,7 @@ describe("a regression", () => {
       return `${scenario.name} ${verdict}, ${runs} from ${baseSeed}${verdict === "as expected" ? "" : `: ${reason}`}`;
     });
 
-  it("that came back fails, whatever seed and number of runs somebody asks for", () => {
+  it("that came back fails, regardless of the requested seed and number of runs", () => {
     const [replay, around] = outcome("");
     expect(replay).toMatch(/^a violation, 1 from 7: seed 7 violates no-lost-write/);
     expect(around).toMatch(/^a\.around violation, \d from 8/);
@@ -100,7 +100,7 @@ describe("a regression", () => {
     expect(outcome("options: { fencing: true }")).toEqual(["a as expected, 1 from 7", "a.around as expected, 4 from 8"]);
   });
 
-  it("that does not get there any more has gone stale, and is not green", () => {
+  it("that no longer reaches its goals is stale, and does not pass", () => {
     const awake = outcome("runs: 3").length;
     expect(awake).toBe(2);
     const scenario = loadScenario(nap("options: { fencing: true }").replace("for: 9s", "for: 1ms"), "a.yaml", catalogue);
@@ -112,7 +112,7 @@ describe("a regression", () => {
     ]);
   });
 
-  it("is told when it carries another seed, or its goal is none", () => {
+  it("is rejected if its seed differs from the file's, or its goal is unknown", () => {
     const scenario = loadScenario(nap(""), "a.yaml", catalogue);
     expect(() => regressionScenarios({ ...one!, reach: ["held past its leas"] }, scenario, "suite.yaml", catalogue)).toThrow(
       'suite.yaml:6:1: reach: lock-redis has no goal "held past its leas"; did you mean "held past its lease"?',

@@ -12,7 +12,7 @@ import { why } from "./why.ts";
 
 const load = (text: string) => loadScenario(text, "x.yaml", catalogue);
 
-test("a scenario tells what happens in it, and what it proves", () => {
+test("a scenario's description says what happens and what it proves", () => {
   expect(why(load(good), catalogue)).toMatchInlineSnapshot(
     `"5 nodes run the mutant vote-not-persisted of paxos: forgets its vote. 4 clients run the workload key-value for 8s (operations 60, keys 2, mix (read 1, write 1)). Messages take 1ms to 15ms; 1% are lost and 0.1% arrive twice. The fault nap, crash any, happens once, between 1s and 3s and lasts 2s to 4s. Crash: a node stops, and forgets what it had not synced. The fault crash 2 happens repeatedly, every 2s to 4s and lasts 500ms to 2s. The fault loss 5% (on every link) happens at 2s. Loss: messages are lost. The fault clock-jump n1 (by 200ms) happens repeatedly, every 1s. Clock-jump: the wall clock of a node jumps. Then all faults end: every client must be answered within 4s. The runs are checked for linearizability (the answers match one sequential order of all operations that respects real time, with the model of key-value) and election safety (at most one leader a term). The expected result is a violation of election safety within 100 runs."`,
   );
@@ -35,7 +35,7 @@ limits: { failover.p95: 2s, messages: 40 }
   expect(why(explicit, catalogue)).toContain("exactly the 60 operations of its plan; seed 7 decides message delays and losses");
 });
 
-test("a file is brought into one layout, with its comments", () => {
+test("formatting a file keeps its comments", () => {
   const untidy = `# what this is for
 runs:    5   # not many
 protocol:   paxos
@@ -65,6 +65,6 @@ runs: 5 # not many
   expect(formatScenario(tidy, "x.yaml")).toBe(tidy);
 });
 
-test("what is no YAML is told, not touched", () => {
+test("invalid YAML is reported and left unchanged", () => {
   expect(() => formatScenario("a: [1\nb: 2\n", "x.yaml")).toThrow(ScenarioError);
 });

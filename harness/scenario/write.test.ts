@@ -13,7 +13,7 @@ import { writeExplicit } from "./write.ts";
 const scenario = loadScenario(good, "scenarios/good.yaml", catalogue);
 const read = (text: string): Scenario => loadScenario(text, "scenarios/good.yaml", catalogue);
 
-/** Less the lines of the file, which are other ones after writing. */
+/** Ignores line numbers, which change when the file is written. */
 const lineless = (scenario: Scenario): Scenario => ({
   ...scenario,
   line: 0,

@@ -11,7 +11,7 @@ const units: Readonly<Record<string, string>> = {
 };
 const separators = /\s*(?:\.{2,3}|…|–|—|~|\bto\b|\band\b)\s*|\s*-\s*(?=\d)/;
 
-/** "5 sec" -> ["5s"], "30" -> ["30s", "30ms"], "2m30s" -> ["150s"]. Empty when it cannot be told. */
+/** "5 sec" -> ["5s"], "30" -> ["30s", "30ms"], "2m30s" -> ["150s"]. Empty if there is no good guess. */
 export function nearDurations(text: string): readonly string[] {
   const parts = [...decimalPoint(text).matchAll(/(\d+(?:\.\d+)?)\s*([a-zµμ]*)\.?\s*/gi)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== decimalPoint(text)) return [];
@@ -24,7 +24,7 @@ export function nearDurations(text: string): readonly string[] {
   return [formatUs(written.reduce<number>((sum, us) => sum + us!, 0))];
 }
 
-/** "500ms-2s" -> "500ms..2s", "500..2000ms" -> "500ms..2000ms"; undefined when it cannot be told. */
+/** "500ms-2s" -> "500ms..2s", "500..2000ms" -> "500ms..2000ms"; undefined if there is no good guess. */
 export function nearRange(text: string): string | undefined {
   const ends = text.trim().split(separators);
   if (ends.length !== 2) return undefined;

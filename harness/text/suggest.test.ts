@@ -10,11 +10,11 @@ test.each([
   ["partiton", "partition"],
   ["clock-jmp", "clock-jump"],
   ["los", "loss"],
-])("%s is a slip of %s", (slip, meant) => {
+])("%s is a typo of %s", (slip, meant) => {
   expect(closest(slip, words)).toBe(meant);
 });
 
-test.each(["banana", "x", "n9", "earthquake"])("%s is nobody's slip", (word) => {
+test.each(["banana", "x", "n9", "earthquake"])("%s is not a typo of any known word", (word) => {
   expect(closest(word, [...words, "n1"])).toBeUndefined();
 });
 

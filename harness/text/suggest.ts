@@ -1,4 +1,4 @@
-/** "did you mean": the known word nearest to what somebody wrote. */
+/** "did you mean": the known word nearest to what the user wrote. */
 
 /** The known word that needs the fewest changed letters, when that is few enough to be a slip; else the one that this is the beginning of. */
 export function closest(word: string, known: readonly string[]): string | undefined {

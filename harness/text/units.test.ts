@@ -18,7 +18,7 @@ describe("durations", () => {
     expect(parseDuration(text)).toBe(us);
   });
 
-  test("minus nothing is nothing", () => {
+  test("negative zero is zero", () => {
     expect(Object.is(parseDuration("-0ms"), 0)).toBe(true);
   });
 
@@ -35,7 +35,7 @@ describe("durations", () => {
     "--5ms",
     "+5ms",
     "1234567890s",
-  ])("%j is none", (text) => {
+  ])("%j is rejected", (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 
@@ -68,11 +68,11 @@ describe("ranges", () => {
     expect(parseRange("2s")).toEqual({ minUs: 2_000_000, maxUs: 2_000_000 });
   });
 
-  test("upside down they are left so, for the caller to refuse", () => {
+  test("stay reversed if written so, for the caller to reject", () => {
     expect(parseRange("3s..1s")).toEqual({ minUs: 3_000_000, maxUs: 1_000_000 });
   });
 
-  test.each(["1s..", "..1s", "1s...3s", "1s..3s..5s", "1..3s"])("%j is none", (text) => {
+  test.each(["1s..", "..1s", "1s...3s", "1s..3s..5s", "1..3s"])("%j is rejected", (text) => {
     expect(parseRange(text)).toBeUndefined();
   });
 

@@ -7,7 +7,7 @@ import { parseAnyJson } from "./json-text.ts";
 import { isEvent, type RecordOptions, Records, type Row } from "./records.ts";
 
 const delimiters = [",", ";", "\t", "|"] as const;
-/** A title and empty rows may stand above the header, but not more rows than this. */
+/** The maximum number of title rows and empty rows above the header. */
 const HEADER_WITHIN = 10;
 
 /** The delimiter under which one of the first rows reads as a header, and that row; undefined when none does. */

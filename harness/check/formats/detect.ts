@@ -9,7 +9,7 @@ export const formatNames = ["jsonl", "json", "csv", "edn", "jepsen-text", "etcd-
 export type FormatName = (typeof formatNames)[number];
 
 /**
- * The format that the beginning of a text is in; undefined when it is in none of ours, or when more of it is needed.
+ * Detects the format from the start of a text. Undefined if the format is unknown, or if more text is needed.
  * @param isWhole true when that is all of the text
  */
 export function detectFormat(beginning: string, isWhole = false): FormatName | undefined {

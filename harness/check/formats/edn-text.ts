@@ -8,7 +8,7 @@ import { FormatError } from "./event.ts";
  */
 export type Edn = null | boolean | number | string | readonly Edn[] | EdnMap;
 
-/** A map that knows its line. Entries stand as written: the maps of a history are small, and seldom asked. */
+/** A map with its line number. Entries are kept as written, because the maps of a history are small and seldom queried. */
 export class EdnMap {
   readonly line: number;
   readonly entries: readonly Edn[];
@@ -69,7 +69,7 @@ class FormReader {
     this.#line = line;
   }
 
-  /** Where the reader stands in its text. */
+  /** The reader's position in its text. */
   get position(): number {
     return this.#at;
   }

@@ -15,11 +15,11 @@ const EVENT = "a map such as {:process 0, :type :invoke, :f :read, :value nil}";
 export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): EventReader {
   const times = new Times();
   let text = "";
-  /** Where the next character to look at stands in `text`. */
+  /** The index of the next character in `text`. */
   let at = 0;
   let line = 1;
   let depth = 0;
-  /** The depth at which the events stand: 1 within a vector or list. */
+  /** The nesting depth of the events: 1 within a vector or list. */
   let base = 0;
   /** Where the map that is being looked at begins, in `text` and in the file. */
   let start = -1;
@@ -37,7 +37,7 @@ export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): Ev
     }
   };
 
-  /** What stands between the maps: brackets around them, and tags. How many characters it takes; 0 when it goes on in the next chunk. */
+  /** Skips the brackets and tags between maps. Returns the number of characters, or 0 if they continue in the next chunk. */
   const between = (code: number): number => {
     if (code === OPEN_MAP) {
       start = at;

@@ -1,4 +1,4 @@
-/** What is said of files that are no histories: each sentence as the user reads it. */
+/** The error messages for files that are not valid histories. */
 
 import { expect, it } from "vitest";
 import { FormatError, type FormatName, HistoryReader } from "./index.ts";

@@ -24,7 +24,7 @@ export interface HistoryEvent {
 
 export type EventType = "invoke" | "ok" | "fail" | "info";
 
-/** An event of the nemesis, which is no operation: it starts or stops a fault. */
+/** An event of the nemesis. It is not an operation, but starts or stops a fault. */
 export interface NemesisEvent {
   readonly f: string;
   readonly value: unknown;
@@ -53,8 +53,8 @@ export interface EventReader {
 }
 
 /**
- * What is wrong with a file: it is in no form that histories are recorded in, an event says what the model does not know, or the events stand
- * in an order that no clients can have caused. `seedquake explain` tells more of each.
+ * What is wrong with a file: its format is unknown, an event does not fit the model, or the events are
+ * in an order that no clients can have caused. `seedquake explain` describes each.
  */
 export type FormatCode = "history-format" | "history-event" | "history-order";
 

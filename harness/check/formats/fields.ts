@@ -106,7 +106,7 @@ const byRole = new Map(Object.entries(names) as [Role, readonly (string | readon
 export interface FieldContext {
   /** What the user says of some roles. */
   readonly columns?: ChosenFields;
-  /** True when it is an event, so that it has one time; undefined when only its names can tell. */
+  /** True if it is an event, which has one time; undefined if that must be inferred from its field names. */
   readonly isEvent?: boolean | undefined;
   /** False when other records may have fields that this one lacks. */
   readonly isComplete?: boolean;

@@ -43,7 +43,7 @@ const jsonl = `
 `.trim();
 
 describe("JSONL", () => {
-  it("pairs invocations with returns, leaves out the nemesis and what failed, keeps open what nobody knows", () => {
+  it("pairs invocations with returns, skips the nemesis and failed operations, and keeps unknown outcomes open", () => {
     expect(formatOperations(read(jsonl, "cas-register"))).toEqual([
       'p0 write key="x" value=1 [0, 2] -> null',
       'p1 read key="x" [1, 3] -> 1',
@@ -53,7 +53,7 @@ describe("JSONL", () => {
     expect(read(jsonl, "cas-register")[0]).toMatchObject({ invokedAtUs: 1, returnedAtUs: 3, line: 1, returnedLine: 4 });
   });
 
-  it("takes a null that was read for the missing first value", () => {
+  it("treats a read of null as a read of the absent initial value", () => {
     const text = '{"process":0,"type":"invoke","f":"read"}\n{"process":0,"type":"ok","f":"read","value":null}';
     expect(formatOperations(read(text, "register"))).toEqual(["p0 read [0, 1] -> null"]);
   });
@@ -123,7 +123,7 @@ describe("EDN", () => {
       expect(formatOperations(read(text, "cas-register"))).toEqual(expected);
   });
 
-  it("takes [key value] for the value of an object of its own when the values of the first operation say so", () => {
+  it("treats [key value] as a keyed value when the first operation has that form", () => {
     const text = `
       {:process 0, :type :invoke, :f :write, :value ["x" 1]}
       {:process 0, :type :ok, :f :write, :value ["x" 1]}
@@ -158,7 +158,7 @@ INFO  jepsen.util - 1	:fail	:read	:timed-out
 `;
 
 describe("etcd's log", () => {
-  it("takes a failed cas for an answer, nil for the first value, and what timed out for open", () => {
+  it("treats a failed cas as an answer, nil as the initial value, and a timeout as open", () => {
     expect(formatOperations(read(etcd, "cas-register"))).toEqual([
       "p0 cas from=1 to=2 [0, 2] -> false",
       "p1 read [1, 3] -> null",
@@ -183,7 +183,7 @@ describe("the key-value log", () => {
 });
 
 describe("any format", () => {
-  it("is told from its beginning", () => {
+  it("is detected from the start of the file", () => {
     expect(
       [jsonl, edn, etcd, kv, '\n { "process": 0 }', "#jepsen.history.Op{:process 0}", "[]"].map((text) =>
         detectFormat(text, true),

@@ -1,4 +1,4 @@
-/** One history in every form that people have it in: the operations are the same, and so is the verdict. */
+/** One history in every supported format: the operations and the verdict are the same. */
 
 import { describe, expect, it } from "vitest";
 import { judgeRecorded } from "../judge-recorded.ts";
@@ -106,7 +106,7 @@ describe("the same history", () => {
 });
 
 describe("a table", () => {
-  it("asks by name for a column that it cannot tell", () => {
+  it("asks for the name of a column that it cannot identify", () => {
     const text = "who,what,arg,from_t,to_t\na,write,1,10,20\na,read,1,30,40\n";
     expect(() => read(text)).toThrow(
       'expected a field with the name of the operation, found only "who", "what", "arg", "from_t", "to_t"; say which one it is: --columns f=NAME',
@@ -154,7 +154,7 @@ describe("a table", () => {
     );
   });
 
-  it("keeps what is different apart, and what is one value one", () => {
+  it("keeps different values distinct and equal values equal", () => {
     const text = "client,op,value,call,return\na,write,007,1,2\na,read,7,3,4\n";
     expect(read(text).operations.map(({ input, output }) => [input, output])).toEqual([
       [{ f: "write", value: "007" }, null],
@@ -162,7 +162,7 @@ describe("a table", () => {
     ]);
   });
 
-  it("knows what became of an operation", () => {
+  it("reads the outcome of an operation", () => {
     const rows = ["a,write,1,10,20,ok", "a,write,2,30,40,fail", "a,write,3,50,60,timeout", "b,write,4,70,,"].join("\n");
     const { operations, failed } = read(`client,op,value,start,end,status\n${rows}`);
     expect(operations.map(({ outcome }) => outcome)).toEqual(["ok", "info", "info"]);
@@ -187,12 +187,12 @@ it("an error in history.txt may have several lines", () => {
   expect(read(text).operations.map(({ outcome }) => outcome)).toEqual(["info", "ok"]);
 });
 
-it("an event may say its outcome in other words", () => {
+it("an event may use a synonym for its outcome", () => {
   const text = objects.join("\n").replace('"type":"ok"', '"type":"timeout"').replace('"type":"ok"', '"type":"Succeeded"');
   expect(read(text).operations.map(({ outcome }) => outcome)).toEqual(["info", "ok", "ok"]);
 });
 
-it("names are processes, too", () => {
+it("a process may be a name", () => {
   const text =
     '{"process":"n1-w3","type":"invoke","f":"write","value":1}\n{"process":"n1-w3","type":"ok","f":"write","value":1}\n{"process":"n2","type":"invoke","f":"read"}\n{"process":"n2","type":"ok","f":"read","value":2}';
   const history = read(text);

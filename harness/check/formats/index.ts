@@ -54,7 +54,7 @@ export interface Reading {
   readonly nilReads?: "absent" | "unknown";
   /** What the real-time order is taken from. Default: the index, else the times, else the lines. */
   readonly order?: OrderedBy;
-  /** False when the history stands in no file, so that its operations have no lines. Default: true. */
+  /** False if the history does not come from a file, so that its operations have no lines. Default: true. */
   readonly isFile?: boolean;
 }
 

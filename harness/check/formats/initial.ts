@@ -3,7 +3,7 @@
 import { nameOf } from "../models/sets.ts";
 import { readForm, toPlain } from "./edn-text.ts";
 
-/** The words for what a model can begin with, and how its state is made of it; undefined when the value is no such thing. */
+/** Describes a model's possible initial values, and converts one to a state; undefined if the value is invalid. */
 interface Initial {
   readonly takes: string;
   readonly state: (value: unknown) => unknown;

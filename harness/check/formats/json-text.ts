@@ -44,7 +44,7 @@ export function parseRow(text: string, line: number): Row {
   );
 }
 
-/** What a text holds, strictly read if it can be; undefined when it is no JSON at all. */
+/** Parses a text as strict JSON if possible, otherwise leniently. Undefined if both fail. */
 export function parseAnyJson(text: string): unknown {
   for (const parse of [parseJson, parseLooseJson]) {
     try {

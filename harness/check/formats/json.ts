@@ -8,7 +8,7 @@ import { type RecordOptions, Records } from "./records.ts";
 /** Names that the list of events may have in an object around everything. */
 const lists = ["history", "events", "operations", "ops"] as const;
 
-/** One object a line; empty lines are skipped. In a log, where something stands before the objects, so are lines without one. */
+/** One object per line. Empty lines are skipped. In a log, where objects have a prefix, lines without an object are skipped too. */
 export function jsonLinesReader(sink: Sink, options?: RecordOptions): EventReader {
   const records = new Records(sink, options);
   let isLog: boolean | undefined;

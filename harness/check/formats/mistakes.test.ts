@@ -1,5 +1,5 @@
 /**
- * Mistakes that people, spreadsheets and log pipelines make with histories, drawn at random: each says first what must come of it, the same verdict or a
+ * Random mistakes that people, spreadsheets and log pipelines make with histories. Each states its expected result: the same verdict, or a
  * sentence that names the place. SEEDQUAKE_MISTAKES sets how many are drawn of each kind and model.
  */
 

@@ -1,4 +1,4 @@
-/** Pairs the events of a nemesis: from when to when each fault lasted, in Jepsen's words and in ours. */
+/** Pairs the start and end events of a nemesis into fault intervals. Accepts Jepsen's names and seedquake's. */
 
 import type { RecordedFault } from "./index.ts";
 

@@ -3,7 +3,7 @@
 import { FormatError, type HistoryEvent } from "./event.ts";
 import { type OrderedBy, type ProcessEvent, type RealTimeOrder, realTimeOrder } from "./real-time.ts";
 
-/** An invocation with its completion, and where both stand in the real-time order. */
+/** An invocation with its completion, and their positions in the real-time order. */
 export interface Call {
   readonly process: number;
   readonly invocation: HistoryEvent;

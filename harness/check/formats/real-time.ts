@@ -15,9 +15,9 @@ export interface ProcessEvent {
 
 export interface RealTimeOrder {
   readonly by: OrderedBy;
-  /** True when the lines stand in another order. */
+  /** True if the lines are in a different order. */
   readonly differs: boolean;
-  /** True when the index counts, and the times of the events stand in another order. */
+  /** True if the index decides, and the times of the events give a different order. */
   readonly timesDiffer?: boolean;
   /** How many events lack a time, where the others' times contradict the order of the lines, which counts. */
   readonly untimed?: number;
@@ -143,7 +143,7 @@ function arrangeTiedEvents(together: readonly ProcessEvent[], ordered: ProcessEv
 }
 
 /**
- * Lines may stand in any order when they have times. But where each process's lines make sense as they stand, a time that goes back means
+ * Lines with times may be in any order. But if each process's lines are consistent as written, a time that goes back means
  * that a clock was set back, and then the times say nothing.
  */
 function refuseStepsBack(events: readonly ProcessEvent[]): void {

@@ -9,7 +9,7 @@ import { DID_NOT_HAPPEN, type OperationShape, type Shape, userModelShape } from 
 
 /** An operation that knows where it was written down. */
 export interface FileOperation extends Operation {
-  /** The line of its invocation; 0 when it stands in no file. */
+  /** The line of its invocation; 0 if it does not come from a file. */
   readonly line: number;
   /** The line of its completion, when it has one. */
   readonly returnedLine?: number;

@@ -224,7 +224,7 @@ export function isEvent(record: Row): boolean {
   return Object.values(record).some((value) => typeof value === "string" && /^:?(?:invoke|nemesis)$/i.test(value));
 }
 
-/** The value that an operation takes; that of a cas may stand in two fields. */
+/** The argument of an operation. That of a cas may be split over two fields. */
 function readArgument(record: Row, { value, from, to }: ChosenFields): unknown {
   const given = value === undefined ? undefined : record[value];
   if (given !== undefined && given !== null) return given;

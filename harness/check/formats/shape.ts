@@ -7,11 +7,11 @@ export const DID_NOT_HAPPEN = Symbol("did not happen");
 export interface OperationShape {
   /** Ends the sentence "expected the value of a cas to be ...". */
   readonly takes: string;
-  /** The input that the value of an invocation stands for; undefined when it stands for none. */
+  /** Converts the value of an invocation to the model's input; undefined if it is invalid. */
   input(value: unknown, key: string | undefined, process: number): unknown;
   /** Ends the sentence "expected the answer to a read to be ...". */
   readonly answers: string;
-  /** The output that the value of an ok stands for, or DID_NOT_HAPPEN; undefined when it stands for none. */
+  /** Converts the value of an ok to the model's output, or to DID_NOT_HAPPEN; undefined if it is invalid. */
   output(value: unknown, input: unknown): unknown;
   /** The input once it is answered, when the answer says more about it than the invocation did. */
   amended?(input: unknown, value: unknown): unknown;
@@ -297,7 +297,7 @@ export const shapes: ReadonlyMap<string, Shape> = new Map([
   ["consensus", shape({ propose: takesValue("propose", ONE, unlessRefused(readSingle)) })],
 ]);
 
-/** For a model that is the user's own: `{ f, value }`, and the key when the event has one; any answer as it stands. */
+/** For a user's model: `{ f, value }`, and the key if the event has one. Answers are passed on unchanged. */
 export function userModelShape(f: string): OperationShape {
   return {
     takes: "anything",

@@ -70,7 +70,7 @@ export class Times {
   }
 }
 
-/** Never an error: what is no name or no time is left out, for no verdict depends on it. */
+/** Never throws: an invalid name or time is left out, because no verdict depends on it. */
 export function nemesisEvent(f: unknown, value: unknown, times: Times, time: unknown, line: number, unit = 1): NemesisEvent {
   let timeNs: number | undefined;
   try {

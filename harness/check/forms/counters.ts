@@ -108,7 +108,7 @@ function reportSumTooLow(one: number, { size, kind, x, inv, ret, events }: Colum
   );
 }
 
-/** The order that `decideCounter` finds: an addition stands where it is done; a read where the sum is first what it shows. */
+/** The order that `decideCounter` finds: an addition goes where it is applied, a read where the sum first equals its answer. */
 function orderCounter(columns: Columns): Int32Array {
   const { size, kind, x, ret, end, events } = columns;
   const open = new Heap(ret);
@@ -216,7 +216,7 @@ function decideFetchAdd(columns: Columns): Finding {
     at[place] = i;
     last = Math.max(last, place);
   }
-  // By place: of all that stand there or later, what returns first.
+  // By position: the earliest return among the operations there or later.
   const soonest = new Int32Array(last + 2).fill(-1);
   for (let place = last; place >= 0; place--) {
     const one = at[place]!;
@@ -267,7 +267,7 @@ function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number)
   );
 }
 
-/** By answer; places that nobody answered are for the crashed ones, the earliest first. */
+/** By answer. Positions that no answer claims go to the crashed operations, earliest first. */
 function orderFetchAdd(columns: Columns): Int32Array {
   const { size, kind, x, inv, ret, end } = columns;
   const at = new Int32Array(size).fill(-1);

@@ -20,7 +20,7 @@ interface Input {
 }
 
 /**
- * One process a line, time to the right: `|enqueue 1--|  |dequeue = 1--|`, `?` at the end for a crash. What is asked stands
+ * One process per line, time to the right: `|enqueue 1--|  |dequeue = 1--|`, `?` at the end for a crash. The arguments come
  * after the name (for a lock the owner, for a cas two values), what was answered after `=`; without that, "ok".
  */
 function story(model: string, drawing: string): readonly Operation<Input>[] {
@@ -173,7 +173,7 @@ describe("a closed form refuses", () => {
   });
 });
 
-describe("it takes the answers of what was open to know that", () => {
+describe("the answers of open operations decide the culprit", () => {
   const placed = (model: string, drawing: string, engine: "closed" | "search" = "closed") => {
     const history = story(model, drawing);
     const { culprit, longestPrefix } = checkLinearizable(history, models[model]!, { engine });
@@ -182,7 +182,7 @@ describe("it takes the answers of what was open to know that", () => {
     return models[model]!.describe!(culprit!.input, culprit!.output);
   };
 
-  it("an item that was overtaken may be in the hands of a dequeue that has not returned", () => {
+  it("an overtaken item may have been removed by a dequeue that has not returned", () => {
     const drawing =
       "|enqueue 1| |enqueue 2| |dequeue = 2|\n                    |dequeue = 3--------------|\n                          |enqueue 3|";
     expect(placed("fifo-queue", drawing)).toBe("dequeue -> 3");
@@ -196,9 +196,7 @@ describe("it takes the answers of what was open to know that", () => {
   });
 });
 
-it.each(
-  Object.keys(atoms),
-)("a long history of a %s shows an order, and all goes well in one that is wrong until it goes wrong", (name) => {
+it.each(Object.keys(atoms))("a long history of a %s has a witness order, and an invalid one has a valid prefix", (name) => {
   const model = models[name]!;
   for (let seed = 1; seed <= 6; seed++) {
     // A client that crashes with the lock in hand stops all others.
@@ -213,7 +211,7 @@ it.each(
   }
 });
 
-it("a crashed acquire does not stand in for one that got a fencing token", () => {
+it("a crashed acquire cannot replace one that got a fencing token", () => {
   const at = (f: string, owner: number, invoked: number, returned: number, output: unknown = "ok"): Operation<Input> => ({
     ...{ process: invoked, input: { f, owner }, invoked, returned },
     ...(returned === Infinity ? { output: undefined, outcome: "info" } : { output, outcome: "ok" }),
@@ -280,11 +278,11 @@ describe.each(covered)("on random histories of a %s", (name) => {
     compared(name, 2, { operations: 120, processes: 3, crashes: 1 }, 2_000_000, "search");
   });
 
-  it("the search agrees with brute force when values come again, whichever prunings are on", () => {
+  it("the search agrees with brute force on repeated values, with any set of prunings", () => {
     expect(comparedSearches(name, 30, { operations: 8, processes: 4, crashes: 22 }, 3_000_000).invalid).toBeGreaterThan(0);
   });
 
-  it("all goes well until the culprit returns, and the core is wrong by itself", () => {
+  it("the history is valid until the culprit returns, and the core is invalid by itself", () => {
     const crashes = name.startsWith("lock") ? 0 : 4;
     let invalid = 0;
     for (let seed = 0; seed < 20; seed++) {

@@ -3,7 +3,7 @@
 import { type Columns, type Finding, invalid, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";
 
-/** Elements and reads in the one order that the reads force: what a read is the first to show stands before it. */
+/** Elements and reads in the one order that the reads force: an element comes before the first read that shows it. */
 export function checkReadChain({ size, kind, a, ids, inv, ret, end, from, list }: Columns, ADD: number, READ: number): Finding {
   // An element comes with any of its adds: not before the first is invoked, not after the first has returned.
   const source = new Int32Array(ids).fill(-1);

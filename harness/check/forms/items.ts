@@ -62,7 +62,7 @@ export interface Items {
   readonly lost: number;
 }
 
-/** The items, or what is wrong with one of them by itself. What crashed going in and never came out is no item (put -1). */
+/** The items, or a contradiction within one item. A crashed put whose value was never taken is not an item (put -1). */
 export function itemsOf({ size, kind, a, ids, inv, ret, end }: Columns): Items | Finding {
   const put = new Int32Array(ids).fill(-1);
   const take = new Int32Array(ids).fill(-1);
@@ -120,7 +120,7 @@ function reportImpossibleTake(
   );
 }
 
-/** Without what never came out: crashed takes may have taken that, so it is no witness. */
+/** Drops the items that were never taken. Crashed takes may have removed them, so they prove nothing. */
 function keepTakenItems(columns: Columns, { take }: Items): Columns {
   const kind = columns.kind.map((what, i) => (what === LOST || (what === PUT && take[columns.a[i]!]! < 0) ? 0 : what));
   return { ...columns, kind };

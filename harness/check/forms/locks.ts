@@ -330,7 +330,7 @@ function checkTokens(
   return without > 0 ? uncovered("some acquires have fencing tokens and others have none") : VALID;
 }
 
-/** One holding after the other: by token where there are tokens, else as zones stand. */
+/** One holding after the other: by token if there are tokens, otherwise in the order of their zones. */
 function orderLock(columns: Columns): Int32Array | undefined {
   const { inv, events } = columns;
   const holdings = holdingsOf(columns);

@@ -133,7 +133,7 @@ function decide(columns: Columns): Finding {
     lastRead[length] = i;
   }
 
-  // By position: of all that stands there or later, what returns first.
+  // By position: the earliest return among the operations there or later.
   const soonest = new Int32Array(top + 1).fill(-1);
   const sooner = (one: number, other: number) => (other >= 0 && (one < 0 || ret[other]! < ret[one]!) ? other : one);
   for (let position = top; position >= 0; position--) {
@@ -142,7 +142,7 @@ function decide(columns: Columns): Finding {
     soonest[position] = sooner(sooner(sooner(after, position === top ? firstRead[top]! : -1), here), -1);
     if (position < top) soonest[position] = sooner(soonest[position]!, firstRead[position + 1]!);
   }
-  // A read that shows where an append stands, unless its own answer does.
+  // A read that shows the position of an append, unless the append's own answer does.
   const proof = (one: number): number => (kind[one] === READ || place[a[one]!] === -1 ? -1 : saidBy[place[a[one]!]!]!);
   const late = (one: number, cause: number): Finding =>
     invalid(
@@ -202,7 +202,7 @@ function reportTooFewAppends(one: number): Finding {
   return invalid([one], (say) => `${say(one)}, but fewer appends than that had begun when it returned`, true);
 }
 
-/** Enough appends had begun when it returned, but some of them stand after it. */
+/** Enough appends had begun when it returned, but some of them come after it in the log. */
 function reportLaterAppends(
   { size, kind, a, x, inv, ret, from }: Columns,
   one: number,

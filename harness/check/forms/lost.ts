@@ -1,16 +1,16 @@
-/** What takes that did not return may have taken: tried out where something is in the way. */
+/** Finds by backtracking which items the crashed takes may have removed, where an item blocks an answer. */
 
 import { selectOperations } from "./columns.ts";
 import { type Columns, type Finding, invalid, uncovered, VALID } from "./form.ts";
 import { LOST, PUT, settleTakes, TAKE } from "./items.ts";
 
-/** Something is in the way: one of these items at least must have been taken, by a take that began before some rank. */
+/** Blocking items: at least one of them must have been removed by a take that began before some rank. */
 export interface Obstacle {
   readonly items: readonly number[];
   readonly before: number;
 }
 
-/** Looks at columns in which no take is lost; undefined when all is well. */
+/** Examines columns without lost takes; undefined if nothing blocks an answer. */
 export type ObstacleFinder = (columns: Columns) => Obstacle | undefined;
 
 /** A take, and the item that it took. */
@@ -19,7 +19,7 @@ type Pair = readonly [take: number, item: number];
 /** How many operations are looked at in all, in trying. */
 const EFFORT = 40_000;
 
-/** What the lost takes took, so that nothing is in the way; "nothing does" when that cannot be; "undecided" when it takes too long. */
+/** Assigns items to the lost takes so that nothing blocks an answer; "nothing does" if that is impossible, "undecided" if it takes too long. */
 export function assignLostTakes(columns: Columns, obstructed: ObstacleFinder): readonly Pair[] | "nothing does" | "undecided" {
   const { size, kind, inv } = columns;
   const lost: number[] = [];

@@ -49,7 +49,7 @@ function sweep(columns: Columns, items: Items, wrong: (operation: number, from: 
     }
     while (inside.size > 0 && out[inside.top] === 1) inside.pop();
     const now = inside.size === 0 ? Infinity : value[inside.top]!;
-    // A moment stands at the last rank it is known to last to, so that the search above finds it.
+    // A moment is stored at the last rank it is known to last to, so that the search above finds it.
     while (steps > 0 && least[steps - 1]! <= now) steps--;
     moments[steps] = rank;
     least[steps++] = now;

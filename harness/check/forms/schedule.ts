@@ -3,7 +3,7 @@
 import type { Columns } from "./form.ts";
 
 /**
- * Operations at moments. A moment is the time just after the event of that rank; within one, operations stand as they were put.
+ * Operations at moments. A moment is the time just after the event of that rank; within one, operations keep their insertion order.
  * An operation that is put at a moment from its invocation to just before its return can never be against real time.
  */
 export class Schedule {
@@ -61,7 +61,7 @@ function sortIndexes(keys: Int32Array, shift: number, bits: number, among?: Int3
   return order;
 }
 
-/** True when every operation that returned stands in `order` once, no other one twice, and all within real time. */
+/** True if `order` has every returned operation once and no other one twice, and respects real time. */
 export function isOrder({ size, inv, ret, end }: Columns, order: Int32Array): boolean {
   const placed = new Uint8Array(size);
   let latest = -1;

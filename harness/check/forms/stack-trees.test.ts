@@ -1,4 +1,4 @@
-/** What the stack's closed form peels by, against the plain definitions. */
+/** Compares the trees of the stack's closed form with their naive definitions. */
 
 import { expect, it } from "vitest";
 import { chance } from "../testing/simulated.ts";

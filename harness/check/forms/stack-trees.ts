@@ -10,7 +10,7 @@ export interface Covers {
   takeVacant(): number;
 }
 
-/** When on average at most so many items must be inside, to go through all segments of an item is quicker than a tree. */
+/** Up to this average stack depth, scanning all segments of an item is faster than a tree. */
 const SHALLOW = 64;
 
 export function coversOf(cover: Int32Array): Covers {
@@ -122,7 +122,7 @@ const TAKEN = 1 << 30;
 /**
  * Operations that wait for a vacant segment of theirs: an interval tree. Each operation hangs at the number, of those that its
  * interval spans, that more halvings leave whole than any other (at the odd one beside it when it spans but one), in two lists: by
- * first segment, and by last one backwards. So whatever a segment releases stands at the heads of lists.
+ * first segment, and by last one backwards. So whatever a segment releases is at the heads of lists.
  */
 export class WaitTree {
   readonly #nodes: number;

@@ -60,7 +60,7 @@ function operationsToSearch(columns: Columns, items: Items): readonly number[] {
   return [...restOf(columns, among, until), ...hollow].sort((one, other) => one - other);
 }
 
-/** What never came out and is in the way: of an answer "empty", or of what cannot be peeled off. */
+/** The items that were never popped and that block an answer "empty", or an item that cannot be peeled off. */
 function findObstacle(columns: Columns): Obstacle | undefined {
   const { size, ret, end } = columns;
   const items = itemsOf(columns);

@@ -82,7 +82,7 @@ function order(columns: Columns): Int32Array | undefined {
   const { size, kind, inv, ret, end } = columns;
   const { put, take, er, di, count } = items;
   const schedule = new Schedule(columns);
-  // Within a moment operations stand as they are put: first what comes out, then answers "empty", then what goes in.
+  // Within a moment, operations keep their insertion order: first dequeues, then answers "empty", then enqueues.
   for (let item = 0; item < count; item++)
     if (put[item]! >= 0 && er[item]! < di[item]! && di[item]! < end) schedule.put(take[item]!, di[item]!);
   for (let item = 0; item < count; item++) {

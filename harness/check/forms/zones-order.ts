@@ -4,7 +4,7 @@ import type { Columns } from "./form.ts";
 import { Schedule } from "./schedule.ts";
 import { CAS, chainsOf, MISS, READ, type Values, valuesOf, WRITE } from "./zones-values.ts";
 
-/** A zone that reaches over some time stands at its beginning, any other where the last of it was invoked. */
+/** A zone that spans some time is placed at its start, any other at its last invocation. */
 export function orderZones(columns: Columns): Int32Array | undefined {
   const { size, kind, a, ids, inv, events } = columns;
   const values = valuesOf(columns);

@@ -153,7 +153,7 @@ export function chainsOf({ kind, b, ids, inv, ret, end }: Columns, values: Value
   return { f, s, earliest, latest, links, late, root: lateRoot };
 }
 
-/** With what shows that the crashed ones among these operations happened: a read of what they set, or of what came of that. */
+/** Adds the evidence that crashed operations among these happened: a read of their value, or of a value derived from it. */
 export function withObservers(
   { kind, a, b, ret, end }: Columns,
   { asked }: Values,

@@ -103,7 +103,7 @@ function reportBackwardChain(columns: Columns, values: Values, late: number, roo
   );
 }
 
-/** The compare-and-sets of a chain from its root to where `last` stands, no more than a dozen of them. */
+/** The compare-and-sets of a chain from its root to `last`, at most a dozen. */
 function chainUpTo({ kind, a, b }: Columns, { writer, next }: Values, root: number, last: number): readonly number[] {
   const target = kind[last] === CAS ? b[last]! : a[last]!;
   const links: number[] = [];

@@ -16,7 +16,7 @@ export interface Drawable {
   readonly answers: readonly unknown[];
 }
 
-/** How big, and how bad. */
+/** The size of a history, and how many answers are falsified. */
 export interface Shape {
   readonly operations: number;
   readonly processes: number;

@@ -1,4 +1,4 @@
-/** The atomic objects that simulated histories are recorded of, by the name of their model. For tests and benchmarks. */
+/** The atomic objects behind simulated histories, by the name of their model. For tests and benchmarks. */
 
 import { type Atom, BLOCKED, type Chance, chance, FAILED, OMIT } from "./simulated.ts";
 
@@ -29,7 +29,7 @@ function registers(random: Chance, mix: { read: number; cas: number }, values: n
       state = input["to"] as number;
       return true;
     },
-    // With few values no stale one is surely wrong; one that was never written is.
+    // With few values a stale one may still be valid; a value that was never written is always wrong.
     lie: ({ input }) => (input.f !== "read" ? undefined : values === 0 ? firstWritten : values),
   };
 }

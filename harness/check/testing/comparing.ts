@@ -1,4 +1,4 @@
-/** Compares closed forms, and what they say beyond a verdict, and the search, pruning by pruning, with brute force. */
+/** Compares closed forms, their explanations, and each pruning of the search with brute force. */
 
 import { bruteForce } from "../brute-force.ts";
 import { judgeFew } from "../few.ts";
@@ -47,7 +47,7 @@ export function compared(
     let right: boolean | undefined = true;
     for (const part of partsOf(history, model)) {
       const expected = twin === "brute force" ? bruteForce(part, model) : judgeBySearch(part, model);
-      // Too hard a question for the search: the form stands alone.
+      // The search could not decide, so the form's verdict is not compared.
       if (expected === undefined) {
         tally.unanswered++;
         right = undefined;
@@ -73,12 +73,12 @@ export function compared(
   return tally;
 }
 
-/** Asks the search; what is too hard for it is no objection. */
+/** True unless the search finds the history invalid. */
 function isNotRefuted(operations: readonly Operation<Input>[], model: Model): boolean {
   return judgeBySearch(operations, model) === true;
 }
 
-/** What is wrong with what a form says beyond its verdict, by the plain definitions: with its order, its place, or its core. */
+/** Checks a form's order, culprit and core against the naive definitions, and describes what is wrong. */
 function explanationFault(
   part: readonly Operation<Input>[],
   model: Model,

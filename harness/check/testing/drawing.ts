@@ -1,4 +1,4 @@
-/** Draws random histories: of a right copy whose clients overlap and crash, then made worse. */
+/** Draws random histories of a correct object whose clients overlap and crash, then falsifies them. */
 
 import type { Operation } from "../history.ts";
 import type { Chance } from "./simulated.ts";
@@ -24,7 +24,7 @@ interface Draft {
   returned: number;
 }
 
-/** A history of a right copy, then made worse. */
+/** A history of a correct object, then falsified. */
 export function drawHistory({ model, input, answer }: Subject, random: Chance, shape: Shape): readonly Operation<Input>[] {
   const states = new Map<string, unknown>();
   const all: Draft[] = [];

@@ -17,7 +17,7 @@ describe("simulated histories", () => {
     }
   });
 
-  it("have as many crashed operations as were wished for, under a process of their own", () => {
+  it("have the requested number of crashed operations, each in its own process", () => {
     const history = simulated(fewValues(1, 5), { operations: 300, clients: 5, seed: 1, crashed: 7 });
     const crashed = history.filter(({ outcome }) => outcome === "info");
     expect(crashed.length).toBe(7);

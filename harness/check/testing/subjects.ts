@@ -1,4 +1,4 @@
-/** Every model that has a closed form, as something that random histories can be drawn of. */
+/** Generators of random operations for every model that has a closed form. */
 
 import type { Model } from "../model.ts";
 import { models } from "../models/registry.ts";
@@ -9,7 +9,7 @@ export interface Input {
   readonly [field: string]: unknown;
 }
 
-/** What is drawn: inputs of a model, and what a right copy answers. */
+/** The inputs of a model, and the answers of a correct object. */
 export interface Subject {
   readonly model: Model;
   /** No closed form covers it. */

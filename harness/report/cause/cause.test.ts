@@ -31,7 +31,7 @@ describe("the cause of a violation", () => {
   const run = runTraced(prepare(scenario!, catalogue), 1);
   const cause = causeOf(run, words, runTraced(prepare(right, catalogue), 1))!;
 
-  it("names what a crash took, and who then did what it should not", () => {
+  it("names the state that a crash lost, and the node that then misbehaved", () => {
     expect(run.violation?.check).toBe("mutual-exclusion");
     const crash = cause.steps.find(({ weight }) => weight === "fault")!;
     expect(crash.who).toBe("redis");
@@ -46,7 +46,7 @@ describe("the cause of a violation", () => {
     expect(cause.departure!.right.join()).toMatch(/^writes lock .*syncs its disk$/);
   });
 
-  it("is no fault that came after the wrong answer", () => {
+  it("excludes faults that came after the wrong answer", () => {
     const late = { n: sample.trace.length + 1, atUs: 250_000, node: "", cause: 0, kind: "fault", id: "late" } as const;
     const trace = [...sample.trace, { ...late, phase: "begin", what: "partition n2 | n1" } as const];
     const { steps } = causeOf({ ...sample, trace }, sampleWords)!;
@@ -63,7 +63,7 @@ describe("changes of state", () => {
     changed: changed as Record<string, unknown>,
   });
 
-  it("know who had set what is changed, across a restart too", () => {
+  it("link to the event that set the previous value, even across a restart", () => {
     const all = stateChanges([
       state(1, { vote: null, term: 1 }, true),
       state(5, { vote: "n2" }),
@@ -94,7 +94,7 @@ describe("changes of state", () => {
     ).toEqual(["vote", "role"]);
   });
 
-  it("show of large values only what differs inside", () => {
+  it("show only the differing parts of large values", () => {
     const accounts = Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`a${i}`, 100]));
     const change = {
       node: "n1",

@@ -6,7 +6,7 @@ import { failure, history, run, setting, violated, words } from "../testing/samp
 import { describeDuplicate, headline } from "./headline.ts";
 import { headlineFor } from "./index.ts";
 
-it("tells of a seed that does not repeat, although the run with the trace ended well", () => {
+it("reports a nondeterministic seed, although the traced run was valid", () => {
   const { violation: _none, ...valid } = run;
   const sentence = "seed 408 gave the digest 1f, and 2e when it ran again in the same process";
   const unrepeatable = { ...failure, run: valid, violation: { ...failure.violation, check: "determinism", sentence } };
@@ -43,7 +43,7 @@ describe("a client that is never answered", () => {
     return headline({ ...run, trace: [...run.trace, ...invoked], history: [...history, ...tries], violation }, words)?.sentence;
   };
 
-  it("waits since the heal, however often it asked again, and the error that it got is told", () => {
+  it("counts as waiting since the heal despite retries, and its last error is reported", () => {
     const refused = "fetch failed: connect ECONNREFUSED 10.0.0.1:8080";
     expect(headlineAfter(refused, "fail")).toBe(
       `c1 got no successful answer for 3 s, although all faults had ended; the last request was "read x"; the request before it ended with: ${refused}.`,
@@ -51,14 +51,14 @@ describe("a client that is never answered", () => {
     expect(headlineAfter('"NaN" is not valid JSON', "info")).toContain('ended with: "NaN" is not valid JSON.');
   });
 
-  it("has nothing more to tell of a request that timed out", () => {
+  it("gets no error detail for a request that timed out", () => {
     expect(headlineAfter("no answer within 2000 ms", "info")).toBe(
       'c1 got no answer for 3 s, although all faults had ended; the last request was "read x".',
     );
   });
 });
 
-it("counts operations that are alike, and does not tell each", () => {
+it("counts similar operations instead of listing each", () => {
   const add = { outcome: "ok", output: null, client: "c1", process: 0, input: { f: "write", key: "x", value: 1 } } as const;
   const twice = [
     { ...add, id: "o1", invoked: 0, invokedAtUs: 0, returned: 1, returnedAtUs: 1_000 },
@@ -87,7 +87,7 @@ it("counts operations that are alike, and does not tell each", () => {
   );
 });
 
-it("says which item of a list stands there more often than it was asked for", () => {
+it("names the item that a list contains more often than it was submitted", () => {
   const add = (value: number) => ({ ...history[0]!, input: { f: "add", value } });
   const read = (...output: number[]) => ({ ...history[0]!, input: { f: "read" }, output });
   expect(describeDuplicate([add(7), add(8)], read(7, 8, 7))).toBe("it holds 7 twice, which was asked for once");

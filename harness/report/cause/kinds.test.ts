@@ -47,7 +47,7 @@ describe("the cause", () => {
     expect(places[0]).toMatch(/^protocols\/raft\/mutants\/election\.ts:\d+, here n\d writes ballot/);
   });
 
-  it("of what a crash cut off is the line that did not take effect any more", () => {
+  it("of a handler interrupted by a crash is the line that did not take effect", () => {
     const { text, places } = explainCause("two-phase-commit-dies-knowing.tells-before-it-logs-1");
     expect(text).toMatch(/coordinator +crashes in its handler of message vote, after \d of \d effects/);
     expect(text).toMatch(/with it, coordinator appends to log .*; here it does not\./);

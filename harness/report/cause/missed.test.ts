@@ -1,4 +1,4 @@
-/** What never arrived is told, if nobody sent it again; what is sent all the time is not. */
+/** A lost message is reported if it was not sent again. Periodic messages are not. */
 
 import { expect, it } from "vitest";
 import { traceOf } from "../testing/sample.ts";
@@ -9,7 +9,7 @@ const ping = { type: "ping" };
 const send = (to: string, message: object, more: object = { fate: "sent" }) =>
   ({ kind: "send", channel: "message", to, message, ...more }) as never;
 
-it("tells the only message of its kind that a node missed because it was down", () => {
+it("reports the only message of its kind that a node missed because it was down", () => {
   const trace = traceOf([
     [1_000, "i1", send("r1", register)],
     [1_000, "i1", send("r2", register)],
@@ -22,7 +22,7 @@ it("tells the only message of its kind that a node missed because it was down", 
   expect(missedMessages(trace, 1_500)).toEqual([]);
 });
 
-it("tells what a fault lost, and neither heartbeats nor what ordinary chance lost", () => {
+it("reports messages that a fault dropped, but not heartbeats or ordinary loss", () => {
   const lost = { fate: "lost", by: ["loss-1"] };
   const trace = traceOf([
     [1_000, "n1", send("n2", register, lost)],

@@ -1,4 +1,4 @@
-/** The cause of a violation as a page shows it: the steps, the correct code beside the wrong one, and the source around what happened. */
+/** The cause of a violation for a page: the steps, the correct code beside the mutant, and source excerpts. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Cause } from "../cause/index.ts";
@@ -6,7 +6,7 @@ import { excerptsOf } from "../cause/index.ts";
 import type { Setting } from "../reporter.ts";
 import type { PageCause, SourceFile, StoryStep } from "./model.ts";
 
-/** A page is opened over slow links too: so many lines of source it may carry. */
+/** The maximum number of source lines in a page, which may be loaded over a slow link. */
 const mostLines = 600;
 
 export function causePart({ headline, steps, departure }: Cause): PageCause {

@@ -9,7 +9,7 @@ function embedJson(page: Page): string {
   return json(page).replaceAll("<", "\\u003c");
 }
 
-/** The data of a page that was written before; undefined if it is of another version, or no page of ours. */
+/** The data of an existing page. Undefined if it has another version or is not a seedquake page. */
 export function pageIn(html: string): Page | undefined {
   const data = /<script type="application\/json" id="data">(.*?)<\/script>/s.exec(html)?.[1];
   try {

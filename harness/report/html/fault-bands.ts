@@ -45,7 +45,7 @@ export function faultBands(run: TracedRun): FaultBand[] {
   return bands.sort((a, b) => a.fromUs - b.fromUs || (a.id < b.id ? -1 : 1));
 }
 
-/** What was meant to last ends with the heal; of a moment there is only a beginning. */
+/** A lasting fault ends with the heal; a momentary fault has only a start. */
 function endOf(begin: FaultRecord, run: TracedRun, healUs: number): number {
   const back = backAt(begin, run);
   if (back !== undefined) return back;
@@ -61,7 +61,7 @@ function backAt({ id }: FaultRecord, { trace }: TracedRun): number | undefined {
   return trace.slice(crash).find((record) => record.kind === "restart" && record.node === node)?.atUs;
 }
 
-/** At which node it was felt, or between which: a fault that aims at a leader does not say who that was. */
+/** The affected node or links. A fault that targets a leader does not itself name the node. */
 function whereOf(trace: readonly TraceRecord[], id: string): string | undefined {
   const links = new Map<string, readonly [string, string]>();
   for (const record of trace) {

@@ -7,12 +7,12 @@ import type { Words } from "../reporter.ts";
 import { cut, formatData, visible } from "../text.ts";
 import type { PageHistory, PageJudgement, PageOperation } from "./model.ts";
 
-/** A page is not worth more than what the run itself was worth. */
+/** The checker gets no larger budget for the page than it had for the run. */
 const steps = 2_000_000;
-/** A state is shown in so many characters. */
+/** The maximum length of a state's text. */
 const stateLength = 80;
 
-/** The operations of a run; judged anew where its scenario asks for it, as the run keeps only the sentence. */
+/** The operations of a run. They are checked again if the scenario checks linearizability, because the run keeps only the sentence. */
 export function runHistory(run: TracedRun, words: Words, linearizable: boolean): PageHistory {
   const operations = run.history.map((operation): PageOperation => {
     const { id, process, client, input, output, outcome, invokedAtUs, returnedAtUs, infoAtUs, reason } = operation;
@@ -41,7 +41,7 @@ function describeUnanswered(asked: string, outcome: "fail" | "info", reason: str
   return `${asked} -> ${outcome === "fail" ? "failed" : "nobody knows"}${because}`;
 }
 
-/** What the checker found, in places of the history. */
+/** The checker's result, with operations as indexes into the history. */
 export function judgement<O extends Operation>(
   history: readonly O[],
   model: Model<unknown, O["input"], unknown>,
@@ -64,7 +64,7 @@ export function judgement<O extends Operation>(
   };
 }
 
-/** Where each operation of an order may have taken effect, and what it left behind. */
+/** When each operation of an order may have taken effect, and the state after it. */
 function linearizationPoints<O extends Operation>(
   order: readonly O[],
   model: Model<unknown, O["input"], unknown>,
@@ -91,7 +91,7 @@ function formatState(state: unknown): string {
   return formatData(state);
 }
 
-/** Positions stand for times where there are none. */
+/** Uses positions if there are no times. */
 export function startOf({ invoked, invokedAtUs }: Operation): number {
   return invokedAtUs ?? invoked;
 }

@@ -5,7 +5,7 @@ import type { CampaignMetrics, RunMetrics } from "../../run/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import type { Departure } from "../cause/right-code.ts";
 
-/** Grows when a field changes its meaning or goes. */
+/** Incremented when a field changes its meaning or is removed. */
 export const pageFormat = 1;
 
 export type Page = RunPage | SuitePage;
@@ -45,7 +45,7 @@ export interface RunPage {
   readonly history?: PageHistory;
   readonly metrics?: RunMetrics;
   readonly samples?: readonly Sample[];
-  /** Whom the protocol's selectors pointed at, over time. */
+  /** The nodes that the protocol's selectors selected, over time. */
   readonly held?: readonly Held[];
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
@@ -78,13 +78,13 @@ export interface Story {
 }
 
 export interface StoryStep {
-  /** The record of the trace that it tells. */
+  /** The trace record that it describes. */
   readonly n: number;
   readonly atUs: number;
   /** One node, or several: "n1, n2". */
   readonly who: string;
   readonly text: string;
-  /** On what occasion, and where in the source. */
+  /** Its trigger and source location. */
   readonly aside?: string;
   /** What it changed in its node: "votedFor n2 -> null". */
   readonly changes?: readonly string[];
@@ -105,24 +105,24 @@ export interface Necessity {
 
 /** How many runs fail that continue from a moment of this one with other random choices, for several moments. */
 export interface NoReturnCurve {
-  /** "From n1's crash at 386.000 ms on it was lost: ..." */
+  /** "Point of no return: n1's crash at 386.000 ms. ..." */
   readonly sentence: string;
   readonly points: readonly { readonly atUs: number; readonly failed: number; readonly of: number }[];
   /** The record of the event that changed most. */
   readonly jump?: { readonly n: number; readonly atUs: number };
 }
 
-/** From where to where a fault lasted; for a moment, when both are equal. */
+/** The start and end of a fault. They are equal for a momentary fault. */
 export interface FaultBand {
   readonly id: string;
   readonly what: string;
   /** What such a fault does, in a sentence. */
   readonly means?: string;
-  /** Where it was felt: a node, or links. */
+  /** The affected node or links. */
   readonly where?: string;
   readonly fromUs: number;
   readonly toUs: number;
-  /** How often it really had an effect; absent where nobody counted. */
+  /** How often it had an effect; absent if effects were not counted. */
   readonly effects?: number;
 }
 
@@ -158,11 +158,11 @@ export interface PageOperation {
   readonly process: number;
   readonly client?: string;
   readonly asked?: string;
-  /** What came of it, in words. */
+  /** The operation with its outcome, in words. */
   readonly text: string;
   readonly outcome: "ok" | "fail" | "info";
   readonly fromUs: number;
-  /** When it returned or was given up; null when nobody heard of it again. */
+  /** When it returned or was given up; null if it never ended. */
   readonly toUs: number | null;
   /** The independent part (key) of the history that it belongs to. */
   readonly part?: string;
@@ -170,12 +170,12 @@ export interface PageOperation {
 
 export interface PageHistory {
   readonly operations: readonly PageOperation[];
-  /** False when the history has no times: then positions stand in their place. */
+  /** False if the history has no times. Positions are used instead. */
   readonly timed: boolean;
   readonly judged?: PageJudgement;
 }
 
-/** What the checker of linearizability says of a history. Operations are places in its list. */
+/** The result of the linearizability check. Operations are indexes into the history. */
 export interface PageJudgement {
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly reason: string;
@@ -198,7 +198,7 @@ export interface SuitePage {
   readonly baseSeed: number;
   readonly interrupted: boolean;
   readonly scenarios: readonly SuiteRow[];
-  /** Scenarios that did not get their turn, and why; absent when all did. */
+  /** Scenarios that did not run, and why; absent if all ran. */
   readonly notRun?: {
     readonly why: string;
     readonly scenarios: readonly { readonly name: string; readonly file: string; readonly description: string }[];
@@ -209,7 +209,7 @@ export interface SuitePage {
   readonly timing: { readonly wallMs: readonly number[]; readonly workers: number };
 }
 
-/** A report of an earlier command, as its folder tells. */
+/** A report of an earlier command, read from its folder. */
 export interface OtherReport {
   /** Relative link. */
   readonly folder: string;
@@ -226,7 +226,7 @@ export interface SuiteRow {
   readonly protocol: string;
   readonly mutant?: string;
   readonly verdict: string;
-  /** Whether that is what was to come out. */
+  /** Whether the verdict is the expected one. */
   readonly good: boolean;
   readonly reason: string;
   /** How rare a bug must be to have stayed hidden, as a sentence. */
@@ -244,12 +244,12 @@ export interface SuiteRow {
   readonly goals: readonly { readonly name: string; readonly runs: number }[];
   readonly metrics: CampaignMetrics;
   readonly limits: readonly SuiteLimit[];
-  /** That faults went beyond what the protocol bears, in how many of the runs; absent when they never did. */
+  /** In how many runs the faults exceeded what the protocol tolerates; absent if they never did. */
   readonly beyond?: string;
   readonly failures: readonly SuiteFailure[];
 }
 
-/** What a limited figure came to: "failover.p95" was "1.2s", and may be "2s". */
+/** A figure with its limit: "failover.p95" was "1.2s", and may be "2s". */
 export interface SuiteLimit {
   readonly name: string;
   readonly most: string;

@@ -41,7 +41,7 @@ const stale = [
 ];
 
 describe("the page of a recorded history", () => {
-  it("has the operations in time, the verdict, and what cannot be right; and nothing that the file does not have", () => {
+  it("has the timed operations, the verdict and the contradiction, and nothing that the file lacks", () => {
     const page = pageOf(lines(...stale));
     expect(page).toMatchObject({ verdict: "invalid", headline: "not linearizable", faults: [] });
     expect([page.story, page.diagram, page.metrics]).toEqual([undefined, undefined, undefined]);
@@ -81,7 +81,7 @@ describe("the page of a recorded history", () => {
     ]);
   });
 
-  it("pairs what jepsen.nemesis.combined writes: each action twice, the second time with what came of it", () => {
+  it("pairs the events of jepsen.nemesis.combined, which writes each action twice, the second time with its result", () => {
     const twice = (f: string, asked: unknown, done: unknown, ms: number): object[] => [
       fault(f, asked, ms),
       fault(f, done, ms + 0.1),
@@ -114,7 +114,7 @@ describe("the page of a recorded history", () => {
     expect([faults.length, history!.timed]).toEqual([1, true]);
   });
 
-  it("puts positions in the place of times where there are none", () => {
+  it("uses positions when there are no times", () => {
     const untimed = (event: object): object => ({ ...event, time: undefined });
     const page = pageOf(lines(...[fault("start-partition", "n1", 0), ...stale, fault("stop-partition", "n1", 9)].map(untimed)));
     expect(page.history).toMatchObject({ timed: false });
@@ -132,7 +132,7 @@ describe("the page of a recorded history", () => {
     expect(pageOf(lines(...late)).history!.operations.map(({ fromUs }) => fromUs)).toEqual([0, 2_000, 4_000]);
   });
 
-  it("hears the nemesis in EDN and in Jepsen's console log, too", () => {
+  it("also reads the nemesis from EDN and from Jepsen's console log", () => {
     const edn = `[{:process 0, :type :invoke, :f :write, :value 1, :time 1000000}
       {:process :nemesis, :type :info, :f :start-partition, :value nil, :time 1500000}
       {:process 0, :type :ok, :f :write, :value 1, :time 2000000}

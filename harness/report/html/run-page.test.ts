@@ -1,4 +1,4 @@
-/** The page of a run as data: what the browser is given. `vitest -u` writes the golden file anew. */
+/** The data that the page of a run gives the browser. `vitest -u` rewrites the golden file. */
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -47,7 +47,7 @@ it("shows an order of operations some of which were still open when the contradi
 
 describe("the page of a failure", () => {
   it("is the same data for the same run, down to the byte", async () => {
-    // A row of the trace a line, else nobody can read the difference.
+    // One trace row per line, so that diffs are readable.
     const text = json(runPage(reported, setting), 1).replace(/\[\s+(-?[\d.]+(?:,\s+-?[\d.]+)*)\s+\]/g, (row) =>
       row.replace(/\s+/g, " "),
     );
@@ -55,13 +55,13 @@ describe("the page of a failure", () => {
     expect(json(runPage(reported, setting))).toBe(json(runPage(reported, setting)));
   });
 
-  it("says what the violated check demands: an invariant's theorem, else what every reader should know", () => {
+  it("says what the violated check requires: the invariant's statement, or a built-in definition", () => {
     const asked = { ...setting, demands: () => "At most one leader is elected in a term." };
     expect(runPage(reported, asked).demands).toBe("At most one leader is elected in a term.");
     expect(runPage(reported, setting).demands).toMatch(/^There is one order/);
   });
 
-  it("has the violation in its place among the records, led to by the answer that it speaks of", () => {
+  it("inserts the violation among the records, with the wrong answer as its cause", () => {
     const { diagram } = runPage(reported, setting);
     const records = unpack(diagram!.trace);
     const place = records.findIndex(({ n }) => n === diagram!.violation);
@@ -76,7 +76,7 @@ describe("the page of a failure", () => {
     expect([diagram!.left, diagram!.trace.rows.length]).toEqual([8, mostRecords]);
   });
 
-  it("cannot be ended, nor led to load anything, by what a protocol sends", () => {
+  it("does not let a protocol's data close the script tag or load anything", () => {
     const evil = "</script><script src=https://example.org/x.js></script><!--";
     const { violation: _none, ...rest } = run;
     const bad: TracedRun = {
@@ -99,7 +99,7 @@ describe("the page of a failure", () => {
 });
 
 describe("a packed trace", () => {
-  it("is unpacked as it was, bigints and all", () => {
+  it("unpacks to the original, including bigints", () => {
     expect(unpack(JSON.parse(json(pack(trace))) as ReturnType<typeof pack>)).toEqual(trace);
     const storm = stormy(1, true);
     const packed = JSON.parse(json(pack(storm.trace))) as ReturnType<typeof pack>;
@@ -107,7 +107,7 @@ describe("a packed trace", () => {
     expect(json(packed).length).toBeLessThan(json(storm.trace).length / 3);
   });
 
-  it("has room for every kind of record", () => {
+  it("supports every kind of record", () => {
     const rare: TraceRecord[] = traceOf([
       [1, "n1", { kind: "clock", offsetUs: -5, ppm: 0, by: "skew" }],
       [1, "n1", { kind: "connect", peer: "n2", connection: 1 }],
@@ -131,7 +131,7 @@ describe("the steps of its story", () => {
   const step = (n: number, who: string, what: string) =>
     ({ n, atUs: n, who, rank: 3, text: what, parts: { what, why: ", on Vote of n3", where: " (raft.ts:7)" } }) as const;
 
-  it("tell once what several nodes did one after the other, and keep the occasion apart", () => {
+  it("merge the same consecutive fact of several nodes, and keep its trigger separate", () => {
     expect(storyStepsOf([step(1, "n1", "term 2"), step(2, "n2", "term 2"), step(3, "n1", "term 3")])).toEqual([
       { n: 1, atUs: 1, who: "n1, n2", weight: "fact", text: "term 2", aside: "on Vote of n3 (raft.ts:7)", also: [2] },
       { n: 3, atUs: 3, who: "n1", weight: "fact", text: "term 3", aside: "on Vote of n3 (raft.ts:7)" },
@@ -144,7 +144,7 @@ describe("the steps of its story", () => {
 });
 
 describe("the bands of its faults", () => {
-  it("end where they end, a crash where its node is back, and say which node or links felt them", () => {
+  it("end with the fault or the node's restart, and name the affected node or links", () => {
     const [crash, ...rest] = faultBands(run).sort((a, b) => a.toUs - b.toUs);
     expect(crash).toMatchObject({ id: "crash-1", fromUs: 130_000, toUs: 150_000, effects: 1, where: "n3" });
     expect(rest).toMatchObject([{ id: "lonely-leader", fromUs: 100_000, toUs: 300_000, effects: 3, where: "n1" }]);
@@ -163,7 +163,7 @@ describe("the bands of its faults", () => {
 describe("its history", () => {
   const judging: Words = { ...words, model: register } as Words;
 
-  it("is judged anew where the scenario asks for it: what cannot be placed, what it contradicts, an order up to there", () => {
+  it("is checked again if the scenario requires it, for the culprit, the core and the valid prefix", () => {
     const { judged, operations } = runHistory(run, judging, true);
     expect(judged).toMatchObject({ verdict: "invalid", culprit: 3 });
     expect(judged!.core.map((place) => operations[place]!.id)).toEqual(["o1", "o2", "o4"]);
@@ -176,7 +176,7 @@ describe("its history", () => {
 });
 
 describe("the page of a suite", () => {
-  it("has a row for each scenario, with the way to each failure, and wall-clock time in one place only", () => {
+  it("has a row per scenario, a link to each failure, and wall-clock time in one place only", () => {
     const page = suitePage(suite, setting);
     expect(page.scenarios.map(({ name, good, failures }) => [name, good, failures.map(({ folder }) => folder)])).toEqual([
       ["abd", true, []],
@@ -190,7 +190,7 @@ describe("the page of a suite", () => {
     expect({ ...suitePage(slower, setting), timing: undefined }).toEqual({ ...page, timing: undefined });
   });
 
-  it("names what did not get its turn, and why", () => {
+  it("names the scenarios that did not run, and why", () => {
     expect(suitePage(suite, setting).notRun).toBeUndefined();
     const { notRun } = suitePage(
       { ...suite, notRun: [{ ...scenario, name: "zab", case: "calm", file: "scenarios/zab.yaml" }] },
@@ -200,7 +200,7 @@ describe("the page of a suite", () => {
     expect(notRun?.scenarios.map(({ name, file }) => [name, file])).toEqual([["zab.calm", "scenarios/zab.yaml"]]);
   });
 
-  it("tells what each limited figure came to, whether that was too much, and that faults went beyond what is borne", () => {
+  it("shows each limited figure, whether it exceeded its limit, and whether the fault model was exceeded", () => {
     const [campaign] = suite.campaigns;
     const limits: Scenario["limits"] = [
       { figure: "failover", quantile: "p95", most: 2_000_000 },

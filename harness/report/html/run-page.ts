@@ -1,4 +1,4 @@
-/** The page of one run: everything that a report tells of it, as data. */
+/** The data for the page of one run. */
 
 import type { Failure } from "../../run/campaign.ts";
 import { metricsOf } from "../../run/metrics.ts";
@@ -23,7 +23,7 @@ const longestStory = 30;
 /** More records are not drawn: the earliest are left out. */
 export const mostRecords = 20_000;
 
-/** What checks of our own demand. */
+/** What the built-in checks require. */
 const ours: Readonly<Record<string, string>> = {
   linearizable:
     "There is one order of all operations, each between its request and its answer, in which a single correct copy of the object would have given the same answers.",
@@ -140,7 +140,7 @@ function lanesOf(scenario: Scenario, trace: readonly TraceRecord[]): Lane[] {
   return lanes;
 }
 
-/** The violation says what the page says. One that was judged after the run gets a number between its neighbours', and the answer that it speaks of as its cause. */
+/** Gives the violation the page's sentence. If it was found after the run, it gets a number between its neighbours', and the wrong answer as its cause. */
 function numberViolation(trace: readonly TraceRecord[], headline: string | undefined): readonly TraceRecord[] {
   return trace.map((found, i) => {
     if (found.kind !== "violation") return found;

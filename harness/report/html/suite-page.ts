@@ -1,4 +1,4 @@
-/** The page of a whole invocation: every scenario with what came of it, and the way to each failure's page. */
+/** The page of a suite: every scenario with its result, and a link to each failure's page. */
 
 import type { Campaign, Failure, Suite } from "../../run/campaign.ts";
 import { amount } from "../../run/figures.ts";
@@ -66,7 +66,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     faults: Object.entries(campaign.effects).map(([id, { planned, effective }]) => ({ id, planned, effective })),
     goals: Object.entries(campaign.goals).map(([name, times]) => ({ name, runs: times })),
     metrics,
-    // Where a violation is expected, nobody judges them.
+    // Limits are not checked if a violation is expected.
     limits: scenario.expect.kind === "valid" ? scenario.limits.map((limit) => limitOf(limit, campaign)) : [],
     ...(beyond === undefined ? {} : { beyond }),
     failures: campaign.failures.map((failure) => failureOf(campaign, failure, reported.get(failure)!, setting)),

@@ -1,4 +1,4 @@
-/** Links to a moment, and words that keep clear of each other. */
+/** Links to a moment, and label overlap. */
 
 import { describe, expect, it } from "vitest";
 import { type Address, readAddress, writeAddress } from "./address.ts";
@@ -15,12 +15,12 @@ describe("an address", () => {
     filter: { nodes: new Set(["n3"]), names: new Set(["request write & more"]), groups: new Set(["timers"]) },
   };
 
-  it("gives back what was looked at", () => {
+  it("restores the view", () => {
     expect(readAddress(writeAddress(whole))).toEqual(whole);
     expect(readAddress(writeAddress({ event: 7, filter: nothingHidden }))).toEqual({ event: 7, filter: nothingHidden });
   });
 
-  it("is none where it names a part of the page, and passes over what it does not understand", () => {
+  it("is undefined for a section anchor, and ignores unknown parameters", () => {
     expect(readAddress("#measures")).toBeUndefined();
     expect(readAddress("#event=x&from=9&to=1&without-kind=cats")).toEqual({ filter: nothingHidden });
     expect(writeAddress({ filter: nothingHidden })).toBe("");
@@ -30,7 +30,7 @@ describe("an address", () => {
 describe("two labels", () => {
   const box = (x: number, y: number, angle = 0): Box => ({ text: "", x, y, w: 30, h: 6, angle });
 
-  it("meet where they cover each other, turned or not", () => {
+  it("overlap where they cover each other, rotated or not", () => {
     expect(overlap(box(0, 0), box(50, 5))).toBe(true);
     expect(overlap(box(0, 0), box(70, 0))).toBe(false);
     expect(overlap(box(0, 0), box(0, 20))).toBe(false);

@@ -1,4 +1,4 @@
-/** What a reader looks at, as the part of a page's address behind "#": a link opens there, also from a file on disk. */
+/** The view state as a URL fragment, so that a link restores the view, even for a local file. */
 
 import { type Filter, type Group, groupNames, nothingHidden } from "./filter.ts";
 
@@ -14,7 +14,7 @@ export interface Address {
   readonly filter: Filter;
 }
 
-/** "#event=42&from=1000&to=9000&without=n3": what stands for itself is left out. */
+/** "#event=42&from=1000&to=9000&without=n3". Defaults are omitted. */
 export function writeAddress({ event, from, to, axis, operation, filter }: Address): string {
   const fields = new URLSearchParams();
   if (event !== undefined) fields.set("event", String(event));
@@ -31,7 +31,7 @@ export function writeAddress({ event, from, to, axis, operation, filter }: Addre
   return text === "" ? "" : `#${text}`;
 }
 
-/** Undefined for an address that names a part of the page, or nothing. What is not understood is passed over. */
+/** Undefined for an empty fragment or a section anchor. Unknown parameters are ignored. */
 export function readAddress(hash: string): Address | undefined {
   if (!hash.includes("=")) return undefined;
   const fields = new URLSearchParams(hash.replace(/^#/, ""));

@@ -15,7 +15,7 @@ const moments = fc
   .map((list) => list.sort((a, b) => a.atUs - b.atUs));
 
 describe("an axis by events", () => {
-  it("never runs backwards, and leads back to where one came from", () => {
+  it("is monotonic and invertible", () => {
     fc.assert(
       fc.property(moments, (list) => {
         const axis = eventAxis(list);
@@ -31,12 +31,12 @@ describe("an axis by events", () => {
     );
   });
 
-  it("gives a moment the room of the loudest thing in it", () => {
+  it("sizes a moment by its most prominent event", () => {
     const quiet = [0, 10].map((atUs) => ({ atUs, loud: 0 }) as const);
     expect(eventAxis([...quiet, { atUs: 10, loud: 2 }]).at(10)).toBe(eventAxis([quiet[0]!, { atUs: 10, loud: 2 }]).at(10));
   });
 
-  it("gives more room to what is loud than to what is quiet, and little to idle time", () => {
+  it("gives prominent events more space than routine ones, and idle time little", () => {
     const axis = eventAxis([0, 1, 2, 3].map((i) => ({ atUs: i * 1_000_000, loud: i === 2 ? 2 : 0 })));
     const [a, b, c, d] = [0, 1, 2, 3].map((i) => axis.at(i * 1_000_000));
     expect(c! - b!).toBeGreaterThan(1.5 * (b! - a!));
@@ -59,7 +59,7 @@ describe("an axis for a story", () => {
     expect(axis.at(1_010_000) - axis.at(1_000_000)).toBeCloseTo(eventAxis(heartbeats).at(10_000) - eventAxis(heartbeats).at(0));
   });
 
-  it("is the usual one where all of it can be read at once, or where there is no story", () => {
+  it("is the plain event axis if the story fits on the screen, or if there is no story", () => {
     for (const steps of [[1_000_000, 1_200_000], []]) {
       expect(storyAxis(heartbeats, steps).total).toBe(eventAxis(heartbeats).total);
     }
@@ -113,7 +113,7 @@ describe("measures", () => {
     expect(quantile([1, 2, 3, 4], 0.5)).toBe(2);
   });
 
-  it("know how long nobody was answered while somebody asked", () => {
+  it("find the periods in which operations were open and none was answered", () => {
     expect(findOutages([operation(0, 0, 10), operation(1, 20, 500), operation(0, 600, null)], 1_000, 100)).toEqual([
       { fromUs: 20, toUs: 500 },
       { fromUs: 600, toUs: 1_000 },
@@ -134,7 +134,7 @@ describe("the rows of a history", () => {
     expect(historyRows(history, "y")).toEqual([{ name: "c1 (0)", operations: [3] }]);
   });
 
-  it("begin with the part that is disputed, and show the order of one part", () => {
+  it("begin with the invalid part, and show the order of one part", () => {
     const order = [3, 0].map((place) => ({ operation: place, atUs: 0, state: "" }));
     const judged = { verdict: "invalid", reason: "", model: "", part: "y", core: [], order } as const;
     expect(partsOf({ operations, timed: true, judged })).toEqual(["y", "x"]);

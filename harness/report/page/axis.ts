@@ -1,4 +1,4 @@
-/** The axis of time: even by the clock, or stretched where something happens and pressed together where nothing does. */
+/** The time axis: linear, or stretched around events and compressed where nothing happens. */
 
 /** Monotone and piecewise linear, both ways. */
 export interface Axis {
@@ -14,7 +14,7 @@ export function clockAxis(fromUs: number, toUs: number): Axis {
   return { total, at: (us) => us - fromUs, us: (place) => place + fromUs };
 }
 
-/** How much room a moment takes, by how loud it is. */
+/** The width of a moment, by its prominence. */
 const room = [3, 7, 14] as const;
 
 interface Moment {
@@ -22,14 +22,14 @@ interface Moment {
   readonly loud: 0 | 1 | 2;
 }
 
-/** So much of an axis can be read at once. */
+/** The length of axis that is readable on one screen. */
 const readable = 1000;
-/** So many events on each side of a step of the story keep their full room. */
+/** The number of events on each side of a story step that keep their full width. */
 const beside = 8;
-/** What lies between them may have so much of the axis in all. */
+/** The total length of axis for the events in between. */
 const between = 300;
 
-/** An axis by events on which a whole story can be read at once: what happened far from its steps is pressed together as far as needed. */
+/** An event axis on which the whole story fits on one screen. Events far from its steps are compressed as needed. */
 export function storyAxis(moments: readonly Moment[], stepsUs: readonly number[]): Axis {
   const plain = eventAxis(moments);
   const [firstUs, lastUs] = [Math.min(...stepsUs), Math.max(...stepsUs)];
@@ -57,7 +57,7 @@ export function eventAxis(moments: readonly Moment[], share: (i: number) => numb
   for (const [i, { atUs, loud }] of moments.entries()) {
     const last = times.length - 1;
     if (last >= 0 && times[last] === atUs) {
-      // Louder than it seemed: its room is on its left.
+      // A more prominent event at the same moment: the extra space goes to its left.
       if (loud > before) {
         place += (room[loud] - room[before]) * share(i);
         places[last] = place;
@@ -82,7 +82,7 @@ export function eventAxis(moments: readonly Moment[], share: (i: number) => numb
   };
 }
 
-/** Between known points straight; before the first `low`, behind the last towards `high`. */
+/** Linear interpolation between known points: `low` before the first, towards `high` after the last. */
 function interpolate(from: readonly number[], to: readonly number[], x: number, low: number, high: number): number {
   const i = firstAtLeast(from, x);
   if (i === from.length) return Math.min(high, to.at(-1)!);
@@ -104,13 +104,13 @@ function firstAtLeast(sorted: readonly number[], x: number): number {
   return low;
 }
 
-/** The two that a board may be drawn along. */
+/** The two axes that a board can use. */
 export interface Axes {
   readonly events: Axis;
   readonly clock: Axis;
 }
 
-/** What is shown of an axis: from a place to a place. */
+/** The visible range of an axis. */
 export interface Window {
   readonly from: number;
   readonly to: number;

@@ -1,4 +1,4 @@
-/** Right beside wrong: what each of them does at the first event at which the correct code does something else. */
+/** Shows the mutant and the correct code side by side, at the first event where they differ. */
 
 import type { JSX } from "preact";
 import type { PageCause, SourceFile } from "../html/model.ts";

@@ -18,7 +18,7 @@ export type Pick<T> = (x: number, y: number) => T | undefined;
 interface Props<T> {
   readonly label: string;
   readonly height: number;
-  /** Left of it stand names. */
+  /** The width of the name column on the left. */
   readonly gutter: number;
   readonly total: number;
   readonly window: Window;
@@ -29,7 +29,7 @@ interface Props<T> {
   readonly onPick: (found: T | undefined) => void;
   /** True when the key was used. */
   readonly onKey: (event: KeyboardEvent) => boolean;
-  /** Whatever it depends on what is drawn. */
+  /** The values that the drawing depends on. */
   readonly version: unknown;
 }
 
@@ -70,7 +70,7 @@ export function Board<T>(props: Props<T>): JSX.Element {
       const pen = element.getContext("2d")!;
       pen.scale(ratio, ratio);
       pick.current = draw({ pen, width, height, colours: colours() });
-      // For whoever tests the page: what is to be seen now.
+      // For tests: the visible range.
       element.dataset["window"] = `${shown.from} ${shown.to}`;
     });
     return () => cancelAnimationFrame(request);

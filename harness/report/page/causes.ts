@@ -15,8 +15,8 @@ export function causesOf(view: View, n: number): number[] {
 }
 
 /**
- * Everything that a record led to. A timer that it set is the last of its line: what is done when time has passed is
- * no doing of whoever wound the clock, else the first heartbeat would have caused the whole run.
+ * Everything that a record caused. The chain ends at a timer, without the effects of the timer's handler:
+ * otherwise the first heartbeat would have caused the whole run.
  */
 export function effectsOf(view: View, n: number): number[] {
   const found: number[] = [];

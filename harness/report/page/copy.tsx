@@ -6,7 +6,7 @@ import { useState } from "preact/hooks";
 interface Props {
   readonly what: string;
   readonly text: string;
-  /** Of many lines. */
+  /** Whether the text has several lines. */
   readonly block?: boolean;
 }
 

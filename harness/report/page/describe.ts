@@ -9,11 +9,11 @@ import { clockText, type MessageFate, type View } from "./view.ts";
 
 export type Operations = ReadonlyMap<string, PageOperation>;
 
-/** "leader {term: 2}": what stands beside its sign. */
+/** "leader {term: 2}": the label beside a record's symbol. */
 export function label(record: TraceRecord, operations: Operations): string {
   switch (record.kind) {
     case "fact": {
-      // "term {term: 2}" says nothing twice: "term 2".
+      // Shortens "term {term: 2}" to "term 2".
       const own = fields(record.data ?? {}).map(([name, value]) =>
         name === record.name ? formatData(value) : `${name} ${formatData(value)}`,
       );

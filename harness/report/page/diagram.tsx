@@ -1,4 +1,4 @@
-/** The space-time diagram with its filters, its keys and what there is to say of the event at the cursor. */
+/** The space-time diagram with its filters, keyboard shortcuts, and details of the event at the cursor. */
 
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
@@ -206,7 +206,7 @@ export function DiagramSection(props: Props): JSX.Element {
 const known = new WeakMap<object, number>();
 let next = 0;
 
-/** Tells objects apart, so that a canvas is drawn when it must be, and only then. */
+/** Identifies objects, so that a canvas is redrawn only when its input changes. */
 function identity(value: unknown): string {
   if (typeof value !== "object" || value === null) return String(value);
   if (!known.has(value)) known.set(value, next++);
@@ -275,7 +275,7 @@ export function Contents({ content, most = 100 }: { readonly content: unknown; r
   );
 }
 
-/** The looks, drawn as they are in the diagram. */
+/** The legend, drawn with the diagram's styles. */
 function Legend(): JSX.Element {
   const arrow = (name: string, cls: string, end: JSX.Element): JSX.Element => (
     <span class="sign">

@@ -5,11 +5,11 @@ import { cut } from "../text.ts";
 import type { Surface } from "./board.tsx";
 import { line } from "./pen.ts";
 
-/** Above the strips stand the times. */
+/** The times are drawn above the strips. */
 export const ticksHeight = 20;
 export const stripHeight = 17;
 
-/** Faults that overlap stand in rows of their own, as few as will do. */
+/** Puts overlapping faults into separate rows, using as few rows as possible. */
 export function rowsOf(faults: readonly FaultBand[]): FaultBand[][] {
   const rows: FaultBand[][] = [];
   for (const fault of faults) {
@@ -42,7 +42,7 @@ export function drawBands(
       line(pen, from, y, from, height);
       if (toUs > fromUs) line(pen, to, y, to, height);
       pen.setLineDash([]);
-      // A moment's name may stand beside it, as far as the next one.
+      // The label of a momentary fault may extend to the next fault.
       const start = Math.max(from, gutter);
       const next = strip[i + 1];
       const end = next === undefined ? width : Math.max(gutter, x(next.fromUs));
@@ -54,7 +54,7 @@ export function drawBands(
   }
 }
 
-/** As much of the words as has room: all, the short form, or none. */
+/** The longest label that fits: the full text, the short form, or none. */
 function fitLabel(pen: CanvasRenderingContext2D, whole: string, short: string, room: number): string {
   const wide = pen.measureText(whole).width;
   if (wide <= room) return whole;

@@ -17,7 +17,7 @@ export function drawDensity(
   const slots = Math.ceil((width - gutter) / wide);
   const counts = new Map([...rowOf.keys()].map((lane) => [lane, { all: new Uint32Array(slots), lost: new Uint32Array(slots) }]));
   const lanes = new Map(view.lanes.flatMap(({ id }, lane) => (counts.has(lane) ? [[id, counts.get(lane)!] as const] : [])));
-  // Records are in order, so that a slot's end is looked up once, and no record's place.
+  // Records are sorted, so only the end of each slot is looked up, not the position of each record.
   const endOf = (slot: number): number => axis.us(window.from + ((slot + 1) / slots) * (window.to - window.from));
   let most = 1;
   let slot = 0;
@@ -35,7 +35,7 @@ export function drawDensity(
     for (let slot = 0; slot < slots; slot++) {
       if (all[slot] === 0) continue;
       const at = gutter + slot * wide;
-      // Between a little and most of it the eye should still see something.
+      // Scaled so that small counts stay visible.
       const half = Math.max(1.5, high * Math.sqrt(all[slot]! / most));
       pen.fillStyle = colours.message;
       pen.fillRect(at, y(lane) - half, wide - 0.5, half * 2);

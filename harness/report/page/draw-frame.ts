@@ -12,7 +12,7 @@ export interface Frame {
   readonly gutter: number;
 }
 
-/** Where things stand, and the words that wait for their places. */
+/** The layout of a drawing, and the labels that are still to be placed. */
 export interface Sheet {
   readonly gutter: number;
   readonly x: (us: number) => number;
@@ -23,7 +23,7 @@ export interface Sheet {
   readonly labels: Labels;
 }
 
-/** Where a moment stands, in pixels. */
+/** Maps a time to its x position in pixels. */
 export function createScale({ axis, window, gutter }: Frame, { width }: Surface): (us: number) => number {
   return (us) => gutter + ((axis.at(us) - window.from) / (window.to - window.from)) * (width - gutter);
 }

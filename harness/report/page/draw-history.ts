@@ -70,7 +70,7 @@ export function drawHistory(scene: HistoryScene, surface: Surface): Pick<number>
       boxes.push({ from, to, y: at, operation: place });
     }
   }
-  // The path: two points of one moment stand beside each other.
+  // The path. Two points with the same time are drawn side by side.
   pen.strokeStyle = colours.ink;
   pen.fillStyle = colours.ink;
   let lastX = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,4 @@
-/** Draws what happens at a node, a shape for each kind of thing, and what a client asks, as a bar. */
+/** Draws a node's events, with one shape per kind, and a client's operations as bars. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { PageOperation } from "../html/model.ts";
@@ -6,7 +6,7 @@ import { cut } from "../text.ts";
 import type { Labels } from "./labels.ts";
 import { cross, line, type Pen } from "./pen.ts";
 
-/** An operation as a bar: filled when it was answered, hollow when it failed, open to the right when nobody knows. */
+/** An operation as a bar: filled if it was answered, hollow if it failed, open to the right if its outcome is unknown. */
 export function drawOperation(
   { pen, colours }: Pen,
   { text, outcome, toUs }: PageOperation,
@@ -38,7 +38,7 @@ export function drawOperation(
   if (outcome === "info") labels.add({ text: "?", x: to - 8, y, colour, weight: 2 });
 }
 
-/** The sign of what happened at a node: a shape of its own for each. */
+/** The symbol of an event at a node. Each kind has its own shape. */
 export function drawSign({ pen, colours }: Pen, record: TraceRecord, x: number, y: number): void {
   pen.setLineDash([]);
   pen.lineWidth = 1.5;

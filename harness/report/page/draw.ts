@@ -20,7 +20,7 @@ export interface Scene extends Frame {
   readonly faults: readonly FaultBand[];
   readonly operations: Operations;
   readonly filter: Filter;
-  /** What is highlighted; everything else steps back. */
+  /** The highlighted records; all others are faded. */
   readonly lit: ReadonlySet<number> | undefined;
   readonly cursor: number;
   /** The story's steps, by their records. */
@@ -59,7 +59,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   drawBands({ ...surface, gutter }, strips, x);
   drawTicks(scene, surface);
   drawLanes(scene, surface, lanes, sheet);
-  // Too many to tell them apart: how much happened, instead of what.
+  // Too many events to draw individually, so draw their density.
   const isDense = lit === undefined && shown.length > (width - gutter) * mostAPixel;
   const segments = isDense ? [] : drawMessages(scene, surface, sheet);
   if (isDense) drawDensity(scene, surface, sheet, shown);
@@ -80,7 +80,7 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
       pen.stroke();
     }
   }
-  // For whoever tests the page: where words stand.
+  // For tests: the positions of the labels.
   Object.assign(pen.canvas, { labels: sheet.labels.draw(surface) });
   drawGutter(scene, surface, () => drawNames(scene, surface, lanes, y));
   return (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined);
@@ -154,7 +154,7 @@ function drawMessages(scene: Scene, surface: Surface, { x, y, rowOf, labels }: S
   );
   const isBack = (message: Message): boolean => faded(message.send.n, ...message.arrivals.map(({ n }) => n));
   for (const message of visible) if (isBack(message)) draw(message, 0.13);
-  // The ordinary ones under the others, and paler where there are too many to tell them apart.
+  // Ordinary messages are drawn below the others, and paler if there are many.
   const shownNow = visible.filter((message) => !isBack(message));
   const ordinary = shownNow.length > plot / 3 && lit === undefined ? 0.3 : 1;
   for (const message of shownNow) if (message.look === "delivered") draw(message, ordinary);
@@ -198,7 +198,7 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
   return spots;
 }
 
-/** The numbers of the story's steps; those that stand too close become one: "8-9". */
+/** The numbers of the story's steps. Numbers that are too close are merged: "8-9". */
 function drawBadges({ view, steps }: Scene, { colours }: Surface, { x, y, rowOf, labels }: Sheet): void {
   const lanes = new Map<number, { x: number; numbers: number[] }[]>();
   const found = [...steps].map(([n, step]) => ({ step, record: view.records[view.placeOf.get(n) ?? -1] }));
@@ -336,7 +336,7 @@ function drawLanes(
   }
 }
 
-/** The heal and the violation concern everybody. */
+/** The heal and the violation span all lanes. */
 function drawMoments({ view }: Scene, { pen, height, colours }: Surface, { x, top, labels }: Sheet): void {
   for (const record of view.moments) {
     const at = x(record.atUs);

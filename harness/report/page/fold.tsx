@@ -1,4 +1,4 @@
-/** A part of the page that is folded until somebody wants it: what is in it is not even made before. */
+/** A collapsed section of the page. Its contents are not rendered until it is opened. */
 
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
@@ -6,7 +6,7 @@ import { useEffect, useState } from "preact/hooks";
 interface Props {
   readonly id: string;
   readonly title: string;
-  /** What it would say in a few words. */
+  /** A short summary of the contents. */
   readonly note?: string;
   readonly isOpen?: boolean;
   readonly children: ComponentChildren;

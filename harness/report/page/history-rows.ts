@@ -4,11 +4,11 @@ import type { PageHistory, PageOperation } from "../html/model.ts";
 
 export interface Row {
   readonly name: string;
-  /** Places of its operations in the history. */
+  /** The indexes of its operations in the history. */
   readonly operations: readonly number[];
 }
 
-/** By process in order of its number; a client's processes (it goes on under a new one when nobody knows what became of the last) stand together. */
+/** One row per process, sorted by number and grouped by client. A client continues as a new process after an unknown outcome. */
 export function historyRows({ operations }: PageHistory, part: string | undefined): Row[] {
   const rows = new Map<string, number[]>();
   const order = operations.map((_operation, place) => place);

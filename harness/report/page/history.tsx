@@ -1,4 +1,4 @@
-/** The history of the clients: who asked what when, what they were told, and whether one order explains it. */
+/** The clients' history: their operations and answers over time, and whether one order explains them. */
 
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
@@ -14,15 +14,15 @@ interface Props {
   readonly history: PageHistory;
   readonly faults: readonly FaultBand[];
   readonly endUs: number;
-  /** What the page says at its head, and need not say again. */
+  /** The sentence in the page's header, which is not repeated here. */
   readonly said: string | undefined;
   readonly theme: Theme;
   readonly onFollow: ((op: string) => void) | undefined;
 }
 
-/** A canvas has an end somewhere. */
+/** The size of a canvas is limited. */
 const mostRows = 600;
-/** So much of the axis can be read at once. */
+/** The length of axis that is readable on one screen. */
 const readable = 500;
 
 export function HistorySection({ history, faults, endUs, said, theme, onFollow }: Props): JSX.Element {

@@ -1,4 +1,4 @@
-/** Whom the selectors of a protocol pointed at (its leader, the holder of its lock) over the time of a run. */
+/** Which nodes a protocol's selectors (its leader, the holder of its lock) selected over the time of a run. */
 
 import type { JSX } from "preact";
 import type { FaultBand, RunPage } from "../html/model.ts";

@@ -8,12 +8,12 @@ export interface Label {
   readonly x: number;
   readonly y: number;
   readonly colour: string;
-  /** The least comes first. */
+  /** Lower values are placed first. */
   readonly weight: number;
   readonly centred?: boolean;
   /** Around its place, in radians. */
   readonly angle?: number;
-  /** Further places, tried in their order: how far from the first. */
+  /** Fallback positions as offsets from the first, tried in order. */
   readonly else?: readonly (readonly [number, number])[];
   /** Drawn on a disc of its colour. */
   readonly badge?: true;
@@ -37,7 +37,7 @@ export class Labels {
   private readonly left: number;
   private readonly right: number;
 
-  /** Words stay between these two. */
+  /** The bounds for labels. */
   constructor(left: number, right: number) {
     this.left = left;
     this.right = right;
@@ -47,7 +47,7 @@ export class Labels {
     this.waiting.push(label);
   }
 
-  /** Draws all that have room, and returns where they stand. */
+  /** Draws all labels that fit, and returns their positions. */
   draw(pen: Pen): Box[] {
     const placed: Box[] = [];
     for (const label of this.waiting.sort((a, b) => a.weight - b.weight)) {
@@ -86,7 +86,7 @@ function write({ pen, colours }: Pen, { text, colour, badge }: Label, { x, y, w,
   pen.restore();
 }
 
-/** Whether two rectangles meet: they do not if along a side of either of them there is space between. */
+/** Whether two rectangles overlap, by the separating axis test. */
 export function overlap(a: Box, b: Box): boolean {
   const reach = Math.hypot(a.w, a.h) + Math.hypot(b.w, b.h) + gap;
   if (Math.abs(a.x - b.x) > reach || Math.abs(a.y - b.y) > reach) return false;

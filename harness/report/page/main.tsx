@@ -1,4 +1,4 @@
-/** Where the browser enters: reads the page's data and draws it. */
+/** The browser entry point: reads the page's data and renders it. */
 
 import { type JSX, render } from "preact";
 import { useState } from "preact/hooks";
@@ -43,7 +43,7 @@ function App({ page }: { readonly page: Page }): JSX.Element {
                   key={id}
                   href={`#${id}`}
                   onClick={(event) => {
-                    // The address holds what is looked at.
+                    // The URL holds the view state.
                     event.preventDefault();
                     show(id);
                   }}

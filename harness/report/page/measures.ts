@@ -61,7 +61,7 @@ export function slotsOf(operations: readonly PageOperation[], records: readonly 
   });
 }
 
-/** Of a sorted list: the least value that is not below so large a share of it. */
+/** The smallest value of a sorted list that is at least as large as the given share of its values. */
 export function quantile(sorted: readonly number[], share: number): number {
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)]!;
 }

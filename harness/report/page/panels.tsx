@@ -18,7 +18,7 @@ interface Props {
   readonly onCursor: (n: number, pinned?: boolean) => void;
 }
 
-/** So many causes and effects are listed. */
+/** The maximum number of causes, and of effects, that are listed. */
 const most = 12;
 
 export function EventPanel({

@@ -1,4 +1,4 @@
-/** What stands behind the story: the faults, the parts that the violation needs, when it was lost, and where the run comes from. */
+/** The sections below the story: the faults, the parts that the violation needs, the point of no return, and the run's origin. */
 
 import type { JSX } from "preact";
 import type { RunPage } from "../html/model.ts";

@@ -21,7 +21,7 @@ export function cross(pen: CanvasRenderingContext2D, x: number, y: number, size:
   line(pen, x - size, y + size, x + size, y - size);
 }
 
-/** Words that can be read on top of whatever is there. */
+/** Draws text that stays readable on any background. */
 export function drawText({ pen, colours }: Pen, text: string, x: number, y: number, colour: string): void {
   pen.lineWidth = 3;
   pen.lineJoin = "round";

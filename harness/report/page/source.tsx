@@ -3,14 +3,14 @@
 import type { JSX } from "preact";
 import type { SourceFile } from "../html/model.ts";
 
-/** So many lines before the place, and behind it. */
+/** The number of context lines before and after the marked line. */
 const around = 3;
 
 interface Props {
   readonly sources: readonly SourceFile[];
   /** "protocols/raft/replication.ts:133" */
   readonly site: string;
-  /** What is to be said of the marked line. */
+  /** A note on the marked line. */
   readonly note?: string;
 }
 

@@ -1,4 +1,4 @@
-/** What the nodes were like at a moment, and which fields had just changed. */
+/** The state of the nodes at a moment, and which fields had just changed. */
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram } from "../html/model.ts";
@@ -13,7 +13,7 @@ export interface Field {
 
 export interface NodeNow {
   readonly node: string;
-  /** "up", and what a fault has made of it. */
+  /** "up", or the state that a fault has put the node in. */
   readonly life: "up" | "down" | "asleep";
   readonly fields: readonly Field[];
 }
@@ -22,7 +22,7 @@ export function statesOf({ states, trace }: Pick<Diagram, "states" | "trace">): 
   return states.map((state) => unpackState(state, trace.values));
 }
 
-/** The nodes after record `n`. What its handler made of the node counts as changed by it. */
+/** The nodes after record `n`. The changes of its whole handler are attributed to it. */
 export function nodesAt(
   nodes: readonly string[],
   states: readonly NodeState[],
@@ -66,7 +66,7 @@ export function nodesAt(
   });
 }
 
-/** The record that a handler was called for, of any of its effects. */
+/** The record that triggered a handler, given any of the handler's effects. */
 function handlerOf(records: readonly TraceRecord[], n: number): number {
   const record = records.find((other) => other.n === n);
   if (record === undefined) return n;

@@ -9,7 +9,7 @@ import { Copyable } from "./copy.tsx";
 interface Props {
   readonly page: RunPage;
   readonly steps: readonly StoryStep[];
-  /** The record that is looked at. */
+  /** The selected record. */
   readonly cursor: number;
   readonly isWhole: boolean;
   readonly onWhole: (isWhole: boolean) => void;

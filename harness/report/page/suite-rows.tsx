@@ -1,4 +1,4 @@
-/** The scenarios of one protocol as a table: what came of each, and the way to its failures. */
+/** The scenarios of one protocol as a table, with their results and links to their failures. */
 
 import type { JSX } from "preact";
 import type { SuiteRow } from "../html/model.ts";

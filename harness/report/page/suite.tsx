@@ -1,4 +1,4 @@
-/** The page of a suite: what went wrong first, by protocol, with the way to each failure; and what else the folder holds. */
+/** The page of a suite: scenarios by protocol, failures first and linked, then the other reports in the folder. */
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";

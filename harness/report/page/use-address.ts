@@ -1,17 +1,17 @@
-/** Keeps what is looked at in the page's address, so that a link to it can be copied at any time. */
+/** Keeps the view state in the page's URL, so that a link to it can be copied at any time. */
 
 import { useCallback, useEffect, useRef } from "preact/hooks";
 import { type Address, writeAddress } from "./address.ts";
 
-/** The address follows the reader, but not each frame of a movement. */
+/** URL updates are delayed, so that they do not happen on every frame. */
 const addressMs = 200;
 
-/** What a reader does on the page, whatever it leads to. */
+/** The events that count as user interaction. */
 const touches = ["pointerdown", "click", "keydown", "wheel"] as const;
 
 type Viewport = Required<Pick<Address, "from" | "to" | "axis">>;
 
-/** Returns how the diagram says what it shows. */
+/** Returns the callback through which the diagram reports its viewport. */
 export function useAddress(address: Address): (shown: Viewport) => void {
   const shown = useRef<Viewport | undefined>(undefined);
   const timer = useRef<number | undefined>(undefined);
@@ -21,7 +21,7 @@ export function useAddress(address: Address): (shown: Viewport) => void {
   const write = useCallback((): void => {
     clearTimeout(timer.current);
     timer.current = setTimeout(() => {
-      // Before the reader does anything, the plain address says the same.
+      // Until the user interacts, the URL needs no fragment.
       if (!isTouched.current) return;
       history.replaceState(null, "", writeAddress({ ...latest.current, ...shown.current }) || location.pathname);
     }, addressMs) as unknown as number;

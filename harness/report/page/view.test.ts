@@ -20,13 +20,13 @@ const sent = (to: string, fate: "sent" | "lost" = "sent") =>
 const got = (from: string) => ({ kind: "deliver", channel: "message", from, message: ping }) as const;
 
 describe("a message", () => {
-  it("looks like what became of it", () => {
+  it("is drawn according to its fate", () => {
     const looks = new Map(view.messages.map(({ send, look }) => [send.n, look]));
     expect([7, 8, 21, 22, 23].map((n) => looks.get(n))).toEqual(["delivered", "doubled", "cut", "held", "cut"]);
     expect(view.messageOf.get(9)).toBe(view.messageOf.get(7));
   });
 
-  it("is late when it took far longer than most, dropped when nobody took it, under way when it never came", () => {
+  it("is late if it took far longer than most, dropped if it was not received, in flight if it never arrived", () => {
     const { messages } = buildView(
       traceOf([
         ...[0, 1, 2, 3].map((at) => [at * 10_000, "n1", sent("n2")] as const),
@@ -68,7 +68,7 @@ describe("causes and effects", () => {
     expect(causesOf(view, 1)).toEqual([]);
   });
 
-  it("do not go on through a timer: else the first heartbeat has caused everything", () => {
+  it("stop at a timer, or the first heartbeat would cause everything", () => {
     const tick = buildView(
       traceOf([
         [0, "n1", { kind: "start" }],
@@ -80,7 +80,7 @@ describe("causes and effects", () => {
     expect(effectsOf(tick, 2)).toEqual([3]);
   });
 
-  it("of one operation are what it asked for, what led to its answer, and what names its request", () => {
+  it("of one operation are its invocation's effects, its answer's causes, and records that name its request", () => {
     const request = { id: "c1#1", op: { f: "write" } };
     const one = buildView(
       traceOf([
@@ -153,7 +153,7 @@ describe("what is left out", () => {
 });
 
 describe("words", () => {
-  it("say of every record what it is", () => {
+  it("describe every kind of record", () => {
     const sentences = view.records.map((record) => describeRecord(record, view, new Map()));
     expect(sentences.every((text) => text.length > 5 && !text.includes("undefined"))).toBe(true);
     expect(sentences[21]).toBe("n1 sends Heartbeat to n3, which is held back on the way (lonely-leader)");
@@ -162,7 +162,7 @@ describe("words", () => {
     );
   });
 
-  it("are louder for what a story tells than for a message that simply arrives", () => {
+  it("are more prominent for story events than for ordinary deliveries", () => {
     const loud = (n: number): number => prominenceOf(view.records[n - 1]!, view);
     expect([11, 21, 7].map(loud)).toEqual([2, 1, 0]);
   });

@@ -1,11 +1,11 @@
-/** A trace as it is looked at: what became of each message, what led to what, how loud each moment is. */
+/** The view model of a trace: the fate of each message, causes and effects, and the prominence of each moment. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram, Lane } from "../html/model.ts";
 import { unpack } from "../html/pack.ts";
 import { isBookkeeping, messageName } from "../messages.ts";
 
-/** What became of a message. Late: it took far longer than most; dropped: it came to the other end, and nobody took it. */
+/** The fate of a message. Late: it took far longer than most. Dropped: it reached the receiver, but was not delivered. */
 export type MessageFate = "delivered" | "late" | "held" | "doubled" | "lost" | "cut" | "dropped" | "flying";
 
 export type Send = Extract<TraceRecord, { kind: "send" }>;
@@ -23,11 +23,11 @@ export interface Message {
   readonly to: number;
   readonly name: string;
   readonly look: MessageFate;
-  /** None when it never came; two when it was doubled. */
+  /** Empty if it never arrived; two if it was duplicated. */
   readonly arrivals: readonly Arrival[];
 }
 
-/** From where to where a node was in a state of its own. */
+/** A period in which a node was down, paused or had a wrong clock. */
 export interface Span {
   readonly lane: number;
   readonly what: "down" | "asleep" | "clock";
@@ -40,7 +40,7 @@ export interface View {
   readonly lanes: readonly Lane[];
   readonly laneOf: ReadonlyMap<string, number>;
   readonly records: readonly TraceRecord[];
-  /** The place of a record by its number. */
+  /** The index of a record, by its number. */
   readonly placeOf: ReadonlyMap<number, number>;
   readonly effects: ReadonlyMap<number, readonly number[]>;
   readonly messages: readonly Message[];
@@ -49,12 +49,12 @@ export interface View {
   /** Names of messages, most frequent first. */
   readonly names: readonly { readonly name: string; readonly count: number }[];
   readonly spans: readonly Span[];
-  /** What concerns everybody: the heal and the violation. */
+  /** Events of the whole cluster: the heal and the violation. */
   readonly moments: readonly Extract<TraceRecord, { kind: "heal" | "violation" }>[];
   readonly endUs: number;
 }
 
-/** A message that took more than this many times as long as half of them is late. */
+/** A message is late if it took more than this multiple of the median latency. */
 const lateFactor = 4;
 
 export function viewOf({ lanes, trace }: Pick<Diagram, "lanes" | "trace">): View {
@@ -173,7 +173,7 @@ export function clockText(offsetUs: number, ppm: number, frozen?: string): strin
   return ppm === 0 ? `${offset}${still}` : `${offset}, ${Math.abs(ppm)} ppm ${ppm < 0 ? "slow" : "fast"}${still}`;
 }
 
-/** 2: what a story might tell. 1: a message that did not simply arrive. 0: the ordinary course of things. */
+/** 2: an event that a story may show. 1: a message that did not arrive normally. 0: a routine event. */
 export function prominenceOf(record: TraceRecord, view: Pick<View, "messageOf">): 0 | 1 | 2 {
   switch (record.kind) {
     case "fact":

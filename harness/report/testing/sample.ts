@@ -1,5 +1,5 @@
 /**
- * A small run made by hand, for the tests of this room: three nodes, two clients, a leader that is cut off and answers a stale
+ * A small run made by hand, for the tests of this folder: three nodes, two clients, a leader that is cut off and answers a stale
  * read, a follower that crashes meanwhile. Long enough that every kind of record occurs.
  */
 
@@ -269,7 +269,7 @@ const findIt = { ...scenario, expect: { kind: "violation", check: "linearizable"
 /** A failure that the baseline knows. */
 const knownFailure: Campaign = other("raft-known", { ...violated });
 
-/** Every verdict, a known failure, one that is fixed, and a scenario that did not get its turn; with the characters that formats trip over. */
+/** Every verdict, a known failure, a fixed one, and a scenario that did not run; with characters that need escaping. */
 export const everything: Suite = {
   campaigns: [
     valid,
@@ -315,7 +315,7 @@ export const setting: Setting = {
   paint: noPaint,
 };
 
-/** As a user's who has a baseline. */
+/** The setting of a user who has a baseline. */
 export const withBaseline: Setting = {
   ...setting,
   baseline: {

@@ -1,4 +1,4 @@
-/** A small catalogue for the tests of this room: it has one of everything, and nothing in it ever runs. */
+/** A small catalogue for the tests of this folder: it has one of everything, and nothing in it ever runs. */
 
 import * as fc from "fast-check";
 import { z } from "zod";

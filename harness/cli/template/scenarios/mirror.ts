@@ -12,7 +12,7 @@ const nothing: Kept = { version: 0, value: null };
 
 class Mirror implements Node<Message, Operation> {
   protected readonly ctx: Context<Message>;
-  /** Writes that were not answered yet, by their versions, and who has not said that it has them. */
+  /** Unanswered writes by version, with the servers that have not confirmed them yet. */
   private readonly open = new Map<number, { request: Request; missing: Set<NodeId> }>();
 
   constructor(ctx: Context<Message>) {
@@ -34,7 +34,7 @@ class Mirror implements Node<Message, Operation> {
   onMessage(from: NodeId, message: Message): void {
     switch (message.type) {
       case "keep":
-        // An older one that was overtaken on its way changes nothing, but is answered all the same.
+        // An older write that arrives late changes nothing, but is still confirmed.
         if (message.version > this.kept().version) this.keep(message);
         this.ctx.send(from, { type: "kept", version: message.version });
         break;
@@ -46,7 +46,7 @@ class Mirror implements Node<Message, Operation> {
     }
   }
 
-  /** So many answers may be missing when a client is told that its write is kept. */
+  /** How many confirmations may be missing when a write is acknowledged. */
   protected spared(): number {
     return 0;
   }
