@@ -91,8 +91,8 @@ describe("seedquake mutate", () => {
     expect(replay.status).toBe(1);
     expect(replay.out).toContain("is violated");
     const moved = id.replace(/\d+$/, "9999");
-    const nobody = await type(folder, "replay", "scenarios/abd-register-harsh.yaml", "--seed", "1", "--mutation", moved);
-    expect([nobody.status, nobody.err]).toEqual([3, expect.stringMatching(/^--mutation no-\S+:9999: /)]);
+    const unreached = await type(folder, "replay", "scenarios/abd-register-harsh.yaml", "--seed", "1", "--mutation", moved);
+    expect([unreached.status, unreached.err]).toEqual([3, expect.stringMatching(/^--mutation no-\S+:9999: /)]);
     const none = await type(folder, "replay", "scenarios/abd-register-harsh.yaml", "--seed", "1", "--mutation", "no-sink");
     expect(none).toMatchObject({ status: 2, codes: ["mutation-id"], err: expect.stringMatching(/^--mutation no-sink: /) });
   });

@@ -179,13 +179,19 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const look = lookAt(scenarios);
   if (terminal.live !== undefined && scenarios.length > 0)
     out(`base seed ${flags.seed}, ${flags.workers} ${flags.workers === 1 ? "worker" : "workers"}`);
-  const ours = {
+  const fixedSetting = {
     prefix: ciPrefix(process.env),
     ...(flags.logLevel === undefined ? {} : { logLevel: flags.logLevel }),
     ...(flags.verbose === true ? { verbose: true } : {}),
   };
   const { measured, scored } = await readCurrent(flags.out);
-  const settle = () => ({ ...setting(catalogue, flags.out, campaigns), ...ours, measured, scored, ...gate.setting(campaigns) });
+  const settle = () => ({
+    ...setting(catalogue, flags.out, campaigns),
+    ...fixedSetting,
+    measured,
+    scored,
+    ...gate.setting(campaigns),
+  });
   const status = new Status(scenarios.length);
   const startedAt = performance.now();
   const deadline = flags.time === undefined ? undefined : startedAt + flags.time;

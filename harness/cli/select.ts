@@ -122,14 +122,15 @@ async function filterByChanges(scenarios: readonly Scenario[], ref: string | und
   const here = process.cwd();
   const changed = changedFiles(here, ref);
   // In seedquake's own repository the built-in protocols are sources that can change.
-  const ours = join(realpathSync(here), "harness");
-  const isOurs = existsSync(join(ours, "protocol.ts"));
+  const harnessFolder = join(realpathSync(here), "harness");
+  const isSeedquakeRepository = existsSync(join(harnessFolder, "protocol.ts"));
   const deep =
-    isOurs && changed.some((path) => path.startsWith(ours) && path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path));
+    isSeedquakeRepository &&
+    changed.some((path) => path.startsWith(harnessFolder) && path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path));
   if (deep) return scenarios;
   const files = [...new Set(scenarios.map(({ file }) => file))];
   const affected = new Set([
-    ...affectedBy(changed, await dependenciesOf(files, isOurs ? "protocols" : undefined)),
+    ...affectedBy(changed, await dependenciesOf(files, isSeedquakeRepository ? "protocols" : undefined)),
     // A changed suite affects the scenario files that it lists.
     ...changed.filter((path) => /\.ya?ml$/.test(path)).flatMap(membersOf),
   ]);

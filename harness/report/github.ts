@@ -27,8 +27,8 @@ function formatCommand(name: Command, properties: Readonly<Record<string, string
 }
 
 /** Known failures and interrupted campaigns are only warnings. */
-function commandOf(stands: Standing): Command {
-  return stands === "known" || stands === "interrupted" ? "warning" : "error";
+function commandOf(status: Standing): Command {
+  return status === "known" || status === "interrupted" ? "warning" : "error";
 }
 
 /** Makes a path relative to the repository root, as CI servers expect. */
@@ -41,18 +41,18 @@ export function github(suite: Suite, setting: Setting): string {
   const reported = reportedFailures(campaigns);
   const lineOf = (campaign: Campaign): string => {
     const { scenario, reason, failures } = campaign;
-    const stands = standing(campaign, setting);
+    const status = standing(campaign, setting);
     const [first] = failures;
-    const what = first === undefined ? stands : `${first.violation.check} is violated`;
+    const what = first === undefined ? status : `${first.violation.check} is violated`;
     const message = [
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),
       ...failures.map(({ violation }) => violation.sentence),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
     ];
-    const title = `${fullName(scenario)}: ${stands === "known" ? `known, ` : ""}${what}`;
+    const title = `${fullName(scenario)}: ${status === "known" ? `known, ` : ""}${what}`;
     return formatCommand(
-      commandOf(stands),
+      commandOf(status),
       { file: fromRoot(scenario.file, setting), line: scenario.line, title },
       message.join("\n"),
     );

@@ -45,10 +45,10 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
   if (campaigns.length === 0) return [];
   const rows = campaigns.map((campaign) => {
     const { scenario, runs, operations, reason } = campaign;
-    const stands = standing(campaign, setting);
+    const status = standing(campaign, setting);
     const faults = effective(campaign);
     return [
-      `${marks[stands]} ${stands}`,
+      `${marks[status]} ${status}`,
       escapeMarkdown(fullName(scenario)),
       String(runs),
       faults.planned === 0 ? "none" : `${faults.effective} of ${faults.planned}`,

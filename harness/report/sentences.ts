@@ -14,8 +14,8 @@ export function standing(campaign: Campaign, { baseline }: Pick<Setting, "baseli
 }
 
 /** Whether this status passes the gate. */
-export function isGood(stands: Standing): boolean {
-  return stands === "as expected" || stands === "known";
+export function isGood(status: Standing): boolean {
+  return status === "as expected" || status === "known";
 }
 
 /** Why scenarios did not get their turn. */

@@ -13,7 +13,7 @@ export interface Trial {
   /** "no effect": nothing broke, and the fault that is varied never had an effect. */
   readonly outcome: "holds" | "no effect" | "fails" | "refused";
   readonly runs: number;
-  /** For a failure: its check and seed. Otherwise: any caveat about the outcome. */
+  /** For a failure: its check and seed. Otherwise: any caveat about the outcome. The field name is part of the JSON report. */
   readonly told: string;
   readonly check?: string;
   readonly seed?: number;
@@ -79,10 +79,10 @@ export function thresholdSentences(report: ThresholdReport): string[] {
   ];
 }
 
-function oddSentence({ amount }: ThresholdReport, { value, outcome, runs, told }: Trial, high: number): string {
+function oddSentence({ amount }: ThresholdReport, { value, outcome, runs, told: remark }: Trial, high: number): string {
   const side = value > high ? "above" : "below";
   const kind =
-    outcome === "fails" ? `fails (${told})` : `${outcome === "holds" ? "holds" : "had no effect"} (${count(runs, "run")})`;
+    outcome === "fails" ? `fails (${remark})` : `${outcome === "holds" ? "holds" : "had no effect"} (${count(runs, "run")})`;
   return `not monotone: ${valueText(amount, value)}, which is ${side}, ${kind}; look closer with --from and --to around it`;
 }
 
@@ -107,15 +107,15 @@ function describeRanges({ amount, tried }: ThresholdReport): string[] {
 export function triedLines({ amount, tried }: ThresholdReport): string[] {
   const rows = tried
     .toSorted((a, b) => a.value - b.value)
-    .map(({ value, outcome, runs, told }) => [
+    .map(({ value, outcome, runs, told: remark }) => [
       valueText(amount, value),
       outcome,
       outcome === "refused" ? "" : count(runs, "run"),
-      told,
+      remark,
     ]);
   const widths = [0, 1, 2].map((i) => Math.max(...rows.map((row) => row[i]!.length)));
-  return rows.map(([value, outcome, runs, told]) =>
-    `${value!.padStart(widths[0]!)}  ${outcome!.padEnd(widths[1]!)}  ${runs!.padStart(widths[2]!)}  ${told}`.trimEnd(),
+  return rows.map(([value, outcome, runs, remark]) =>
+    `${value!.padStart(widths[0]!)}  ${outcome!.padEnd(widths[1]!)}  ${runs!.padStart(widths[2]!)}  ${remark}`.trimEnd(),
   );
 }
 

@@ -24,7 +24,7 @@ const longestStory = 30;
 export const mostRecords = 20_000;
 
 /** What the built-in checks require. */
-const ours: Readonly<Record<string, string>> = {
+const builtInRequirements: Readonly<Record<string, string>> = {
   linearizable:
     "There is one order of all operations, each between its request and its answer, in which a single correct copy of the object would have given the same answers.",
   liveness: "Once all faults are over, every client is answered within the stated time.",
@@ -37,7 +37,8 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const words = setting.words(scenario.workload.name);
   const { steps, left } = storySteps(run, words, longestStory);
   const sentence = violation?.sentence ?? run.unknown;
-  const demands = violation === undefined ? undefined : (setting.demands(scenario, violation.check) ?? ours[violation.check]);
+  const demands =
+    violation === undefined ? undefined : (setting.demands(scenario, violation.check) ?? builtInRequirements[violation.check]);
   const trace = judgedTrace(run);
   const lacks: string[] = [];
   /** A part that fails leaves the others as they are. */

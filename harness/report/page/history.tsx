@@ -119,7 +119,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
               theme={theme}
               onWindow={setShown}
               draw={(surface) => drawHistory({ history, rows, points, faults, axis, window: shown, gutter, cursor }, surface)}
-              tip={(place) => <ReportedRun history={history} place={place} />}
+              tip={(place) => <OperationDetails history={history} place={place} />}
               onPick={setCursor}
               onKey={key}
               version={`${axisName} ${part} ${cursor}`}
@@ -143,7 +143,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
               <p class="faint">Select an operation to see its details.</p>
             ) : (
               <>
-                <ReportedRun history={history} place={cursor!} />
+                <OperationDetails history={history} place={cursor!} />
                 {onFollow !== undefined && (
                   <button type="button" onClick={() => onFollow(current.id)}>
                     follow it through the cluster
@@ -163,7 +163,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
                 {judged.core.map((place) => (
                   <li key={place}>
                     <button type="button" onClick={() => goTo(place)}>
-                      <ReportedRun history={history} place={place} />
+                      <OperationDetails history={history} place={place} />
                     </button>
                   </li>
                 ))}
@@ -177,7 +177,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
   );
 }
 
-function ReportedRun({ history, place }: { readonly history: PageHistory; readonly place: number }): JSX.Element {
+function OperationDetails({ history, place }: { readonly history: PageHistory; readonly place: number }): JSX.Element {
   const { client, process, text, fromUs, toUs, id } = history.operations[place]!;
   const point = history.judged?.order.findIndex(({ operation }) => operation === place) ?? -1;
   const time = (us: number): string => (history.timed ? `${ms(Math.round(us))} ms` : `event ${us}`);
