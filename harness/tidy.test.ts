@@ -194,9 +194,7 @@ describe("the source tree", () => {
           target.startsWith(`${room}/`) ||
           mayImport[room!]!.some((other) => target === other || target.startsWith(`${other}/`));
         if (!allowed)
-          wrong.push(
-            `${source.path} imports ${from}: ${room} may import ${mayImport[room!]!.join(", ") || "nothing else of ours"}`,
-          );
+          wrong.push(`${source.path} imports ${from}: ${room} may import ${mayImport[room!]!.join(", ") || "no other folder"}`);
       }
     }
     for (const source of protocols.filter((other) => !isTest(other))) {

@@ -35,7 +35,7 @@ export const add: Add = (cli) => {
       `
 Examples:
   seedquake init --app src/server.ts    an app and a scenario for your server
-  seedquake init                        in your project: adds a scenario, a script, and a gate for CI
+  seedquake init                        in your project: adds a scenario, a script, and a CI job
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.1.0.tgz`,
     )

@@ -46,7 +46,7 @@ describe("what a green suite could have found", () => {
     expect(confidenceLines(suite(searched, of({})), [])[1]).toContain("; 1 of 2 faults had an effect; ");
   });
 
-  it("says that nobody has measured what nobody has measured", () => {
+  it("says what was not measured", () => {
     expect(confidenceLines(suite(of({})), [{ ...measured, protocol: "paxos" }])[1]).toContain(
       "mutation score not measured (`seedquake mutants raft`)",
     );

@@ -34,7 +34,7 @@ describe("what runs cost, in a line", () => {
       ...{ facts: {}, counters: {}, gauges: {}, observed: {} },
     };
     expect(runCosts(metrics)).toBe(
-      "latency p50 950 us, p95 950 us, max 950 us; longest outage 0 us; 31 requests, 4 asked again, 3 redirected; 200 messages, 1% lost, 2% doubled",
+      "latency p50 950 us, p95 950 us, max 950 us; longest outage 0 us; 31 requests, 4 retried, 3 redirected; 200 messages, 1% lost, 2% doubled",
     );
   });
 });

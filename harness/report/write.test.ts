@@ -68,7 +68,7 @@ describe("writing reports", () => {
     for (const name of ["summary.md", "junit.xml", `${folder}/story.txt`, `${folder}/timeline.txt`])
       expect(files[name], name).toContain("212 runs (not minimal: the shrinking budget ran out)");
     for (const name of ["summary.md", "junit.xml", `${folder}/report.html`]) expect(files[name], name).toContain(command);
-    expect(files[`${folder}/story.txt`]).toContain("`seedquake run` of the counterexample.yaml beside this goes on from there");
+    expect(files[`${folder}/story.txt`]).toContain("to continue, pass the counterexample.yaml in this folder to `seedquake run`");
   });
 
   it("writes the same bytes again, in the place of the older ones, and leaves nothing else behind", () => {
@@ -188,7 +188,7 @@ describe("a write that fails", () => {
     writeFileSync(join(out, folder, "thesis.txt"), "years of work");
     leavesAllAsItWas(
       () => writeReports(out, suite, setting),
-      /a folder of that name which is no report \(it has no trace\.jsonl\)/,
+      /a folder of that name which is not a report \(it has no trace\.jsonl\)/,
     );
   });
 

@@ -7,7 +7,7 @@ import { Heap } from "./sweep.ts";
 /**
  * One item comes before another when its enqueue returned before the other's began, or its dequeue did. Of the items that
  * nothing comes before, the one whose dequeue begins first is next: so whatever must be out at a moment at which the queue is
- * found empty stands before what need not be in by then. (An item is in when it is out, and out only when it has begun to go in.)
+ * found empty comes before what need not be in by then. (An item is in when it is out, and out only when it has begun to go in.)
  */
 function sequenceItems({ kind, a, inv, ret, events }: Columns, { put, di, count }: Items): Int32Array | undefined {
   const entering = new Int32Array(count);

@@ -202,7 +202,10 @@ function checkElements(columns: Columns): Finding {
   if (rest === 0) return VALID;
   const left: number[] = [];
   for (let i = 0; i < size; i++) if (kind[i] !== 0 && hard[a[i]!] === 1) left.push(i);
-  return uncovered("some elements are added again, or removed blindly", left);
+  return uncovered(
+    "some elements are added again, or removed by an operation whose answer does not say whether they were present",
+    left,
+  );
 }
 
 /** What an element's operations do within one moment, in this sequence. */

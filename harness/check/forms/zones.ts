@@ -87,7 +87,7 @@ function reportBackwardChain(columns: Columns, values: Values, late: number, roo
   let since: number[] = [];
   for (let value = root; ; value = b[next[value]!]!) {
     since.push(writer[value]!);
-    // What shows the value that it is about itself stands beside it, or after it.
+    // Reads of the target value itself need not come before `late`.
     for (const one of value === target ? [writer[value]!] : [writer[value]!, lastRead[value]!]) {
       if (one < 0 || one === late || inv[one]! < ret[late]!) continue;
       cause = one;

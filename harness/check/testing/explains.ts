@@ -12,9 +12,9 @@ export function objection(order: readonly Operation[], history: readonly Operati
   for (const { invoked } of order) {
     const operation = known.get(invoked);
     if (operation === undefined) return `what was invoked at ${invoked} is not in the history`;
-    if (placed.has(invoked)) return `what was invoked at ${invoked} stands there twice`;
+    if (placed.has(invoked)) return `what was invoked at ${invoked} appears twice`;
     if (operation.outcome === "ok" && operation.returned < latest)
-      return `what returned at ${operation.returned} stands after what was invoked at ${latest}`;
+      return `what returned at ${operation.returned} comes after what was invoked at ${latest}`;
     const part = model.partition?.(operation.input) ?? "";
     const before = states.has(part) ? states.get(part) : model.init;
     const after = model.step(before, operation.input, operation.outcome === "ok" ? operation.output : undefined);

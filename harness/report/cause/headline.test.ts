@@ -90,7 +90,7 @@ it("counts similar operations instead of listing each", () => {
 it("names the item that a list contains more often than it was submitted", () => {
   const add = (value: number) => ({ ...history[0]!, input: { f: "add", value } });
   const read = (...output: number[]) => ({ ...history[0]!, input: { f: "read" }, output });
-  expect(describeDuplicate([add(7), add(8)], read(7, 8, 7))).toBe("it holds 7 twice, which was asked for once");
+  expect(describeDuplicate([add(7), add(8)], read(7, 8, 7))).toBe("it holds 7 twice, but that value was submitted once");
   expect(describeDuplicate([add(7), add(7)], read(7, 7))).toBeUndefined();
   expect(describeDuplicate([add(7)], read(7, 9, 9))).toBeUndefined();
 });

@@ -38,7 +38,7 @@ export function runHistory(run: TracedRun, words: Words, linearizable: boolean):
 
 function describeUnanswered(asked: string, outcome: "fail" | "info", reason: string | undefined): string {
   const because = reason === undefined ? "" : `: ${visible(reason)}`;
-  return `${asked} -> ${outcome === "fail" ? "failed" : "nobody knows"}${because}`;
+  return `${asked} -> ${outcome === "fail" ? "failed" : "outcome unknown"}${because}`;
 }
 
 /** The checker's result, with operations as indexes into the history. */

@@ -338,7 +338,7 @@ function Legend(): JSX.Element {
         </>,
       )}
       {arrow(
-        "nobody there",
+        "dropped",
         "lost",
         <>
           <path d="M1 7 H36" />
@@ -366,7 +366,7 @@ function Legend(): JSX.Element {
       )}
       {arrow("restart", "good", <path d="M23 1 L29 12 L17 12 Z" />)}
       {arrow("answered", "good bar", <path d="M4 3 h38 v8 h-38 Z" />)}
-      {arrow("nobody knows", "info bar", <path d="M42 3 H4 V11 H42" stroke-dasharray="4 3" />)}
+      {arrow("outcome unknown", "info bar", <path d="M42 3 H4 V11 H42" stroke-dasharray="4 3" />)}
     </div>
   );
 }

@@ -27,7 +27,7 @@ function unescapeXml(text: string): string {
 function attributesOf(text: string): Record<string, string> {
   const attributes: Record<string, string> = {};
   const rest = text.replace(/\s+([\w-]+)="([^"]*)"/g, (_whole, name: string, value: string) => {
-    if (name in attributes) throw new Error(`the attribute ${name} stands twice`);
+    if (name in attributes) throw new Error(`the attribute ${name} appears twice`);
     attributes[name] = unescapeXml(value);
     return "";
   });

@@ -91,7 +91,7 @@ describe("ctx outside its handler", () => {
     );
   });
 
-  it("in a promise that is not awaited", async () => {
+  it("in a promise that nobody waits for", async () => {
     let said = "nothing";
     const cluster = boot({
       n1: {

@@ -94,7 +94,7 @@ describe("packages from npm, unchanged", () => {
     const [, operations, faults] = /operations -> (\d+), \d+ faults -> (\d+)/.exec(out) ?? [];
     expect([Number(operations) <= 3, Number(faults) <= 2], out).toEqual([true, true]);
     expect(out.replaceAll(/\s+/g, " ")).toMatch(
-      /receives message \{f append, id c\d-\d+, note \d+\} from c\d, who had sent the same at/,
+      /receives message \{f append, id c\d-\d+, note \d+\} from c\d, which had sent the same message at/,
     );
   });
 });
