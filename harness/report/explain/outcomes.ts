@@ -282,8 +282,8 @@ export const outcomes: Group = {
     {
       code: "mutants-missed",
       title: "the scenario finds fewer planted bugs than required",
-      patterns: [/--at-least asks for/, /: nothing can be said$/],
-      example: "raft-harsh catches 61 of 88 mutations (69%); --at-least asks for 80%",
+      patterns: [/--at-least asks for/, /: nothing can be said$/, /--at-least requires/],
+      example: "raft-harsh catches 61 of 88 mutations (69%), but --at-least requires 80%",
       means:
         "`seedquake mutate` plants one bug at a time (it leaves out a sync, a write, a message or a timer), and runs the scenario against each. A bug that survives would go unnoticed. Bugs whose code was never reached do not count; if that holds for all of them, the result is inconclusive (exit 3).",
       todo: [

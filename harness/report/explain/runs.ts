@@ -30,7 +30,7 @@ export const runs: Group = {
       title: "the checker reached its limit before it could decide",
       patterns: [/undecided, (?:for|because) the closed form/, /undecided, (?:for|because) .+ steps\)/],
       example:
-        "key x: undecided, for 2000000 steps were not enough (2000000 steps): 14 operations of it crashed. Allow more steps, or have fewer operations crash on one key.",
+        "key x: undecided, because it took too many steps (2000000 steps): 14 crashed operations (of 200 operations) may take effect at any later time. Allow more time, memory or steps, or let fewer operations crash on one key.",
       means:
         "Checking linearizability is NP-complete. Every operation that timed out may have happened at any later moment, or never, and each one doubles the orders to try. Some types (registers with unique values, queues, sets ...) have faster methods, which are used where they apply. Here the search reached its limit, so the verdict is unknown.",
       todo: [
@@ -118,9 +118,13 @@ export const runs: Group = {
     {
       code: "other-digest",
       title: "the run is not the one that was recorded",
-      patterns: [/records the digest .+ for this run, and it is .+ now/, /had the digest .+, and has .+ now/],
+      patterns: [
+        /records the digest .+ for this run, and it is .+ now/,
+        /had the digest .+, and has .+ now/,
+        /the digest of this run is .+, but .+ has /,
+      ],
       example:
-        "reports/summary.json records the digest 4bf1... for this run, and it is 90c3... now: the protocol, the scenario or seedquake has changed since; a counterexample.yaml keeps its plan through such changes",
+        "the digest of this run is 90c3..., but reports/summary.json has 4bf1...: the protocol, the scenario or seedquake has changed; a counterexample.yaml keeps its plan despite such changes",
       means:
         "The scenario, the protocol or seedquake has changed since the report was written. The same seed now gives another run, and its verdict says nothing about the old one (exit 3). A counterexample.yaml contains the whole plan, so only a change of the protocol can change its run.",
       todo: [
@@ -131,16 +135,16 @@ export const runs: Group = {
     {
       code: "own-fault",
       title: "an error in seedquake itself",
-      patterns: [/a fault of seedquake's own/],
-      example: "a fault of seedquake's own: TypeError: ...",
+      patterns: [/a fault of seedquake's own/, /internal error in seedquake:/],
+      example: "internal error in seedquake: TypeError: ...",
       means: "Something went wrong in seedquake, and not in the system under test (exit 70). It says nothing about your system.",
       todo: ["Please report it with the whole text, the version (`seedquake --version`), the scenario and the seed."],
     },
     {
       code: "waiting-for-debugger",
       title: "the process waits until a debugger is attached",
-      patterns: [/waiting for a debugger; it will stop at/],
-      example: "waiting for a debugger; it will stop at event 812 (chrome://inspect, or: node inspect 127.0.0.1:9229)",
+      patterns: [/waiting for a debugger; it will stop at/, /waiting for a debugger; it will pause at/],
+      example: "waiting for a debugger; it will pause at 812ms (chrome://inspect, or: node inspect 127.0.0.1:9229)",
       means:
         "`--inspect-brk` waits until a debugger is attached. The run then continues to the moment of `--until`, and stops before its handler. Virtual time stands still while you debug, so no timer fires.",
       todo: ["Open chrome://inspect in Chromium, or type `node inspect 127.0.0.1:9229` in another terminal."],

@@ -25,7 +25,7 @@ export const scenario: Group = {
         /no key of a scenario has this name/,
       ],
       example:
-        "scenarios/mine.yaml:7:3: this line is indented with a tab, where YAML takes only spaces; put two spaces in its place",
+        "scenarios/mine.yaml:7:3: this line is indented with a tab, and YAML allows only spaces; replace the tab with two spaces",
       means:
         "A scenario is YAML. Keys of one map begin in the same column, and what belongs to a key is two spaces further in. Text that contains a colon or a quotation mark needs quotation marks. Only the first mistake is reported, because most others follow from it. Tags and several documents in one file are not allowed.",
       todo: [
@@ -116,8 +116,9 @@ export const scenario: Group = {
         /is less than the (?:min|median),/,
         /one try may not take longer than/,
         /at .+ nothing would ever get through/,
+        /the range .+ is reversed/,
       ],
-      example: "scenarios/mine.yaml:4:14: faults[0].at: the range 2s..1s is upside down; did you mean 1s..2s?",
+      example: "scenarios/mine.yaml:4:14: faults[0].at: the range 2s..1s is reversed; did you mean 1s..2s?",
       means:
         "The values contradict each other: a range ends before it begins, a duration is zero, or one try of a client may take longer than all its tries together.",
       todo: [
@@ -170,9 +171,9 @@ export const scenario: Group = {
         /the fault on line .+ is called ".*" too/,
         /another operation is called ".*" too/,
         /is one of the invariants, which all stand here/,
+        /the fault on line .+ is also named/,
       ],
-      example:
-        'scenarios/mine.yaml:14:3: faults[3].name: the fault on line 9 is called "cut" too; give this one a name of its own',
+      example: 'scenarios/mine.yaml:14:3: faults[3].name: the fault on line 9 is also named "cut"; give this one another name',
       means:
         "Reports and shrinking identify parts of a scenario by their names, so each name must be unique. YAML would silently keep only the last of two equal keys, so that is an error too.",
       todo: ["Remove one of the two, or rename it. Faults without `name:` get a number automatically."],
@@ -191,9 +192,10 @@ export const scenario: Group = {
         /says already how long it lasts/,
         /the fault on line .+ goes through every effect already/,
         /here every node has its own/,
+        /a fault has only one of the keys/,
       ],
       example:
-        "scenarios/mine.yaml:8:5: faults[0]: an item has one word that says when it happens, found at and every; take one of them out",
+        "scenarios/mine.yaml:8:5: faults[0]: a fault has only one of the keys at, every, when, before, after, found at and every; remove one of them",
       means: "Both keys say the same thing in different ways, so only one of them can apply.",
       todo: ["Remove one of the two. If you want both, write two items."],
     },
@@ -261,8 +263,10 @@ export const scenario: Group = {
         /means something else to faults already; call the zone otherwise/,
         /this cluster has no (?:zones|two zones)/,
         /stands in the zone .+ too/,
+        /is already a node, a role or a target of faults/,
       ],
-      example: 'scenarios/mine.yaml:5:3: zones.any: "any" means something else to faults already; call the zone otherwise',
+      example:
+        'scenarios/mine.yaml:5:3: zones.any: "any" is already a node, a role or a target of faults; give the zone another name',
       means:
         "A zone names nodes that may fail together, and faults use the name as their target. So it must differ from the names of nodes, roles, selectors and other targets, and a node can be in only one zone.",
       todo: ["Write `zones: { a: [n1, n2], b: [n3] }` beside `nodes:`, then `crash: a`, `crash: zone` or `partition: zones`."],
@@ -295,9 +299,9 @@ export const scenario: Group = {
     {
       code: "workload-not-served",
       title: "the protocol does not support this workload",
-      patterns: [/does not serve the workload/, /no protocol serves its workload/],
+      patterns: [/does not serve the workload/, /no protocol serves its workload/, /does not support the workload/],
       example:
-        "scenarios/mine.yaml:3:3: workload: two-phase-commit does not serve the workload key-value; expected one of transactions",
+        "scenarios/mine.yaml:3:3: workload: two-phase-commit does not support the workload key-value; expected one of transactions",
       means: "A workload is what clients ask. A protocol lists the workloads that its nodes understand under `workloads`.",
       todo: ["`seedquake list` shows protocols and workloads.", "For a protocol of your own, add the name to its `workloads`."],
     },
@@ -324,9 +328,10 @@ export const scenario: Group = {
         /gaps of .+ are too short/,
         /when the clients are done and everything heals/,
         /, or say with "for" how long it lasts/,
+        /is too late: it must be before/,
       ],
       example:
-        "scenarios/mine.yaml:8:9: faults[0].at: 6s is not before 5s, when the clients are done and everything heals; let it come earlier",
+        "scenarios/mine.yaml:8:9: faults[0].at: 6s is too late: it must be before 5s, when the clients finish and all faults end; write an earlier time",
       means:
         "Faults happen while clients work. When the clients have finished, all faults end, and a later one would never begin. Very short gaps between repetitions are refused, because each repetition is planned, run and shrunk on its own.",
       todo: [
@@ -349,7 +354,8 @@ export const scenario: Group = {
         /this makes .+ scenarios, where .+ are the most/,
         /expected a name of letters and digits/,
       ],
-      example: 'scenarios/mine.yaml:20:5: cases.slow.protocol: a case cannot change "protocol"; write a file of its own for that',
+      example:
+        'scenarios/mine.yaml:20:5: cases.slow.protocol: a case cannot change "protocol"; write a separate scenario file for that',
       means:
         "`cases:` are named variants of a scenario, each with its changes. `matrix:` makes a scenario of every combination of its values. Neither can change the protocol or the workload, so that the cases can be compared.",
       todo: [
