@@ -84,7 +84,7 @@ describe("the score of a scenario", () => {
 
   it("is told in a sentence, and so is each survivor", () => {
     expect(scoreSentence(score)).toMatchInlineSnapshot(
-      `"the scenario catches 11 of 20 mutations, 55%; 5 are equivalent; 1 never comes into play"`,
+      `"the scenario catches 11 of 20 mutations, 55%; 5 are equivalent; 1 was never triggered"`,
     );
     expect(survivorSentence(of(/^no-send:ack/))).toMatch(
       /^the send of ack at harness\/run\/testing\/notebook.ts:\d+ can be removed and nothing notices$/,
