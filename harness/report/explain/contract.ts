@@ -8,8 +8,9 @@ export const contract: Group = {
     {
       code: "ambient",
       title: "a handler used the real clock, real random numbers or real timers",
-      patterns: [/was used inside a handler, where no run could be repeated; use/],
-      example: "n1, in timer election: Math.random was used inside a handler, where no run could be repeated; use ctx.random",
+      patterns: [/was used inside a handler, (?:where no run could be repeated|which makes the run nondeterministic); use/],
+      example:
+        "n1, in timer election: Math.random was used inside a handler, which makes the run nondeterministic; use ctx.random",
       means:
         "A run has only virtual time and the random numbers of its seed. With Date, Math.random, setTimeout or crypto, the same seed would give a different run each time. So their use ends the run, and the message names the replacement.",
       todo: [
@@ -96,7 +97,7 @@ export const contract: Group = {
         /called ctx\.disk\.log\(.+\.truncate\(/,
         /called ctx\.random\./,
         /called ctx\.\w+ without a request/,
-        /sent a message to the client .+; clients hear ctx\.reply/,
+        /sent a message to the client .+; (?:clients hear|answer a client with) ctx\.reply/,
       ],
       example: 'n1 called ctx.setTimer("election", NaN); expected a number of ms, 0 or more, in start',
       means:

@@ -25,7 +25,7 @@ export const faults: Group = {
         /is a server, and .+; (?:name a client|write the sides as groups)/,
       ],
       example:
-        "scenarios/mine.yaml:7:15: faults[0].corrupt: c1 is a client, and what clients ask is the workload's; name a server",
+        "scenarios/mine.yaml:7:15: faults[0].corrupt: c1 is a client, and the requests of clients are never forged; name a server",
       means:
         "Clients can crash, be paused and have wrong clocks, like servers. But orders, lies and connections between servers do not apply to clients, and requests do not apply to servers.",
       todo: ["Name a server, a role, a selector such as leader, or any. For a client write c1, or `one client`."],
@@ -37,11 +37,11 @@ export const faults: Group = {
         /this puts every server on one side/,
         /cannot (?:be|stand) on both sides/,
         /needs two (?:sides|groups), and/,
-        /a single group is cut off from nobody/,
+        /a single group is (?:cut off from nobody|not a partition)/,
         /goes with a target; write the client into its group/,
       ],
       example:
-        "scenarios/mine.yaml:7:16: faults[0].partition: this puts every server on one side, so nobody would be cut off; choose fewer",
+        "scenarios/mine.yaml:7:16: faults[0].partition: this puts every server on one side, so no server would be cut off; choose fewer",
       means:
         "A partition needs two sides with a node on each. Clients of a protocol keep all their links, unless the item says otherwise (`with:`, `clients: split`).",
       todo: ["`partition: leader`, `partition: halves`, or with names: `partition: [[n1, n2], [n3]]`."],
@@ -82,7 +82,7 @@ export const faults: Group = {
         /this protocol does not claim to (?:tolerate|bear)/,
       ],
       example:
-        'scenarios/mine.yaml:7:5: faults[0]: this protocol states that it tolerates no server wiped, so this would never happen; write "beyond: true" beside it, or take it out',
+        'scenarios/mine.yaml:7:5: faults[0]: this protocol states that it tolerates no server wiped, so this would never happen; write "beyond: true" beside it, or remove it',
       means:
         "Faults that destroy durable state, or make a server lie, stay within what the protocol claims to tolerate, so that every violation is a real one. This protocol tolerates none of them, so the fault would never happen. With `beyond: true` it happens: safety is still checked, and the protocol may stop.",
       todo: [
@@ -105,10 +105,10 @@ export const faults: Group = {
       title: "this protocol does not allow duplicate requests",
       patterns: [
         /so resubmit (?:does not apply|means nothing to it)/,
-        /does not say that it applies a request once that comes twice/,
+        /does not say that it applies a request once that comes twice|does not claim to deduplicate requests/,
       ],
       example:
-        "scenarios/mine.yaml:7:5: faults[0]: this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does",
+        "scenarios/mine.yaml:7:5: faults[0]: this protocol does not claim to deduplicate requests; remove the item, or write clients: { retry: true } if it does",
       means:
         "`resubmit` sends a client's request a second time. This is fair only if the protocol says that it applies each request once. Otherwise a write that happens twice is not a bug.",
       todo: ["Remove the item, or write `clients: { retry: true }` if the protocol recognises repeated requests."],
