@@ -1,4 +1,4 @@
-description: a restarted server must not take answers to an old request for answers to a new one
+description: a restarted server must not mistake answers to an old request for answers to a new one
 protocol: abd-register
 nodes: 3
 clients: { count: 6, timeout: 400ms }

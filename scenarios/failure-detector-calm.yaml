@@ -1,4 +1,4 @@
-description: without faults nobody is suspected, and every client learns who is alive
+description: without faults no server is suspected, and every client learns which servers are alive
 protocol: failure-detector
 nodes: 5
 clients: 3

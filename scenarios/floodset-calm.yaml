@@ -9,5 +9,5 @@ settle: 2s
 check: [linearizable, invariants]
 reach: [several inputs met]
 require: { answered: 99% }
-limits: { latency.p99: 100ms }        # three rounds, and the way there and back
+limits: { latency.p99: 100ms }        # three rounds, plus the client's round trip
 runs: 100

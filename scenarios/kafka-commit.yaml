@@ -1,4 +1,4 @@
-description: a consumer dies while it processes records; if it has committed their offsets already, nobody processes them
+description: a consumer dies while it processes records; if it has committed their offsets already, they are never processed
 protocol: kafka
 options: { partitions: 1 }
 nodes: { broker: 3, controller: 1 }
@@ -14,7 +14,7 @@ reach: [member expired]
 runs: 100
 cases:
   commits-before-processing:
-    # at most once: the next consumer begins behind records that were never processed
+    # at most once: the next consumer skips records that were never processed
     options: { commit: before-processing }
     expect: { violation: no record is skipped, within: 50 runs }
   commits-after-processing:

@@ -18,7 +18,7 @@ cases:
     check: [no-lost-write, tokens-grow]
     expect: valid
   one-clock-suffices:
-    # as Kleppmann tells it: the first client had reached only three of the servers
+    # as in Kleppmann's example: the first client had reached only three of the servers
     mutant: expires-by-the-wall-clock
     faults:
       - { name: out-of-reach, partition: [[redis4, redis5], [c1]], at: 0s, for: 20s }

@@ -1,4 +1,4 @@
-description: after a partition that lasts longer than a suspicion, each side holds the other to be dead; they must find each other again
+description: after a partition that lasts longer than a suspicion, each side considers the other dead; they must find each other again
 protocol: swim
 nodes: 4
 clients: 2

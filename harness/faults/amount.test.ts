@@ -20,16 +20,14 @@ describe("ranges", () => {
   });
 
   test("upside down they are refused, with the right one", () => {
-    expect(checkUs("3s..1s", "extra")[0]?.message).toBe("the range 3s..1s is upside down; did you mean 1s..3s?");
-    expect(checkPpm("50%..5%", "share", [0, 1_000_000])[0]?.message).toBe(
-      "the range 50%..5% is upside down; did you mean 5%..50%?",
-    );
+    expect(checkUs("3s..1s", "extra")[0]?.message).toBe("the range 3s..1s is reversed; did you mean 1s..3s?");
+    expect(checkPpm("50%..5%", "share", [0, 1_000_000])[0]?.message).toBe("the range 50%..5% is reversed; did you mean 5%..50%?");
     expect(checkUs("1s..3s", "extra")).toEqual([]);
   });
 
   test("a clock cannot stand still", () => {
     expect(clockDrift.check({ "clock-drift": "any", by: "-100%" }, cluster)[0]?.message).toBe(
-      "-100% goes too far; expected something within -90%..900%",
+      "-100% is out of range; expected a value within -90%..900%",
     );
   });
 });
@@ -76,8 +74,8 @@ describe("clocks", () => {
     }
     expect(clockOffset.check({ "clock-offset": { n1: "1s..-1s", n7: "1s" }, by: "1s" }, cluster)).toEqual([
       { path: ["clock-offset"], message: 'there is no node "n7" in this cluster; expected one of n1, n2, n3, c1' },
-      { path: ["by"], message: '"by" goes with a target; here every node has its own amount, take one of the two away' },
-      { path: ["clock-offset", "n1"], message: "the range 1s..-1s is upside down; did you mean -1s..1s?" },
+      { path: ["by"], message: '"by" goes with a target; here every node has its own amount, remove one of the two' },
+      { path: ["clock-offset", "n1"], message: "the range 1s..-1s is reversed; did you mean -1s..1s?" },
     ]);
   });
 });
@@ -94,7 +92,7 @@ describe("links of a target", () => {
 
   test("what goes with a target does not go with written links", () => {
     expect(loss.check({ loss: "n1 -> n2", direction: "in" }, cluster)).toEqual([
-      { path: ["direction"], message: '"direction" goes with a target, not with written links; take it away' },
+      { path: ["direction"], message: '"direction" goes with a target, not with written links; remove it' },
     ]);
   });
 });

@@ -50,12 +50,12 @@ export function checkPpm(text: string | undefined, field: string, [least, most]:
   if (min > max) return [upsideDown(field, text, `${formatShare(max)}..${formatShare(min)}`)];
   if (min >= least && max <= most) return [];
   return [
-    { path: [field], message: `${text} goes too far; expected something within ${formatShare(least)}..${formatShare(most)}` },
+    { path: [field], message: `${text} is out of range; expected a value within ${formatShare(least)}..${formatShare(most)}` },
   ];
 }
 
 function upsideDown(field: string, text: string, right: string): Problem {
-  return { path: [field], message: `the range ${text} is upside down; did you mean ${right}?` };
+  return { path: [field], message: `the range ${text} is reversed; did you mean ${right}?` };
 }
 
 /**

@@ -5,22 +5,21 @@
 
 import type { Cluster } from "./fault.ts";
 
-const connections = "an app speaks over connections, which deliver every byte once and in order";
-const killOrCut = "a process of an app is killed, or its machine loses its power; write kill or power-cut";
+const connections = "an app uses connections, which deliver every byte once and in order";
+const killOrCut = "an app crashes in one of two ways: its process is killed, or its machine loses power; write kill or power-cut";
 
 const notOnApps: Readonly<Record<string, string>> = {
   crash: killOrCut,
   "crash-loop": killOrCut,
   "rolling-restart": killOrCut,
-  duplicate: `${connections}: nothing comes twice; a client that asks again after a reset does that`,
-  reorder: `${connections}: nothing overtakes; take slow-link to have messages of several connections overtake each other`,
-  corrupt: `${connections}: nothing is changed on the way`,
-  equivocate: "what the processes of an app send is what their code says; take it out",
+  duplicate: `${connections}: nothing is duplicated; a request arrives twice only if a client retries after a reset`,
+  reorder: `${connections}: nothing is reordered; use slow-link to reorder the messages of different connections`,
+  corrupt: `${connections}: nothing is corrupted in transit`,
+  equivocate: "the messages of an app cannot be forged; remove the item",
   replay: `${connections}: nothing is sent again`,
-  resubmit: "what the clients of an app ask again is what its file says; take it out",
-  "half-open":
-    "an app's connection that only one end knows of is made by disconnect with heard: one, or by a partition with direction: out",
-  operate: "the processes of an app take no orders; take it out",
+  resubmit: "the app's own file decides when its clients retry; remove the item",
+  "half-open": "for a half-open connection in an app, use disconnect with heard: one, or a partition with direction: out",
+  operate: "the processes of an app take no orders; remove it",
 };
 const onlyOnApps: ReadonlySet<string> = new Set(["kill", "power-cut"]);
 

@@ -17,7 +17,7 @@ type Bandwidth = { readonly perSecond: number; readonly queue?: number };
 
 export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
   word: "bandwidth",
-  doc: "Some links carry a limited number of messages per second. Others queue, so the delay grows with the load.",
+  doc: "Some links carry a limited number of messages per second. Further messages queue, so the delay grows with the load.",
   effect: "a message had to queue behind others, or found the queue full",
   traits: { delaysMessages: true },
   whose: "whose links are rate-limited",
@@ -45,6 +45,6 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
 function bounded({ queue }: Options, { transport }: { readonly transport?: "datagram" | "stream" }): Problem | undefined {
   if (queue === undefined || transport !== "stream") return undefined;
   const message =
-    'this protocol uses streams, which lose nothing in a queue; take "queue" out, and what is sent waits as long as it must';
+    'this protocol uses streams, which lose nothing in a queue; remove "queue" to let messages wait without a limit';
   return { path: ["queue"], message };
 }

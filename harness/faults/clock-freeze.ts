@@ -30,7 +30,7 @@ const frozen: z.ZodType<Frozen> = z.union([...target.options, z.record(z.string(
 
 const schema = z.strictObject({
   "clock-freeze": frozen
-    .describe(`whose clocks stand still: ${targetDoc}; or which clock by node, as in { n1: wall, n2: both }`)
+    .describe(`whose clocks stop: ${targetDoc}; or which clock by node, as in { n1: wall, n2: both }`)
     .meta({ examples: ["any", "all", "leader"] }),
   clock: clocks
     .describe("wall: ctx.now(); stop-watch: ctx.elapsed(), and no timer fires; both (default: drawn for each node)")
@@ -100,7 +100,7 @@ function byNode(value: Readonly<Record<NodeId, Clocks>>, clock: Clocks | undefin
   const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: wall }" : badName(nodes, cluster);
   if (bad !== undefined) return [{ path: [word], message: bad }];
   if (clock === undefined) return [];
-  return [{ path: ["clock"], message: '"clock" goes with a target; here every node has its own, take one of the two away' }];
+  return [{ path: ["clock"], message: '"clock" goes with a target; here every node has its own, remove one of the two' }];
 }
 
 /** One clock instead of both. */

@@ -93,7 +93,7 @@ function meantConnections(texts: readonly string[], cluster: Cluster): readonly 
     }
     if (between.size === 0) return `"${ends[0]}" has no connection to itself; name two servers`;
     for (const [pair, connection] of between) {
-      if (all.has(pair)) return `the connection "${connection}" stands here twice; write it once`;
+      if (all.has(pair)) return `the connection "${connection}" is listed twice; list it once`;
       all.set(pair, connection);
     }
   }

@@ -19,7 +19,7 @@ const ofField = (field: string | undefined): { readonly field?: string } => (fie
 export const corrupt = lyingFault<"corrupt", Options, Corrupt>({
   word: "corrupt",
   byzantine: "corrupt",
-  doc: "Some messages of a server have one field changed on the way: a bit of a number, a boolean, a letter of a text.",
+  doc: "Some messages of a server have one field changed in transit: a bit of a number, a boolean, or a character of a string.",
   effect: "a message that was changed was handled",
   whose: "whose messages are changed",
   options: {

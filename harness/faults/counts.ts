@@ -29,7 +29,7 @@ export function checkCount(count: Count | undefined, field: string, most = Numbe
   if (count === undefined) return [];
   const [min, max] = ends(count);
   const problem = (message: string): readonly Problem[] => [{ path: [field], message }];
-  if (min > max) return problem(`the range ${count} is upside down; did you mean ${max}..${min}?`);
+  if (min > max) return problem(`the range ${count} is reversed; did you mean ${max}..${min}?`);
   if (min < 1) return problem(`${count} begins below 1; expected a range such as 1..${max}`);
-  return max > most ? problem(`${count} goes too far; expected ${most} at the most`) : [];
+  return max > most ? problem(`${count} is out of range; expected at most ${most}`) : [];
 }

@@ -137,7 +137,7 @@ describe("a crash between effects", () => {
   test("cannot be placed twice, or in a handler that nobody has", () => {
     const both = { crash: "n1", between: "sends", cut: { handler: "start", after: 1 } };
     expect(crash.check(both, cluster).map((problem) => problem.message)).toEqual([
-      '"between" and "cut" both say where the crash falls; take one of them away',
+      '"between" and "cut" both say where the crash falls; remove one of them',
     ]);
     const wrong = crash.schema.safeParse({ crash: "n1", cut: { handler: "AppendEntries", after: 1 } });
     expect(wrong.error?.issues[0]?.message).toContain("expected start, request, answer");
@@ -161,7 +161,7 @@ describe("down times", () => {
       expect(us).toBeLessThanOrEqual(6_000_000);
     }
     expect(crash.check({ crash: "any", "back-after": "6s..3s" }, cluster)).toEqual([
-      { path: ["back-after"], message: "the range 6s..3s is upside down; did you mean 3s..6s?" },
+      { path: ["back-after"], message: "the range 6s..3s is reversed; did you mean 3s..6s?" },
     ]);
   });
 });

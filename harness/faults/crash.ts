@@ -178,9 +178,9 @@ function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
 function check(item: Options, cluster: Parameters<typeof checkBorne>[2]): readonly Problem[] {
   const problems: Problem[] = [...checkUs(item["back-after"], "back-after"), ...checkUs(item.spread, "spread")];
   if (item.disk === "wipe") problems.push(...checkBorne("wiped", item, cluster, ["disk"]));
-  else if (item.beyond !== undefined) problems.push({ path: ["beyond"], message: '"beyond" goes with disk: wipe; take it away' });
+  else if (item.beyond !== undefined) problems.push({ path: ["beyond"], message: '"beyond" goes with disk: wipe; remove it' });
   if (item.between !== undefined && item.cut !== undefined) {
-    problems.push({ path: ["between"], message: '"between" and "cut" both say where the crash falls; take one of them away' });
+    problems.push({ path: ["between"], message: '"between" and "cut" both say where the crash falls; remove one of them' });
   }
   return problems;
 }

@@ -45,7 +45,7 @@ export const disconnect: Fault<Item, Disconnect> = {
       ? [
           {
             path: ["heard"],
-            message: "an app's connection breaks because one of its ends says so; write both or one, or take partition",
+            message: "a connection of an app breaks only when one end resets it; write both or one, or use partition",
           },
         ]
       : []),

@@ -238,5 +238,5 @@ test("what a protocol bears none of is refused, unless it goes beyond", () => {
     expect(problems(item, { wiped: 1 })).toEqual([]);
   }
   expect(problems({ "torn-write": "n1" })).toEqual([]);
-  expect(problems({ crash: "n1", beyond: true })).toEqual(['"beyond" goes with disk: wipe; take it away']);
+  expect(problems({ crash: "n1", beyond: true })).toEqual(['"beyond" goes with disk: wipe; remove it']);
 });

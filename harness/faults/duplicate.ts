@@ -23,19 +23,21 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
   word: "duplicate",
   doc: "Some messages arrive twice or more. Each copy has its own delay, and may arrive after the receiver has restarted.",
   effect: "a message was duplicated (with several or late copies: a copy was handled)",
-  whose: "whose messages are doubled",
+  whose: "whose messages are duplicated",
   options: {
     share: shares.describe(`the share of messages, a percentage or a range (default ${usual})`).optional(),
     copies: counts.describe("how many additional copies arrive, or a range (default 1)").optional(),
     late: durations
-      .describe("how much later the copies come, or a range (default: about when the message does); none comes after the heal")
+      .describe(
+        "how much later the copies arrive, or a range (default: at about the same time as the original); none arrives after the heal",
+      )
       .optional(),
   },
   bad: (_item, { transport }) =>
     transport === "stream"
       ? {
           path: ["duplicate"],
-          message: "this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out",
+          message: "this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it",
         }
       : undefined,
   check: (item) => [

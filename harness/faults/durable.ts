@@ -9,7 +9,7 @@ import type { Cluster, Problem } from "./fault.ts";
 export const beyond = z
   .boolean({ error: "expected true or false" })
   .describe(
-    "true: strikes more servers than the protocol claims to tolerate, and the report says so; false (default): spares all beyond that number",
+    "true: strikes more servers than the protocol claims to tolerate, and the report says so; false (default): strikes at most that many",
   )
   .optional();
 
@@ -22,7 +22,7 @@ export function beyondOf(item: { readonly beyond?: boolean | undefined }): Beyon
 
 const whom: Readonly<Record<keyof Tolerance, string>> = {
   wiped: "whose disk is wiped",
-  forgets: "that forgets what was durable",
+  forgets: "that loses durable writes",
   damaged: "whose disk is damaged",
 };
 
@@ -37,7 +37,7 @@ export function checkBorne(
   return [
     {
       path,
-      message: `this protocol states that it tolerates no server ${whom[how]}, so this would never happen; write "beyond: true" beside it, or take it out`,
+      message: `this protocol states that it tolerates no server ${whom[how]}, so this would never happen; write "beyond: true" beside it, or remove it`,
     },
   ];
 }

@@ -129,7 +129,7 @@ describe("disconnect, of connections that stand since 101 ms", () => {
     }
     const duplicate = faults.find((one) => one.word === "duplicate")!;
     expect(duplicate.check({ duplicate: "n1 -> n2" }, { ...known, transport: "stream" }).map(({ message }) => message)).toEqual([
-      "this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out",
+      "this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it",
     ]);
   });
 

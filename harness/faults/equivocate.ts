@@ -32,7 +32,7 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
   check(item, cluster) {
     if (item.to !== undefined) return badHearers(list(item.to), cluster);
     if (cluster.servers.length > 2) return [];
-    const message = `with ${cluster.servers.length} servers nobody has two others to tell different things; give the cluster 3 servers or more`;
+    const message = `equivocation needs a sender and two receivers, but this cluster has only ${cluster.servers.length} ${cluster.servers.length === 1 ? "server" : "servers"}; give the cluster 3 servers or more`;
     return [{ path: ["equivocate"], message }];
   },
   draw({ to, field }, { servers }, liars) {

@@ -28,7 +28,7 @@ export const gone = nodeFault<"gone", Options, { readonly how: Way }>({
       .optional(),
   },
   checkTarget: (value, cluster) => {
-    const problems = checkServers(value, cluster, "gone", "servers are meant");
+    const problems = checkServers(value, cluster, "gone", "this fault applies only to servers");
     return problems.length > 0 ? problems : tooMany(value, cluster);
   },
   draw: ({ how }) => (how === undefined ? fc.constantFrom(...ways) : fc.constant(how)).map((one) => ({ how: one })),
@@ -48,7 +48,7 @@ function tooMany(value: Target, { servers, survivesWithout }: Cluster): readonly
   if (most <= fewest) return [];
   const message =
     fewest === 0
-      ? "this protocol does not state that it goes on when one of these servers stays away for good; take the item out"
-      : `up to ${most} of these servers would stay away for good, and this protocol states that it goes on without ${fewest}; aim at fewer`;
+      ? "this protocol does not claim to survive the permanent loss of one of these servers; remove the item"
+      : `up to ${most} of these servers would be lost permanently, but this protocol claims to survive the loss of only ${fewest}; target fewer`;
   return [{ path: ["gone"], message }];
 }

@@ -16,7 +16,7 @@ import { target, targetDoc } from "./target.ts";
 
 const schema = z.strictObject({
   "half-open": target
-    .describe(`who does not notice that its connections broke: ${connectionsDoc}${targetDoc}; of n1 <-> n2 it is n1`)
+    .describe(`who does not notice that its connections broke: ${connectionsDoc}${targetDoc}; in n1 <-> n2, n1 does not notice`)
     .meta({ examples: ["any", "leader", "n1 <-> n2"] }),
 });
 

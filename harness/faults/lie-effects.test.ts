@@ -94,7 +94,7 @@ describe.each([
     expect(complaints({}, [word as "replay"])).toBe("");
     expect(complaints({ beyond: true }, [])).toBe("");
     expect(complaints({}, [])).toBe(
-      `this protocol does not claim to tolerate ${word} (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway`,
+      `this protocol does not claim to tolerate ${word} (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway`,
     );
   });
 });

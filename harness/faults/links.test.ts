@@ -35,7 +35,7 @@ test.each(["hold", "slow-link", "loss", "duplicate", "partition"])("%s takes all
   ).toBe(
     'there is no node "workr" in this cluster; did you mean "worker"?\n' +
       'a link from "coordinator" to itself is never cut; name two nodes\n' +
-      'the link "worker2 -> coordinator" stands here twice; write it once',
+      'the link "worker2 -> coordinator" is listed twice; list it once',
   );
 });
 
@@ -47,7 +47,7 @@ test.each(["disconnect", "half-open"])("%s takes all connections between two rol
     connections: ["worker1 <-> worker2", "worker1 <-> worker3", "worker2 <-> worker3"],
   });
   expect(of(word, ["worker1 <-> worker2", "worker <-> worker"])).toBe(
-    'the connection "worker1 <-> worker2" stands here twice; write it once',
+    'the connection "worker1 <-> worker2" is listed twice; list it once',
   );
   expect(of(word, "worker1 -> worker2")).toBe(
     '"worker1 -> worker2" is a link, and a connection has no direction; write it as worker1 <-> worker2',

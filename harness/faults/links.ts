@@ -87,7 +87,7 @@ export function meantLinks(links: readonly Link[], cluster: Pick<Cluster, "serve
     all.push(...between);
   }
   const twice = all.find((link, i) => all.indexOf(link) < i);
-  return twice === undefined ? all : `the link "${twice}" stands here twice; write it once`;
+  return twice === undefined ? all : `the link "${twice}" is listed twice; list it once`;
 }
 
 /** Resolves a node name or a role to nodes, or returns an error message. */
@@ -107,7 +107,7 @@ export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word
   const problems: Problem[] = typeof links === "string" ? [{ path: [word], message: links }] : [];
   for (const option of ["direction", "clients"] as const) {
     if (item[option] === undefined) continue;
-    problems.push({ path: [option], message: `"${option}" goes with a target, not with written links; take it away` });
+    problems.push({ path: [option], message: `"${option}" goes with a target, not with written links; remove it` });
   }
   return problems;
 }

@@ -59,7 +59,7 @@ export function lyingFault<const W extends string, Item extends object, Own exte
     traits: { byzantine },
     examples: ["any", "leader", "n1"],
     options: { ...kind.options, ...beyondOption },
-    checkTarget: (value, cluster) => checkServers(value, cluster, word, "what clients ask is the workload's"),
+    checkTarget: (value, cluster) => checkServers(value, cluster, word, "the requests of clients are never forged"),
     check: (item, cluster) => [...kind.check(item, cluster), ...notTolerated(item.beyond, cluster, word, byzantine)],
     drawFor: (item, cluster, liars) => kind.draw(item, cluster, liars).map((own) => ({ ...own, ...beyondOf(item) })),
     explicit: (params) => ({ ...kind.explicit(ownOf<Own>(params)), ...beyondOf(params) }),
@@ -84,7 +84,7 @@ function notTolerated(
   byzantine: Byzantine,
 ): readonly Problem[] {
   if (beyond === true || tolerated === undefined || tolerated.includes(byzantine)) return [];
-  const claims = tolerated.length === 0 ? "no lies at all" : `only ${tolerated.join(" and ")}`;
-  const message = `this protocol does not claim to tolerate ${word} (it tolerates ${claims}); take the item out, or write "beyond: true" to inject it anyway`;
+  const claims = tolerated.length === 0 ? "no Byzantine faults" : `only ${tolerated.join(" and ")}`;
+  const message = `this protocol does not claim to tolerate ${word} (it tolerates ${claims}); remove the item, or write "beyond: true" to inject it anyway`;
   return [{ path: [word], message }];
 }

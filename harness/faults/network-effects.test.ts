@@ -131,7 +131,7 @@ describe("reorder", () => {
 
   test("is refused on streams", () => {
     expect(refusal({ reorder: "any" })).toBe(
-      "this protocol uses streams, which keep their order: reorder does not apply; take it out",
+      "this protocol uses streams, which keep their order: reorder does not apply; remove it",
     );
   });
 });

@@ -40,9 +40,9 @@ test("an order is one of the protocol's, for a server", () => {
     order: this protocol has no order "add-sever"; did you mean "add-server"?
     order: this protocol has no order "dance"; expected one of add-server, hand-over
     order: this protocol has no order "hand-ovr"; did you mean "hand-over"?
-    order: the order "hand-over" stands here twice; write it once
-    operate: the nodes of this protocol take no orders; take the item out
-    operate: "leadr" is no node, role or selector of this cluster; did you mean "leader"?
+    order: the order "hand-over" is listed twice; list it once
+    operate: the nodes of this protocol take no orders; remove the item
+    operate: "leadr" is not a node, role or selector of this cluster; did you mean "leader"?
     operate: c1 is a client, and orders are for servers; name a server
     operate: c1 is a client, and orders are for servers; name a server
     operate: c1 is a client, and orders are for servers; name a server

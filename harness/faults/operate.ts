@@ -48,7 +48,7 @@ function meantOrders(order: Options["order"], orders: readonly string[]): readon
 
 function badOrder(order: Options["order"], { orders = [] }: Cluster): readonly Problem[] {
   if (orders.length === 0) {
-    return [{ path: ["operate"], message: "the nodes of this protocol take no orders; take the item out" }];
+    return [{ path: ["operate"], message: "the nodes of this protocol take no orders; remove the item" }];
   }
   if (order === undefined) {
     if (orders.length === 1) return [];
@@ -60,5 +60,5 @@ function badOrder(order: Options["order"], { orders = [] }: Cluster): readonly P
   const unknown = meant.find((one) => !orders.includes(one));
   if (unknown !== undefined) return problem(`this protocol has no order "${unknown}"; ${didYouMean(unknown, orders)}`);
   const twice = meant.find((one, i) => meant.indexOf(one) < i);
-  return twice === undefined ? [] : problem(`the order "${twice}" stands here twice; write it once`);
+  return twice === undefined ? [] : problem(`the order "${twice}" is listed twice; list it once`);
 }

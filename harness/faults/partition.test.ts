@@ -169,7 +169,7 @@ describe("the leader, whoever it is then", () => {
 
 describe("what cannot be cut is told in a sentence", () => {
   test.each([
-    [{ partition: [["n1", "n2"]] }, ["partition"], "a single group is cut off from nobody"],
+    [{ partition: [["n1", "n2"]] }, ["partition"], "a single group is not a partition"],
     [{ partition: [["n1"], ["n2", "n1"]] }, ["partition"], 'the node "n1" stands here twice'],
     [{ partition: [["n1"], ["n8"]] }, ["partition"], 'there is no node "n8" in this cluster'],
     [{ partition: "all" }, ["partition"], "this puts every server on one side"],

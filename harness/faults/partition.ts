@@ -141,7 +141,7 @@ function checkOptions(item: Item): readonly Problem[] {
     item[option] === undefined ? [] : [{ path: [option], message: `"${option}" ${why}` }];
   if (kind === "links" || kind === "ring" || kind === "partial") {
     const what = { links: "a link", ring: "a ring", partial: "a partial one" }[kind];
-    const why = `needs two sides, and ${what} has none; take it away`;
+    const why = `needs two sides, and ${what} has none; remove it`;
     return (["direction", "clients", "with", "against"] as const).flatMap((option) => unfit(option, why));
   }
   if (kind === "zones") {

@@ -31,7 +31,7 @@ export const reorder = linkFault<"reorder", Options, Reorder>({
     transport === "stream"
       ? {
           path: ["reorder"],
-          message: "this protocol uses streams, which keep their order: reorder does not apply; take it out",
+          message: "this protocol uses streams, which keep their order: reorder does not apply; remove it",
         }
       : undefined,
   check: (item) => [...checkCount(item.burst, "burst"), ...checkUs(item.within, "within")],

@@ -35,13 +35,13 @@ test("the requests of clients, in every way to name them", () => {
     "
     n1 is a server, and requests are sent by clients; name a client
     n1 is a server, and requests are sent by clients; name a client
-    "c3" is no client and no selector of this cluster; expected one of c1, c2, holder, any, all
-    "minority" is no client and no selector of this cluster; expected one of c1, c2, holder, any, all
+    "c3" is not a client or selector of this cluster; expected one of c1, c2, holder, any, all
+    "minority" is not a client or selector of this cluster; expected one of c1, c2, holder, any, all
     3 clients cannot be chosen: this cluster has only 2; write 2 or less
-    the node "c1" stands here twice; name it once
+    the node "c1" is listed twice; list it once
     there is no client in this cluster
-    the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; take the item out
-    this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does
+    the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; remove the item
+    this protocol does not claim to deduplicate requests; remove the item, or write clients: { retry: true } if it does
     "
   `);
 });

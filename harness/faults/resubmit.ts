@@ -31,7 +31,7 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
     which: z
       .enum(["open", "answered", "any"], { error: "expected open, answered or any" })
       .describe(
-        "open: the one that is under way; answered: the last one that was answered or given up; any: open, if there is one, else answered (default)",
+        "open: the request in progress; answered: the last one that was answered or abandoned; any: open, if there is one, else answered (default)",
       )
       .optional(),
   },
@@ -50,10 +50,10 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
 /** An error message if this fault does not apply to the protocol. */
 function unbearable({ asking }: Cluster): string | undefined {
   if (asking?.ownClients === true) {
-    return "the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; take the item out";
+    return "this protocol has its own clients, which decide when to retry, so resubmit does not apply; remove the item";
   }
   if (asking?.once === false) {
-    return "this protocol does not say that it applies a request once that comes twice; take the item out, or write clients: { retry: true } if it does";
+    return "this protocol does not claim to deduplicate requests; remove the item, or write clients: { retry: true } if it does";
   }
   return undefined;
 }
@@ -74,6 +74,6 @@ function understand(value: Target, { servers, clients, selectors }: Cluster): Ch
   if (server !== undefined) return `${server.id} is a server, and requests are sent by clients; name a client`;
   const stranger = names.find((name) => !clients.includes(name));
   if (stranger !== undefined)
-    return `"${stranger}" is no client and no selector of this cluster; ${didYouMean(stranger, [...clients, ...selectors, "any", "all"])}`;
+    return `"${stranger}" is not a client or selector of this cluster; ${didYouMean(stranger, [...clients, ...selectors, "any", "all"])}`;
   return badName(names, { servers, clients, selectors }) ?? { pool: names, min: names.length, max: names.length };
 }

@@ -21,7 +21,8 @@ export function reworded<I, P extends Params>(
   { word, doc, effect, target, without = [] }: Rewording,
 ): Fault<Item, P> {
   const { schema } = fault;
-  if (!(schema instanceof z.ZodObject)) throw new Error(`the schema of the fault "${fault.word}" is no z.strictObject({ ... })`);
+  if (!(schema instanceof z.ZodObject))
+    throw new Error(`the schema of the fault "${fault.word}" is not a z.strictObject({ ... })`);
   const options = Object.entries(schema.shape as Record<string, z.ZodType>).filter(
     ([name]) => name !== fault.word && !without.includes(name),
   );

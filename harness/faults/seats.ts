@@ -39,11 +39,11 @@ export function checkSeats(item: SeatItem, cluster: Cluster): readonly Problem[]
   const problems: Problem[] = [];
   if (item.with === "one client") {
     if (cluster.clients.length === 0)
-      problems.push({ path: ["with"], message: "there is no client in this cluster to take along" });
+      problems.push({ path: ["with"], message: "there is no client in this cluster to put on the first side" });
     else if (cluster.clients.every((client) => asList(item.against).includes(client)))
       problems.push({
         path: ["with"],
-        message: 'no client is left to take along, as "against" names them all; remove one there',
+        message: 'no client is left for the first side, as "against" names them all; remove one there',
       });
   } else problems.push(...checkClients(asList(item.with), "with", cluster));
   problems.push(...checkClients(asList(item.against), "against", cluster));
@@ -94,5 +94,5 @@ function checkClients(named: readonly string[], field: "with" | "against", clust
       `there is no client "${stranger}" in this cluster; ${didYouMean(stranger, [...cluster.clients, "one client"])}`,
     );
   const twice = named.find((client, i) => named.indexOf(client) < i);
-  return twice === undefined ? [] : problem(`the client "${twice}" stands here twice; name it once`);
+  return twice === undefined ? [] : problem(`the client "${twice}" is listed twice; list it once`);
 }

@@ -36,7 +36,7 @@ export function understandSides(value: Shape, cluster: Cluster): fc.Arbitrary<Si
   if ("select" in choice) return fc.constant(choice);
   const hasOthers = cluster.isApp === true && cluster.clients.length > 0;
   if (!hasOthers && servers.every((server) => choice.pool.includes(server)) && choice.max >= servers.length) {
-    return "this puts every server on one side, so nobody would be cut off; choose fewer";
+    return "this puts every server on one side, so no server would be cut off; choose fewer";
   }
   return drawChoice(choice).map((chosen) => ({ groups: "nodes" in chosen ? apart(chosen.nodes, servers) : [] }));
 }
@@ -78,7 +78,7 @@ function isGroups(value: Shape): value is Groups {
 }
 
 function written(groups: Groups, cluster: Cluster): fc.Arbitrary<Sides> | string {
-  if (groups.length < 2) return "a single group is cut off from nobody; write two or more, as in [[n1, n2], [n3]]";
+  if (groups.length < 2) return "a single group is not a partition; write two or more, as in [[n1, n2], [n3]]";
   return badName(groups.flat(), cluster) ?? fc.constant({ groups });
 }
 
@@ -86,7 +86,7 @@ function written(groups: Groups, cluster: Cluster): fc.Arbitrary<Sides> | string
 function zoned({ zones = {} }: Cluster): fc.Arbitrary<Sides> | string {
   const groups = Object.values(zones);
   if (groups.length >= 2) return fc.constant({ groups });
-  return 'this cluster has no two zones to cut apart; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }"';
+  return 'this cluster has fewer than two zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }"';
 }
 
 function shaped(shape: Exclude<(typeof shapes)[number], "zones">, servers: readonly NodeId[]): fc.Arbitrary<Sides> | string {

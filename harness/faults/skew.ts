@@ -102,7 +102,7 @@ function checkSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, 
   if (by !== undefined)
     problems.push({
       path: ["by"],
-      message: '"by" goes with a target; here every node has its own amount, take one of the two away',
+      message: '"by" goes with a target; here every node has its own amount, remove one of the two',
     });
   return [
     ...problems,

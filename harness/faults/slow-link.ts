@@ -15,7 +15,7 @@ interface Options {
 export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: number }>({
   word: "slow-link",
   doc: "Messages on some links take longer.",
-  effect: "a message was really late",
+  effect: "a message was delayed",
   traits: { delaysMessages: true },
   whose: "whose messages take longer",
   examples: ["n1 -> n2", "any", "leader"],

@@ -6,7 +6,7 @@ export const slowSync = slownessFault({
   word: "slow-sync",
   doc: "A sync takes time, during which the node handles nothing else. A crash in this time loses what the sync should have made durable.",
   effect: "a sync took longer",
-  whose: "whose syncs take long",
+  whose: "whose syncs are slow",
   howLong: "how long a sync takes",
   usual: "5ms..200ms",
   begin: (world, id, node, extraUs) => world.ail(id, node, { kind: "slow", extraUs }),

@@ -110,7 +110,7 @@ function linksOf(world: World, node: NodeId): readonly Link[] {
 
 function badRelease(release: readonly NodeId[], value: Target, cluster: Cluster): string | undefined {
   if (!Array.isArray(value))
-    return '"release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or take it out';
+    return '"release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or remove it';
   const bad = badName(release, cluster);
   if (bad !== undefined) return bad;
   if (release.length === value.length && value.every((node) => release.includes(node))) return undefined;

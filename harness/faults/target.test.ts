@@ -66,10 +66,10 @@ describe("what a target means", () => {
 
 describe("what cannot be a target is told in a sentence", () => {
   test.each([
-    ["leadr", '"leadr" is no node, role or selector of this cluster; did you mean "leader"?'],
-    ["n9", '"n9" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, leader, server, any'],
+    ["leadr", '"leadr" is not a node, role or selector of this cluster; did you mean "leader"?'],
+    ["n9", '"n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, leader, server, any'],
     [4, "4 servers cannot be chosen: this cluster has only 3; write 3 or less"],
-    [["n1", "n1"], 'the node "n1" stands here twice; name it once'],
+    [["n1", "n1"], 'the node "n1" is listed twice; list it once'],
     [["n1", "c9"], 'there is no node "c9" in this cluster'],
   ] as const)("%j", (value, sentence) => {
     expect(understand(value, cluster(3))).toContain(sentence);

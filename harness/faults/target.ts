@@ -68,7 +68,7 @@ export function understand(value: Target, cluster: Cluster, also: readonly strin
       return { pool: servers, min: 1, max: 1 };
     case "minority":
       if (most < 3)
-        return `a minority of ${plural(most, "server")} is nobody; give the cluster 3 servers or more, or name a node`;
+        return `a cluster of ${plural(most, "server")} has no minority; give the cluster 3 servers or more, or name a node`;
       return { pool: servers, min: 1, max: Math.ceil(most / 2) - 1 };
     case "majority": {
       const least = Math.floor(most / 2) + 1;
@@ -86,7 +86,7 @@ export function understand(value: Target, cluster: Cluster, also: readonly strin
     case "one client":
       return cluster.clients.length === 0 ? "there is no client in this cluster" : { pool: cluster.clients, min: 1, max: 1 };
     default:
-      return `"${value}" is no node, role or selector of this cluster; ${didYouMean(value, [...names(cluster), ...targetWords, ...also])}`;
+      return `"${value}" is not a node, role or selector of this cluster; ${didYouMean(value, [...names(cluster), ...targetWords, ...also])}`;
   }
 }
 
@@ -203,7 +203,7 @@ export function badName(list: readonly string[], cluster: Cluster): string | und
   const unknown = list.find((name) => !nodes.includes(name));
   if (unknown !== undefined) return `there is no node "${unknown}" in this cluster; ${didYouMean(unknown, nodes)}`;
   const twice = list.find((name, i) => list.indexOf(name) < i);
-  return twice === undefined ? undefined : `the node "${twice}" stands here twice; name it once`;
+  return twice === undefined ? undefined : `the node "${twice}" is listed twice; list it once`;
 }
 
 function plural(count: number, what: string): string {

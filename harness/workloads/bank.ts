@@ -88,13 +88,13 @@ export const bank: Workload<Settings> = {
       .int({ error: "expected a count of transfers such as 20" })
       .min(1)
       .max(100_000)
-      .describe("how many transfers all clients make together; reads come on top"),
+      .describe("how many transfers all clients make in total, not counting reads"),
     reads: z
       .int({ error: "expected a count of reads such as 10" })
       .min(0)
       .max(100_000)
       .optional()
-      .describe("how many reads of all accounts there are beside the transfers (default: half as many)"),
+      .describe("how many reads of all accounts there are in addition to the transfers (default: half as many)"),
     within: timed.within,
   }),
 

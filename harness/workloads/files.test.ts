@@ -61,7 +61,7 @@ test("probes write a value that nobody else writes, use the lock, and read", () 
 
 test("settings that cannot be are told in a sentence", () => {
   expect(files.check(settings({ mix: {}, hold: "9ms..5ms" })).map(({ message }) => message)).toEqual([
-    "the range 9ms..5ms is upside down; did you mean 5ms..9ms?",
+    "the range 9ms..5ms is reversed; did you mean 5ms..9ms?",
     "all weights are 0, so there is no operation to draw; expected one above 0",
   ]);
 });

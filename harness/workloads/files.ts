@@ -83,7 +83,7 @@ export const files: Workload<Settings> = {
       .string()
       .min(1, { error: "expected the role of the nodes that are written to, such as resource" })
       .optional()
-      .describe("the role of the nodes that a holder writes to before it gives the lock back (default: it only holds the lock)")
+      .describe("the role of the nodes that a holder writes to before it releases the lock (default: it only holds the lock)")
       .meta({ examples: ["resource"] }),
   }),
   withinUs,

@@ -98,8 +98,8 @@ test.each([
   [{ f: "release" }, { token: 3, done: true }, true, "release -> ok, token 3"],
   [{ f: "extend" }, { token: 3, done: false }, false, "extend -> token 3 is over"],
   [{ f: "extend" }, { token: 0, done: false }, false, "extend -> has none"],
-  [{ f: "holder" }, null, true, "whose is the lock -> nobody's"],
-  [{ f: "holder" }, 3, true, "whose is the lock -> of token 3"],
+  [{ f: "holder" }, null, true, "query the holder -> none"],
+  [{ f: "holder" }, 3, true, "query the holder -> token 3"],
 ])("%j with %j reads well", (op: Op, result, ok, words) => {
   expect(lease.history(op, result)).toMatchObject({ f: op.f, ok });
   expect(lease.describe(op, result)).toBe(words);

@@ -88,13 +88,13 @@ export const lease: Workload<Settings> = {
   doc: "Clients acquire, extend and release one lock that expires, and ask who holds it. Each command is recorded in the history, with its fencing token.",
   schema: z.strictObject({
     ...timed,
-    lease: duration.default("1s").describe("for how long a client asks for the lock (default 1s)"),
+    lease: duration.default("1s").describe("the length of the lease that a client requests (default 1s)"),
     mix: z
       .strictObject({
         acquire: weight.describe("weight of acquires"),
-        extend: weight.describe("weight of extensions of what was acquired last"),
-        release: weight.describe("weight of releases of what was acquired last"),
-        holder: weight.describe("weight of looks at whose the lock is"),
+        extend: weight.describe("weight of extensions of the client's latest grant"),
+        release: weight.describe("weight of releases of the client's latest grant"),
+        holder: weight.describe("weight of queries for the holder"),
       })
       .default(usual)
       .describe(
@@ -133,7 +133,7 @@ export const lease: Workload<Settings> = {
 
   describe(op, result) {
     const { f } = op as unknown as LeaseOp;
-    const said = f === "holder" ? "whose is the lock" : f === "acquire" ? `acquire for ${op["lease"]}ms` : f;
+    const said = f === "holder" ? "query the holder" : f === "acquire" ? `acquire for ${op["lease"]}ms` : f;
     return `${said}${result === undefined ? "" : ` -> ${formatResult(result as LeaseResult)}`}`;
   },
 
@@ -149,8 +149,8 @@ function isRefused(result: unknown): boolean {
 }
 
 function formatResult(result: LeaseResult): string {
-  if (result === null) return "nobody's";
-  if (typeof result === "number") return `of token ${result}`;
+  if (result === null) return "none";
+  if (typeof result === "number") return `token ${result}`;
   if ("granted" in result) return `token ${result.granted}`;
   if ("taken" in result) return `taken, token ${result.taken}`;
   if (result.token === 0) return "has none";

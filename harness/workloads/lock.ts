@@ -34,10 +34,10 @@ interface Settings extends Timed {
 
 export const lock: Workload<Settings> = {
   name: "lock",
-  doc: "Clients take one lock, hold it for a while, write to what it protects, and give it back. Judged by the protocol's invariants.",
+  doc: "Clients take one lock, hold it for a while, write to what it protects, and release it. Judged by the protocol's invariants.",
   schema: z.strictObject({
     ...timed,
-    lease: duration.default("5s").describe("for how long a client asks for the lock (default 5s)"),
+    lease: duration.default("5s").describe("the length of the lease that a client requests (default 5s)"),
     hold: durations
       .default("1ms..10ms")
       .describe("how long a client intends to hold the lock: a duration, or a range (default 1ms..10ms)"),
@@ -49,7 +49,7 @@ export const lock: Workload<Settings> = {
       .string()
       .min(1, { error: "expected the role of the nodes that are written to, such as resource" })
       .optional()
-      .describe("the role of the nodes that a holder writes to before it gives the lock back (default: it only holds the lock)")
+      .describe("the role of the nodes that a holder writes to before it releases the lock (default: it only holds the lock)")
       .meta({ examples: ["resource"] }),
   }),
   withinUs,

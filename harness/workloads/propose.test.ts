@@ -99,8 +99,8 @@ describe("settings", () => {
   });
 
   test.each([
-    [{ decisions: 9 }, "decisions", "9 decisions need as many proposals at least, and there are 4 operations"],
-    [{ spread: "3s" }, "spread", "proposals that are spread over 3s do not all come within 2s; expected a shorter spread"],
+    [{ decisions: 9 }, "decisions", "9 decisions need at least as many proposals, but there are only 4 operations"],
+    [{ spread: "3s" }, "spread", "proposals that are spread over 3s do not fit within 2s; expected a shorter spread"],
   ])("that cannot be are refused in a sentence: %o", (wrong, field, message) => {
     const settings = propose.schema.parse({ operations: 4, within: "2s", ...wrong });
     expect(propose.check(settings)).toEqual([{ path: [field], message }]);

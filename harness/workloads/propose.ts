@@ -40,7 +40,7 @@ export const propose: Workload<Settings> = {
       .min(1)
       .max(10_000)
       .optional()
-      .describe("how many decisions there are to make, d1, d2 and so on; proposals are dealt out to them evenly (default 10)"),
+      .describe("how many decisions there are to make, d1, d2 and so on; proposals are spread evenly over them (default 10)"),
     values: z
       .enum(["binary", "unique"], { error: "expected binary or unique" })
       .default("binary")
@@ -55,11 +55,11 @@ export const propose: Workload<Settings> = {
     const problems = [...checkTimed(settings)];
     const { decisions, operations, spread, within } = settings;
     if (decisions !== undefined && decisions > operations) {
-      const message = `${decisions} decisions need as many proposals at least, and there are ${operations} operations`;
+      const message = `${decisions} decisions need at least as many proposals, but there are only ${operations} operations`;
       problems.push({ path: ["decisions"], message });
     }
     if (parseDuration(spread)! > withinUs(settings)) {
-      const message = `proposals that are spread over ${spread} do not all come within ${within}; expected a shorter spread`;
+      const message = `proposals that are spread over ${spread} do not fit within ${within}; expected a shorter spread`;
       problems.push({ path: ["spread"], message });
     }
     return problems;

@@ -20,7 +20,7 @@ export const settings = {
     .int({ error: "expected a count of operations such as 60" })
     .min(1)
     .max(100_000)
-    .describe("how many operations all clients do together"),
+    .describe("how many operations all clients perform in total"),
   within: duration.describe(
     "the time over which the operations are spread: each begins at a random moment of it, or later if its client is still busy",
   ),
@@ -35,7 +35,7 @@ export const settings = {
   values: z
     .enum(["unique", "small"], { error: "expected unique or small" })
     .default("unique")
-    .describe("unique: every value is written once, so that a read tells which write it saw (default); small: 0 to 4"),
+    .describe("unique: every value is written once, so that a read shows which write it saw (default); small: 0 to 4"),
   "final-reads": z
     .boolean({ error: "expected true or false" })
     .optional()

@@ -22,7 +22,7 @@ interface Settings extends Timed {
 
 export const requests: Workload<Settings> = {
   name: "requests",
-  doc: "Clients ask for work that costs some time. Any answer will do; judged by the protocol's invariants.",
+  doc: "Clients request work that takes some time. Any answer is accepted; judged by the protocol's invariants.",
   schema: z.strictObject({
     ...timed,
     cost: durations.default("5ms..50ms").describe("how long a request takes: a duration, or a range (default 5ms..50ms)"),

@@ -44,7 +44,7 @@ describe("a simple workload", () => {
 
   it("needs something to ask", () => {
     expect(() => simpleWorkload({ name: "idle", doc: "", operations: {} })).toThrow(
-      'the workload "idle": expected an operation or more, found none',
+      'the workload "idle": expected at least one operation, found none',
     );
   });
 });

@@ -19,7 +19,7 @@ export interface SimpleWorkload<State, Asked extends Op, Told> {
 export function simpleWorkload<State, Asked extends Op, Told>(simple: SimpleWorkload<State, Asked, Told>): Workload<Timed> {
   const { name, doc, operations, model } = simple;
   const kinds = Object.values(operations);
-  if (kinds.length === 0) throw new Error(`the workload "${name}": expected an operation or more, found none`);
+  if (kinds.length === 0) throw new Error(`the workload "${name}": expected at least one operation, found none`);
   return {
     name,
     doc,

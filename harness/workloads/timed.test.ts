@@ -94,7 +94,7 @@ describe("lock", () => {
   });
 
   test.each([
-    [{ hold: "2s..1s" }, "hold", "the range 2s..1s is upside down; did you mean 1s..2s?"],
+    [{ hold: "2s..1s" }, "hold", "the range 2s..1s is reversed; did you mean 1s..2s?"],
     [
       { lease: "500ms" },
       "lease",
@@ -133,7 +133,7 @@ describe("requests", () => {
   test("a range of costs that is upside down is told", () => {
     const full = requests.schema.parse({ operations: 40, within: "10s", cost: "30ms..20ms" });
     expect(requests.check(full)).toEqual([
-      { path: ["cost"], message: "the range 30ms..20ms is upside down; did you mean 20ms..30ms?" },
+      { path: ["cost"], message: "the range 30ms..20ms is reversed; did you mean 20ms..30ms?" },
     ]);
   });
 

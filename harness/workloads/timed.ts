@@ -18,7 +18,7 @@ export const timed = {
     .int({ error: "expected a count of operations such as 20" })
     .min(1)
     .max(100_000)
-    .describe("how many operations all clients do together"),
+    .describe("how many operations all clients perform in total"),
   within: duration.describe(
     "the time over which the operations are spread: each begins at a random moment of it, or later if its client is still busy",
   ),
@@ -40,7 +40,7 @@ export function checkRange(text: string, field: string): readonly Problem[] {
   const { minUs, maxUs } = parseRange(text)!;
   if (minUs <= maxUs) return [];
   const right = formatRange({ minUs: maxUs, maxUs: minUs });
-  return [{ path: [field], message: `the range ${text} is upside down; did you mean ${right}?` }];
+  return [{ path: [field], message: `the range ${text} is reversed; did you mean ${right}?` }];
 }
 
 /** One length for each operation, in whole ms, from a range of durations; a range below 1ms gives 0. */

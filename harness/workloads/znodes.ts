@@ -89,7 +89,7 @@ export const znodes: Workload<Settings> = {
       .min(1, { error: "expected the role of the nodes that are written to, such as resource" })
       .optional()
       .describe(
-        "the role of the nodes that a holder of the lock writes to before it gives it back (default: it only holds the lock)",
+        "the role of the nodes that a holder of the lock writes to before it releases it (default: it only holds the lock)",
       )
       .meta({ examples: ["resource"] }),
   }),

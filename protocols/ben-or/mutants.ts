@@ -123,7 +123,9 @@ export const mutants: readonly Mutant[] = [
     breaks:
       "Keeps its value where the paper flips a coin, which makes the protocol deterministic: two servers against two can continue for ever (Fischer, Lynch, Paterson, JACM 1985).",
     create: create(KeepsItsValue),
-    needs: fourServers("with an odd number of servers, a round in which the majority receives its own reports ends it by chance"),
+    needs: fourServers(
+      "with an odd number of servers, a round can decide by chance, when the servers of the majority receive each other's reports",
+    ),
   },
   {
     name: "mixes-rounds",

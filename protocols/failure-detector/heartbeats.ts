@@ -136,7 +136,7 @@ export class HeartbeatDetector implements Node<Heartbeat, Op> {
     return Object.fromEntries(
       [...this.watched].map(([name, { boot, suspected, timeout }]) => [
         name,
-        `${suspected ? "suspected" : "trusted"}, life ${boot}, timeout ${Math.round(timeout.currentMs())}ms`,
+        `${suspected ? "suspected" : "trusted"}, incarnation ${boot}, timeout ${Math.round(timeout.currentMs())}ms`,
       ]),
     );
   }

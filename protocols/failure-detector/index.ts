@@ -10,7 +10,7 @@ export { swim } from "./swim/index.ts";
 export const failureDetector: Protocol = {
   name: "failure-detector",
   description:
-    "Servers send each other heartbeats and suspect those that fall silent, after a fixed time or as soon as the silence is unlikely.",
+    "Servers send each other heartbeats and suspect those that fall silent, after a fixed time or as soon as the silence is improbably long.",
   paper:
     "Chandra, Toueg, Unreliable Failure Detectors for Reliable Distributed Systems (JACM 1996); Hayashibara, Défago, Yared, Katayama, The φ Accrual Failure Detector (SRDS 2004)",
   assumes:
@@ -26,8 +26,8 @@ export const failureDetector: Protocol = {
       doc: "How long silence lasts before suspicion: a fixed time that grows after false alarms, or computed from the usual gaps.",
     },
     interval: { default: "100ms", doc: "The time between two heartbeats." },
-    shortest: { default: "350ms", doc: "No server is suspected after a shorter silence." },
-    longest: { default: "1500ms", doc: "Every server is suspected after this silence." },
+    shortest: { default: "350ms", doc: "The shortest timeout: no server is suspected sooner." },
+    longest: { default: "1500ms", doc: "The longest timeout: a server that is silent for this long is always suspected." },
     phi: { default: 8, min: 1, doc: "With `timeout: accrual`: suspect when the chance that the server is alive is 10^-phi." },
   },
   ignoresWallClock: true,

@@ -33,7 +33,7 @@ interface Observer extends Watching {
 
 const completeness: Invariant = {
   name: "completeness",
-  states: "A server that runs and hears nothing from another one for the longest timeout suspects it.",
+  states: "A running server suspects every peer that has been silent for the longest timeout.",
   monitor(cluster, fail) {
     const observers = new Map<NodeId, Observer>();
     return {
@@ -72,7 +72,7 @@ const completeness: Invariant = {
 
 const silenceFirst: Invariant = {
   name: "silence before suspicion",
-  states: "A server suspects another one only after it has heard nothing from it for the shortest timeout.",
+  states: "A server suspects a peer only after that peer has been silent for the shortest timeout.",
   monitor(_cluster, fail) {
     const observers = new Map<NodeId, Watching & { readonly heardMs: Map<NodeId, number> }>();
     return {
@@ -98,7 +98,7 @@ const silenceFirst: Invariant = {
 
 const deadStayDead: Invariant = {
   name: "the dead stay dead",
-  states: "Every heartbeat counts once, and none of an earlier life counts after one of a later life.",
+  states: "Every heartbeat counts once, and a heartbeat of an earlier incarnation never counts after one of a later incarnation.",
   monitor(_cluster, fail) {
     const latest = new Map<string, { readonly boot: number; readonly number: number }>();
     const forget = (node: NodeId): void => {
@@ -110,7 +110,7 @@ const deadStayDead: Invariant = {
           const before = latest.get(`${node} ${peer}`);
           if (before !== undefined && (boot < before.boot || (boot === before.boot && number <= before.number)))
             fail(
-              `${node} takes heartbeat ${number} of ${peer}'s life ${boot} for a sign of life, after heartbeat ${before.number} of life ${before.boot}.`,
+              `${node} accepts heartbeat ${number} of ${peer}'s incarnation ${boot} after heartbeat ${before.number} of incarnation ${before.boot}.`,
               "old-heartbeat",
               { node, peer, boot, number, beforeBoot: before.boot, beforeNumber: before.number },
             );

@@ -77,12 +77,13 @@ const create = (mutant: typeof HeartbeatDetector) => (ctx: Context, options: Opt
 export const mutants: readonly Mutant[] = [
   {
     name: "never-trusts-again",
-    breaks: "Keeps a suspected server suspected for good. One long delay and the server is lost to the cluster.",
+    breaks: "Never trusts a suspected server again, so one long delay removes that server from the cluster.",
     create: create(NeverTrustsAgain),
   },
   {
     name: "old-lives-count",
-    breaks: "Accepts a late heartbeat of an earlier life of a restarted server, and then takes the present life for the old one.",
+    breaks:
+      "Accepts a late heartbeat from an earlier incarnation of a restarted server, and then confuses the current incarnation with the old one.",
     create: create(OldLivesCount),
   },
   {
@@ -97,7 +98,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "boot-in-memory",
-    breaks: "Does not store the number of its life. After a restart the others take its heartbeats for old ones.",
+    breaks: "Does not store its incarnation number, so after a restart the others ignore its heartbeats as old.",
     create: create(BootInMemory),
   },
   {

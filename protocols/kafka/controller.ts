@@ -178,7 +178,7 @@ export class Controller implements Node<Message> {
   inspect(): unknown {
     const partitions = [...this.partitions].map(([partition, { leader, leaderEpoch, isr }]) => [
       partition,
-      `${leader ?? "nobody"} leads in epoch ${leaderEpoch}, in sync: ${isr.join(" ")}`,
+      `${leader ?? "no broker"} leads in epoch ${leaderEpoch}, in sync: ${isr.join(" ")}`,
     ]);
     const fenced = [...this.brokers].filter(([, broker]) => broker.fenced).map(([id]) => id);
     return { ...Object.fromEntries(partitions), fenced };

@@ -32,7 +32,7 @@ interface GenerationCommitted {
 
 const nothingSkipped: Invariant = {
   name: "no record is skipped",
-  states: "A consumer that takes over a partition begins after records that were processed.",
+  states: "A consumer that takes over a partition skips no unprocessed record.",
   monitor(_cluster, fail) {
     const processed = new Set<string>();
     return {

@@ -38,7 +38,7 @@ describe("only committed records are read", () => {
     expect(poll(sent(), 7).violations).toEqual([
       "c2 read record 7 at offset 0 of orders-0, which is not committed and may still be lost.",
     ]);
-    expect(poll(sent(), 8).violations[0]).toBe("c2 read record 8 at offset 0 of orders-0, which nobody has sent there.");
+    expect(poll(sent(), 8).violations[0]).toBe("c2 read record 8 at offset 0 of orders-0, which no producer has sent there.");
   });
 });
 
@@ -60,7 +60,7 @@ describe("committed records", () => {
   it("stand in the order of sending", () => {
     expect(commits("order in a partition", 7, 8).violations).toEqual([]);
     expect(commits("order in a partition", 8, 7).violations).toEqual([
-      "c1 sent record 7 before record 8, but in orders-0 it stands after it, at offset 1.",
+      "c1 sent record 7 before record 8, but in orders-0 the order is reversed: the first one is, at offset 1.",
     ]);
   });
 });

@@ -57,7 +57,7 @@ const noPhantoms: Invariant = {
           const { partition, offset, value } = record;
           const data = { client, partition, offset, value };
           if (sent.get(value) !== partition)
-            fail(`${client} read ${name(record, partition)}, which nobody has sent there.`, "phantom", data);
+            fail(`${client} read ${name(record, partition)}, which no producer has sent there.`, "phantom", data);
           const committed = logs.committedIn(partition)[offset];
           if (committed === undefined)
             fail(`${client} read ${name(record, partition)}, which is not committed and may still be lost.`, "uncommitted", data);
@@ -96,7 +96,7 @@ const noDoubles: Invariant = {
 
 const inOrder: Invariant = {
   name: "order in a partition",
-  states: "The records of one producer stand in a partition in the order in which they were sent.",
+  states: "The records of one producer appear in a partition in the order in which they were sent.",
   monitor(_cluster, fail) {
     const logs = new Logs();
     /** By value: who sent it, and how many were sent before it. */
@@ -116,7 +116,7 @@ const inOrder: Invariant = {
         const before = latest.get(`${client} ${partition}`);
         if (before !== undefined && number < before.number)
           fail(
-            `${client} sent record ${value} before record ${before.value}, but in ${partition} it stands after it, at offset ${offset}.`,
+            `${client} sent record ${value} before record ${before.value}, but record ${value} comes later in ${partition}, at offset ${offset}.`,
             "reordered",
             { client, partition, value, before: before.value, offset },
           );

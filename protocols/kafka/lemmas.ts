@@ -102,7 +102,7 @@ const inSyncReplicas: Invariant = {
 const enoughCopies: Invariant = {
   name: "acknowledged on enough disks",
   lemma: true,
-  states: "With acks=all, a record is on min.insync.replicas disks when its producer is told.",
+  states: "With acks=all, a record is on min.insync.replicas disks when it is acknowledged.",
   monitor({ nodes, options }, fail) {
     const logs = new Logs();
     const least = options?.["acks"] === "all" ? Number(options["min-insync-replicas"]) : 0;

@@ -323,7 +323,7 @@ export const mutants: readonly Mutant[] = [
     ...mutant(
       "joins-by-high-watermark",
       withLeader(JoinsByHighWatermark),
-      "A follower joins the in-sync replicas when it reaches the leader's high watermark. Right after an election that lags behind what the former leader had committed (KAFKA-7128).",
+      "A follower joins the in-sync replicas when it reaches the leader's high watermark. Right after an election, that watermark lags behind what the former leader had committed (KAFKA-7128).",
     ),
     needs: {
       scenario: "mutants/kafka-joins-too-early.yaml",
@@ -342,12 +342,12 @@ export const mutants: readonly Mutant[] = [
         }
       },
     },
-    "A leader tells a follower the offset where their logs part, but not the epoch that ends there. If the leader never had the follower's last epoch, the follower keeps records that the leader does not have (KAFKA-6361, KIP-279).",
+    "A leader tells a follower the offset where their logs diverge, but not the epoch that ends there. If the leader never had the follower's last epoch, the follower keeps records that the leader does not have (KAFKA-6361, KIP-279).",
   ),
   mutant(
     "counts-confirmed-only",
     withLeader(CountsConfirmedOnly),
-    "The leader does not wait for a replica that it has proposed as in-sync until it hears the controller's answer. The controller may have accepted it and elect it (KIP-497).",
+    "The leader does not wait for a replica that it has proposed as in-sync until the controller answers. The controller may already have accepted that replica, and may elect it (KIP-497).",
   ),
   mutant(
     "shrinks-at-once",
@@ -357,12 +357,12 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "takes-old-proposals",
     { controller: TakesOldProposals },
-    "The controller accepts in-sync replicas that were proposed before its latest change, so a replica that has been removed since comes back without the records that it misses (KIP-497).",
+    "The controller accepts in-sync replicas that were proposed before its latest change, so a replica that has been removed since comes back without the records that it has missed (KIP-497).",
   ),
   mutant(
     "elects-anybody",
     { controller: ElectsAnybody },
-    "If no in-sync replica is up, another one leads, without the records that it misses (unclean leader election, the default before Kafka 0.11, KIP-106).",
+    "If no in-sync replica is up, another one leads, without the records that it has missed (unclean leader election, the default before Kafka 0.11, KIP-106).",
   ),
   mutant(
     "acknowledges-alone",
@@ -372,7 +372,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "acknowledges-duplicates-at-once",
     withLeader(AcknowledgesDuplicatesAtOnce),
-    "The leader acknowledges a retry at once because the record stands in its log already, although its first copy is not committed yet.",
+    "The leader acknowledges a retry at once because the record is already in its log, although its first copy is not committed yet.",
   ),
   mutant(
     "ignores-min-insync-replicas",
@@ -392,7 +392,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "forgets-producers",
     withReplica(ForgetsProducers),
-    "A broker that starts again does not rebuild the producers' sequence numbers from its log. It refuses a retry as out of order, and the producer sends it again in a new epoch (redpanda #3039).",
+    "A broker that restarts does not rebuild the producers' sequence numbers from its log. It refuses a retry as out of order, and the producer sends it again in a new epoch (redpanda #3039).",
   ),
   mutant(
     "retries-under-a-new-number",
@@ -402,17 +402,17 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "keeps-its-epoch",
     withProducer(KeepsItsEpoch),
-    "The producer gives a record up and uses its sequence number for the next one. If the first has arrived after all, the next one is taken for a retry and lost (KIP-360).",
+    "The producer abandons a record and uses its sequence number for the next one. If the first has arrived after all, the next one is mistaken for a retry and lost (KIP-360).",
   ),
   mutant(
     "commits-before-processing",
     withConsumer(Consumer, { commitsFirst: true }),
-    "The consumer commits the offsets of records before it has processed them. If it dies in between, nobody processes them (automatic commits while another thread does the work).",
+    "The consumer commits the offsets of records before it has processed them. If it dies in between, they are never processed (automatic commits while another thread does the work).",
   ),
   mutant(
     "takes-any-generation",
     withCoordinator(TakesAnyGeneration),
-    "The coordinator accepts offsets from a consumer that has lost its partitions, beside those of its successor (discussed in the review of KAFKA-2555).",
+    "The coordinator accepts offsets from a consumer that has lost its partitions, in addition to those of its successor (discussed in the review of KAFKA-2555).",
   ),
   {
     ...mutant(

@@ -20,7 +20,7 @@ export const options: Readonly<Record<string, OptionSpec>> = {
   },
   "unclean-leader-election": {
     default: false,
-    doc: "If no in-sync replica is up, another one may lead, without the records that it misses.",
+    doc: "If no in-sync replica is up, another one may lead, although it may lack committed records.",
   },
   "replica-lag-time-max": {
     default: "300ms",
@@ -37,7 +37,7 @@ export const options: Readonly<Record<string, OptionSpec>> = {
   },
   "group-session-timeout": {
     default: "600ms",
-    doc: "After this silence a consumer loses its partitions. Its group also waits so long for members that are to join again.",
+    doc: "After this silence a consumer loses its partitions. Its group also waits this long for members to rejoin.",
   },
   commit: {
     default: "after-processing",

@@ -108,7 +108,7 @@ describe("granted by the log", () => {
 
   it("refuses a grant after an expiry that does not", () => {
     expect(granted(applied(held(), 3, "expiry#1.0")).violations).toEqual([
-      "server1 granted the lock to c2, but by the log c1 still has it, with 1 extensions.",
+      "server1 granted the lock to c2, but according to the log c1 still has it, with 1 extensions.",
     ]);
   });
 

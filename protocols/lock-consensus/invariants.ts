@@ -33,7 +33,7 @@ const oneGrantAToken: Invariant = {
           const other = tokens.get(owner);
           if (other !== undefined && other !== token)
             fail(
-              `${node} granted the lock to ${owner} with the token ${token}; it had been granted it with ${other}.`,
+              `${node} granted the lock to ${owner} with the token ${token}, but ${owner} already had the token ${other}.`,
               "owner-granted-again",
               { node, owner, token, otherToken: other },
             );
@@ -84,7 +84,7 @@ const grantedByTheLog: Invariant = {
   name: "granted by the log",
   lemma: true,
   states:
-    "The lock is granted only when the log has ended the grant before: by the holder's release, or by an expiry that knows its latest extension.",
+    "The lock is granted only after the log has ended the previous grant: by the holder's release, or by an expiry that names its latest extension.",
   monitor(_cluster, fail) {
     const asked = new Map<string, Command>();
     const serials = new Map<string, number>();
@@ -123,7 +123,7 @@ const grantedByTheLog: Invariant = {
           checked.add(owner);
           if (granted.has(owner) || held === undefined) return;
           fail(
-            `${node} granted the lock to ${owner}, but by the log ${held.owner} still has it, with ${held.extensions} extensions.`,
+            `${node} granted the lock to ${owner}, but according to the log ${held.owner} still has it, with ${held.extensions} extensions.`,
             "still-held",
             { node, owner, holder: held.owner, extensions: held.extensions },
           );

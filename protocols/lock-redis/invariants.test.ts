@@ -125,7 +125,7 @@ describe("holder-is-granted", () => {
   });
 
   it("refuses one that nobody has granted anything", () => {
-    expect(heard().acquired("c1#1").sentences).toEqual(["c1 took the lock as c1#1, but nobody was ever granted it."]);
+    expect(heard().acquired("c1#1").sentences).toEqual(["c1 took the lock as c1#1, but the lock was never granted."]);
   });
 
   it("lets the holder begin while its lease lasts, and gives clocks the benefit of the doubt", () => {

@@ -94,7 +94,7 @@ const holderIsGranted: Invariant = {
         acquired({ owner, leaseMs }: AcquiredFact, source: FactSource): void {
           const { node } = source;
           if (last === undefined)
-            fail(`${node} took the lock as ${owner}, but nobody was ever granted it.`, "never-granted", { node, owner });
+            fail(`${node} took the lock as ${owner}, but the lock was never granted.`, "never-granted", { node, owner });
           else if (last.owner !== owner)
             fail(`${node} took the lock as ${owner}, although it had been granted to ${last.owner}.`, "granted-to-another", {
               node,

@@ -236,7 +236,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "extends-what-it-gave-up",
     { client: ExtendsWhatItGaveUp },
-    "A client gives an attempt up without releasing it. If the lock is granted after all, its watchdog extends the lease for ever, and nobody gets the lock any more (redisson issue 2714).",
+    "A client abandons an attempt without releasing it. If the lock is granted after all, its watchdog extends the lease for ever, and no client gets the lock again (redisson issue 2714).",
   ),
   mutant(
     "lease-taken-whole",

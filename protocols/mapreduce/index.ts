@@ -9,7 +9,7 @@ import { options } from "./settings.ts";
 export const mapReduce: Protocol = {
   name: "mapreduce",
   description:
-    "A master gives map and reduce tasks to workers. Lost tasks are executed again, stragglers get backup tasks, output files appear whole, and another master goes on from a checkpoint.",
+    "A master gives map and reduce tasks to workers. Lost tasks are executed again, stragglers get backup tasks, output files appear atomically, and another master resumes from a checkpoint.",
   paper: "Dean, Ghemawat, MapReduce: Simplified Data Processing on Large Clusters (OSDI 2004)",
   assumes:
     "Map and reduce functions are deterministic. Workers and masters may crash, pause and be cut off; a worker that crashes loses its intermediate files. The global file system keeps what it has acknowledged, and renames files atomically.",

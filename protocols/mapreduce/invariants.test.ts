@@ -38,7 +38,7 @@ describe("output is renamed into place", () => {
     const write = (file: string) => ({ type: "write-file", file, part: "a", counts: {} });
     expect(story.send("worker1", "storage", write("c1#1/output-0 of 1.1")).violations).toEqual([]);
     expect(story.send("worker1", "storage", write("c1#1/output-0")).violations).toEqual([
-      "worker1 writes to the output file c1#1/output-0 itself, where readers and other executions find half of it.",
+      "worker1 writes to the output file c1#1/output-0 directly, so readers and other executions can see a partial file.",
     ]);
   });
 });

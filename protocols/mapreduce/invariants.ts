@@ -26,7 +26,7 @@ const sequentialRun: Invariant = {
         const wrong = findDifference(output as Counts, countWords((op as CountWords).documents));
         if (wrong === undefined) return;
         const { word, found, expected } = wrong;
-        fail(`${client} was told that "${word}" occurs ${found} times; a sequential run counts ${expected}.`, "wrong-output", {
+        fail(`${client} received a count of ${found} for "${word}"; a sequential run counts ${expected}.`, "wrong-output", {
           client,
           ...wrong,
         });
@@ -75,7 +75,8 @@ const wholeFiles: Invariant = {
 const committedByRename: Invariant = {
   name: "output is renamed into place",
   lemma: true,
-  states: "Reduce tasks write to files of their own. Only a rename makes one of them the output, so nobody sees half of it.",
+  states:
+    "Reduce tasks write to files of their own. Only a rename makes one of them the output, so no reader sees a partial file.",
   monitor(_cluster, fail) {
     const outputs = new Set<string>();
     return {
@@ -86,7 +87,7 @@ const committedByRename: Invariant = {
         "write-file"({ file }: WriteFile, { from }: Sending) {
           if (outputs.has(file))
             fail(
-              `${from} writes to the output file ${file} itself, where readers and other executions find half of it.`,
+              `${from} writes to the output file ${file} directly, so readers and other executions can see a partial file.`,
               "in-place",
               {
                 node: from,
@@ -135,7 +136,7 @@ const backups: Invariant = {
       facts: {
         straggler({ job, kind, number, worker, free }: Straggler) {
           fail(
-            `${kind} task ${number} of ${job} has waited for ${worker} for long, and ${free.join(" and ")} had nothing to do.`,
+            `${kind} task ${number} of ${job} is a straggler on ${worker}, but got no backup although ${free.join(" and ")} had nothing to do.`,
             "no-backup",
             { job, kind, number, worker },
           );

@@ -156,12 +156,12 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "trusts-its-checkpoint",
     { master: TrustsItsCheckpoint },
-    "A new master takes the places of map output from the checkpoint and does not notice that a worker has started again since (found by the harness in the first version of this protocol).",
+    "A new master takes the locations of map output from the checkpoint and does not notice that a worker has restarted since (found by the harness in the first version of this protocol).",
   ),
   mutant(
     "numbers-attempts-again",
     { master: NumbersAttemptsAgain },
-    "A new master gives executions the names that its predecessor used, and takes the reports of old ones for its own.",
+    "A new master gives executions the names that its predecessor used, and mistakes the reports of old ones for its own.",
   ),
   mutant(
     "starts-no-backups",

@@ -50,7 +50,7 @@ export const followsPromises: Invariant = {
           const count = of(ballot).size;
           if (count < quorum)
             fail(
-              `${node} leads under ballot ${nameOf(ballot)} with the promises of ${count} acceptors, and a majority is ${quorum}.`,
+              `${node} leads under ballot ${nameOf(ballot)} with the promises of ${count} acceptors, but a majority is ${quorum}.`,
               "no-majority",
               { node, ballot: nameOf(ballot), count, quorum },
             );

@@ -281,7 +281,7 @@ export const followsPromises: Invariant = {
           const proposal = nameOf(ballot);
           if (reported.length < quorum) {
             fail(
-              `${node} issued proposal ${proposal} on ${decree} with the promises of ${reported.length} acceptors, and a majority is ${quorum}.`,
+              `${node} issued proposal ${proposal} on ${decree} with the promises of ${reported.length} acceptors, but a majority is ${quorum}.`,
               "no-majority",
               { node, proposal, decree, promises: reported.length, quorum },
             );

@@ -24,11 +24,11 @@ export const serviceRegistry: Protocol = {
   client: { target: "any", tryMs: 300, timeoutMs: 6_000, retry: true, role: "instance" },
   options: {
     interval: { default: "150ms", doc: "How often a registry checks the health of each instance." },
-    rise: { default: 2, min: 1, doc: "So many passed checks in a row make an instance well." },
-    fall: { default: 3, min: 1, doc: "So many failed checks in a row make an instance ill." },
-    lease: { default: "1200ms", doc: "How long after a health check that it has answered an instance may be asked." },
+    rise: { default: 2, min: 1, doc: "How many consecutive passed checks make an instance healthy." },
+    fall: { default: 3, min: 1, doc: "How many consecutive failed checks make an instance unhealthy." },
+    lease: { default: "1200ms", doc: "How long clients may use an instance after a health check that it has answered." },
     wait: { default: "200ms", doc: "How long a registry holds back the answer to a client if nothing has changed." },
-    try: { default: "300ms", doc: "How long a client waits for an answer, beside the time that the work takes." },
+    try: { default: "300ms", doc: "How long a client waits for an answer, in addition to the time that the work takes." },
     patience: { default: "5s", doc: "How long a client tries other instances before it gives up." },
     "panic-below": {
       default: 50,

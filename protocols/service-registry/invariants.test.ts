@@ -65,7 +65,7 @@ it("allows an offer for a lease from the question that was answered", () => {
   const asked = checking("offers are leases").send("instance1", "registry1", { type: "alive", asked: { atMs: 300, boot: 7 } });
   expect(asked.send("registry1", "c1", offer(600)).violations).toEqual([]);
   expect(asked.send("registry1", "c1", offer(800)).violations).toEqual([
-    "registry1 offers instance1 for another 800 ms, but the last question that it has answered was asked 400 ms ago; a lease lasts 1000 ms.",
+    "registry1 offers instance1 for another 800 ms, but the last health check that the instance answered was sent 400 ms ago; a lease lasts 1000 ms.",
   ]);
 });
 

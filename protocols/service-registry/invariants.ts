@@ -57,7 +57,7 @@ class Service {
 
 const noTrafficToTheDead: Invariant = {
   name: "no traffic to the dead",
-  states: "No client asks an instance that has been down or drained for longer than a lease.",
+  states: "No client sends a request to an instance that has been down or drained for longer than a lease.",
   monitor(cluster, fail) {
     const leaseMs = leaseOf(cluster);
     const service = new Service(cluster);
@@ -134,7 +134,7 @@ const noOutageByChecks: Invariant = {
         nobody({ known }: NobodyFact, { node }: FactSource): void {
           if (known > 0)
             fail(
-              `${node} has a request and asks nobody: all ${known} instances that it knows are alive, but their health checks fail.`,
+              `${node} sends its request to no instance: all ${known} instances that it knows are alive, but their health checks fail.`,
               "nobody-asked",
               { client: node, known },
             );
@@ -154,7 +154,7 @@ const noFlapping: Invariant = {
       const last = (results.get(`${node} ${instance}`) ?? []).slice(-needed);
       if (last.length < needed || last.includes(!passing))
         fail(
-          `${node} considers ${instance} ${passing ? "well" : "ill"}, but its last ${needed} health checks did not all ${passing ? "pass" : "fail"}.`,
+          `${node} considers ${instance} ${passing ? "healthy" : "unhealthy"}, but its last ${needed} health checks did not all ${passing ? "pass" : "fail"}.`,
           "changed-too-soon",
           { registry: node, instance, passing, needed },
         );
@@ -178,7 +178,7 @@ const noFlapping: Invariant = {
 const offersAreLeases: Invariant = {
   name: "offers are leases",
   lemma: true,
-  states: "A registry offers an instance for no longer than a lease after a question that the instance has answered.",
+  states: "A registry offers an instance for no longer than a lease after a health check that the instance has answered.",
   monitor(cluster, fail) {
     const leaseMs = leaseOf(cluster);
     /** The newest answered question, by the clock of the registry's life. */
@@ -194,7 +194,7 @@ const offersAreLeases: Invariant = {
             const agoMs = atMs - (answered.get(`${boot} ${instance}`) ?? Number.NEGATIVE_INFINITY);
             if (agoMs + leftMs > leaseMs + 0.01)
               fail(
-                `${from} offers ${instance} for another ${Math.round(leftMs)} ms, but the last question that it has answered was asked ${Math.round(agoMs)} ms ago; a lease lasts ${leaseMs} ms.`,
+                `${from} offers ${instance} for another ${Math.round(leftMs)} ms, but the last health check that the instance answered was sent ${Math.round(agoMs)} ms ago; a lease lasts ${leaseMs} ms.`,
                 "lease-too-long",
                 { registry: from, instance, leftMs: Math.round(leftMs), agoMs: Math.round(agoMs), leaseMs },
               );
@@ -208,7 +208,7 @@ const offersAreLeases: Invariant = {
 const completeAnswers: Invariant = {
   name: "answers are complete",
   lemma: true,
-  states: "A registry that has just started gives no catalogue until all instances had the time to register.",
+  states: "A registry that has just started serves no catalogue until all instances have had time to register.",
   monitor(cluster, fail) {
     const leaseMs = leaseOf(cluster);
     const started = new Map<NodeId, Ms>();

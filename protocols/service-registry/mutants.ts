@@ -103,13 +103,13 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "answers-to-its-past-life",
     { registry: TakesAnswersToItsPastLife },
-    "A restarted registry takes answers to questions that it asked before its crash, when its clock was another one.",
+    "A restarted registry accepts answers to health checks from before its crash, although their times come from its old stopwatch.",
   ),
   {
     ...mutant(
       "leases-on-the-wall-clock",
       { registry: ReadsTheWallClock },
-      "The registry measures leases on the wall clock, which may jump: back, and the dead stay; forward, and everybody is gone.",
+      "The registry measures leases on the wall clock. A backward jump keeps dead instances in the catalogue, and a forward jump removes all instances.",
     ),
     needs: {
       scenario: "mutants/service-registry-clock-jump.yaml",
@@ -119,12 +119,12 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "one-check-decides",
     { registry: JudgesByOneCheck },
-    "One late answer makes an instance ill and the next one makes it well, so it flaps (HAProxy has rise and fall against this).",
+    "One late answer makes an instance unhealthy and the next one makes it healthy, so it flaps (HAProxy has rise and fall against this).",
   ),
   mutant(
     "failures-add-up",
     { registry: NeverForgives },
-    "Failed health checks are counted since ever and not in a row, so every instance is ill in the end.",
+    "Counts all failed health checks instead of consecutive ones, so every instance eventually becomes unhealthy.",
   ),
   mutant(
     "gives-up-the-ill",
@@ -144,7 +144,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "repeats-its-answer",
     { registry: RepeatsItsAnswer },
-    "As long as nothing changes, a registry sends the catalogue that it has made before, with leases that have run on since.",
+    "As long as nothing changes, a registry sends a cached catalogue, which overstates the time left on its leases.",
   ),
   mutant(
     "registers-once",
@@ -154,12 +154,12 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "keeps-its-list",
     { client: KeepsItsList },
-    "A client without a registry goes on with the instances that it knows, for as long as it takes, and asks the dead.",
+    "A client that cannot reach a registry keeps using the instances that it knows, even dead ones, without a time limit.",
   ),
   mutant(
     "lease-from-the-catalogue",
     { client: CountsFromTheCatalogue },
-    "A client counts leases from the arrival of the catalogue, however long that was on its way.",
+    "A client counts leases from the arrival of the catalogue, however long the catalogue was in transit.",
   ),
   mutant(
     "stays-with-its-registry",
@@ -169,6 +169,6 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "asks-only-the-well",
     { client: AsksOnlyTheWell },
-    "A client asks nobody when all health checks fail, although the instances are alive; Envoy calls the opposite a panic threshold, Eureka self-preservation.",
+    "A client sends no request when all health checks fail, although the instances are alive; Envoy calls the opposite a panic threshold, Eureka self-preservation.",
   ),
 ];

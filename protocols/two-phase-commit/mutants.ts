@@ -186,7 +186,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "forgets-once-told",
     { coordinator: ForgetsOnceTold },
-    "The coordinator forgets a commit without waiting for acknowledgements, so a participant that missed it is told the presumed abort (the end record of Mohan, Lindsay and Obermarck prevents this).",
+    "The coordinator forgets a commit without waiting for acknowledgements, so a participant that missed it receives the presumed abort (the end record of Mohan, Lindsay and Obermarck prevents this).",
   ),
   mutant(
     "presumes-too-early",

@@ -53,7 +53,7 @@ class States {
 
 const answersAreCommitted: Invariant = {
   name: "answers are committed",
-  states: "Every answer shows a state that all servers go through.",
+  states: "Every answer reflects a state of the committed history.",
   monitor(_cluster, fail) {
     const states = new States();
     return {
@@ -66,7 +66,7 @@ const answersAreCommitted: Invariant = {
           const inWords = (by: Zxid): string => (by === 0 ? "does not exist" : `was changed last by ${by}`);
           if (real !== mzxid)
             fail(
-              `${node} was told that ${path} ${inWords(mzxid)}; in the state after ${zxid}, which the answer shows, it ${inWords(real)}.`,
+              `${node} received the answer that ${path} ${inWords(mzxid)}, but in the state of that answer (after ${zxid}) it ${inWords(real)}.`,
               "state-never-was",
               { node, path, mzxid, zxid, real },
             );
@@ -87,7 +87,7 @@ const sessionOrder: Invariant = {
           if (session === null) return;
           const before = seen.get(session) ?? 0;
           if (zxid < before)
-            fail(`${node} saw the state after ${zxid}, although it had seen that after ${before}.`, "went-back", {
+            fail(`${node} saw the state after ${zxid}, although it had already seen the state after ${before}.`, "went-back", {
               node,
               zxid,
               before,
@@ -101,7 +101,7 @@ const sessionOrder: Invariant = {
 
 const watchesComeFirst: Invariant = {
   name: "watches come first",
-  states: "A client that watches a znode hears of a change before it reads the new data.",
+  states: "A client that watches a znode is notified of a change before it reads the new data.",
   monitor(_cluster, fail) {
     const watched = new Map<NodeId, Map<Path, Zxid>>();
     const forget = (node: NodeId): void => void watched.delete(node);
@@ -135,20 +135,28 @@ const ephemeralsEnd: Invariant = {
       facts: {
         closed({ session, left: [path] }: ClosedFact, { node }: FactSource): void {
           if (path !== undefined)
-            fail(`${node} closed the session ${session} and kept its ephemeral znode ${path}: nobody will delete it.`, "kept", {
-              node,
-              session,
-              path,
-            });
+            fail(
+              `${node} closed the session ${session} and kept its ephemeral znode ${path}: the znode will never be deleted.`,
+              "kept",
+              {
+                node,
+                session,
+                path,
+              },
+            );
         },
         delivered(fact: DeliveredFact): void {
           const { txn } = fact;
           if (!states.add(fact) || txn.f !== "create" || txn.owner === null) return;
           if (states.latest.sessions[txn.owner] === undefined)
-            fail(`${txn.path} was created for the session ${txn.owner}, which had ended: nobody will delete it.`, "no-session", {
-              path: txn.path,
-              session: txn.owner,
-            });
+            fail(
+              `${txn.path} was created for the session ${txn.owner}, which had ended: the znode will never be deleted.`,
+              "no-session",
+              {
+                path: txn.path,
+                session: txn.owner,
+              },
+            );
         },
       },
     };
@@ -159,7 +167,7 @@ const fullTimeout: Invariant = {
   name: "new leaders keep sessions",
   lemma: true,
   states:
-    "A new leader lets no session expire before the session time-out has passed, since it does not know when the clients were heard last.",
+    "A new leader lets no session expire before the session time-out has passed, since it does not know when each client was last heard from.",
   monitor({ options }, fail) {
     const timeoutMs = Number(options?.["session-timeout"] ?? 0);
     const established = new Map<number, Ms>();
@@ -210,7 +218,7 @@ const oneHolder: Invariant = {
 const holdersOwnTheLock: Invariant = {
   name: "holders own the lock's znode",
   lemma: true,
-  states: "A client takes the lock only by a znode of its present session, so that it hears of it when the znode is lost.",
+  states: "A client takes the lock only with a znode of its current session, so that it is notified when the znode is lost.",
   monitor(_cluster, fail) {
     const owners = new Map<Path, SessionId | null>();
     const sessions = new Map<NodeId, SessionId | null>();
@@ -239,7 +247,7 @@ const holdersOwnTheLock: Invariant = {
 const queuedOnce: Invariant = {
   name: "one znode an attempt",
   lemma: true,
-  states: "One attempt to take the lock creates at most one znode in its session, as the client would wait behind its own.",
+  states: "One attempt to take the lock creates at most one znode in its session, or the client would wait for its own znode.",
   monitor(_cluster, fail) {
     const paths = new Map<string, Path>();
     return {

@@ -26,7 +26,7 @@ export const zookeeper: Protocol = {
   /** ZooKeeper has its own client, which ignores these settings. */
   client: { target: "any", tryMs: 150, timeoutMs: 20_000, retry: false, role: "server" },
   options: {
-    tick: { default: "100ms", doc: "How often a leader pings its followers, and how often questions are repeated." },
+    tick: { default: "100ms", doc: "How often a leader pings its followers, and how often unanswered messages are repeated." },
     "init-limit": { default: "1s", doc: "How long a leader and its followers may take to synchronise after an election." },
     "sync-limit": { default: "500ms", doc: "How long a leader and its followers go on without hearing from each other." },
     "session-timeout": { default: "2s", doc: "A session expires when no server has heard from its client for this long." },

@@ -88,7 +88,7 @@ describe("clients", () => {
       .fact("c1", "saw", { session: 2, zxid: 8 });
     expect(story.violations).toEqual([]);
     expect(story.fact("c1", "saw", { session: 1, zxid: 8 }).violations).toEqual([
-      "c1 saw the state after 8, although it had seen that after 9.",
+      "c1 saw the state after 8, although it had already seen the state after 9.",
     ]);
   });
 
@@ -143,7 +143,7 @@ describe("clients", () => {
       checking("ephemerals end with their session").fact("server1", "closed", { session: 5, left });
     expect(closed().violations).toEqual([]);
     expect(closed("/lock/c1#1-0000").violations).toEqual([
-      "server1 closed the session 5 and kept its ephemeral znode /lock/c1#1-0000: nobody will delete it.",
+      "server1 closed the session 5 and kept its ephemeral znode /lock/c1#1-0000: the znode will never be deleted.",
     ]);
   });
 

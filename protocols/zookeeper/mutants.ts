@@ -385,7 +385,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "zxids-without-epochs",
     NumbersOnward,
-    "A new leader continues the numbers of its predecessor, so a zxid can stand for two transactions.",
+    "A new leader continues the numbers of its predecessor, so a zxid can identify two transactions.",
   ),
   mutant(
     "forwards-after-the-ack",
@@ -405,13 +405,13 @@ export const mutants: readonly Mutant[] = [
     ),
     needs: {
       scenario: "mutants/zookeeper-stray-request.yaml",
-      why: "the client must give a server up before the leader does",
+      why: "the client must give up on a server before the leader does",
     },
   },
   mutant(
     "forgets-when-clients-were-heard",
     ForgetsTheClock,
-    "A new leader takes all clients for silent and closes their sessions, instead of giving them the full time-out again.",
+    "A new leader considers all clients silent and closes their sessions, instead of giving them the full time-out again.",
   ),
   mutant(
     "syncs-alone",
@@ -431,12 +431,12 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "renews-watches-blindly",
     RenewsWatchesBlindly,
-    "When a client connects again, its watches are set again without a look at what has changed meanwhile, so it waits for an event that has passed.",
+    "When a client connects again, its watches are set again without checking what has changed meanwhile, so it waits for an event that has passed.",
   ),
   mutant(
     "answers-before-events",
     AnswersBesideEvents,
-    "Answers do not wait for the events of earlier changes, so a client can read new data before it hears of the change.",
+    "Answers do not wait for the events of earlier changes, so a client can read new data before it is notified of the change.",
   ),
   mutant(
     "ephemerals-outlive-sessions",
@@ -451,12 +451,12 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "logs-proposals-of-the-old-leader",
     LogsProposalsOfTheOldLeader,
-    "A follower that has left its leader still writes that one's proposals to its log, behind the history of the next leader (ZOOKEEPER-4712).",
+    "A follower that has left its leader still writes the old leader's proposals to its log, after the history of the next leader (ZOOKEEPER-4712).",
   ),
   withParts(
     "lock-of-the-old-session",
     { client: GivesItsSessionUp },
-    "A client that was cut off for long takes its session for expired and opens another one. Its old znode is still there and gives it the lock, until the old session ends and the next client has the lock as well (CURATOR-696, CURATOR-498).",
+    "A client that was cut off for a long time assumes that its session has expired and opens another one. Its old znode is still there and gives it the lock, until the old session ends and the next client has the lock as well (CURATOR-696, CURATOR-498).",
   ),
   withParts(
     "lock-creates-twice",
@@ -471,7 +471,7 @@ export const mutants: readonly Mutant[] = [
     ),
     needs: {
       scenario: "mutants/zookeeper-waiter-gives-up.yaml",
-      why: "a waiting client must lose its session while another one still holds the lock, so the lock must be held for long",
+      why: "a waiting client must lose its session while another one still holds the lock, so the lock must be held for a long time",
     },
   },
   withParts(

@@ -1,4 +1,4 @@
-description: a service is nearly as busy as it can be, and one instance pauses for a moment
+description: a service runs close to its capacity, and one instance pauses for a moment
 claim:
   says: clients are better off without instances whose health checks fail
   source: folklore; Envoy (panic threshold), Eureka (self-preservation)

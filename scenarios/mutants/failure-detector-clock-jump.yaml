@@ -1,4 +1,4 @@
-description: silence that is measured on the wall clock ends when the clock is set forward
+description: a timeout that is measured on the wall clock expires early when the clock is set forward
 protocol: failure-detector
 mutant: wall-clock
 nodes: 3

@@ -1,4 +1,4 @@
-description: a leader must not take late answers to an old heartbeat for the confirmation of a newer read
+description: a leader must not mistake late answers to an old heartbeat for the confirmation of a newer read
 protocol: raft
 mutant: reads-count-late-answers
 options: { heartbeat: 50ms, election-timeout: 150ms..900ms }       # long, so that an old leader takes time to step down

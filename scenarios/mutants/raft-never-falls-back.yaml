@@ -1,4 +1,4 @@
-description: membership changes that are later overwritten must be undone, back to the members before
+description: membership changes that are later overwritten must be undone, restoring the previous members
 protocol: raft
 mutant: never-falls-back
 options: { membership: single-server, sticky-leader: true, heartbeat: 30ms, election-timeout: 100ms..200ms }

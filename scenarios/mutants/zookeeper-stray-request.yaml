@@ -1,4 +1,4 @@
-description: clients give a slow server up and ask another one, while their request is still on its way to the leader
+description: clients give up on a slow server and ask another one, while their request is still on its way to the leader
 protocol: zookeeper
 mutant: takes-stray-requests
 options: { session-timeout: 1200ms, sync-limit: 1200ms } # clients wait for a third of the session time-out

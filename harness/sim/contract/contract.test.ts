@@ -384,7 +384,7 @@ describe("names", () => {
   });
 
   it("of clients are not for messages", () => {
-    const hears = "clients hear ctx.reply, ctx.fail and ctx.redirect";
+    const hears = "answer a client with ctx.reply, ctx.fail or ctx.redirect";
     expect(sentenceOf({ onStart: (ctx) => ctx.send("c1", null) }, { clients: 1 })).toBe(
       `n1 sent a message to the client c1 with ctx.send; ${hears}, in start`,
     );

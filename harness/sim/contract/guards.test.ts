@@ -60,7 +60,7 @@ const ambient: readonly (readonly [string, () => unknown, string])[] = [
 describe("inside a handler", () => {
   it.each(ambient)("%s (%s) is a violation that says what to use", (name, use, instead) => {
     expect(stopOf({ onStart: () => void use() })).toBe(
-      `contract: n1, in start: ${name} was used inside a handler, where no run could be repeated; use ${instead}`,
+      `contract: n1, in start: ${name} was used inside a handler, which makes the run nondeterministic; use ${instead}`,
     );
   });
 

@@ -13,7 +13,7 @@ export class AmbientError extends Error {
   readonly instead: string;
 
   constructor(source: string, instead: string) {
-    super(`${source} was used inside a handler, where no run could be repeated; use ${instead}`);
+    super(`${source} was used inside a handler, which makes the run nondeterministic; use ${instead}`);
     this.source = source;
     this.instead = instead;
   }

@@ -218,14 +218,14 @@ export class Mutator implements MutationHooks {
       if (at < 1) continue;
       versions.length = at;
       force(node, { kind: "write", name, value: versions.at(-1)!.value });
-      this.log(node, `${name} comes back one write older`);
+      this.log(node, `${name} is rolled back by one write`);
       went = true;
     }
     for (const name of this.logs.get(node) ?? []) {
       const { length } = disk.log(name);
       if (length === 0) continue;
       force(node, { kind: "truncate", name, length: length - 1 });
-      this.log(node, `${name} comes back without its last entry`);
+      this.log(node, `${name} loses its last entry`);
       went = true;
     }
     if (!went) return;

@@ -21,7 +21,7 @@ export class ContextChecks {
   check(method: string): void {
     const { handler, node } = this;
     if (handler.context !== this) {
-      if (node.inspecting) throw new Error(`ctx.${method} was used in inspect(), where only fields are at hand`);
+      if (node.inspecting) throw new Error(`ctx.${method} was used in inspect(), which may only read the node's fields`);
       const why =
         node.context !== this
           ? "by an incarnation that has crashed"

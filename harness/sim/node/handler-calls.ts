@@ -249,7 +249,7 @@ export class HandlerCalls {
   requireSettled(): void {
     if (this.unsettled === undefined) return;
     throw new Error(
-      `${this.unsettled.node.id} goes on after its handlers have returned; run its world with step(), one event at a time`,
+      `${this.unsettled.node.id} keeps running after its handlers have returned; run its world with step(), one event at a time`,
     );
   }
 

@@ -151,11 +151,11 @@ describe("a scout", () => {
     }
     expect(heard(({ context }) => context.now(), shown).states[1]).toEqual([
       "timer tick",
-      "ctx.now was used in inspect(), where only fields are at hand",
+      "ctx.now was used in inspect(), which may only read the node's fields",
     ]);
     expect(heard(lazy, shown).states[1]).toEqual([
       "timer tick",
-      "ctx.elapsed was used in inspect(), where only fields are at hand",
+      "ctx.elapsed was used in inspect(), which may only read the node's fields",
     ]);
   });
 });

@@ -7,7 +7,8 @@ import { Swim } from "./swim.ts";
 
 export const swim: Protocol = {
   name: "swim",
-  description: "Members ping one another in turn, suspect the silent ones, and declare them dead if they do not refute it.",
+  description:
+    "Members ping one another in turn, suspect the silent ones, and declare them dead if they do not refute the suspicion.",
   paper: "Das, Gupta, Motivala, SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol (DSN 2002)",
   assumes:
     "Messages may be lost, delayed and duplicated, and members may crash and restart. Nothing is kept on disk. A member's stopwatch is at most a quarter too fast or too slow.",
@@ -18,8 +19,8 @@ export const swim: Protocol = {
   options: {
     period: { default: "100ms", doc: "Each member pings one other in this time." },
     answer: { default: "30ms", doc: "After this time without an answer, others are asked to ping the silent member." },
-    suspicion: { default: "500ms", doc: "How long a suspected member has to refute it." },
-    helpers: { default: 3, min: 0, doc: "So many others are asked to ping a silent member." },
+    suspicion: { default: "500ms", doc: "How long a suspected member has to refute the suspicion." },
+    helpers: { default: 3, min: 0, doc: "How many other members are asked to ping a silent one." },
   },
   tolerates: (servers) => ({ wiped: servers }),
   /** Each answers for itself. */

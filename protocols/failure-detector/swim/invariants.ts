@@ -31,7 +31,7 @@ interface Observer extends Joined {
 
 const completeness: Invariant = {
   name: "completeness",
-  states: "Every member that runs declares a crashed one dead within 2n periods and the time of a suspicion.",
+  states: "Every running member declares a crashed one dead within 2n periods plus the suspicion timeout.",
   monitor(cluster, fail) {
     const observers = new Map<NodeId, Observer>();
     const down = new Map<NodeId, number>();
@@ -84,7 +84,7 @@ const completeness: Invariant = {
 const chanceToRefute: Invariant = {
   name: "a chance to refute",
   lemma: true,
-  states: "A member declares another one dead only after it has suspected it for the whole time of a suspicion.",
+  states: "A member declares another one dead only after it has suspected it for the whole suspicion timeout.",
   monitor(_cluster, fail) {
     const suspicionMs = new Map<NodeId, number>();
     const suspectedAt = new Map<string, number>();
@@ -133,7 +133,10 @@ const indirectPings: Invariant = {
             deadSincePing.get(node)!.add(member);
           } else dead.get(node)!.delete(member);
           if (state === "suspect" && own && asked.get(node) !== member && hasHelper(node, member))
-            fail(`${node} suspects ${member} and has asked nobody else to ping it.`, "no-indirect-ping", { node, peer: member });
+            fail(`${node} suspects ${member} without having asked another member to ping it.`, "no-indirect-ping", {
+              node,
+              peer: member,
+            });
         },
       },
       messages: {
@@ -151,7 +154,7 @@ const indirectPings: Invariant = {
 const everybodysTurn: Invariant = {
   name: "everybody has a turn",
   lemma: true,
-  states: "Of 2n - 3 pings of a member in a row, at least one goes to each of the others.",
+  states: "Among any 2n - 3 consecutive pings of a member, at least one goes to each other member.",
   monitor({ nodes }, fail) {
     /** By member: how many pings it has sent since its latest one to each other member. */
     const since = new Map<NodeId, Map<NodeId, number>>();
@@ -178,7 +181,7 @@ const everybodysTurn: Invariant = {
 const matchingAnswer: Invariant = {
   name: "the answer fits the ping",
   lemma: true,
-  states: "A ping is answered only by an answer to this very ping.",
+  states: "A ping counts as answered only if its target has answered that same ping.",
   monitor(_cluster, fail) {
     /** By member: its present ping, and whether the target has answered it. */
     const pings = new Map<NodeId, { readonly target: NodeId; readonly probe: number; answered: boolean }>();
@@ -186,7 +189,7 @@ const matchingAnswer: Invariant = {
       facts: {
         answered({ member }: { member: NodeId }, { node }: FactSource) {
           if (pings.get(node)?.answered !== true)
-            fail(`${node} takes its ping to ${member} for answered, and ${member} has not answered it.`, "foreign-answer", {
+            fail(`${node} considers its ping to ${member} answered, but ${member} has not answered it.`, "foreign-answer", {
               node,
               peer: member,
             });
@@ -209,7 +212,7 @@ const newestWins: Invariant = {
   name: "the newest update wins",
   lemma: true,
   states:
-    "A member changes its opinion only to a higher incarnation or, within one, from alive to suspected to dead. So the dead stay dead until they return themselves.",
+    "A member changes its opinion only to a higher incarnation or, within one, from alive to suspected to dead. So a dead member stays dead until it announces a new incarnation.",
   monitor(_cluster, fail) {
     const known = new Map<string, Update>();
     return {
@@ -219,7 +222,7 @@ const newestWins: Invariant = {
           const before = known.get(key) ?? { state: "alive" as State, incarnation: 0 };
           if (!overrides(view, before))
             fail(
-              `${node} held ${view.member} to be ${inWords(before)}, and now to be ${inWords(view)}.`,
+              `${node} considered ${view.member} ${inWords(before)}, and now considers it ${inWords(view)}.`,
               "older-update-accepted",
               { node, peer: view.member, state: view.state, before: before.state },
             );
@@ -236,14 +239,14 @@ const newestWins: Invariant = {
 const ownIncarnation: Invariant = {
   name: "own incarnations",
   lemma: true,
-  states: "Nobody speaks of an incarnation that the member itself has not begun.",
+  states: "No update names an incarnation that the member itself has not begun.",
   monitor(_cluster, fail) {
     const begun = new Map<NodeId, number>();
     const check = ({ updates }: Message, { from }: Sending): void => {
       for (const { member, incarnation } of updates)
         if (incarnation > (begun.get(member) ?? 0))
           fail(
-            `${from} speaks of incarnation ${incarnation} of ${member}, which has begun only ${begun.get(member) ?? 0}.`,
+            `${from} reports incarnation ${incarnation} of ${member}, which has only reached incarnation ${begun.get(member) ?? 0}.`,
             "foreign-incarnation",
             { node: from, peer: member, incarnation },
           );

@@ -107,13 +107,12 @@ export const mutants: readonly Mutant[] = [
   {
     name: "forgets-the-dead",
     breaks:
-      "Never pings a dead member again. After a long partition each side holds the other to be dead, and they never join again (seen with HashiCorp's memberlist, for which Serf added reconnects).",
+      "Never pings a dead member again. After a long partition each side considers the other dead, and they never join again (seen with HashiCorp's memberlist, for which Serf added reconnects).",
     create: create(ForgetsTheDead),
   },
   {
     name: "picks-at-random",
-    breaks:
-      "Pings a random member each time, not each one in turn. A crash is then noticed at some time, but not within a bound.",
+    breaks: "Pings a random member each time, not each one in turn. A crash is then noticed eventually, but not within a bound.",
     create: create(PicksAtRandom),
   },
   {
@@ -133,7 +132,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "any-answer-counts",
-    breaks: "Takes the late answer to an earlier ping for the answer to the present one, which went to another member.",
+    breaks: "Mistakes the late answer to an earlier ping for the answer to the present one, which went to another member.",
     create: create(AnyAnswerCounts),
   },
 ];

@@ -122,7 +122,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "one-extension-is-enough",
     { client: TakesAnyExtension },
-    "One extended server is enough to consider the lease extended, so it expires on the others.",
+    "The client considers its lease extended as soon as one server has extended it, so it expires on the others.",
   ),
   mutant(
     "late-answers-count",

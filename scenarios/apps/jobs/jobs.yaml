@@ -1,4 +1,4 @@
-description: a job that two workers have done counts once, as the first of them was only asleep
+description: a job counts once even if two workers complete it, because the first one was only paused
 app: ./careful.app.ts
 clients: 2
 workload: { counter: { operations: 10, within: 1500ms } }

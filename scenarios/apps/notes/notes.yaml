@@ -1,4 +1,4 @@
-description: a note that a client sends again after its connection broke stands in the list once
+description: a note that a client sends again after its connection broke appears in the list once
 app: ./careful.app.ts
 clients: 2
 workload: { ./notes.workload.ts: { operations: 20, within: 2s } }
