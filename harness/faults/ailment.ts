@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import type { Tolerance } from "../protocol.ts";
 import type { Ailment } from "../sim/model/world.ts";
-import { type Beyond, beyond, beyondOf, checkBorne } from "./durable.ts";
+import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import type { Fault } from "./fault.ts";
 import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";
 
@@ -22,7 +22,7 @@ export function ailmentFault<const W extends string>({ destroys, ailment, ...kin
   return nodeFault<W, { readonly beyond?: boolean | undefined }, Beyond>({
     ...kind,
     ...(destroys !== undefined && { options: { beyond }, traits: { destroysState: true } }),
-    check: (item, cluster) => (destroys?.always === true ? checkBorne(destroys.how, item, cluster, [kind.word]) : []),
+    check: (item, cluster) => (destroys?.always === true ? checkTolerated(destroys.how, item, cluster, [kind.word]) : []),
     draw: (item) => fc.constant(beyondOf(item)),
     explicit: beyondOf,
     begin: (world, id, nodes, params) =>

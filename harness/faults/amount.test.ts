@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkPpm, checkUs, drawUs, smaller } from "./amount.ts";
+import { checkPpm, checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { clockDrift } from "./clock-drift.ts";
 import { clockOffset } from "./clock-offset.ts";
 import { drawUsualShift } from "./clock-shift.ts";
@@ -36,7 +36,7 @@ describe("smaller amounts for the shrinker", () => {
   test("are round, about half, and end at the least", () => {
     const steps: number[] = [];
     for (let now = 812_345; ; ) {
-      const [next] = smaller(now, 1_000);
+      const [next] = shrinkAmount(now, 1_000);
       if (next === undefined) break;
       steps.push(next);
       now = next;
@@ -45,8 +45,8 @@ describe("smaller amounts for the shrinker", () => {
   });
 
   test("keep their sign", () => {
-    expect(smaller(-812_345, 1_000)).toEqual([-400_000]);
-    expect(smaller(-1_000, 1_000)).toEqual([]);
+    expect(shrinkAmount(-812_345, 1_000)).toEqual([-400_000]);
+    expect(shrinkAmount(-1_000, 1_000)).toEqual([]);
   });
 });
 

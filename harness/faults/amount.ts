@@ -5,21 +5,21 @@ import { formatRange, formatShare, parseRange, parseShares } from "../text/units
 import type { Problem } from "./fault.ts";
 
 /** Both ends of a range, in whole units. */
-type Ends = readonly [min: number, max: number];
+type Bounds = readonly [min: number, max: number];
 
-function endsUs(text: string): Ends {
+function parseBoundsUs(text: string): Bounds {
   const { minUs, maxUs } = parseRange(text)!;
   return [minUs, maxUs];
 }
 
-function endsPpm(text: string): Ends {
+function parseBoundsPpm(text: string): Bounds {
   const { minPpm, maxPpm } = parseShares(text)!;
   return [minPpm, maxPpm];
 }
 
 /** Draws uniformly from a range of durations, in microseconds. The schema has already validated the text. */
 export function drawUs(text: string): fc.Arbitrary<number> {
-  const [min, max] = endsUs(text);
+  const [min, max] = parseBoundsUs(text);
   return fc.integer({ min, max });
 }
 
@@ -33,36 +33,36 @@ export function drawBySize(steps: readonly number[]): fc.Arbitrary<number> {
 
 /** Uniform in a range of shares, in parts per million. */
 export function drawPpm(text: string): fc.Arbitrary<number> {
-  const [min, max] = endsPpm(text);
+  const [min, max] = parseBoundsPpm(text);
   return fc.integer({ min, max });
 }
 
 export function checkUs(text: string | undefined, field: string): readonly Problem[] {
   if (text === undefined) return [];
-  const [minUs, maxUs] = endsUs(text);
-  return minUs <= maxUs ? [] : [upsideDown(field, text, formatRange({ minUs: maxUs, maxUs: minUs }))];
+  const [minUs, maxUs] = parseBoundsUs(text);
+  return minUs <= maxUs ? [] : [reversedRangeProblem(field, text, formatRange({ minUs: maxUs, maxUs: minUs }))];
 }
 
 /** Checks that a range of shares is in order and within `least..most`. */
-export function checkPpm(text: string | undefined, field: string, [least, most]: Ends): readonly Problem[] {
+export function checkPpm(text: string | undefined, field: string, [least, most]: Bounds): readonly Problem[] {
   if (text === undefined) return [];
-  const [min, max] = endsPpm(text);
-  if (min > max) return [upsideDown(field, text, `${formatShare(max)}..${formatShare(min)}`)];
+  const [min, max] = parseBoundsPpm(text);
+  if (min > max) return [reversedRangeProblem(field, text, `${formatShare(max)}..${formatShare(min)}`)];
   if (min >= least && max <= most) return [];
   return [
     { path: [field], message: `${text} is out of range; expected a value within ${formatShare(least)}..${formatShare(most)}` },
   ];
 }
 
-function upsideDown(field: string, text: string, right: string): Problem {
-  return { path: [field], message: `the range ${text} is reversed; did you mean ${right}?` };
+function reversedRangeProblem(field: string, text: string, corrected: string): Problem {
+  return { path: [field], message: `the range ${text} is reversed; did you mean ${corrected}?` };
 }
 
 /**
  * A candidate for shrinking: a round number near half the amount, but at least `least`. Empty if the amount is already
  * that small.
  */
-export function smaller(amount: number, least: number): readonly number[] {
+export function shrinkAmount(amount: number, least: number): readonly number[] {
   const size = Math.abs(amount);
   if (size <= least) return [];
   let unit = 1;

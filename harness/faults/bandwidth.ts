@@ -29,7 +29,7 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
       .describe("how many messages may queue; a full queue drops further ones (default: no limit)")
       .optional(),
   },
-  bad: bounded,
+  bad: checkQueueLimit,
   check: (item) => checkRate(item.rate, "rate"),
   draw: ({ rate, queue }) =>
     drawRate(rate ?? usual).map((drawn) => ({ perSecond: drawn, ...(queue === undefined ? {} : { queue }) })),
@@ -42,7 +42,7 @@ export const bandwidth = linkFault<"bandwidth", Options, Bandwidth>({
   end: (world, id, link) => world.mend(id, link),
 });
 
-function bounded({ queue }: Options, { transport }: { readonly transport?: "datagram" | "stream" }): Problem | undefined {
+function checkQueueLimit({ queue }: Options, { transport }: { readonly transport?: "datagram" | "stream" }): Problem | undefined {
   if (queue === undefined || transport !== "stream") return undefined;
   const message =
     'this protocol uses streams, which lose nothing in a queue; remove "queue" to let messages wait without a limit';

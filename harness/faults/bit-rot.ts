@@ -2,8 +2,8 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import { type Beyond, beyond, beyondOf, checkBorne } from "./durable.ts";
-import { atEach, nodeFault } from "./node-fault.ts";
+import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
+import { applyToEach, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
 
 interface Options {
@@ -30,9 +30,9 @@ export const bitRot = nodeFault<"bit-rot", Options, Rot>({
       .optional(),
     beyond,
   },
-  check: (item, cluster) => checkBorne("damaged", item, cluster, ["bit-rot"]),
+  check: (item, cluster) => checkTolerated("damaged", item, cluster, ["bit-rot"]),
   draw: (item) => fc.constant(rotOf(item)),
   explicit: rotOf,
   waitUs: () => patienceUs,
-  begin: (world, id, nodes, params) => atEach(nodes, (node) => world.rot(id, node, params.beyond === true, params.record)),
+  begin: (world, id, nodes, params) => applyToEach(nodes, (node) => world.rot(id, node, params.beyond === true, params.record)),
 });

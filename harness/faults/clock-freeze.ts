@@ -6,10 +6,10 @@ import type { NodeId } from "../protocol.ts";
 import type { Clocks } from "../sim/model/world.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import {
-  badName,
   checkTarget,
   drawTarget,
   explicitTarget,
+  findNameProblem,
   onNodes,
   simplerNodes,
   type Target,
@@ -68,11 +68,11 @@ export const clockFreeze: Fault<Item, Freeze> = {
   simpler(params) {
     const less: Freeze[] =
       "select" in params
-        ? fewer(params.clock).map((clock) => ({ ...params, clock }))
+        ? shrinkClocks(params.clock).map((clock) => ({ ...params, clock }))
         : [
-            ...simplerNodes(Object.keys(params.each)).map((nodes) => ({ each: only(params.each, nodes) })),
+            ...simplerNodes(Object.keys(params.each)).map((nodes) => ({ each: pickNodes(params.each, nodes) })),
             ...Object.entries(params.each).flatMap(([node, own]) =>
-              fewer(own).map((clock) => ({ each: { ...params.each, [node]: clock } })),
+              shrinkClocks(own).map((clock) => ({ each: { ...params.each, [node]: clock } })),
             ),
           ];
     return less.map((one) => ({ fault: word, params: one }));
@@ -80,7 +80,7 @@ export const clockFreeze: Fault<Item, Freeze> = {
   without(params, gone) {
     if ("select" in params) return params;
     const left = Object.keys(params.each).filter((node) => !gone.has(node));
-    return left.length === 0 ? undefined : { each: only(params.each, left) };
+    return left.length === 0 ? undefined : { each: pickNodes(params.each, left) };
   },
   begin(world, id, params) {
     const chosen = "select" in params ? { select: params.select } : { nodes: Object.keys(params.each) };
@@ -97,14 +97,14 @@ const word = "clock-freeze";
 
 function byNode(value: Readonly<Record<NodeId, Clocks>>, clock: Clocks | undefined, cluster: Cluster): readonly Problem[] {
   const nodes = Object.keys(value);
-  const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: wall }" : badName(nodes, cluster);
+  const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: wall }" : findNameProblem(nodes, cluster);
   if (bad !== undefined) return [{ path: [word], message: bad }];
   if (clock === undefined) return [];
   return [{ path: ["clock"], message: '"clock" goes with a target; here every node has its own, remove one of the two' }];
 }
 
 /** One clock instead of both. */
-function fewer(clock: Clocks): readonly Clocks[] {
+function shrinkClocks(clock: Clocks): readonly Clocks[] {
   return clock === "both" ? ["wall", "stop-watch"] : [];
 }
 
@@ -112,6 +112,6 @@ function isByNode(value: Frozen): value is Readonly<Record<NodeId, Clocks>> {
   return typeof value === "object" && !Array.isArray(value);
 }
 
-function only(each: Readonly<Record<NodeId, Clocks>>, nodes: readonly NodeId[]): Readonly<Record<NodeId, Clocks>> {
+function pickNodes(each: Readonly<Record<NodeId, Clocks>>, nodes: readonly NodeId[]): Readonly<Record<NodeId, Clocks>> {
   return Object.fromEntries(nodes.map((node) => [node, each[node]!]));
 }

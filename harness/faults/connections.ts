@@ -5,16 +5,16 @@ import { constant } from "fast-check";
 import type { NodeId } from "../protocol.ts";
 import type { World } from "../sim/model/world.ts";
 import type { Cluster, Problem } from "./fault.ts";
-import { fewer, nodesOf, oneOrList } from "./links.ts";
+import { nodesOf, oneOrList, shrinkList } from "./links.ts";
 import {
   type Chosen,
   drawTarget,
   explicitTarget,
-  meant,
+  parseTarget,
   patienceUs,
+  requireValid,
   simplerTarget,
   type Target,
-  understand,
   whenChosen,
   withoutNodes,
 } from "./target.ts";
@@ -32,13 +32,13 @@ function endsOf(text: string): Ends | undefined {
 }
 
 /** The connections that a value writes out, or undefined when it is a target. */
-function written(value: Target): readonly string[] | undefined {
+function listedConnections(value: Target): readonly string[] | undefined {
   const texts = typeof value === "string" ? [value] : typeof value === "number" ? [] : value;
   return texts.some((text) => text.includes("<->")) ? texts : undefined;
 }
 
 export function checkConnections(value: Target, cluster: Cluster, word: string): readonly Problem[] {
-  const bad = onDatagrams(cluster, word) ?? badConnections(value, cluster);
+  const bad = onDatagrams(cluster, word) ?? findConnectionProblem(value, cluster);
   return bad === undefined ? [] : [{ path: [word], message: bad }];
 }
 
@@ -48,18 +48,18 @@ function onDatagrams({ transport, isApp }: Cluster, word: string): string | unde
   return `this protocol uses datagrams, which have no connections: ${word} does not apply; cut or hold links instead, with partition or hold`;
 }
 
-function badConnections(value: Target, cluster: Cluster): string | undefined {
-  const texts = written(value);
+function findConnectionProblem(value: Target, cluster: Cluster): string | undefined {
+  const texts = listedConnections(value);
   if (texts === undefined) {
     const link = [value].flat().find((text) => typeof text === "string" && text.includes("->"));
     if (link !== undefined)
       return `"${link}" is a link, and a connection has no direction; write it as ${String(link).replace("->", "<->")}`;
-    const choice = understand(value, cluster);
+    const choice = parseTarget(value, cluster);
     if (typeof choice === "string") return choice;
     const client = "pool" in choice ? clientAmong(choice.pool, cluster) : undefined;
     return client === undefined ? undefined : `${client} is a client, and connections are between servers; name a server`;
   }
-  const all = meantConnections(texts, cluster);
+  const all = resolveConnections(texts, cluster);
   return typeof all === "string" ? all : undefined;
 }
 
@@ -73,7 +73,7 @@ function clientAmong(nodes: readonly NodeId[], { clients, isApp }: Cluster): Nod
 /**
  * Resolves written connections, expanding each role to its nodes. Returns an error message for the first invalid one.
  */
-function meantConnections(texts: readonly string[], cluster: Cluster): readonly string[] | string {
+function resolveConnections(texts: readonly string[], cluster: Cluster): readonly string[] | string {
   const all = new Map<string, string>();
   for (const text of texts) {
     const ends = endsOf(text);
@@ -101,9 +101,9 @@ function meantConnections(texts: readonly string[], cluster: Cluster): readonly 
 }
 
 export function drawConnections(value: Target, cluster: Cluster): fc.Arbitrary<Connections> {
-  const texts = written(value);
+  const texts = listedConnections(value);
   if (texts === undefined) return drawTarget(value, cluster);
-  return constant({ connections: meant(meantConnections(texts, cluster)) });
+  return constant({ connections: requireValid(resolveConnections(texts, cluster)) });
 }
 
 /** The value of the fault word that means these connections. */
@@ -113,7 +113,7 @@ export function explicitConnections(params: Connections): string | string[] {
 
 /** Fewer connections, or those of fewer nodes. */
 export function simplerConnections(params: Connections): readonly Connections[] {
-  if ("connections" in params) return fewer(params.connections).map((connections) => ({ connections }));
+  if ("connections" in params) return shrinkList(params.connections).map((connections) => ({ connections }));
   return simplerTarget(params);
 }
 

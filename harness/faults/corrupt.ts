@@ -2,7 +2,7 @@
 
 import { formatShare } from "../text/units.ts";
 import { shares } from "../text/units-schema.ts";
-import { checkPpm, drawPpm, smaller } from "./amount.ts";
+import { checkPpm, drawPpm, shrinkAmount } from "./amount.ts";
 import { fieldOption, lyingFault } from "./lying.ts";
 
 const usual = "5%..50%";
@@ -29,6 +29,6 @@ export const corrupt = lyingFault<"corrupt", Options, Corrupt>({
   check: (item) => checkPpm(item.share, "share", [0, 1_000_000]),
   draw: ({ share, field }) => drawPpm(share ?? usual).map((ppm) => ({ ppm, ...ofField(field) })),
   explicit: ({ ppm, field }) => ({ share: formatShare(ppm), ...ofField(field) }),
-  milder: ({ ppm, field }) => smaller(ppm, leastPpm).map((less) => ({ ppm: less, ...ofField(field) })),
+  milder: ({ ppm, field }) => shrinkAmount(ppm, leastPpm).map((less) => ({ ppm: less, ...ofField(field) })),
   lie: ({ ppm, field }) => ({ kind: "corrupt", ppm, ...ofField(field) }),
 });

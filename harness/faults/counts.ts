@@ -13,7 +13,7 @@ export const counts = z
   .union([z.int().min(1), z.string().regex(/^\d{1,4}\.\.\d{1,4}$/, { error })], { error })
   .meta({ examples: [3, "2..5"] });
 
-function ends(count: Count): readonly [min: number, max: number] {
+function parseBounds(count: Count): readonly [min: number, max: number] {
   if (typeof count === "number") return [count, count];
   const [min, max] = count.split("..");
   return [Number(min), Number(max)];
@@ -21,13 +21,13 @@ function ends(count: Count): readonly [min: number, max: number] {
 
 /** Draws uniformly from the range, which the schema has already validated. */
 export function drawCount(count: Count): fc.Arbitrary<number> {
-  const [min, max] = ends(count);
+  const [min, max] = parseBounds(count);
   return fc.integer({ min, max });
 }
 
 export function checkCount(count: Count | undefined, field: string, most = Number.POSITIVE_INFINITY): readonly Problem[] {
   if (count === undefined) return [];
-  const [min, max] = ends(count);
+  const [min, max] = parseBounds(count);
   const problem = (message: string): readonly Problem[] => [{ path: [field], message }];
   if (min > max) return problem(`the range ${count} is reversed; did you mean ${max}..${min}?`);
   if (min < 1) return problem(`${count} begins below 1; expected a range such as 1..${max}`);

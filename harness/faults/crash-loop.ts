@@ -5,7 +5,7 @@ import type { NodeId } from "../protocol.ts";
 import type { World } from "../sim/model/world.ts";
 import { formatUs, parseRange } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, smaller } from "./amount.ts";
+import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { type Count, checkCount, counts, drawCount } from "./counts.ts";
 import { nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
@@ -55,7 +55,7 @@ export const crashLoop = nodeFault<"crash-loop", Options, Loop>({
   milder: (params) => [
     ...fewerTimes(params.times).map((times) => ({ ...params, times })),
     ...(params.firstUs < params.mostUs ? [{ ...params, mostUs: params.firstUs }] : []),
-    ...smaller(params.upUs, leastUs).map((upUs) => ({ ...params, upUs })),
+    ...shrinkAmount(params.upUs, leastUs).map((upUs) => ({ ...params, upUs })),
   ],
   waitUs: (forUs) => Math.max(forUs ?? 0, patienceUs),
   begin(world, id, nodes, params) {
@@ -68,7 +68,7 @@ export const crashLoop = nodeFault<"crash-loop", Options, Loop>({
 
 /** Candidates for shrinking: about half the count and, for small counts, one less. */
 function fewerTimes(times: number): readonly number[] {
-  const half = smaller(times, 1);
+  const half = shrinkAmount(times, 1);
   return times > 2 && times < 10 && !half.includes(times - 1) ? [...half, times - 1] : half;
 }
 
@@ -78,26 +78,26 @@ function loop(world: World, id: string, node: NodeId, { times, upUs, firstUs, mo
   let downUs = firstUs;
   let down = false;
   let over = false;
-  const back = (): void => {
+  const restartNode = (): void => {
     if (!down) return;
     down = false;
     world.restart(id, node);
   };
-  const fall = (): void => {
+  const crashNode = (): void => {
     if (over) return;
     left--;
     down = world.crash(id, node);
     if (down) {
       world.later(downUs, () => {
-        back();
-        if (!over && left > 0) world.later(upUs, fall);
+        restartNode();
+        if (!over && left > 0) world.later(upUs, crashNode);
       });
       downUs = Math.min(mostUs, downUs * 2);
-    } else if (left > 0) world.later(downUs + upUs, fall);
+    } else if (left > 0) world.later(downUs + upUs, crashNode);
   };
-  fall();
+  crashNode();
   return () => {
     over = true;
-    back();
+    restartNode();
   };
 }

@@ -8,7 +8,7 @@ import type { CutCondition, CutPlace, ProcessOnly, World } from "../sim/model/wo
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, drawBySize, drawUs } from "./amount.ts";
-import { type Beyond, beyond, beyondOf, checkBorne } from "./durable.ts";
+import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import type { Fault, Params, Problem } from "./fault.ts";
 import { type NodeFaultKind, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
@@ -152,7 +152,7 @@ export function crashFault<const W extends string>({ only, ...kind }: CrashKind<
       const undos = nodes.map((node) =>
         spreadUs === undefined
           ? stop(node)
-          : afterwards(world, below(world.draw(id, `fall ${node}`), spreadUs + 1), () => stop(node)),
+          : runAfterDelay(world, below(world.draw(id, `fall ${node}`), spreadUs + 1), () => stop(node)),
       );
       return () => {
         for (const undo of undos) undo();
@@ -175,9 +175,9 @@ function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
   return fc.constant(between === "handlers" ? undefined : between === "effects" ? "two-effects" : between);
 }
 
-function check(item: Options, cluster: Parameters<typeof checkBorne>[2]): readonly Problem[] {
+function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): readonly Problem[] {
   const problems: Problem[] = [...checkUs(item["back-after"], "back-after"), ...checkUs(item.spread, "spread")];
-  if (item.disk === "wipe") problems.push(...checkBorne("wiped", item, cluster, ["disk"]));
+  if (item.disk === "wipe") problems.push(...checkTolerated("wiped", item, cluster, ["disk"]));
   else if (item.beyond !== undefined) problems.push({ path: ["beyond"], message: '"beyond" goes with disk: wipe; remove it' });
   if (item.between !== undefined && item.cut !== undefined) {
     problems.push({ path: ["between"], message: '"between" and "cut" both say where the crash falls; remove one of them' });
@@ -186,7 +186,7 @@ function check(item: Options, cluster: Parameters<typeof checkBorne>[2]): readon
 }
 
 /** Calls `act` after a delay. Returns a function that cancels or undoes it. */
-function afterwards(world: World, us: number, act: () => () => void): () => void {
+function runAfterDelay(world: World, us: number, act: () => () => void): () => void {
   if (us === 0) return act();
   let over = false;
   let undo: (() => void) | undefined;
@@ -212,7 +212,7 @@ function crashOne(
   only: ProcessOnly | undefined,
 ): () => void {
   let state: "up" | "armed" | "down" = "up";
-  const fell = (): void => {
+  const onCrashed = (): void => {
     state = "down";
     if (disk === "wipe") world.wipe(id, node, beyond === true);
     if (forUs !== undefined) world.later(forUs, end);
@@ -223,17 +223,17 @@ function crashOne(
     state = "up";
   };
   if (where === undefined) {
-    if (world.crash(id, node, only)) fell();
+    if (world.crash(id, node, only)) onCrashed();
     return end;
   }
   state = "armed";
-  world.armCrash(id, node, where === "any" ? "two-effects" : where, fell, only);
+  world.armCrash(id, node, where === "any" ? "two-effects" : where, onCrashed, only);
   const waitUs = where === "any" ? soonUs : waitForCrash(forUs);
   if (waitUs === undefined) return end;
   world.later(waitUs, () => {
     if (state !== "armed") return;
     end();
-    if (where === "any" && world.crash(id, node, only)) fell();
+    if (where === "any" && world.crash(id, node, only)) onCrashed();
   });
   return end;
 }

@@ -50,7 +50,7 @@ function happens(item: Item, others: Item = {}, { busy = true, bears }: { busy?:
         ctx.disk.write("count", count);
         ctx.disk.log("log").append(count);
         ctx.disk.sync();
-        ctx.fact("told", { count, elapsed: ctx.elapsed() });
+        ctx.fact("ticked", { count, elapsed: ctx.elapsed() });
         ctx.setTimer("tick", 10);
       },
       onMessage() {},
@@ -61,7 +61,7 @@ function happens(item: Item, others: Item = {}, { busy = true, bears }: { busy?:
         states: "nothing",
         monitor: () => ({
           facts: {
-            told({ count, elapsed }: { count: number; elapsed: number }, { node, atMs }: { node: string; atMs: number }) {
+            ticked({ count, elapsed }: { count: number; elapsed: number }, { node, atMs }: { node: string; atMs: number }) {
               if (node === "n1") last = { count, atMs, elapsedMs: elapsed };
             },
           },

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";
 import { durations, shares } from "../text/units-schema.ts";
-import { checkPpm, checkUs, drawPpm, drawUs, smaller } from "./amount.ts";
+import { checkPpm, checkUs, drawPpm, drawUs, shrinkAmount } from "./amount.ts";
 import { type Count, checkCount, counts, drawCount } from "./counts.ts";
 import { linkFault } from "./link-fault.ts";
 
@@ -64,9 +64,9 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
   milder(params) {
     const { ppm, copies, lateUs } = params;
     const plain = copies === undefined && lateUs === undefined ? [] : [{ ppm }];
-    const fewer = copies === undefined ? [] : smaller(copies, 1).map((count) => ({ ...params, copies: count }));
-    const sooner = lateUs === undefined ? [] : smaller(lateUs, leastUs).map((us) => ({ ...params, lateUs: us }));
-    return [...plain, ...smaller(ppm, leastPpm).map((less) => ({ ...params, ppm: less })), ...fewer, ...sooner];
+    const fewer = copies === undefined ? [] : shrinkAmount(copies, 1).map((count) => ({ ...params, copies: count }));
+    const sooner = lateUs === undefined ? [] : shrinkAmount(lateUs, leastUs).map((us) => ({ ...params, lateUs: us }));
+    return [...plain, ...shrinkAmount(ppm, leastPpm).map((less) => ({ ...params, ppm: less })), ...fewer, ...sooner];
   },
   begin(world, id, link, { ppm, copies, lateUs }) {
     const several = copies !== undefined || lateUs !== undefined;

@@ -27,7 +27,7 @@ const whom: Readonly<Record<keyof Tolerance, string>> = {
 };
 
 /** Rejects an item that could never take effect, because the protocol tolerates no such damage. */
-export function checkBorne(
+export function checkTolerated(
   how: keyof Tolerance,
   item: { readonly beyond?: boolean | undefined },
   cluster: Cluster,

@@ -3,9 +3,9 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { Cluster, Problem } from "./fault.ts";
-import { fewer, oneOrList } from "./links.ts";
+import { oneOrList, shrinkList } from "./links.ts";
 import { fieldOption, lyingFault } from "./lying.ts";
-import { badName } from "./target.ts";
+import { findNameProblem } from "./target.ts";
 
 interface Options {
   readonly to?: string | readonly string[] | undefined;
@@ -30,7 +30,7 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
     ...fieldOption,
   },
   check(item, cluster) {
-    if (item.to !== undefined) return badHearers(list(item.to), cluster);
+    if (item.to !== undefined) return checkReceivers(list(item.to), cluster);
     if (cluster.servers.length > 2) return [];
     const message = `equivocation needs a sender and two receivers, but this cluster has only ${cluster.servers.length} ${cluster.servers.length === 1 ? "server" : "servers"}; give the cluster 3 servers or more`;
     return [{ path: ["equivocate"], message }];
@@ -43,7 +43,7 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
     return fc.subarray(pool, { minLength: 1, maxLength: pool.length - 1 }).map((some) => ({ to: some, ...ofField(field) }));
   },
   explicit: ({ to, field }) => ({ to: oneOrList(to), ...ofField(field) }),
-  milder: ({ to, field }) => fewer(to).map((some) => ({ to: some, ...ofField(field) })),
+  milder: ({ to, field }) => shrinkList(to).map((some) => ({ to: some, ...ofField(field) })),
   without({ to, field }, gone) {
     const left = to.filter((id) => !gone.has(id));
     return left.length === 0 ? undefined : { to: left, ...ofField(field) };
@@ -55,11 +55,11 @@ function list(to: string | readonly string[]): readonly string[] {
   return typeof to === "string" ? [to] : to;
 }
 
-function badHearers(to: readonly string[], cluster: Cluster): readonly Problem[] {
+function checkReceivers(to: readonly string[], cluster: Cluster): readonly Problem[] {
   const client = to.find((id) => cluster.clients.includes(id));
   const bad =
     client === undefined
-      ? badName(to, cluster)
+      ? findNameProblem(to, cluster)
       : `${client} is a client, and only servers receive changed messages; name a server`;
   return bad === undefined ? [] : [{ path: ["to"], message: bad }];
 }

@@ -3,8 +3,8 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { Cluster, Problem } from "./fault.ts";
-import { atEach, nodeFault } from "./node-fault.ts";
-import { checkServers, patienceUs, type Target, understand } from "./target.ts";
+import { applyToEach, nodeFault } from "./node-fault.ts";
+import { checkServers, parseTarget, patienceUs, type Target } from "./target.ts";
 
 const ways = ["down", "cut-off"] as const;
 type Way = (typeof ways)[number];
@@ -29,19 +29,19 @@ export const gone = nodeFault<"gone", Options, { readonly how: Way }>({
   },
   checkTarget: (value, cluster) => {
     const problems = checkServers(value, cluster, "gone", "this fault applies only to servers");
-    return problems.length > 0 ? problems : tooMany(value, cluster);
+    return problems.length > 0 ? problems : checkSurvivable(value, cluster);
   },
   draw: ({ how }) => (how === undefined ? fc.constantFrom(...ways) : fc.constant(how)).map((one) => ({ how: one })),
   explicit: ({ how }) => ({ how }),
   milder: ({ how }) => (how === "down" ? [] : [{ how: "down" }]),
   waitUs: () => patienceUs,
-  begin: (world, id, nodes, { how }) => atEach(nodes, (node) => world.abandon(id, node, how)),
+  begin: (world, id, nodes, { how }) => applyToEach(nodes, (node) => world.abandon(id, node, how)),
 });
 
 /** Rejects a target with more servers than the protocol claims to survive without. */
-function tooMany(value: Target, { servers, survivesWithout }: Cluster): readonly Problem[] {
+function checkSurvivable(value: Target, { servers, survivesWithout }: Cluster): readonly Problem[] {
   if (survivesWithout === undefined) return [];
-  const choice = understand(value, { servers, clients: [], selectors: [] });
+  const choice = parseTarget(value, { servers, clients: [], selectors: [] });
   const [pool, most] = typeof choice === "string" || "select" in choice ? [[], 1] : [choice.pool, choice.max];
   const roles = new Set(servers.filter(({ id }) => pool.length === 0 || pool.includes(id)).map(({ role }) => role));
   const fewest = Math.min(...[...roles].map((role) => survivesWithout[role] ?? 0));

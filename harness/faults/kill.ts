@@ -1,14 +1,14 @@
 /** kill: a process of an app dies; its machine stays up, with everything that was written. */
 
+import { aliasFault } from "./alias.ts";
 import { crashFault } from "./crash.ts";
-import { reworded } from "./reworded.ts";
 import { target, targetDoc } from "./target.ts";
 
 const doc =
   "A process of an app dies, as by SIGKILL, and is started again later. Its files stay intact, its connections are reset, and new connections are refused while it is down.";
 const effect = "a process that was running died";
 
-export const kill = reworded(crashFault({ word: "crash", doc, effect, whose: "who dies", only: "process" }), {
+export const kill = aliasFault(crashFault({ word: "crash", doc, effect, whose: "who dies", only: "process" }), {
   word: "kill",
   doc,
   effect,

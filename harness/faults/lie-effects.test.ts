@@ -9,7 +9,7 @@ beforeEach(forget);
 type World = ReturnType<typeof world>;
 const truth = [11, 12, 13, 14, 15];
 
-const nobodyElse = (cluster: World): void => {
+const crashReceivers = (cluster: World): void => {
   for (const node of ["n2", "n3"]) cluster.at(104_000, () => void cluster.crash("c", node));
 };
 
@@ -45,8 +45,8 @@ describe("corrupt", () => {
     const some = happens({ corrupt: "n1", share: "40%" });
     expect(some).toBeGreaterThan(0);
     expect(some).toBeLessThan(10);
-    const told = [...heard("n2", "n1", 105, 155), ...heard("n3", "n1", 105, 155)];
-    expect(told.filter((number, i) => number === truth[i % 5])).toHaveLength(10 - some);
+    const received = [...heard("n2", "n1", 105, 155), ...heard("n3", "n1", 105, 155)];
+    expect(received.filter((number, i) => number === truth[i % 5])).toHaveLength(10 - some);
   });
 
   test("changes only fields of the name that is given", () => {
@@ -73,7 +73,7 @@ describe.each([
 ])("%j", (item) => {
   test("counts for nothing when nobody says anything, or nobody is there to hear it", () => {
     expect(happens(item, false)).toBe(0);
-    expect(happens(item, true, "datagram", nobodyElse)).toBe(0);
+    expect(happens(item, true, "datagram", crashReceivers)).toBe(0);
   });
 
   test("ends with the heal", () => {
@@ -85,15 +85,15 @@ describe.each([
   test("is refused where the protocol does not claim to tolerate it, unless the item says beyond", () => {
     const word = Object.keys(item)[0]!;
     const fault = faults.find((one) => one.word === word)!;
-    const complaints = (more: object, byzantine?: readonly ("equivocate" | "replay" | "corrupt")[]): string =>
+    const problemsOf = (more: object, byzantine?: readonly ("equivocate" | "replay" | "corrupt")[]): string =>
       fault
         .check({ ...item, ...more }, byzantine === undefined ? known : { ...known, byzantine })
         .map(({ message }) => message)
         .join();
-    expect(complaints({})).toBe("");
-    expect(complaints({}, [word as "replay"])).toBe("");
-    expect(complaints({ beyond: true }, [])).toBe("");
-    expect(complaints({}, [])).toBe(
+    expect(problemsOf({})).toBe("");
+    expect(problemsOf({}, [word as "replay"])).toBe("");
+    expect(problemsOf({ beyond: true }, [])).toBe("");
+    expect(problemsOf({}, [])).toBe(
       `this protocol does not claim to tolerate ${word} (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway`,
     );
   });

@@ -51,7 +51,7 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
 export type LinkFaultItem<W extends string, Item extends object> = LinkItem & Item & Readonly<Record<W, Target>>;
 
 /** Splits a plan's parameters into the links and the fault's own parameters. */
-function parts<Own extends Params>(params: Links & Own): { readonly links: Links; readonly own: Own } {
+function splitParams<Own extends Params>(params: Links & Own): { readonly links: Links; readonly own: Own } {
   const own = Object.entries(params).filter(([key]) => !linkParams.has(key));
   return { links: onlyLinks(params) as Links, own: Object.fromEntries(own) as Own };
 }
@@ -80,12 +80,12 @@ export function linkFault<const W extends string, Item extends object, Own exten
       return fc.tuple(drawn, kind.draw(item)).map(([links, own]) => ({ ...links, ...own }));
     },
     explicit(params) {
-      const { links, own } = parts<Own>(params);
+      const { links, own } = splitParams<Own>(params);
       const { value, options: written } = explicitLinks(links);
       return { [word]: value, ...written, ...kind.explicit?.(own) } as unknown as LinkFaultItem<W, Item>;
     },
     simpler(params, cluster) {
-      const { links, own } = parts<Own>(params);
+      const { links, own } = splitParams<Own>(params);
       const same = [
         ...simplerLinks(links, cluster).map((fewer) => ({ ...fewer, ...own })),
         ...(kind.milder?.(own) ?? []).map((less) => ({ ...links, ...less })),
@@ -94,12 +94,12 @@ export function linkFault<const W extends string, Item extends object, Own exten
       return [...other, ...same.map((less) => ({ fault: word, params: less }))];
     },
     without(params, gone) {
-      const { links, own } = parts<Own>(params);
+      const { links, own } = splitParams<Own>(params);
       const left = withoutLinks(links, gone);
       return left && { ...left, ...own };
     },
     begin(world, id, params) {
-      const { links, own } = parts<Own>(params);
+      const { links, own } = splitParams<Own>(params);
       return onLinks(
         world,
         links,

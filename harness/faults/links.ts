@@ -11,7 +11,7 @@ import {
   checkTarget,
   drawTarget,
   explicitTarget,
-  meant,
+  requireValid,
   simplerNodes,
   type Target,
   whenChosen,
@@ -114,7 +114,7 @@ export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word
 
 export function drawLinks(value: Target, item: LinkItem, cluster: Cluster): fc.Arbitrary<Links> {
   const written = writtenLinks(value);
-  if (written !== undefined) return fc.constant({ links: meant(meantLinks(written, cluster)) });
+  if (written !== undefined) return fc.constant({ links: requireValid(meantLinks(written, cluster)) });
   const rest = { direction: item.direction ?? "both", clients: item.clients !== "keep" };
   return drawTarget(value, cluster).map((chosen) => ({ ...chosen, ...rest }));
 }
@@ -137,7 +137,7 @@ export function oneOrList(list: readonly string[]): string | string[] {
 
 /** Candidates for shrinking. For a target: fewer nodes, one direction, or no client links. For a list: see `fewer`. */
 export function simplerLinks(links: Links, cluster: Cluster): readonly Links[] {
-  if ("links" in links) return fewer(links.links).map((some) => ({ links: some }));
+  if ("links" in links) return shrinkList(links.links).map((some) => ({ links: some }));
   const simpler: Links[] = [];
   if ("nodes" in links) for (const nodes of simplerNodes(links.nodes)) simpler.push({ ...links, nodes });
   if (links.direction === "both") simpler.push({ ...links, direction: "out" }, { ...links, direction: "in" });
@@ -148,7 +148,7 @@ export function simplerLinks(links: Links, cluster: Cluster): readonly Links[] {
 }
 
 /** Distinct sublists for shrinking: each item alone, each half, and all but one item. */
-export function fewer(list: readonly string[]): readonly (readonly string[])[] {
+export function shrinkList(list: readonly string[]): readonly (readonly string[])[] {
   if (list.length < 2) return [];
   const alone = list.map((one) => [one]);
   if (list.length === 2) return alone;
@@ -176,14 +176,14 @@ export function keptLinks(links: readonly string[], gone: ReadonlySet<NodeId>): 
 
 /** Calls `act` for each link, now or once the selector resolves. Returns an undo function. */
 export function onLinks(world: World, links: Links, act: (link: Link) => void, undo: (link: Link) => void): () => void {
-  const all = (list: readonly Link[]): (() => void) => {
+  const applyToAll = (list: readonly Link[]): (() => void) => {
     for (const link of list) act(link);
     return () => {
       for (const link of list) undo(link);
     };
   };
-  if ("links" in links) return all(links.links.map((link) => parseLink(link)!));
-  return whenChosen(world, links, (nodes) => all(linksOf(world, nodes, links.direction, links.clients)));
+  if ("links" in links) return applyToAll(links.links.map((link) => parseLink(link)!));
+  return whenChosen(world, links, (nodes) => applyToAll(linksOf(world, nodes, links.direction, links.clients)));
 }
 
 /** All links of these nodes in a direction, each once. Clients have none among themselves. */

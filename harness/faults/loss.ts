@@ -2,7 +2,7 @@
 
 import { formatShare } from "../text/units.ts";
 import { shares } from "../text/units-schema.ts";
-import { checkPpm, drawPpm, smaller } from "./amount.ts";
+import { checkPpm, drawPpm, shrinkAmount } from "./amount.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usual = "5%..50%";
@@ -25,7 +25,7 @@ export const loss = linkFault<"loss", Options, Loss>({
   check: (item) => checkPpm(item.share, "share", [0, 1_000_000]),
   draw: (item) => drawPpm(item.share ?? usual).map((ppm) => ({ ppm })),
   explicit: ({ ppm }) => ({ share: formatShare(ppm) }),
-  milder: ({ ppm }) => smaller(ppm, leastPpm).map((less) => ({ ppm: less })),
+  milder: ({ ppm }) => shrinkAmount(ppm, leastPpm).map((less) => ({ ppm: less })),
   begin: (world, id, link, { ppm }) => world.worsen(id, link, { lossPpm: ppm }),
   end: (world, id, link) => world.mend(id, link),
 });

@@ -88,7 +88,7 @@ export function nodeFault<const W extends string, Item extends object = object, 
   const order = kind.whoseOrder === undefined ? "" : `; ${kind.whoseOrder}`;
   const aimed = kind.target ?? target.describe(`${whose}: ${targetDoc}${order}`).meta({ examples: examples as string[] });
   const draw = kind.drawTarget ?? drawTarget;
-  const aimedAt = (chosen: Chosen, own: Own): Chosen & Own => ({
+  const withTarget = (chosen: Chosen, own: Own): Chosen & Own => ({
     ...chosen,
     ...(kind.forTargets !== undefined && "nodes" in chosen ? kind.forTargets(own, chosen.nodes) : own),
   });
@@ -123,7 +123,7 @@ export function nodeFault<const W extends string, Item extends object = object, 
     },
     simpler(params) {
       const { chosen, own } = split(params);
-      const fewer = simplerTarget(chosen).map((some) => aimedAt(some, own));
+      const fewer = simplerTarget(chosen).map((some) => withTarget(some, own));
       const milder = (kind.milder?.(own) ?? []).map((less) => ({ ...chosen, ...less }));
       return [...fewer, ...milder].map((less) => ({ fault: word, params: less }));
     },
@@ -131,7 +131,7 @@ export function nodeFault<const W extends string, Item extends object = object, 
       const { chosen, own } = split(params);
       const left = withoutNodes(chosen, gone);
       const still = kind.without === undefined ? own : kind.without(own, gone);
-      return left && still && aimedAt(left, still);
+      return left && still && withTarget(left, still);
     },
     begin(world, id, params, forUs) {
       const { chosen, own } = split(params);
@@ -149,7 +149,7 @@ export function onEach(nodes: readonly NodeId[], act: (node: NodeId) => void, un
 }
 
 /** Like `onEach`, for instantaneous faults, which have nothing to undo. */
-export function atEach(nodes: readonly NodeId[], act: (node: NodeId) => void): () => void {
+export function applyToEach(nodes: readonly NodeId[], act: (node: NodeId) => void): () => void {
   for (const node of nodes) act(node);
   return () => {};
 }
@@ -159,10 +159,10 @@ export function drawInOrder(value: Target, cluster: Cluster): fc.Arbitrary<Chose
   return drawTarget(value, cluster).chain((chosen): fc.Arbitrary<Chosen> => {
     if ("select" in chosen) return fc.constant(chosen);
     if (Array.isArray(value)) return fc.constant({ nodes: value as string[] });
-    return shuffled(chosen.nodes).map((nodes) => ({ nodes }));
+    return drawPermutation(chosen.nodes).map((nodes) => ({ nodes }));
   });
 }
 
-export function shuffled(nodes: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
+export function drawPermutation(nodes: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
   return fc.shuffledSubarray([...nodes], { minLength: nodes.length, maxLength: nodes.length });
 }

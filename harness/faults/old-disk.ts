@@ -2,9 +2,9 @@
 
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, smaller } from "./amount.ts";
+import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { downTimes, waitForCrash } from "./crash.ts";
-import { type Beyond, beyond, beyondOf, checkBorne } from "./durable.ts";
+import { type Beyond, beyond, beyondOf, checkTolerated } from "./durable.ts";
 import { nodeFault } from "./node-fault.ts";
 
 const usual = "50ms..2s";
@@ -35,11 +35,11 @@ export const oldDisk = nodeFault<"old-disk", Options, OldDisk>({
   check: (item, cluster) => [
     ...checkUs(item.age, "age"),
     ...checkUs(item["back-after"], "back-after"),
-    ...checkBorne("forgets", item, cluster, ["old-disk"]),
+    ...checkTolerated("forgets", item, cluster, ["old-disk"]),
   ],
   draw: (item) => drawUs(item.age ?? usual).map((ageUs) => ({ ageUs, ...beyondOf(item) })),
   explicit: (params) => ({ age: formatUs(params.ageUs), ...beyondOf(params) }),
-  milder: (params) => smaller(params.ageUs, leastUs).map((ageUs) => ({ ...params, ageUs })),
+  milder: (params) => shrinkAmount(params.ageUs, leastUs).map((ageUs) => ({ ...params, ageUs })),
   prepare: (world) => world.rememberDisks(),
   waitUs: waitForCrash,
   begin(world, id, nodes, params, forUs) {

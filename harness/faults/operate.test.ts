@@ -12,27 +12,27 @@ const cluster: Cluster = {
   orders: ["add-server", "hand-over"],
 };
 
-const complaint = (item: { operate: string | string[]; order?: string | string[] }, of: Cluster = cluster): string =>
+const problemOf = (item: { operate: string | string[]; order?: string | string[] }, of: Cluster = cluster): string =>
   operate
     .check(item, of)
     .map(({ path, message }) => `${path.join(".")}: ${message}`)
     .join("\n");
 
 test("an order is one of the protocol's, for a server", () => {
-  expect(complaint({ operate: "leader", order: "add-server" })).toBe("");
-  expect(complaint({ operate: "leader" }, { ...cluster, orders: ["hand-over"] })).toBe("");
+  expect(problemOf({ operate: "leader", order: "add-server" })).toBe("");
+  expect(problemOf({ operate: "leader" }, { ...cluster, orders: ["hand-over"] })).toBe("");
   expect(
     `\n${[
-      complaint({ operate: "leader" }),
-      complaint({ operate: "leader", order: "add-sever" }),
-      complaint({ operate: "leader", order: "dance" }),
-      complaint({ operate: "leader", order: ["add-server", "hand-ovr"] }),
-      complaint({ operate: "leader", order: ["hand-over", "hand-over"] }),
-      complaint({ operate: "leader", order: "hand-over" }, { ...cluster, orders: [] }),
-      complaint({ operate: "leadr", order: "hand-over" }),
-      complaint({ operate: "c1", order: "hand-over" }),
-      complaint({ operate: "one client", order: "hand-over" }),
-      complaint({ operate: ["n1", "c1"], order: "hand-over" }),
+      problemOf({ operate: "leader" }),
+      problemOf({ operate: "leader", order: "add-sever" }),
+      problemOf({ operate: "leader", order: "dance" }),
+      problemOf({ operate: "leader", order: ["add-server", "hand-ovr"] }),
+      problemOf({ operate: "leader", order: ["hand-over", "hand-over"] }),
+      problemOf({ operate: "leader", order: "hand-over" }, { ...cluster, orders: [] }),
+      problemOf({ operate: "leadr", order: "hand-over" }),
+      problemOf({ operate: "c1", order: "hand-over" }),
+      problemOf({ operate: "one client", order: "hand-over" }),
+      problemOf({ operate: ["n1", "c1"], order: "hand-over" }),
     ].join("\n")}\n`,
   ).toMatchInlineSnapshot(`
     "

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Problem } from "./fault.ts";
-import { atEach, nodeFault } from "./node-fault.ts";
+import { applyToEach, nodeFault } from "./node-fault.ts";
 import { checkServers, patienceUs } from "./target.ts";
 
 interface Options {
@@ -32,21 +32,21 @@ export const operate = nodeFault<"operate", Options, { readonly order: string }>
       .optional(),
   },
   checkTarget: (value, cluster) => checkServers(value, cluster, "operate", "orders are for servers"),
-  check: ({ order }, cluster) => badOrder(order, cluster),
-  draw: ({ order }, cluster) => fc.constantFrom(...meantOrders(order, cluster.orders!)).map((one) => ({ order: one })),
+  check: ({ order }, cluster) => checkOrder(order, cluster),
+  draw: ({ order }, cluster) => fc.constantFrom(...resolveOrders(order, cluster.orders!)).map((one) => ({ order: one })),
   explicit: ({ order }) => ({ order }),
   waitUs: () => patienceUs,
-  begin: (world, id, nodes, { order }) => atEach(nodes, (node) => world.operate(id, node, order)),
+  begin: (world, id, nodes, { order }) => applyToEach(nodes, (node) => world.operate(id, node, order)),
 });
 
 /** The orders to draw from. */
-function meantOrders(order: Options["order"], orders: readonly string[]): readonly string[] {
+function resolveOrders(order: Options["order"], orders: readonly string[]): readonly string[] {
   if (order === undefined) return orders.slice(0, 1);
   if (order === anyOrder && !orders.includes(anyOrder)) return orders;
   return typeof order === "string" ? [order] : order;
 }
 
-function badOrder(order: Options["order"], { orders = [] }: Cluster): readonly Problem[] {
+function checkOrder(order: Options["order"], { orders = [] }: Cluster): readonly Problem[] {
   if (orders.length === 0) {
     return [{ path: ["operate"], message: "the nodes of this protocol take no orders; remove the item" }];
   }
@@ -55,10 +55,10 @@ function badOrder(order: Options["order"], { orders = [] }: Cluster): readonly P
     const message = `there are several orders; say which under "order": any, or one of ${orders.join(", ")}`;
     return [{ path: ["operate"], message }];
   }
-  const meant = meantOrders(order, orders);
+  const resolved = resolveOrders(order, orders);
   const problem = (message: string): readonly Problem[] => [{ path: ["order"], message }];
-  const unknown = meant.find((one) => !orders.includes(one));
+  const unknown = resolved.find((one) => !orders.includes(one));
   if (unknown !== undefined) return problem(`this protocol has no order "${unknown}"; ${didYouMean(unknown, orders)}`);
-  const twice = meant.find((one, i) => meant.indexOf(one) < i);
+  const twice = resolved.find((one, i) => resolved.indexOf(one) < i);
   return twice === undefined ? [] : problem(`the order "${twice}" is listed twice; list it once`);
 }

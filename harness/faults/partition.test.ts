@@ -29,7 +29,7 @@ function cuts(params: Params, of: Cluster, leader?: string): Set<string> {
 }
 
 /** Whom each server hears, itself included. */
-function hears(params: Params, of: Cluster): Map<string, string[]> {
+function receives(params: Params, of: Cluster): Map<string, string[]> {
   const cut = cuts(params, of);
   const ids = of.servers.map((server) => server.id);
   return new Map(ids.map((to) => [to, ids.filter((from) => !cut.has(`${from} -> ${to}`))]));
@@ -62,7 +62,7 @@ describe("shapes", () => {
 
   test.each([3, 4, 5, 6, 7, 8])("ring of %i: everybody hears a majority, no two the same one", (count) => {
     for (const params of draws({ partition: "ring" }, cluster(count), 10)) {
-      const heard = [...hears(params, cluster(count)).values()];
+      const heard = [...receives(params, cluster(count)).values()];
       for (const one of heard) expect(one.length).toBe(Math.floor(count / 2) + 1);
       expect(new Set(heard.map((one) => one.join())).size).toBe(count);
       // An odd majority has a middle, so a link is cut both ways or not at all.
@@ -74,7 +74,7 @@ describe("shapes", () => {
 
   test.each([3, 4, 5, 6, 7])("bridge of %i: one node hears everybody, the others only their side and the bridge", (count) => {
     for (const params of draws({ partition: "bridge" }, cluster(count), 10)) {
-      const heard = [...hears(params, cluster(count)).values()].map((one) => one.length).sort((a, b) => a - b);
+      const heard = [...receives(params, cluster(count)).values()].map((one) => one.length).sort((a, b) => a - b);
       expect(heard.filter((one) => one === count)).toHaveLength(1);
       const sides = [count >> 1, count - (count >> 1) - 1];
       expect(heard.slice(0, -1)).toEqual(sides.flatMap((side) => Array(side).fill(side + 1)).sort((a, b) => a - b));
@@ -131,12 +131,12 @@ describe("clients", () => {
   });
 
   test("split puts every client on exactly one side", () => {
-    const seats = draws({ partition: "minority", clients: "split" }, cluster(5)).map((params) => {
+    const placements = draws({ partition: "minority", clients: "split" }, cluster(5)).map((params) => {
       const { groups } = params as { groups: string[][] };
       for (const client of ["c1", "c2"]) expect(groups.filter((group) => group.includes(client))).toHaveLength(1);
       return groups.findIndex((group) => group.includes("c1"));
     });
-    expect(new Set(seats)).toEqual(new Set([0, 1]));
+    expect(new Set(placements)).toEqual(new Set([0, 1]));
   });
 });
 

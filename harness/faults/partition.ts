@@ -5,10 +5,10 @@ import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import type { Link, World } from "../sim/model/world.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
-import { type Direction, direction, fewer, formatLink, keptLinks, oneOrList, parseLink } from "./links.ts";
-import { checkSeats, drawSeats, type Seats, seatedAt, seatOptions } from "./seats.ts";
-import { apart, type Groups, kindOf, linksBetween, type Sides, shapes, understandSides } from "./sides.ts";
-import { meant, targetDoc, whenChosen } from "./target.ts";
+import { type Direction, direction, formatLink, keptLinks, oneOrList, parseLink, shrinkList } from "./links.ts";
+import { checkPlacement, clientsOnSide, drawPlacement, type Placement, placementOptions } from "./placement.ts";
+import { type Groups, kindOf, linksBetween, parseSides, type Sides, shapes, splitOff } from "./sides.ts";
+import { requireValid, targetDoc, whenChosen } from "./target.ts";
 
 const schema = z.strictObject({
   partition: z
@@ -21,7 +21,7 @@ const schema = z.strictObject({
     )
     .meta({ examples: ["leader", "minority", "random-halves", "ring", "bridge", "partial", "n1 -> n2", [["n1", "n2"], ["n3"]]] }),
   direction: direction.optional(),
-  ...seatOptions,
+  ...placementOptions,
 });
 
 type Item = z.infer<typeof schema>;
@@ -46,19 +46,19 @@ export const partition: Fault<Item, Partition> = {
   schema,
 
   check(item, cluster) {
-    const sides = understandSides(item.partition, cluster);
+    const sides = parseSides(item.partition, cluster);
     const problems: Problem[] = typeof sides === "string" ? [{ path: ["partition"], message: sides }] : [];
-    problems.push(...checkSeats(item, cluster));
+    problems.push(...checkPlacement(item, cluster));
     if (problems.length > 0 || typeof sides === "string") return problems;
     return checkOptions(item);
   },
 
   draw(item, cluster) {
     const way = item.direction ?? "both";
-    const sides = meant(understandSides(item.partition, cluster));
-    const seats = drawSeats({ ...item, ...seatsOfApp(item, cluster) }, cluster);
-    if (seats === undefined) return sides.map((drawn) => placed(drawn, way, new Map()));
-    return fc.tuple(sides, seats).map(([drawn, seated]) => placed(drawn, way, seated));
+    const sides = requireValid(parseSides(item.partition, cluster));
+    const placement = drawPlacement({ ...item, ...defaultAppPlacement(item, cluster) }, cluster);
+    if (placement === undefined) return sides.map((drawn) => buildPartition(drawn, way, new Map()));
+    return fc.tuple(sides, placement).map(([drawn, clientSides]) => buildPartition(drawn, way, clientSides));
   },
 
   explicit(params) {
@@ -80,7 +80,7 @@ export const partition: Fault<Item, Partition> = {
     const held: Params[] = links.map((link) => ({ links: [link] }));
     if (links.length > 1) held.push({ links });
     const cut: Partition[] =
-      "links" in params ? fewer(links).map((some) => ({ links: some })) : simplerGroups(params.groups, params.direction);
+      "links" in params ? shrinkList(links).map((some) => ({ links: some })) : simplerGroups(params.groups, params.direction);
     return [
       ...held.map((hold) => ({ fault: "hold", params: hold })),
       ...cut.map((less) => ({ fault: "partition", params: less })),
@@ -89,8 +89,8 @@ export const partition: Fault<Item, Partition> = {
 
   without(params, gone) {
     if ("select" in params) {
-      const left = (nodes: readonly NodeId[]): readonly NodeId[] => nodes.filter((node) => !gone.has(node));
-      return { ...params, with: left(params.with), against: left(params.against) };
+      const withoutGone = (nodes: readonly NodeId[]): readonly NodeId[] => nodes.filter((node) => !gone.has(node));
+      return { ...params, with: withoutGone(params.with), against: withoutGone(params.against) };
     }
     if ("links" in params) {
       const links = keptLinks(params.links, gone);
@@ -106,11 +106,11 @@ export const partition: Fault<Item, Partition> = {
     const isClient = (node: NodeId): boolean => world.clients.includes(node);
     if ("groups" in params) return cut(linksBetween(params.groups, params.direction, isClient));
     return whenChosen(world, params, ([node]) => {
-      const [side, others] = apart([node!], world.servers);
-      const elsewhere = (client: NodeId): boolean => client !== node;
+      const [side, others] = splitOff([node!], world.servers);
+      const isOtherNode = (client: NodeId): boolean => client !== node;
       const groups = [
-        [...side!, ...params.with.filter(elsewhere)],
-        [...others!, ...params.against.filter(elsewhere)],
+        [...side!, ...params.with.filter(isOtherNode)],
+        [...others!, ...params.against.filter(isOtherNode)],
       ];
       return cut(linksBetween(groups, params.direction, isClient));
     });
@@ -118,7 +118,7 @@ export const partition: Fault<Item, Partition> = {
 };
 
 /** The default sides of an app's clients. An isolated machine is cut off from them too. */
-function seatsOfApp(item: Item, { isApp, clients }: Cluster): Partial<Item> {
+function defaultAppPlacement(item: Item, { isApp, clients }: Cluster): Partial<Item> {
   const isPlaced = item.clients !== undefined || item.with !== undefined || item.against !== undefined;
   if (isApp !== true || isPlaced || clients.length === 0) return {};
   const kind = kindOf(item.partition);
@@ -137,33 +137,43 @@ function cutAll(world: World, id: string, links: readonly Link[]): () => void {
 /** Rejects options that do not fit the kind of partition. Directions and client placement need sides. */
 function checkOptions(item: Item): readonly Problem[] {
   const kind = kindOf(item.partition);
-  const unfit = (option: keyof Item, why: string): readonly Problem[] =>
+  const rejectOption = (option: keyof Item, why: string): readonly Problem[] =>
     item[option] === undefined ? [] : [{ path: [option], message: `"${option}" ${why}` }];
   if (kind === "links" || kind === "ring" || kind === "partial") {
     const what = { links: "a link", ring: "a ring", partial: "a partial one" }[kind];
     const why = `needs two sides, and ${what} has none; remove it`;
-    return (["direction", "clients", "with", "against"] as const).flatMap((option) => unfit(option, why));
+    return (["direction", "clients", "with", "against"] as const).flatMap((option) => rejectOption(option, why));
   }
   if (kind === "zones") {
-    return unfit("direction", "needs two sides, and there may be more zones; write groups, or links such as n1 -> n2 instead");
+    return rejectOption(
+      "direction",
+      "needs two sides, and there may be more zones; write groups, or links such as n1 -> n2 instead",
+    );
   }
   if (kind !== "groups") return [];
   const count = (item.partition as Groups).length;
   return [
-    ...(count > 2 ? unfit("direction", `needs two groups, and there are ${count}; write links such as n1 -> n2 instead`) : []),
+    ...(count > 2
+      ? rejectOption("direction", `needs two groups, and there are ${count}; write links such as n1 -> n2 instead`)
+      : []),
     ...(["with", "against"] as const).flatMap((option) =>
-      unfit(option, "goes with a target; write the client into its group instead"),
+      rejectOption(option, "goes with a target; write the client into its group instead"),
     ),
   ];
 }
 
-function placed(sides: Sides, way: Direction, seats: Seats): Partition {
+function buildPartition(sides: Sides, way: Direction, placement: Placement): Partition {
   if ("links" in sides) return sides;
   if ("select" in sides)
-    return { select: sides.select, direction: way, with: seatedAt(seats, 0, 2), against: seatedAt(seats, 1, 2) };
+    return {
+      select: sides.select,
+      direction: way,
+      with: clientsOnSide(placement, 0, 2),
+      against: clientsOnSide(placement, 1, 2),
+    };
   const taken = new Set(sides.groups.flat());
-  const free = new Map([...seats].filter(([client]) => !taken.has(client)));
-  const groups = sides.groups.map((group, i) => [...group, ...seatedAt(free, i, sides.groups.length)]);
+  const free = new Map([...placement].filter(([client]) => !taken.has(client)));
+  const groups = sides.groups.map((group, i) => [...group, ...clientsOnSide(free, i, sides.groups.length)]);
   return { groups, direction: way };
 }
 

@@ -11,19 +11,19 @@ export const perSecond = z
   .regex(/^\d{1,6}\/s(?:\.\.\d{1,6}\/s)?$/, { error })
   .meta({ examples: ["50/s", "20/s..200/s"] });
 
-function ends(text: string): readonly [min: number, max: number] {
+function parseBounds(text: string): readonly [min: number, max: number] {
   const [min, max = min] = text.split("..").map((end) => Number.parseInt(end, 10)) as [number, number?];
   return [min, max];
 }
 
 export function drawRate(text: string): fc.Arbitrary<number> {
-  const [min, max] = ends(text);
+  const [min, max] = parseBounds(text);
   return fc.integer({ min, max });
 }
 
 export function checkRate(text: string | undefined, field: string): readonly Problem[] {
   if (text === undefined) return [];
-  const [min, max] = ends(text);
+  const [min, max] = parseBounds(text);
   if (min > max) return [{ path: [field], message: `the range ${text} is reversed; did you mean ${max}/s..${min}/s?` }];
   if (min > 0) return [];
   return [{ path: [field], message: `at ${text} nothing would ever get through; expected 1/s or more, or the fault hold` }];

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, smaller } from "./amount.ts";
+import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { type Count, checkCount, counts, drawCount } from "./counts.ts";
 import { linkFault } from "./link-fault.ts";
 
@@ -41,8 +41,8 @@ export const reorder = linkFault<"reorder", Options, Reorder>({
       .map(([burst, withinUs]) => ({ burst, withinUs })),
   explicit: ({ burst, withinUs }) => ({ burst, within: formatUs(withinUs) }),
   milder: (params) => [
-    ...smaller(params.burst, 2).map((burst) => ({ ...params, burst })),
-    ...smaller(params.withinUs, leastUs).map((withinUs) => ({ ...params, withinUs })),
+    ...shrinkAmount(params.burst, 2).map((burst) => ({ ...params, burst })),
+    ...shrinkAmount(params.withinUs, leastUs).map((withinUs) => ({ ...params, withinUs })),
   ],
   begin: (world, id, link, { burst, withinUs }) => world.gate(id, link, { kind: "shuffle", count: burst, withinUs }),
   end: (world, id, link) => world.ungate(id, link),

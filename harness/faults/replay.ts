@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";
 import { durations, shares } from "../text/units-schema.ts";
-import { checkPpm, checkUs, drawPpm, drawUs, smaller } from "./amount.ts";
+import { checkPpm, checkUs, drawPpm, drawUs, shrinkAmount } from "./amount.ts";
 import { lyingFault } from "./lying.ts";
 
 const usualShare = "5%..50%";
@@ -34,8 +34,8 @@ export const replay = lyingFault<"replay", Options, Replay>({
     fc.tuple(drawPpm(item.share ?? usualShare), drawUs(item.later ?? usualLater)).map(([ppm, afterUs]) => ({ ppm, afterUs })),
   explicit: ({ ppm, afterUs }) => ({ share: formatShare(ppm), later: formatUs(afterUs) }),
   milder: (params) => [
-    ...smaller(params.ppm, leastPpm).map((ppm) => ({ ...params, ppm })),
-    ...smaller(params.afterUs, leastUs).map((afterUs) => ({ ...params, afterUs })),
+    ...shrinkAmount(params.ppm, leastPpm).map((ppm) => ({ ...params, ppm })),
+    ...shrinkAmount(params.afterUs, leastUs).map((afterUs) => ({ ...params, afterUs })),
   ],
   lie: ({ ppm, afterUs }) => ({ kind: "replay", ppm, afterUs }),
 });

@@ -11,25 +11,25 @@ const cluster: Cluster = {
   asking: { ownClients: false, once: true },
 };
 
-const complaint = (value: string | number | string[], of: Cluster = cluster): string =>
+const problemOf = (value: string | number | string[], of: Cluster = cluster): string =>
   resubmit
     .check({ resubmit: value }, of)
     .map(({ message }) => message)
     .join("\n");
 
 test("the requests of clients, in every way to name them", () => {
-  for (const value of ["any", "one client", "all", "c2", "holder", 2, ["c1", "c2"]]) expect(complaint(value)).toBe("");
+  for (const value of ["any", "one client", "all", "c2", "holder", 2, ["c1", "c2"]]) expect(problemOf(value)).toBe("");
   expect(
     `\n${[
-      complaint("n1"),
-      complaint("server"),
-      complaint("c3"),
-      complaint("minority"),
-      complaint(3),
-      complaint(["c1", "c1"]),
-      complaint("any", { ...cluster, clients: [] }),
-      complaint("any", { ...cluster, asking: { ownClients: true, once: true } }),
-      complaint("any", { ...cluster, asking: { ownClients: false, once: false } }),
+      problemOf("n1"),
+      problemOf("server"),
+      problemOf("c3"),
+      problemOf("minority"),
+      problemOf(3),
+      problemOf(["c1", "c1"]),
+      problemOf("any", { ...cluster, clients: [] }),
+      problemOf("any", { ...cluster, asking: { ownClients: true, once: true } }),
+      problemOf("any", { ...cluster, asking: { ownClients: false, once: false } }),
     ].join("\n")}\n`,
   ).toMatchInlineSnapshot(`
     "

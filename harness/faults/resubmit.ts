@@ -5,8 +5,8 @@ import { z } from "zod";
 import { resubmits } from "../sim/clients/default-client.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster } from "./fault.ts";
-import { atEach, nodeFault } from "./node-fault.ts";
-import { badName, type Choice, drawChoice, meant, patienceUs, type Target } from "./target.ts";
+import { applyToEach, nodeFault } from "./node-fault.ts";
+import { type Choice, drawChoice, findNameProblem, patienceUs, requireValid, type Target } from "./target.ts";
 
 const expected = "expected a client such as c1, any, all, a selector, a count of clients, or a list of clients";
 
@@ -36,19 +36,19 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
       .optional(),
   },
   checkTarget(value, cluster) {
-    const choice = understand(value, cluster);
-    const bad = unbearable(cluster) ?? (typeof choice === "string" ? choice : undefined);
+    const choice = parseClientTarget(value, cluster);
+    const bad = findProtocolProblem(cluster) ?? (typeof choice === "string" ? choice : undefined);
     return bad === undefined ? [] : [{ path: ["resubmit"], message: bad }];
   },
-  drawTarget: (value, cluster) => drawChoice(meant(understand(value, cluster))),
+  drawTarget: (value, cluster) => drawChoice(requireValid(parseClientTarget(value, cluster))),
   draw: ({ which }) => fc.constant({ which: which ?? "any" }),
   explicit: ({ which }) => ({ which }),
   waitUs: () => patienceUs,
-  begin: (world, id, nodes, { which }) => atEach(nodes, (node) => world.operate(id, node, resubmits[which])),
+  begin: (world, id, nodes, { which }) => applyToEach(nodes, (node) => world.operate(id, node, resubmits[which])),
 });
 
 /** An error message if this fault does not apply to the protocol. */
-function unbearable({ asking }: Cluster): string | undefined {
+function findProtocolProblem({ asking }: Cluster): string | undefined {
   if (asking?.ownClients === true) {
     return "this protocol has its own clients, which decide when to retry, so resubmit does not apply; remove the item";
   }
@@ -59,7 +59,7 @@ function unbearable({ asking }: Cluster): string | undefined {
 }
 
 /** Like `understand` in target.ts, but chooses among clients. */
-function understand(value: Target, { servers, clients, selectors }: Cluster): Choice | string {
+function parseClientTarget(value: Target, { servers, clients, selectors }: Cluster): Choice | string {
   if (typeof value === "string" && selectors.includes(value)) return { select: value };
   if (clients.length === 0) return "there is no client in this cluster";
   const all = { pool: clients, min: clients.length, max: clients.length };
@@ -72,8 +72,8 @@ function understand(value: Target, { servers, clients, selectors }: Cluster): Ch
   const names = typeof value === "string" ? [value] : value;
   const server = servers.find(({ id, role }) => names.includes(id) || names.includes(role));
   if (server !== undefined) return `${server.id} is a server, and requests are sent by clients; name a client`;
-  const stranger = names.find((name) => !clients.includes(name));
-  if (stranger !== undefined)
-    return `"${stranger}" is not a client or selector of this cluster; ${didYouMean(stranger, [...clients, ...selectors, "any", "all"])}`;
-  return badName(names, { servers, clients, selectors }) ?? { pool: names, min: names.length, max: names.length };
+  const nonClient = names.find((name) => !clients.includes(name));
+  if (nonClient !== undefined)
+    return `"${nonClient}" is not a client or selector of this cluster; ${didYouMean(nonClient, [...clients, ...selectors, "any", "all"])}`;
+  return findNameProblem(names, { servers, clients, selectors }) ?? { pool: names, min: names.length, max: names.length };
 }

@@ -5,7 +5,7 @@ import type { NodeId } from "../protocol.ts";
 import type { World } from "../sim/model/world.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, smaller } from "./amount.ts";
+import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { drawInOrder, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
 
@@ -36,8 +36,8 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
     fc.tuple(drawUs(item.down ?? usual.down), drawUs(item.pace ?? usual.pace)).map(([downUs, paceUs]) => ({ downUs, paceUs })),
   explicit: ({ downUs, paceUs }) => ({ down: formatUs(downUs), pace: formatUs(paceUs) }),
   milder: (params) => [
-    ...smaller(params.downUs, leastUs).map((downUs) => ({ ...params, downUs })),
-    ...smaller(params.paceUs, leastUs).map((paceUs) => ({ ...params, paceUs })),
+    ...shrinkAmount(params.downUs, leastUs).map((downUs) => ({ ...params, downUs })),
+    ...shrinkAmount(params.paceUs, leastUs).map((paceUs) => ({ ...params, paceUs })),
   ],
   waitUs: (forUs) => Math.max(forUs ?? 0, patienceUs),
   begin: restartInTurn,
@@ -47,7 +47,7 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
 function restartInTurn(world: World, id: string, nodes: readonly NodeId[], { downUs, paceUs }: Pace): () => void {
   let down: NodeId | undefined;
   let over = false;
-  const back = (): void => {
+  const restartNode = (): void => {
     if (down === undefined) return;
     world.restart(id, down);
     down = undefined;
@@ -61,13 +61,13 @@ function restartInTurn(world: World, id: string, nodes: readonly NodeId[], { dow
     }
     down = node;
     world.later(downUs, () => {
-      back();
+      restartNode();
       if (!over) world.later(paceUs, () => next(i + 1));
     });
   };
   next(0);
   return () => {
     over = true;
-    back();
+    restartNode();
   };
 }

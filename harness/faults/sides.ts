@@ -5,7 +5,7 @@ import type { NodeId } from "../protocol.ts";
 import type { Link } from "../sim/model/world.ts";
 import type { Cluster } from "./fault.ts";
 import { type Direction, formatLink, meantLinks, writtenLinks } from "./links.ts";
-import { badName, drawChoice, type Target, understand } from "./target.ts";
+import { drawChoice, findNameProblem, parseTarget, type Target } from "./target.ts";
 
 export type Groups = readonly (readonly NodeId[])[];
 
@@ -18,9 +18,9 @@ export const shapes = ["halves", "random-halves", "ring", "bridge", "partial", "
 export type Shape = Target | Groups;
 
 /** Returns a generator of the sides that a value describes, or an error message. */
-export function understandSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> | string {
+export function parseSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> | string {
   const servers = cluster.servers.map((server) => server.id);
-  if (isGroups(value)) return written(value, cluster);
+  if (isGroups(value)) return sidesFromGroups(value, cluster);
   const links = writtenLinks(value);
   if (links !== undefined) {
     const all = meantLinks(links, cluster);
@@ -28,21 +28,21 @@ export function understandSides(value: Shape, cluster: Cluster): fc.Arbitrary<Si
   }
 
   const shape = shapes.find((one) => one === value);
-  if (shape === "zones") return zoned(cluster);
-  if (shape !== undefined) return shaped(shape, servers);
+  if (shape === "zones") return sidesFromZones(cluster);
+  if (shape !== undefined) return sidesFromShape(shape, servers);
 
-  const choice = understand(value, cluster, shapes);
+  const choice = parseTarget(value, cluster, shapes);
   if (typeof choice === "string") return choice;
   if ("select" in choice) return fc.constant(choice);
   const hasOthers = cluster.isApp === true && cluster.clients.length > 0;
   if (!hasOthers && servers.every((server) => choice.pool.includes(server)) && choice.max >= servers.length) {
     return "this puts every server on one side, so no server would be cut off; choose fewer";
   }
-  return drawChoice(choice).map((chosen) => ({ groups: "nodes" in chosen ? apart(chosen.nodes, servers) : [] }));
+  return drawChoice(choice).map((chosen) => ({ groups: "nodes" in chosen ? splitOff(chosen.nodes, servers) : [] }));
 }
 
 /** These nodes on one side, all other servers on the other. */
-export function apart(side: readonly NodeId[], servers: readonly NodeId[]): Groups {
+export function splitOff(side: readonly NodeId[], servers: readonly NodeId[]): Groups {
   return [side, servers.filter((server) => !side.includes(server))];
 }
 
@@ -77,19 +77,22 @@ function isGroups(value: Shape): value is Groups {
   return Array.isArray(value) && Array.isArray(value[0]);
 }
 
-function written(groups: Groups, cluster: Cluster): fc.Arbitrary<Sides> | string {
+function sidesFromGroups(groups: Groups, cluster: Cluster): fc.Arbitrary<Sides> | string {
   if (groups.length < 2) return "a single group is not a partition; write two or more, as in [[n1, n2], [n3]]";
-  return badName(groups.flat(), cluster) ?? fc.constant({ groups });
+  return findNameProblem(groups.flat(), cluster) ?? fc.constant({ groups });
 }
 
 /** Each zone on a side of its own. */
-function zoned({ zones = {} }: Cluster): fc.Arbitrary<Sides> | string {
+function sidesFromZones({ zones = {} }: Cluster): fc.Arbitrary<Sides> | string {
   const groups = Object.values(zones);
   if (groups.length >= 2) return fc.constant({ groups });
   return 'this cluster has fewer than two zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }"';
 }
 
-function shaped(shape: Exclude<(typeof shapes)[number], "zones">, servers: readonly NodeId[]): fc.Arbitrary<Sides> | string {
+function sidesFromShape(
+  shape: Exclude<(typeof shapes)[number], "zones">,
+  servers: readonly NodeId[],
+): fc.Arbitrary<Sides> | string {
   const count = servers.length;
   const least = shape === "ring" || shape === "bridge" ? 3 : 2;
   if (count < least) return `a partition into ${shape} needs ${least} servers or more, this cluster has ${count}`;
@@ -98,19 +101,21 @@ function shaped(shape: Exclude<(typeof shapes)[number], "zones">, servers: reado
     case "halves":
       return fc.constant({ groups: [servers.slice(0, half), servers.slice(half)] });
     case "random-halves":
-      return fc.subarray([...servers], { minLength: half, maxLength: half }).map((side) => ({ groups: apart(side, servers) }));
+      return fc.subarray([...servers], { minLength: half, maxLength: half }).map((side) => ({ groups: splitOff(side, servers) }));
     case "bridge":
-      return shuffled(servers).map((order) => ({ groups: [order.slice(0, half), order.slice(half + 1)].map(inOrder(servers)) }));
+      return drawPermutation(servers).map((order) => ({
+        groups: [order.slice(0, half), order.slice(half + 1)].map(inOrder(servers)),
+      }));
     case "partial": {
       const links = servers.flatMap((from) => servers.filter((to) => to !== from).map((to) => formatLink({ from, to })));
       return fc.subarray(links, { minLength: 1, maxLength: links.length - 1 }).map((some) => ({ links: some }));
     }
     case "ring":
-      return shuffled(servers).map((order) => ({ links: ringCuts(order) }));
+      return drawPermutation(servers).map((order) => ({ links: ringCuts(order) }));
   }
 }
 
-function shuffled(servers: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
+function drawPermutation(servers: readonly NodeId[]): fc.Arbitrary<NodeId[]> {
   return fc.shuffledSubarray([...servers], { minLength: servers.length, maxLength: servers.length });
 }
 

@@ -4,13 +4,13 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import type { FaultId, World } from "../sim/model/world.ts";
-import { smaller } from "./amount.ts";
+import { shrinkAmount } from "./amount.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import {
-  badName,
   checkTarget,
   drawTarget,
   explicitTarget,
+  findNameProblem,
   onNodes,
   patienceUs,
   simplerNodes,
@@ -97,7 +97,7 @@ function checkSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, 
   const { word } = amounts;
   if (!isByNode(value)) return [...checkTarget(value, cluster, [word]), ...amounts.check(by, "by")];
   const nodes = Object.keys(value);
-  const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: ... }" : badName(nodes, cluster);
+  const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: ... }" : findNameProblem(nodes, cluster);
   const problems: Problem[] = bad === undefined ? [] : [{ path: [word], message: bad }];
   if (by !== undefined)
     problems.push({
@@ -141,17 +141,17 @@ function explicitSkew(
 
 /** Fewer clocks, then clocks that are less wrong. */
 function simplerSkew({ least }: Amounts, skew: Skew): readonly Skew[] {
-  if ("select" in skew) return smaller(skew.by, least).map((by) => ({ ...skew, by }));
+  if ("select" in skew) return shrinkAmount(skew.by, least).map((by) => ({ ...skew, by }));
   const nodes = Object.keys(skew.each);
-  const fewer = simplerNodes(nodes).map((some) => only(skew.each, some));
-  const smallerEach = nodes.flatMap((node) => smaller(skew.each[node]!, least).map((by) => ({ ...skew.each, [node]: by })));
+  const fewer = simplerNodes(nodes).map((some) => pickNodes(skew.each, some));
+  const smallerEach = nodes.flatMap((node) => shrinkAmount(skew.each[node]!, least).map((by) => ({ ...skew.each, [node]: by })));
   return [...fewer, ...smallerEach].map((each) => ({ each }));
 }
 
 function withoutSkew(skew: Skew, gone: ReadonlySet<NodeId>): Skew | undefined {
   if ("select" in skew) return skew;
   const left = Object.keys(skew.each).filter((node) => !gone.has(node));
-  return left.length === 0 ? undefined : { each: only(skew.each, left) };
+  return left.length === 0 ? undefined : { each: pickNodes(skew.each, left) };
 }
 
 /** Calls `act` for each clock, now or once the selector resolves. Returns an undo function. */
@@ -163,12 +163,12 @@ function onClocks(
   waitUs?: number,
 ): () => void {
   const chosen = "select" in skew ? { select: skew.select } : { nodes: Object.keys(skew.each) };
-  const by = (node: NodeId): number => ("select" in skew ? skew.by : skew.each[node]!);
+  const amountOf = (node: NodeId): number => ("select" in skew ? skew.by : skew.each[node]!);
   return onNodes(
     world,
     chosen,
-    (node) => act(node, by(node)),
-    (node) => undo(node, by(node)),
+    (node) => act(node, amountOf(node)),
+    (node) => undo(node, amountOf(node)),
     waitUs,
   );
 }
@@ -177,6 +177,6 @@ function isByNode(value: SkewTarget): value is { readonly [node: string]: string
   return typeof value === "object" && !Array.isArray(value);
 }
 
-function only(each: { readonly [node: NodeId]: number }, nodes: readonly NodeId[]): { readonly [node: NodeId]: number } {
+function pickNodes(each: { readonly [node: NodeId]: number }, nodes: readonly NodeId[]): { readonly [node: NodeId]: number } {
   return Object.fromEntries(nodes.map((node) => [node, each[node]!]));
 }

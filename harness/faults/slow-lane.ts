@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";
 import { durations, shares } from "../text/units-schema.ts";
-import { checkPpm, checkUs, drawPpm, drawUs, smaller } from "./amount.ts";
+import { checkPpm, checkUs, drawPpm, drawUs, shrinkAmount } from "./amount.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usualShare = "2%..20%";
@@ -32,8 +32,8 @@ export const slowLane = linkFault<"slow-lane", Options, Lane>({
     fc.tuple(drawPpm(item.share ?? usualShare), drawUs(item.extra ?? usualExtra)).map(([ppm, extraUs]) => ({ ppm, extraUs })),
   explicit: ({ ppm, extraUs }) => ({ share: formatShare(ppm), extra: formatUs(extraUs) }),
   milder: (lane) => [
-    ...smaller(lane.ppm, leastPpm).map((ppm) => ({ ...lane, ppm })),
-    ...smaller(lane.extraUs, leastUs).map((extraUs) => ({ ...lane, extraUs })),
+    ...shrinkAmount(lane.ppm, leastPpm).map((ppm) => ({ ...lane, ppm })),
+    ...shrinkAmount(lane.extraUs, leastUs).map((extraUs) => ({ ...lane, extraUs })),
   ],
   // A zero delay must not count as an effect.
   begin: (world, id, link, lane) => world.worsen(id, link, lane.extraUs === 0 ? {} : { slowLane: lane }),

@@ -2,7 +2,7 @@
 
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, smaller } from "./amount.ts";
+import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { linkFault } from "./link-fault.ts";
 
 const usual = "20ms..500ms";
@@ -25,7 +25,7 @@ export const slowLink = linkFault<"slow-link", Options, { readonly extraUs: numb
   check: (item) => checkUs(item.extra, "extra"),
   draw: (item) => drawUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
   explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
-  milder: ({ extraUs }) => smaller(extraUs, leastUs).map((less) => ({ extraUs: less })),
+  milder: ({ extraUs }) => shrinkAmount(extraUs, leastUs).map((less) => ({ extraUs: less })),
   // A zero delay must not count as an effect.
   begin: (world, id, link, { extraUs }) =>
     world.worsen(id, link, extraUs === 0 ? {} : { extraLatency: { kind: "constant", us: extraUs } }),

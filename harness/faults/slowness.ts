@@ -3,7 +3,7 @@
 import type { FaultId, World } from "../sim/model/world.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkUs, drawUs, smaller } from "./amount.ts";
+import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import type { Fault } from "./fault.ts";
 import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";
 
@@ -33,7 +33,7 @@ export function slownessFault<const W extends string>({ howLong, usual, begin, e
     check: (item) => checkUs(item.extra, "extra"),
     draw: (item) => drawUs(item.extra ?? usual).map((extraUs) => ({ extraUs })),
     explicit: ({ extraUs }) => ({ extra: formatUs(extraUs) }),
-    milder: ({ extraUs }) => smaller(extraUs, leastUs).map((less) => ({ extraUs: less })),
+    milder: ({ extraUs }) => shrinkAmount(extraUs, leastUs).map((less) => ({ extraUs: less })),
     begin(world, id, nodes, { extraUs }) {
       // A zero delay must not count as an effect.
       if (extraUs === 0) return () => undefined;

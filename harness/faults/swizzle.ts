@@ -6,8 +6,8 @@ import type { NodeId } from "../protocol.ts";
 import type { Link, World } from "../sim/model/world.ts";
 import type { Cluster } from "./fault.ts";
 import { formatLink } from "./links.ts";
-import { drawInOrder, nodeFault, shuffled } from "./node-fault.ts";
-import { badName, type Target } from "./target.ts";
+import { drawInOrder, drawPermutation, nodeFault } from "./node-fault.ts";
+import { findNameProblem, type Target } from "./target.ts";
 
 /** The time between clogging two nodes, if the fault has no duration. */
 const gapUs = 200_000;
@@ -36,7 +36,7 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
   },
   usualForUs: () => fc.integer(usualUs),
   check({ release }, cluster, value) {
-    const bad = release === undefined ? undefined : badRelease(release, value, cluster);
+    const bad = release === undefined ? undefined : findReleaseProblem(release, value, cluster);
     return bad === undefined ? [] : [{ path: ["release"], message: bad }];
   },
   drawTarget: drawInOrder,
@@ -45,7 +45,7 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
     if (release !== undefined) return fc.constant({ release });
     const { nodes } = chosen;
     const named = Array.isArray(value) ? nodes : [...servers.map(({ id }) => id), ...clients].filter((id) => nodes.includes(id));
-    return shuffled(named).map((order) => ({ release: order }));
+    return drawPermutation(named).map((order) => ({ release: order }));
   },
   explicit: ({ release }, chosen) => ("select" in chosen || chosen.nodes.length === 1 ? {} : { release: [...release] }),
   without: ({ release }, gone) => ({ release: release.filter((node) => !gone.has(node)) }),
@@ -55,12 +55,12 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
     const order = release.length === 0 ? nodes : release;
     // In the first half of the time they are clogged, in the second they are freed.
     const stepUs = forUs === undefined ? gapUs : Math.floor(forUs / (2 * nodes.length));
-    return clogging(world, id, nodes, order, stepUs, forUs);
+    return clogInTurn(world, id, nodes, order, stepUs, forUs);
   },
 });
 
 /** A link waits while either of its ends is clogged. */
-function clogging(
+function clogInTurn(
   world: World,
   id: string,
   nodes: readonly NodeId[],
@@ -108,10 +108,10 @@ function linksOf(world: World, node: NodeId): readonly Link[] {
     ]);
 }
 
-function badRelease(release: readonly NodeId[], value: Target, cluster: Cluster): string | undefined {
+function findReleaseProblem(release: readonly NodeId[], value: Target, cluster: Cluster): string | undefined {
   if (!Array.isArray(value))
     return '"release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or remove it';
-  const bad = badName(release, cluster);
+  const bad = findNameProblem(release, cluster);
   if (bad !== undefined) return bad;
   if (release.length === value.length && value.every((node) => release.includes(node))) return undefined;
   return `expected the same nodes as under swizzle in another order, found ${release.join(", ")}; write all of ${value.join(", ")}`;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Cluster } from "./fault.ts";
-import { type Choice, drawTarget, understand } from "./target.ts";
+import { type Choice, drawTarget, parseTarget } from "./target.ts";
 
 function cluster(count: number): Cluster {
   const servers = Array.from({ length: count }, (_, i) => ({ id: `n${i + 1}`, role: "server" }));
@@ -19,23 +19,23 @@ const mixed: Cluster = {
 };
 
 function sizes(value: string | number, count: number): [number, number] {
-  const { min, max } = understand(value, cluster(count)) as Extract<Choice, { min: number }>;
+  const { min, max } = parseTarget(value, cluster(count)) as Extract<Choice, { min: number }>;
   return [min, max];
 }
 
 describe("what a target means", () => {
   test("a name is that node, server or client", () => {
-    expect(understand("n2", cluster(3))).toEqual({ pool: ["n2"], min: 1, max: 1 });
-    expect(understand("c1", cluster(3))).toEqual({ pool: ["c1"], min: 1, max: 1 });
+    expect(parseTarget("n2", cluster(3))).toEqual({ pool: ["n2"], min: 1, max: 1 });
+    expect(parseTarget("c1", cluster(3))).toEqual({ pool: ["c1"], min: 1, max: 1 });
   });
 
   test("a role is one of its nodes, but a node of that name goes first", () => {
-    expect(understand("participant", mixed)).toEqual({ pool: ["participant1", "participant2"], min: 1, max: 1 });
-    expect(understand("coordinator", mixed)).toEqual({ pool: ["coordinator"], min: 1, max: 1 });
+    expect(parseTarget("participant", mixed)).toEqual({ pool: ["participant1", "participant2"], min: 1, max: 1 });
+    expect(parseTarget("coordinator", mixed)).toEqual({ pool: ["coordinator"], min: 1, max: 1 });
   });
 
   test("a selector stays what it is: only the run can resolve it", () => {
-    expect(understand("leader", cluster(3))).toEqual({ select: "leader" });
+    expect(parseTarget("leader", cluster(3))).toEqual({ select: "leader" });
   });
 
   test.each([
@@ -72,15 +72,15 @@ describe("what cannot be a target is told in a sentence", () => {
     [["n1", "n1"], 'the node "n1" is listed twice; list it once'],
     [["n1", "c9"], 'there is no node "c9" in this cluster'],
   ] as const)("%j", (value, sentence) => {
-    expect(understand(value, cluster(3))).toContain(sentence);
+    expect(parseTarget(value, cluster(3))).toContain(sentence);
   });
 
   test("a minority of one or two servers", () => {
-    expect(understand("minority", cluster(1))).toContain("a minority of 1 server is nobody");
-    expect(understand("minority", cluster(2))).toContain("a minority of 2 servers is nobody");
+    expect(parseTarget("minority", cluster(1))).toContain("a minority of 1 server is nobody");
+    expect(parseTarget("minority", cluster(2))).toContain("a minority of 2 servers is nobody");
   });
 
   test("a client where there is none", () => {
-    expect(understand("one client", mixed)).toBe("there is no client in this cluster");
+    expect(parseTarget("one client", mixed)).toBe("there is no client in this cluster");
   });
 });

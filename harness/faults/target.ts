@@ -49,17 +49,17 @@ export const targetDoc =
   "a count of servers, or a list of nodes";
 
 /** Resolves a target in this cluster, or returns an error message. `also`: other words that the fault accepts. */
-export function understand(value: Target, cluster: Cluster, also: readonly string[] = []): Choice | string {
+export function parseTarget(value: Target, cluster: Cluster, also: readonly string[] = []): Choice | string {
   const servers = cluster.servers.map((server) => server.id);
-  if (typeof value === "number") return counted(value, servers);
-  if (typeof value !== "string") return listed(value, cluster);
+  if (typeof value === "number") return chooseCount(value, servers);
+  if (typeof value !== "string") return chooseListed(value, cluster);
 
-  if (servers.includes(value) || cluster.clients.includes(value)) return exactly([value]);
+  if (servers.includes(value) || cluster.clients.includes(value)) return chooseAll([value]);
   if (cluster.selectors.includes(value)) return { select: value };
   const ofRole = cluster.servers.filter((server) => server.role === value).map((server) => server.id);
   if (ofRole.length > 0) return { pool: ofRole, min: 1, max: 1 };
   const zones = cluster.zones ?? {};
-  if (Object.hasOwn(zones, value)) return exactly(zones[value]!);
+  if (Object.hasOwn(zones, value)) return chooseAll(zones[value]!);
 
   const most = servers.length;
   switch (value) {
@@ -75,7 +75,7 @@ export function understand(value: Target, cluster: Cluster, also: readonly strin
       return { pool: servers, min: least, max: Math.max(least, most - 1) };
     }
     case "all":
-      return exactly(servers);
+      return chooseAll(servers);
     case "zone": {
       const wholes = Object.values(zones);
       if (wholes.length === 0)
@@ -91,20 +91,20 @@ export function understand(value: Target, cluster: Cluster, also: readonly strin
 }
 
 export function checkTarget(value: Target, cluster: Cluster, path: Problem["path"]): readonly Problem[] {
-  const choice = understand(value, cluster);
+  const choice = parseTarget(value, cluster);
   return typeof choice === "string" ? [{ path, message: choice }] : [];
 }
 
 /** As `checkTarget`, for what can be done to servers only; `why` says so: "orders are for servers". */
 export function checkServers(value: Target, cluster: Cluster, word: string, why: string): readonly Problem[] {
-  const choice = understand(value, cluster);
+  const choice = parseTarget(value, cluster);
   if (typeof choice === "string") return [{ path: [word], message: choice }];
   const client = "pool" in choice ? choice.pool.find((node) => cluster.clients.includes(node)) : undefined;
   return client === undefined ? [] : [{ path: [word], message: `${client} is a client, and ${why}; name a server` }];
 }
 
 export function drawTarget(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {
-  return drawChoice(meant(understand(value, cluster)));
+  return drawChoice(requireValid(parseTarget(value, cluster)));
 }
 
 export function drawChoice(choice: Choice): fc.Arbitrary<Chosen> {
@@ -152,13 +152,13 @@ export function whenChosen(
   let over = false;
   let undo: (() => void) | undefined;
   const lastUs = world.nowUs + waitUs;
-  const look = (): void => {
+  const pollSelector = (): void => {
     if (over || world.nowUs > lastUs) return;
     const node = world.select(select);
     if (node !== undefined && world.isUp(node)) undo = act([node]);
-    else world.later(lookUs, look);
+    else world.later(lookUs, pollSelector);
   };
-  look();
+  pollSelector();
   return () => {
     over = true;
     undo?.();
@@ -173,19 +173,19 @@ export function onNodes(
   undo: (node: NodeId) => void,
   waitUs?: number,
 ): () => void {
-  const all = (nodes: readonly NodeId[]): (() => void) => {
+  const applyToAll = (nodes: readonly NodeId[]): (() => void) => {
     for (const node of nodes) act(node);
     return () => {
       for (const node of nodes) undo(node);
     };
   };
-  return whenChosen(world, chosen, all, waitUs);
+  return whenChosen(world, chosen, applyToAll, waitUs);
 }
 
 /** Unwraps a resolved value. An error message here is a bug in the harness, because the item was checked before. */
-export function meant<T>(understood: T | string): T {
-  if (typeof understood === "string") throw new Error(`a fault item that was never checked: ${understood}`);
-  return understood;
+export function requireValid<T>(parsed: T | string): T {
+  if (typeof parsed === "string") throw new Error(`a fault item that was never checked: ${parsed}`);
+  return parsed;
 }
 
 /** All names that a target may be, for "did you mean". */
@@ -198,7 +198,7 @@ function names(cluster: Cluster): string[] {
 }
 
 /** An error message for the first unknown or duplicate node name in a list. */
-export function badName(list: readonly string[], cluster: Cluster): string | undefined {
+export function findNameProblem(list: readonly string[], cluster: Cluster): string | undefined {
   const nodes = [...cluster.servers.map((server) => server.id), ...cluster.clients];
   const unknown = list.find((name) => !nodes.includes(name));
   if (unknown !== undefined) return `there is no node "${unknown}" in this cluster; ${didYouMean(unknown, nodes)}`;
@@ -210,15 +210,15 @@ function plural(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? "" : "s"}`;
 }
 
-function exactly(pool: readonly NodeId[]): Choice {
+function chooseAll(pool: readonly NodeId[]): Choice {
   return { pool, min: pool.length, max: pool.length };
 }
 
-function counted(count: number, servers: readonly NodeId[]): Choice | string {
+function chooseCount(count: number, servers: readonly NodeId[]): Choice | string {
   if (count <= servers.length) return { pool: servers, min: count, max: count };
   return `${count} servers cannot be chosen: this cluster has only ${servers.length}; write ${servers.length} or less`;
 }
 
-function listed(list: readonly string[], cluster: Cluster): Choice | string {
-  return badName(list, cluster) ?? exactly(list);
+function chooseListed(list: readonly string[], cluster: Cluster): Choice | string {
+  return findNameProblem(list, cluster) ?? chooseAll(list);
 }

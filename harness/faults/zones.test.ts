@@ -19,7 +19,7 @@ function drawn(item: Readonly<Record<string, unknown>>, of = cluster): readonly 
   return fc.sample(fault.draw(item, of), { numRuns: 40, seed: 1, unbiased: true });
 }
 
-const complaints = (item: Readonly<Record<string, unknown>>, of: Cluster): string =>
+const problemsOf = (item: Readonly<Record<string, unknown>>, of: Cluster): string =>
   faults
     .find(({ word }) => word in item)!
     .check(item, of)
@@ -42,9 +42,9 @@ describe("as a target", () => {
 
   test("a cluster without zones has none", () => {
     const { zones: _zones, ...bare } = cluster;
-    expect(complaints({ crash: "zone" }, bare)).toContain("this cluster has no zones; write them beside its nodes");
-    expect(complaints({ crash: "east" }, bare)).toContain('"east" is no node');
-    expect(complaints({ partition: "zones" }, { ...cluster, zones: { east: ["n1"] } })).toContain("no two zones to cut apart");
+    expect(problemsOf({ crash: "zone" }, bare)).toContain("this cluster has no zones; write them beside its nodes");
+    expect(problemsOf({ crash: "east" }, bare)).toContain('"east" is no node');
+    expect(problemsOf({ partition: "zones" }, { ...cluster, zones: { east: ["n1"] } })).toContain("no two zones to cut apart");
   });
 });
 

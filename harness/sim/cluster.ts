@@ -129,7 +129,7 @@ export class Cluster implements World {
       operations,
       mutation: mutator,
       restart: (node) => lifecycle.restart(node),
-      tell: (node, order, cause) => calls.tell(node, order, cause),
+      deliverOrder: (node, order, cause) => calls.deliverOrder(node, order, cause),
     });
     const effectRunner = new EffectRunner({
       loop,
@@ -376,7 +376,7 @@ export class Cluster implements World {
 
   /** Which servers lost durable state beyond a tolerance: "1 server with a wiped disk (n2), where it tolerates 0". */
   destroyedBeyond(bears: Tolerance): string | undefined {
-    return this.diskFaults.exceeding(bears);
+    return this.diskFaults.describeExcess(bears);
   }
 
   /** The state of each server, for reports. */
@@ -439,11 +439,11 @@ export class Cluster implements World {
 
   disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void {
     if (this.hasStreams) this.transport.disconnect(id, this.find(first), this.find(second), heard);
-    else if (heard !== "both") this.lifecycle.tell(this.find(first), { order: `drop ${second}`, by: id, ifActs: true });
+    else if (heard !== "both") this.lifecycle.queueOrder(this.find(first), { order: `drop ${second}`, by: id, ifActs: true });
     else {
       // Both ends at once, so that what is on its way is lost in both directions.
-      this.lifecycle.tell(this.find(first), { order: `reset ${second}`, by: id, ifActs: true });
-      this.lifecycle.tell(this.find(second), { order: `reset ${first}`, by: id, ifActs: true });
+      this.lifecycle.queueOrder(this.find(first), { order: `reset ${second}`, by: id, ifActs: true });
+      this.lifecycle.queueOrder(this.find(second), { order: `reset ${first}`, by: id, ifActs: true });
     }
   }
 

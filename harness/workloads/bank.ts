@@ -43,7 +43,7 @@ export const bankModel: Model<Balances, BankOp, unknown> = {
   init: {},
 
   step(state, input, output) {
-    if (input.f === "read") return output === undefined || shows(state, input.accounts, output) ? state : undefined;
+    if (input.f === "read") return output === undefined || matchesBalances(state, input.accounts, output) ? state : undefined;
     if (output === false) return state;
     const { from, to, amount } = input;
     if (output !== undefined && output !== true) return undefined;
@@ -68,7 +68,7 @@ function balance(state: Balances, account: string): number {
   return state[account] ?? initialBalance;
 }
 
-function shows(state: Balances, accounts: readonly string[], output: unknown): boolean {
+function matchesBalances(state: Balances, accounts: readonly string[], output: unknown): boolean {
   if (typeof output !== "object" || output === null) return false;
   const read = output as Balances;
   return Object.keys(read).length === accounts.length && accounts.every((account) => read[account] === balance(state, account));
@@ -153,13 +153,13 @@ export const bank: Workload<Settings> = {
 };
 
 function describe(op: BankOp, result: unknown): string {
-  if (op.f === "read") return result === undefined ? "read all" : `read all -> ${inWords(result)}`;
+  if (op.f === "read") return result === undefined ? "read all" : `read all -> ${formatBalances(result)}`;
   const answer = result === undefined ? "" : result === false ? " -> refused" : " -> ok";
   return `transfer ${op.amount} from ${op.from} to ${op.to}${answer}`;
 }
 
 /** "a1 95, a2 105" */
-function inWords(result: unknown): string {
+function formatBalances(result: unknown): string {
   if (typeof result !== "object" || result === null) return String(result);
   return Object.entries(result)
     .map(([account, value]) => `${account} ${String(value)}`)

@@ -39,26 +39,33 @@ const model: Model<Lease, LeaseOp, LeaseResult> = {
   step(state, { f }, output) {
     switch (f) {
       case "acquire":
-        return acquired(state, output as { readonly granted?: number; readonly taken?: number } | undefined);
+        return applyAcquire(state, output as { readonly granted?: number; readonly taken?: number } | undefined);
       case "extend":
       case "release":
-        return used(state, f, output as { readonly token: number; readonly done: boolean } | undefined);
+        return applyExtendOrRelease(state, f, output as { readonly token: number; readonly done: boolean } | undefined);
       case "holder":
-        return seen(state, output as number | null | undefined);
+        return applyHolderQuery(state, output as number | null | undefined);
     }
   },
   key: ({ token, over }) => (over ? -1 - token : token),
   readOnly: ({ f }, output) => f === "holder" && output !== null,
 };
 
-function acquired(state: Lease, output: { readonly granted?: number; readonly taken?: number } | undefined): Lease | undefined {
-  if (output?.taken !== undefined) return seen(state, output.taken);
+function applyAcquire(
+  state: Lease,
+  output: { readonly granted?: number; readonly taken?: number } | undefined,
+): Lease | undefined {
+  if (output?.taken !== undefined) return applyHolderQuery(state, output.taken);
   // Its outcome is unknown: had it been refused, it would have changed nothing.
   const token = output?.granted ?? state.token + 1;
   return token === state.token + 1 ? { token, over: false } : undefined;
 }
 
-function used(state: Lease, f: "extend" | "release", output: { readonly token: number; readonly done: boolean } | undefined) {
+function applyExtendOrRelease(
+  state: Lease,
+  f: "extend" | "release",
+  output: { readonly token: number; readonly done: boolean } | undefined,
+) {
   // It is unknown which grant this was: at most it ended the newest.
   if (output === undefined) return f === "release" ? { ...state, over: true } : state;
   const { token, done } = output;
@@ -68,7 +75,7 @@ function used(state: Lease, f: "extend" | "release", output: { readonly token: n
   return newest ? { ...state, over: true } : state;
 }
 
-function seen(state: Lease, holder: number | null | undefined): Lease | undefined {
+function applyHolderQuery(state: Lease, holder: number | null | undefined): Lease | undefined {
   if (holder === undefined) return state;
   if (holder === null) return { ...state, over: true };
   return holder === state.token && !state.over ? state : undefined;
@@ -133,8 +140,8 @@ export const lease: Workload<Settings> = {
 
   describe(op, result) {
     const { f } = op as unknown as LeaseOp;
-    const said = f === "holder" ? "query the holder" : f === "acquire" ? `acquire for ${op["lease"]}ms` : f;
-    return `${said}${result === undefined ? "" : ` -> ${formatResult(result as LeaseResult)}`}`;
+    const command = f === "holder" ? "query the holder" : f === "acquire" ? `acquire for ${op["lease"]}ms` : f;
+    return `${command}${result === undefined ? "" : ` -> ${formatResult(result as LeaseResult)}`}`;
   },
 
   model: model as unknown as Model<unknown, Op, unknown>,

@@ -56,7 +56,7 @@ describe("the plan", () => {
 
 describe("the judgement", () => {
   const d1 = (value: number): Propose => ({ f: "propose", key: "d1", value });
-  const told = (...answers: readonly (readonly [Propose, number])[]): string =>
+  const verdictOf = (...answers: readonly (readonly [Propose, number])[]): string =>
     checkLinearizable(
       answers.map(([input, output], i) => {
         const times = { invoked: i, returned: i + 10, invokedAtUs: i, returnedAtUs: i + 10 };
@@ -66,13 +66,13 @@ describe("the judgement", () => {
     ).verdict;
 
   test("is that all are told the same, and something that was proposed", () => {
-    expect(told([d1(1), 0], [d1(0), 0])).toBe("valid");
-    expect(told([d1(1), 1], [d1(0), 0])).toBe("invalid");
-    expect(told([d1(1), 0], [d1(1), 0])).toBe("invalid");
+    expect(verdictOf([d1(1), 0], [d1(0), 0])).toBe("valid");
+    expect(verdictOf([d1(1), 1], [d1(0), 0])).toBe("invalid");
+    expect(verdictOf([d1(1), 0], [d1(1), 0])).toBe("invalid");
   });
 
   test("is made for each decision on its own", () => {
-    expect(told([d1(1), 1], [{ ...d1(0), key: "d2" }, 0])).toBe("valid");
+    expect(verdictOf([d1(1), 1], [{ ...d1(0), key: "d2" }, 0])).toBe("valid");
   });
 });
 

@@ -75,17 +75,19 @@ export const propose: Workload<Settings> = {
       firstClient: fc.nat({ max: clients.length - 1 }),
     });
     const proposal = fc.record({ laterUs: fc.nat({ max: spreadUs }), bit: fc.nat({ max: 1 }) });
-    const exactly = (count: number) => ({ minLength: count, maxLength: count, size: "max" }) as const;
-    return fc.tuple(fc.array(decision, exactly(decisions)), fc.array(proposal, exactly(operations))).map(([moments, proposals]) =>
-      proposals
-        .map(({ laterUs, bit }, i) => {
-          const { atUs, firstClient } = moments[i % decisions]!;
-          const client = clients[(firstClient + Math.floor(i / decisions)) % clients.length]!;
-          return { client, atUs: atUs + laterUs, op: toPropose(`d${(i % decisions) + 1}`, values === "binary" ? bit : i + 1) };
-        })
-        .sort((a, b) => a.atUs - b.atUs)
-        .map((planned, i): PlannedOperation => ({ id: `o${i + 1}`, ...planned })),
-    );
+    const exactLength = (count: number) => ({ minLength: count, maxLength: count, size: "max" }) as const;
+    return fc
+      .tuple(fc.array(decision, exactLength(decisions)), fc.array(proposal, exactLength(operations)))
+      .map(([moments, proposals]) =>
+        proposals
+          .map(({ laterUs, bit }, i) => {
+            const { atUs, firstClient } = moments[i % decisions]!;
+            const client = clients[(firstClient + Math.floor(i / decisions)) % clients.length]!;
+            return { client, atUs: atUs + laterUs, op: toPropose(`d${(i % decisions) + 1}`, values === "binary" ? bit : i + 1) };
+          })
+          .sort((a, b) => a.atUs - b.atUs)
+          .map((planned, i): PlannedOperation => ({ id: `o${i + 1}`, ...planned })),
+      );
   },
 
   /** Every decision of the plan must have been made, and a fresh one can be. */

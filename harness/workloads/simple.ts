@@ -6,17 +6,17 @@ import type { Model } from "../check/model.ts";
 import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
-export interface SimpleWorkload<State, Asked extends Op, Told> {
+export interface SimpleWorkload<State, Input extends Op, Output> {
   readonly name: string;
   readonly doc: string;
   /** What clients ask for, by a name. `n` is another number for each operation of a run, and grows: a value that is written once. */
-  readonly operations: Readonly<Record<string, (n: number) => Asked>>;
+  readonly operations: Readonly<Record<string, (n: number) => Input>>;
   /** Judges the answers; without a model only the protocol's invariants judge. */
-  readonly model?: Model<State, Asked, Told>;
+  readonly model?: Model<State, Input, Output>;
 }
 
 /** In a scenario: `./mine.ts: { operations: 30, within: 3s }`. After the heal every client asks each operation once. */
-export function simpleWorkload<State, Asked extends Op, Told>(simple: SimpleWorkload<State, Asked, Told>): Workload<Timed> {
+export function simpleWorkload<State, Input extends Op, Output>(simple: SimpleWorkload<State, Input, Output>): Workload<Timed> {
   const { name, doc, operations, model } = simple;
   const kinds = Object.values(operations);
   if (kinds.length === 0) throw new Error(`the workload "${name}": expected at least one operation, found none`);
@@ -30,18 +30,18 @@ export function simpleWorkload<State, Asked extends Op, Told>(simple: SimpleWork
     probes: (_settings, client, round) => kinds.map((kind) => kind(probeNumber(client, round))),
     ...(model === undefined ? {} : { model: model as unknown as Model<unknown, Op, unknown> }),
     simpler: () => [],
-    history: (op, result) => ({ f: op.f, value: result ?? asked(op), ok: true }),
+    history: (op, result) => ({ f: op.f, value: result ?? argumentsOf(op), ok: true }),
     describe: (op, result) =>
       [
         op.f,
-        ...(asked(op) === null ? [] : [text(asked(op))]),
+        ...(argumentsOf(op) === null ? [] : [text(argumentsOf(op))]),
         ...(result === undefined ? [] : ["->", text(result ?? "ok")]),
       ].join(" "),
   };
 }
 
 /** What an operation says beside its name: nothing, its only field, or all of them. */
-function asked({ f: _name, ...rest }: Op): unknown {
+function argumentsOf({ f: _name, ...rest }: Op): unknown {
   const fields = Object.values(rest);
   return fields.length > 1 ? rest : (fields[0] ?? null);
 }

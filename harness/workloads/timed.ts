@@ -39,8 +39,8 @@ export function checkTimed(settings: Pick<Timed, "within">): readonly Problem[] 
 export function checkRange(text: string, field: string): readonly Problem[] {
   const { minUs, maxUs } = parseRange(text)!;
   if (minUs <= maxUs) return [];
-  const right = formatRange({ minUs: maxUs, maxUs: minUs });
-  return [{ path: [field], message: `the range ${text} is reversed; did you mean ${right}?` }];
+  const corrected = formatRange({ minUs: maxUs, maxUs: minUs });
+  return [{ path: [field], message: `the range ${text} is reversed; did you mean ${corrected}?` }];
 }
 
 /** One length for each operation, in whole ms, from a range of durations; a range below 1ms gives 0. */

@@ -94,14 +94,14 @@ export const topic: Workload<Settings> = {
 
   describe(op, result) {
     const asked = op as unknown as TopicOp;
-    if (asked.f === "poll") return `poll${result === undefined ? "" : ` -> ${inWords(result as readonly Polled[])}`}`;
+    if (asked.f === "poll") return `poll${result === undefined ? "" : ` -> ${formatRecords(result as readonly Polled[])}`}`;
     const answer = result === undefined ? "" : ` -> ${(result as Position).partition} at offset ${(result as Position).offset}`;
     return `send ${asked.value} with key ${asked.key}${answer}`;
   },
 };
 
 /** "17 from orders-0 at offset 3, ..." */
-function inWords(records: readonly Polled[]): string {
+function formatRecords(records: readonly Polled[]): string {
   if (records.length === 0) return "nothing new";
   return records.map(({ partition, offset, value }) => `${value} from ${partition} at offset ${offset}`).join(", ");
 }

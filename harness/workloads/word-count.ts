@@ -58,13 +58,13 @@ export const wordCount: Workload<Settings> = {
 
   describe(op, result) {
     const { documents } = op as unknown as CountWords;
-    const answer = result === undefined ? "" : ` -> ${countsInWords(result as Counts)}`;
+    const answer = result === undefined ? "" : ` -> ${formatCounts(result as Counts)}`;
     return `count the words of ${documents.map((document) => `"${document}"`).join(", ")}${answer}`;
   },
 };
 
 /** "map 3, reduce 2", in the order of the alphabet. */
-export function countsInWords(counts: Counts): string {
+export function formatCounts(counts: Counts): string {
   const words = Object.keys(counts).sort();
   return words.length === 0 ? "nothing" : words.map((word) => `${word} ${counts[word]}`).join(", ");
 }

@@ -124,10 +124,10 @@ export class Abd implements Node<Message, Op> {
   protected store(operation: Operation, copy: Copy): void {
     operation.copy = copy;
     this.adopt(operation.key, copy);
-    this.communicate(operation, this.storing(operation));
+    this.communicate(operation, this.createStoreMessage(operation));
   }
 
-  protected storing({ number, key, copy }: Operation): Store {
+  protected createStoreMessage({ number, key, copy }: Operation): Store {
     return { type: "store", phase: this.phase(number, "store"), key, copy };
   }
 

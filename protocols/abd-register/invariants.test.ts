@@ -3,7 +3,7 @@ import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { type Acknowledged, type Holds, invariants } from "./invariants.ts";
 
 /** Hears synthetic facts, and keeps what the invariant says against them. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
 
@@ -35,7 +35,7 @@ class Hearing {
 }
 
 describe("timestamps only grow", () => {
-  const heard = (): Hearing => new Hearing("timestamps only grow");
+  const heard = (): MonitorFixture => new MonitorFixture("timestamps only grow");
 
   it("refuses a replica that holds something older than before", () => {
     expect(heard().holds("n1", 4, "n2", 7).holds("n1", 3, "n3", 6).sentences).toEqual([
@@ -64,7 +64,7 @@ describe("timestamps only grow", () => {
 });
 
 describe("acknowledged is held", () => {
-  const heard = (): Hearing => new Hearing("acknowledged is held");
+  const heard = (): MonitorFixture => new MonitorFixture("acknowledged is held");
 
   it("refuses a replica that comes back with less than it has acknowledged", () => {
     expect(heard().acknowledged("n1", 4, "n2").holds("n1", 3, "n2", 6).sentences).toEqual([
@@ -90,7 +90,7 @@ describe("acknowledged is held", () => {
 });
 
 describe("one value per timestamp", () => {
-  const heard = (): Hearing => new Hearing("one value per timestamp");
+  const heard = (): MonitorFixture => new MonitorFixture("one value per timestamp");
 
   it("refuses two values under one timestamp", () => {
     expect(heard().holds("n1", 4, "n2", 7, "x").holds("n3", 4, "n2", 8, "x").sentences).toEqual([

@@ -14,8 +14,8 @@ export interface Acknowledged extends Timestamp {
   readonly key: string;
 }
 
-const name = ({ counter, writer }: Timestamp): string => (counter === 0 ? "nothing" : `${counter}.${writer}`);
-const of = (key: string): string => (key === "" ? "" : ` of ${key}`);
+const formatTimestamp = ({ counter, writer }: Timestamp): string => (counter === 0 ? "nothing" : `${counter}.${writer}`);
+const keySuffix = (key: string): string => (key === "" ? "" : ` of ${key}`);
 
 /** The newest timestamp that each replica has stated for each register. */
 class Newest<T extends Timestamp & { readonly key: string }> {
@@ -49,9 +49,9 @@ const timestampsOnlyGrow: Invariant = {
           const before = copyOf.get(node, now.key);
           if (before !== undefined && isNewer(before, now)) {
             fail(
-              `${node} held the copy ${name(before)}${of(now.key)} and now holds ${name(now)}, which is older.`,
+              `${node} held the copy ${formatTimestamp(before)}${keySuffix(now.key)} and now holds ${formatTimestamp(now)}, which is older.`,
               "older-copy",
-              { node, before: name(before), ofBefore: of(now.key), now: name(now) },
+              { node, before: formatTimestamp(before), ofBefore: keySuffix(now.key), now: formatTimestamp(now) },
             );
           }
           copyOf.put(node, now);
@@ -76,9 +76,9 @@ const acknowledgedIsHeld: Invariant = {
           const promise = promised.get(node, now.key);
           if (promise !== undefined && isNewer(promise, now)) {
             fail(
-              `${node} acknowledged the copy ${name(promise)}${of(now.key)}, but holds ${name(now)}, which is older.`,
+              `${node} acknowledged the copy ${formatTimestamp(promise)}${keySuffix(now.key)}, but holds ${formatTimestamp(now)}, which is older.`,
               "broke-acknowledgement",
-              { node, promised: name(promise), ofKey: of(now.key), now: name(now) },
+              { node, promised: formatTimestamp(promise), ofKey: keySuffix(now.key), now: formatTimestamp(now) },
             );
           }
         },
@@ -102,9 +102,16 @@ const oneValuePerTimestamp: Invariant = {
           if (known === undefined) first.set(timestamp, { value, node });
           else if (known.value !== value) {
             fail(
-              `Under the timestamp ${name(copy)}${of(copy.key)} ${node} holds ${value}, but ${known.node} has held ${known.value}.`,
+              `Under the timestamp ${formatTimestamp(copy)}${keySuffix(copy.key)} ${node} holds ${value}, but ${known.node} has held ${known.value}.`,
               "two-values",
-              { timestamp: name(copy), ofKey: of(copy.key), node, value, otherNode: known.node, otherValue: known.value },
+              {
+                timestamp: formatTimestamp(copy),
+                ofKey: keySuffix(copy.key),
+                node,
+                value,
+                otherNode: known.node,
+                otherValue: known.value,
+              },
             );
           }
         },
@@ -142,7 +149,7 @@ const answersAreStored: Invariant = {
         const most = Math.max(0, ...(timestamps.get(JSON.stringify([key, value])) ?? []).map(holders));
         if (most <= nodes.length / 2)
           fail(
-            `${client}'s ${f} of ${JSON.stringify(value)}${of(key)} has returned, but only ${most} of ${nodes.length} replicas hold that value or a newer one.`,
+            `${client}'s ${f} of ${JSON.stringify(value)}${keySuffix(key)} has returned, but only ${most} of ${nodes.length} replicas hold that value or a newer one.`,
             "no-majority",
             { client, f, value: JSON.stringify(value), key, most },
           );
@@ -166,9 +173,9 @@ const writersHold: Invariant = {
           const own = held.get(node, key);
           if (timestamp.writer !== node || (own !== undefined && !isNewer(timestamp, own))) return;
           fail(
-            `${node} sent its copy ${name(timestamp)}${of(key)}, but holds ${own === undefined ? "nothing" : name(own)}.`,
+            `${node} sent its copy ${formatTimestamp(timestamp)}${keySuffix(key)}, but holds ${own === undefined ? "nothing" : formatTimestamp(own)}.`,
             "not-held",
-            { node, key, timestamp: name(timestamp) },
+            { node, key, timestamp: formatTimestamp(timestamp) },
           );
         },
       },

@@ -13,8 +13,8 @@ interface Difference {
   readonly wrong: unknown;
 }
 
-const replies = (server: Server): string[] => server.did().filter((line) => line.startsWith("reply"));
-const stores = (server: Server): string[] => server.did().filter((line) => line.startsWith("n2 <- store"));
+const replies = (server: Server): string[] => server.takeActions().filter((line) => line.startsWith("reply"));
+const stores = (server: Server): string[] => server.takeActions().filter((line) => line.startsWith("n2 <- store"));
 
 const differences: readonly Difference[] = [
   {
@@ -75,7 +75,7 @@ const differences: readonly Difference[] = [
     of: "whether it holds a copy before it sends it",
     story(server) {
       server.acks(server.write(7), ["n2"]);
-      return server.did().slice(-4);
+      return server.takeActions().slice(-4);
     },
     right: ["write copy 1.n1=7", "sync", "n2 <- store 1.n1=7", "n3 <- store 1.n1=7"],
     wrong: ["n2 <- store 1.n1=7", "n3 <- store 1.n1=7", "write copy 1.n1=7", "sync"],
@@ -84,9 +84,9 @@ const differences: readonly Difference[] = [
     mutant: "overwrites-newer",
     of: "what it holds after an older copy has come late",
     story(server) {
-      server.isToldToStore(copy(3, "n2", 5));
-      server.isToldToStore(copy(2, "n3", 4));
-      return server.did().at(-1);
+      server.receivesStore(copy(3, "n2", 5));
+      server.receivesStore(copy(2, "n3", 4));
+      return server.takeActions().at(-1);
     },
     right: "n2 <- ack 3.n2=5",
     wrong: "n2 <- ack 2.n3=4",
@@ -95,8 +95,8 @@ const differences: readonly Difference[] = [
     mutant: "acks-before-persisting",
     of: "whether a copy is durable before it is acknowledged",
     story(server) {
-      server.isToldToStore(copy(1, "n2", 5));
-      return server.did();
+      server.receivesStore(copy(1, "n2", 5));
+      return server.takeActions();
     },
     right: ["write copy 1.n2=5", "sync", "n2 <- ack 1.n2=5"],
     wrong: ["n2 <- ack 1.n2=5", "write copy 1.n2=5", "sync"],
@@ -105,8 +105,8 @@ const differences: readonly Difference[] = [
     mutant: "never-syncs",
     of: "whether a write is synced",
     story(server) {
-      server.isToldToStore(copy(1, "n2", 5));
-      return server.did();
+      server.receivesStore(copy(1, "n2", 5));
+      return server.takeActions();
     },
     right: ["write copy 1.n2=5", "sync", "n2 <- ack 1.n2=5"],
     wrong: ["write copy 1.n2=5", "n2 <- ack 1.n2=5"],

@@ -36,10 +36,10 @@ class TimestampGivenTwice extends Abd {
   }
 }
 
-class TellsBeforeItHolds extends Abd {
+class SendsBeforeStoring extends Abd {
   protected override store(operation: Operation, copy: Copy): void {
     operation.copy = copy;
-    this.communicate(operation, this.storing(operation));
+    this.communicate(operation, this.createStoreMessage(operation));
     this.adopt(operation.key, copy);
   }
 }
@@ -76,8 +76,8 @@ class CountsLateAcks extends Abd {
   }
 }
 
-function mutant(name: string, Wrong: typeof Abd, breaks: string): Mutant {
-  return { name, breaks, create: (ctx: Context, options: Options) => new Wrong(ctx, options) };
+function mutant(name: string, MutantClass: typeof Abd, breaks: string): Mutant {
+  return { name, breaks, create: (ctx: Context, options: Options) => new MutantClass(ctx, options) };
 }
 
 export const mutants: readonly Mutant[] = [
@@ -111,7 +111,7 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     "tells-before-it-holds",
-    TellsBeforeItHolds,
+    SendsBeforeStoring,
     "Sends its new copy before storing it on its own disk, so after a crash in between it issues the same timestamp again (Guerraoui and Levy, ICDCS 2004, log before the second round).",
   ),
   mutant(

@@ -9,7 +9,7 @@ type Proposed = Omit<Proposal, "type">;
 /** The fact "decided". */
 type Decision = Omit<Decided, "type">;
 
-const place = (key: string, round: number): string => `round ${round} of ${key}`;
+const formatRound = (key: string, round: number): string => `round ${round} of ${key}`;
 
 const agreement: Invariant = {
   name: "agreement",
@@ -62,17 +62,17 @@ const oneWordAStep: Invariant = {
   name: "one word a step",
   states: "A server sends one value in each step of a round and never another one, not even after a crash.",
   monitor(_cluster, fail) {
-    const words = new Map<string, Value | "?">();
+    const sentValues = new Map<string, Value | "?">();
     const receive = (what: string, { key, round, value }: Reported | Proposed, node: NodeId): void => {
       const step = JSON.stringify([node, what, key, round]);
-      const known = words.get(step);
-      if (known === undefined) words.set(step, value);
+      const known = sentValues.get(step);
+      if (known === undefined) sentValues.set(step, value);
       else if (known !== value)
-        fail(`${node} had sent the ${what} ${known} in ${place(key, round)}, and now sends ${value}.`, "changed-its-word", {
+        fail(`${node} had sent the ${what} ${known} in ${formatRound(key, round)}, and now sends ${value}.`, "changed-its-word", {
           node,
           step: what,
           before: known,
-          place: place(key, round),
+          place: formatRound(key, round),
           value,
         });
     };
@@ -82,7 +82,7 @@ const oneWordAStep: Invariant = {
         proposal: (proposal: Proposed, { node }: FactSource) => receive("proposal", proposal, node),
       },
       onWipe(node) {
-        for (const step of words.keys()) if (JSON.parse(step)[0] === node) words.delete(step);
+        for (const step of sentValues.keys()) if (JSON.parse(step)[0] === node) sentValues.delete(step);
       },
     };
   },
@@ -93,7 +93,7 @@ const majorityBehindAProposal: Invariant = {
   states: "A server proposes a value only if more than half of all servers have reported it in that round.",
   monitor({ nodes }, fail) {
     const reporters = new Map<string, Set<NodeId>>();
-    const of = (key: string, round: number, value: Value | "?"): Set<NodeId> => {
+    const reportersOf = (key: string, round: number, value: Value | "?"): Set<NodeId> => {
       const step = JSON.stringify([key, round, value]);
       const those = reporters.get(step) ?? new Set<NodeId>();
       reporters.set(step, those);
@@ -101,14 +101,14 @@ const majorityBehindAProposal: Invariant = {
     };
     return {
       facts: {
-        report: ({ key, round, value }: Reported, { node }: FactSource) => void of(key, round, value).add(node),
+        report: ({ key, round, value }: Reported, { node }: FactSource) => void reportersOf(key, round, value).add(node),
         proposal({ key, round, value }: Proposed, { node }: FactSource) {
-          const { size } = of(key, round, value);
+          const { size } = reportersOf(key, round, value);
           if (value !== "?" && size <= nodes.length / 2)
             fail(
-              `${node} proposes ${value} in ${place(key, round)}, which ${size} of ${nodes.length} servers have reported.`,
+              `${node} proposes ${value} in ${formatRound(key, round)}, which ${size} of ${nodes.length} servers have reported.`,
               "without-majority",
-              { node, value, place: place(key, round), reported: size, servers: nodes.length },
+              { node, value, place: formatRound(key, round), reported: size, servers: nodes.length },
             );
         },
       },
@@ -125,14 +125,14 @@ const oneProposalARound: Invariant = {
       facts: {
         proposal({ key, round, value }: Proposed, { node }: FactSource) {
           if (value === "?") return;
-          const known = first.get(place(key, round));
-          if (known === undefined) first.set(place(key, round), { value, node });
+          const known = first.get(formatRound(key, round));
+          if (known === undefined) first.set(formatRound(key, round), { value, node });
           else if (known.value !== value)
             fail(
-              `${node} proposes ${value} in ${place(key, round)}, but ${known.node} proposes ${known.value}.`,
+              `${node} proposes ${value} in ${formatRound(key, round)}, but ${known.node} proposes ${known.value}.`,
               "two-proposals",
               {
-                place: place(key, round),
+                place: formatRound(key, round),
                 node,
                 value,
                 otherNode: known.node,
@@ -159,9 +159,9 @@ const decisionBinds: Invariant = {
       if (other === undefined) return;
       const { node, round, value } = other;
       fail(
-        `${decision.node} has decided ${decision.value} in ${place(key, decision.round)}, but ${node} reports ${value} in round ${round}.`,
+        `${decision.node} has decided ${decision.value} in ${formatRound(key, decision.round)}, but ${node} reports ${value} in round ${round}.`,
         "report-against-decision",
-        { decidedBy: decision.node, decided: decision.value, place: place(key, decision.round), node, value, round },
+        { decidedBy: decision.node, decided: decision.value, place: formatRound(key, decision.round), node, value, round },
       );
     };
     return {
@@ -201,7 +201,7 @@ const proposalsDecide: Invariant = {
           const count = proposers.get(JSON.stringify([key, round, value]))?.size ?? 0;
           if (count <= t)
             fail(
-              `${node} decided ${value} in ${place(key, round)}, which ${count} of ${nodes.length} servers had proposed.`,
+              `${node} decided ${value} in ${formatRound(key, round)}, which ${count} of ${nodes.length} servers had proposed.`,
               "too-few-proposals",
               { node, value, key, round, count },
             );
@@ -220,7 +220,7 @@ const allDecide: Invariant = {
     const down = new Set<NodeId>();
     let away: ReadonlySet<NodeId> = new Set();
     let healed = false;
-    const undecided = (): readonly [NodeId, string] | undefined => {
+    const findUndecided = (): readonly [NodeId, string] | undefined => {
       for (const [node, [key]] of open) if (key !== undefined && !down.has(node) && !away.has(node)) return [node, key];
       return undefined;
     };
@@ -238,9 +238,9 @@ const allDecide: Invariant = {
         healed = true;
         away = gone;
       },
-      awaits: () => undecided() !== undefined,
+      awaits: () => findUndecided() !== undefined,
       end() {
-        const left = undecided();
+        const left = findUndecided();
         if (left === undefined) return;
         const [node, key] = left;
         fail(`${node} took part in ${key} before the heal, and has not decided it by the end.`, "undecided", { node, key });

@@ -13,64 +13,64 @@ interface Difference {
 /** A server that holds 1 and has said so. */
 function asked(make?: Make, servers = 5): Server {
   const server = new Server(servers, make).isAsked(1);
-  server.told();
+  server.takeEffects();
   return server;
 }
 
 /** It has then heard 1 and 0, and proposed nothing; its coins fall on 0. */
 function proposing(make?: Make): Server {
-  const server = asked(make).hears("report", 1, "n2 1", "n3 0");
+  const server = asked(make).receives("report", 1, "n2 1", "n3 0");
   server.coins = [0, 0];
-  server.told();
+  server.takeEffects();
   return server;
 }
 
 const differences: readonly Difference[] = [
   {
     mutant: "majority-of-those-heard",
-    story: (make) => asked(make).hears("report", 1, "n2 1", "n3 0").sent(),
+    story: (make) => asked(make).receives("report", 1, "n2 1", "n3 0").sent(),
     right: ["all <- proposal 1: ?"],
     wrong: ["all <- proposal 1: 1"],
   },
   {
     mutant: "half-is-a-majority",
-    story: (make) => asked(make, 4).hears("report", 1, "n2 1", "n3 0").sent(),
+    story: (make) => asked(make, 4).receives("report", 1, "n2 1", "n3 0").sent(),
     right: ["all <- proposal 1: ?"],
     wrong: ["all <- proposal 1: 1"],
   },
   {
     mutant: "decides-on-t",
-    story: (make) => proposing(make).hears("proposal", 1, "n2 1", "n3 1").sent(),
+    story: (make) => proposing(make).receives("proposal", 1, "n2 1", "n3 1").sent(),
     right: ["all <- report 2: 1"],
     wrong: ["all <- decided 1", "reply c1#1 1"],
   },
   {
     mutant: "decides-on-reports",
-    story: (make) => asked(make).hears("report", 1, "n2 1", "n3 1").sent(),
+    story: (make) => asked(make).receives("report", 1, "n2 1", "n3 1").sent(),
     right: ["all <- proposal 1: 1"],
     wrong: ["all <- decided 1", "reply c1#1 1"],
   },
   {
     mutant: "flips-always",
-    story: (make) => proposing(make).hears("proposal", 1, "n2 1", "n3 ?").sent(),
+    story: (make) => proposing(make).receives("proposal", 1, "n2 1", "n3 ?").sent(),
     right: ["all <- report 2: 1"],
     wrong: ["all <- report 2: 0"],
   },
   {
     mutant: "keeps-its-value",
-    story: (make) => proposing(make).hears("proposal", 1, "n2 ?", "n3 ?").sent(),
+    story: (make) => proposing(make).receives("proposal", 1, "n2 ?", "n3 ?").sent(),
     right: ["all <- report 2: 0"],
     wrong: ["all <- report 2: 1"],
   },
   {
     mutant: "mixes-rounds",
-    story: (make) => asked(make).hears("report", 3, "n2 1", "n3 1").sent(),
+    story: (make) => asked(make).receives("report", 3, "n2 1", "n3 1").sent(),
     right: [],
     wrong: ["all <- proposal 1: 1"],
   },
   {
     mutant: "counts-messages",
-    story: (make) => asked(make).hears("report", 1, "n2 1", "n2 1").sent(),
+    story: (make) => asked(make).receives("report", 1, "n2 1", "n2 1").sent(),
     right: [],
     wrong: ["all <- proposal 1: 1"],
   },
@@ -79,7 +79,7 @@ const differences: readonly Difference[] = [
     story: (make) =>
       new Server(5, make)
         .isAsked(1)
-        .told()
+        .takeEffects()
         .filter((line) => !line.startsWith("fact"))
         .slice(1),
     right: ["log report 1: 1", "sync", "all <- report 1: 1"],
@@ -94,9 +94,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "silent-once-decided",
     story(make) {
-      const server = asked(make).isTold(1);
-      server.told();
-      return server.hears("report", 1, "n5 0").sent();
+      const server = asked(make).receivesDecision(1);
+      server.takeEffects();
+      return server.receives("report", 1, "n5 0").sent();
     },
     right: ["n5 <- decided 1"],
     wrong: [],
@@ -104,14 +104,14 @@ const differences: readonly Difference[] = [
   {
     mutant: "leaves-those-behind",
     story(make) {
-      const server = proposing(make).hears("proposal", 1, "n2 ?", "n3 ?");
-      server.told();
-      return server.hears("report", 1, "n5 0").sent();
+      const server = proposing(make).receives("proposal", 1, "n2 ?", "n3 ?");
+      server.takeEffects();
+      return server.receives("report", 1, "n5 0").sent();
     },
     right: ["n5 <- report 1: 1"],
     wrong: [],
   },
-  { mutant: "says-it-once", story: (make) => asked(make).timerRings().sent(), right: ["all <- report 1: 1"], wrong: [] },
+  { mutant: "says-it-once", story: (make) => asked(make).timerFires().sent(), right: ["all <- report 1: 1"], wrong: [] },
 ];
 
 describe.each(differences)("$mutant", ({ mutant, story, right, wrong }) => {

@@ -81,7 +81,7 @@ class SaysItOnce extends BenOr {
   protected override repeat(): void {}
 }
 
-const create = (wrong: typeof BenOr) => (ctx: Context, options: Options) => new wrong(ctx, options);
+const create = (replacement: typeof BenOr) => (ctx: Context, options: Options) => new replacement(ctx, options);
 
 const fourServers = (why: string): NonNullable<Mutant["needs"]> => ({ scenario: "mutants/ben-or-four-servers.yaml", why });
 const oneBehind = (why: string): NonNullable<Mutant["needs"]> => ({ scenario: "mutants/ben-or-one-behind.yaml", why });

@@ -5,7 +5,7 @@ import { invariants } from "./invariants.ts";
 const cluster = { nodes: ["server1", "server2", "resource"], spares: [], role: () => "server" };
 
 /** Hears synthetic facts, and keeps what the invariant says against them. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
   private ms = 0;
@@ -45,7 +45,7 @@ class Hearing {
 }
 
 describe("session is kept", () => {
-  const heard = (): Hearing => new Hearing("session is kept").lease();
+  const heard = (): MonitorFixture => new MonitorFixture("session is kept").lease();
 
   it("refuses the end of a session whose client counts on it, and a client who counts on one that has ended", () => {
     expect(heard().at(400).ended().sentences).toEqual([
@@ -62,8 +62,9 @@ describe("session is kept", () => {
 });
 
 describe("grace is given", () => {
-  const heard = (): Hearing => new Hearing("grace is given").hear("jeopardy", { session: "s1", graceMs: 3_000 }, "c1");
-  const expired = (hearing: Hearing): string[] => hearing.hear("expired", { session: "s1" }, "c1").sentences;
+  const heard = (): MonitorFixture =>
+    new MonitorFixture("grace is given").hear("jeopardy", { session: "s1", graceMs: 3_000 }, "c1");
+  const expired = (hearing: MonitorFixture): string[] => hearing.hear("expired", { session: "s1" }, "c1").sentences;
 
   it("refuses a session given up before its grace period is over, or out of the blue", () => {
     expect(expired(heard().at(1_000))).toEqual([
@@ -79,7 +80,7 @@ describe("grace is given", () => {
 });
 
 describe("mutual-exclusion", () => {
-  const heard = (): Hearing => new Hearing("mutual-exclusion").lease().locked("s1", 1);
+  const heard = (): MonitorFixture => new MonitorFixture("mutual-exclusion").lease().locked("s1", 1);
 
   it("refuses a lock that goes to another session within the first one's lease", () => {
     expect(heard().at(400).locked("s2", 2).sentences).toEqual([
@@ -98,7 +99,7 @@ describe("mutual-exclusion", () => {
 });
 
 describe("lock-delay", () => {
-  const heard = (): Hearing => new Hearing("lock-delay").lease().locked("s1", 1).acquired("s1", 1);
+  const heard = (): MonitorFixture => new MonitorFixture("lock-delay").lease().locked("s1", 1).acquired("s1", 1);
 
   it("refuses a lost holder's lock to others before its lease and the delay are over", () => {
     expect(heard().at(1_100).locked("s2", 2).sentences).toEqual([
@@ -113,9 +114,9 @@ describe("lock-delay", () => {
 });
 
 describe("no-lost-write", () => {
-  const accepted = (hearing: Hearing, session: string, generation: number): Hearing =>
+  const accepted = (hearing: MonitorFixture, session: string, generation: number): MonitorFixture =>
     hearing.hear("accepted", { file: "f1", generation, session, value: generation }, "resource");
-  const heard = (): Hearing => new Hearing("no-lost-write").locked("s1", 1).locked("s2", 2);
+  const heard = (): MonitorFixture => new MonitorFixture("no-lost-write").locked("s1", 1).locked("s2", 2);
 
   it("refuses a write of an older holding after one of a newer, and lets them come in order, twice", () => {
     expect(accepted(accepted(heard(), "s2", 2), "s1", 1).sentences).toHaveLength(1);
@@ -125,7 +126,7 @@ describe("no-lost-write", () => {
 
 describe("cache coherence", () => {
   const read = (cached: boolean): string[] =>
-    new Hearing("cache coherence")
+    new MonitorFixture("cache coherence")
       .hear("written", { file: "f1", generation: 2 })
       .hear("written", { file: "f1", generation: 1 }, "server2")
       .hear("read", { session: "s1", file: "f1", generation: 1, cached, told: 0 }, "c1").sentences;
@@ -138,15 +139,16 @@ describe("cache coherence", () => {
 
 it("events are true: who was told of a generation reads no older one", () => {
   const read = (generation: number): string[] =>
-    new Hearing("events are true").hear("read", { session: "s1", file: "f1", generation, cached: false, told: 2 }, "c1")
+    new MonitorFixture("events are true").hear("read", { session: "s1", file: "f1", generation, cached: false, told: 2 }, "c1")
       .sentences;
   expect(read(1)).toHaveLength(1);
   expect(read(2)).toEqual([]);
 });
 
 it("one master an epoch: nobody takes office in an epoch that has a master, not even that one again", () => {
-  const master = (hearing: Hearing, epoch: number, node: string): Hearing => hearing.hear("master", { epoch }, node);
-  const heard = (): Hearing => master(new Hearing("one master an epoch"), 1, "server1");
+  const master = (hearing: MonitorFixture, epoch: number, node: string): MonitorFixture =>
+    hearing.hear("master", { epoch }, node);
+  const heard = (): MonitorFixture => master(new MonitorFixture("one master an epoch"), 1, "server1");
   expect(master(heard(), 1, "server2").sentences).toHaveLength(1);
   expect(master(heard(), 1, "server1").sentences).toHaveLength(1);
   expect(master(heard(), 2, "server1").sentences).toEqual([]);

@@ -15,12 +15,12 @@ interface Difference {
 type Make = Parameters<Difference["story"]>[0];
 
 const opened = (make: Make): Master => new Master(make).opened("c1", "c2");
-const wrote = (master: Master): boolean => master.told().some((line) => line.startsWith("fact written"));
+const wrote = (master: Master): boolean => master.takeEffects().some((line) => line.startsWith("fact written"));
 
 const differences: readonly Difference[] = [
   {
     mutant: "no-lock-delay",
-    story: (make) => opened(make).acquire("c1").keptFor(1_100, "c2").acquire("c2").told().at(-1),
+    story: (make) => opened(make).acquire("c1").keptFor(1_100, "c2").acquire("c2").takeEffects().at(-1),
     right: "c2 answer {taken:1}",
     wrong: "c2 answer {granted:2}",
   },
@@ -31,26 +31,26 @@ const differences: readonly Difference[] = [
         .acquire("c1")
         .call("c1", { f: "release", session: "c1", file: "f1", generation: 1 })
         .acquire("c2")
-        .told()
+        .takeEffects()
         .at(-1),
     right: "c2 answer {granted:2}",
     wrong: "c2 answer {granted:1}",
   },
   {
     mutant: "inherits-no-leases",
-    story: (make) => opened(make).restarted(make).call("c1", { f: "read", session: "c1", file: "f1" }, 2).told(),
+    story: (make) => opened(make).restarted(make).call("c1", { f: "read", session: "c1", file: "f1" }, 2).takeEffects(),
     right: [],
     wrong: ["c1 answer gone"],
   },
   {
     mutant: "opens-at-once",
-    story: (make) => opened(make).restarted(make).call("c1", { f: "read", session: "c1", file: "f1" }, 2).told(),
+    story: (make) => opened(make).restarted(make).call("c1", { f: "read", session: "c1", file: "f1" }, 2).takeEffects(),
     right: [],
     wrong: ["c1 answer {value:null,generation:0}, cacheable"],
   },
   {
     mutant: "takes-old-epochs",
-    story: (make) => opened(make).restarted(make).keepAlive("c1", 5).told(),
+    story: (make) => opened(make).restarted(make).keepAlive("c1", 5).takeEffects(),
     right: ["c1 <- new-epoch epoch=2"],
     wrong: [],
   },
@@ -64,8 +64,8 @@ const differences: readonly Difference[] = [
     mutant: "cachable-while-writing",
     story(make) {
       const master = opened(make).read("c1").write("c2", 7);
-      master.told();
-      return master.read("c2").told();
+      master.takeEffects();
+      return master.read("c2").takeEffects();
     },
     right: ["c2 answer {value:null,generation:0}"],
     wrong: ["c2 answer {value:null,generation:0}, cacheable"],
@@ -74,7 +74,7 @@ const differences: readonly Difference[] = [
     mutant: "takes-any-acknowledgement",
     story(make) {
       const master = opened(make).read("c1").write("c2", 7).write("c2", 8).keepAlive("c1", 1).read("c1").keepAlive("c1", 2);
-      master.told();
+      master.takeEffects();
       return wrote(master.write("c2", 9));
     },
     right: false,
@@ -84,8 +84,8 @@ const differences: readonly Difference[] = [
     mutant: "announces-too-early",
     story(make) {
       const master = opened(make).read("c1").keepAlive("c1");
-      master.told();
-      return master.write("c2", 7).told()[0];
+      master.takeEffects();
+      return master.write("c2", 7).takeEffects()[0];
     },
     right: "c1 kept after 0, invalidate f1 0",
     wrong: "c1 kept after 0, modified f1 1, invalidate f1 0",

@@ -3,7 +3,7 @@ import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { invariants } from "./invariants.ts";
 
 /** Hears synthetic facts, and keeps what the invariant says against them. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
 
@@ -20,14 +20,14 @@ class Hearing {
 }
 
 it("agreement refuses two decisions, also of one server, and not about two things", () => {
-  const one = (): Hearing => new Hearing("agreement").hear("n1", "decided", { value: 5 });
+  const one = (): MonitorFixture => new MonitorFixture("agreement").hear("n1", "decided", { value: 5 });
   expect(one().hear("n2", "decided", { value: 4 }).sentences).toEqual(["n2 has decided 4 for d1, but n1 has decided 5."]);
   expect(one().hear("n1", "decided", { value: 4 }).sentences).toHaveLength(1);
   expect(one().hear("n2", "decided", { value: 5 }).hear("n2", "decided", { value: 4 }, "d2").sentences).toEqual([]);
 });
 
 it("validity refuses what nobody brought along", () => {
-  const input = (): Hearing => new Hearing("validity").hear("n1", "input", { value: 5 });
+  const input = (): MonitorFixture => new MonitorFixture("validity").hear("n1", "input", { value: 5 });
   expect(input().hear("n2", "decided", { value: 5 }).sentences).toEqual([]);
   expect(input().hear("n2", "decided", { value: 5 }, "d2").sentences).toEqual([
     "n2 has decided 5 for d2, which was no server's input.",
@@ -36,7 +36,7 @@ it("validity refuses what nobody brought along", () => {
 
 describe("equal sets", () => {
   it("refuses two ends of which one knows more, although both decide the same", () => {
-    const one = new Hearing("equal sets").hear("n1", "flooded", { values: [3, 5] });
+    const one = new MonitorFixture("equal sets").hear("n1", "flooded", { values: [3, 5] });
     expect(one.hear("n2", "flooded", { values: [3, 5] }).sentences).toEqual([]);
     expect(one.hear("n3", "flooded", { values: [3] }).sentences).toEqual([
       "After the last round for d1, n3 knows 3, but n1 knew 3, 5.",

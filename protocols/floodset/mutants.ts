@@ -58,7 +58,7 @@ class DecisionInMemory extends FloodSet {
   protected override record(): void {}
 }
 
-const create = (wrong: typeof FloodSet) => (ctx: Context, options: Options) => new wrong(ctx, options);
+const create = (replacement: typeof FloodSet) => (ctx: Context, options: Options) => new replacement(ctx, options);
 
 export const mutants: readonly Mutant[] = [
   {

@@ -77,7 +77,7 @@ export class Controller implements Node<Message> {
       this.brokers.set(from, { epoch: brokerEpoch, fenced: false });
       this.elect();
       this.publish();
-    } else this.tell(from);
+    } else this.sendLeaderAndIsr(from);
   }
 
   onTimer(): void {
@@ -104,7 +104,7 @@ export class Controller implements Node<Message> {
   /** Removes fenced brokers from the in-sync replicas, and replaces leaders that are fenced. */
   private elect(): void {
     for (const [partition, state] of this.partitions) {
-      const isr = this.remaining(state.isr);
+      const isr = this.remainingIsr(state.isr);
       const leader = state.leader !== null && this.isUp(state.leader) ? state.leader : this.chooseLeader(partition, isr);
       if (leader !== state.leader || isr.length !== state.isr.length) this.change(partition, leader, isr);
     }
@@ -114,7 +114,7 @@ export class Controller implements Node<Message> {
    * The last in-sync replicas stay when they are down, as no other has all committed records. An unclean election takes another one all the
    * same.
    */
-  protected remaining(isr: readonly NodeId[]): readonly NodeId[] {
+  protected remainingIsr(isr: readonly NodeId[]): readonly NodeId[] {
     const up = isr.filter((id) => this.isUp(id));
     if (up.length > 0) return up;
     const other = this.settings.unclean ? this.ctx.nodes("broker").find((id) => this.isUp(id)) : undefined;
@@ -136,7 +136,7 @@ export class Controller implements Node<Message> {
     if (this.isCurrent(proposal, state) && isr.every((id) => this.isUp(id))) {
       this.change(partition, state.leader, isr);
       this.publish();
-    } else this.tell(from);
+    } else this.sendLeaderAndIsr(from);
   }
 
   protected isCurrent({ leaderEpoch, partitionEpoch }: AlterPartition, state: PartitionState): boolean {
@@ -163,14 +163,14 @@ export class Controller implements Node<Message> {
     } satisfies Metadata);
     this.ctx.disk.sync();
     for (const partition of this.partitions.keys()) this.stateFact(partition);
-    for (const id of this.brokers.keys()) this.tell(id);
+    for (const id of this.brokers.keys()) this.sendLeaderAndIsr(id);
   }
 
   private stateFact(partition: Partition): void {
     this.ctx.fact("partition", { partition, ...this.partitions.get(partition)! });
   }
 
-  private tell(broker: NodeId): void {
+  private sendLeaderAndIsr(broker: NodeId): void {
     const brokerEpoch = this.brokers.get(broker)!.epoch;
     this.ctx.send(broker, { type: "LeaderAndIsr", brokerEpoch, partitions: Object.fromEntries(this.partitions) });
   }

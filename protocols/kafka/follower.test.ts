@@ -1,28 +1,28 @@
 import { describe, expect, it } from "vitest";
-import { Seat } from "./testing/seat.ts";
+import { Fixture } from "./testing/fixture.ts";
 
 const record = (offset: number, epoch: number, value: number) => ({ offset, epoch, value });
 const records = [record(0, 1, 5), record(1, 1, 6), record(2, 2, 7)];
 
-const following = (): Seat => {
-  const seat = new Seat().isTold("broker2", 3, "broker2").gets({ offset: 0, lastEpoch: 0 }, { records });
-  seat.told();
-  return seat;
+const following = (): Fixture => {
+  const fixture = new Fixture().receivesLeaderAndIsr("broker2", 3, "broker2").gets({ offset: 0, lastEpoch: 0 }, { records });
+  fixture.takeEffects();
+  return fixture;
 };
 
 describe("a follower", () => {
   it("has records on disk before its next fetch promises them", () => {
-    const seat = following().gets({ offset: 3, lastEpoch: 2 }, { records: [record(3, 3, 8)] });
-    expect(seat.told()).toEqual(["append orders-0", "sync", "broker2 <- fetch from 4 after epoch 3"]);
+    const fixture = following().gets({ offset: 3, lastEpoch: 2 }, { records: [record(3, 3, 8)] });
+    expect(fixture.takeEffects()).toEqual(["append orders-0", "sync", "broker2 <- fetch from 4 after epoch 3"]);
   });
 
   it("removes only what the leader does not have, and asks again", () => {
-    const seat = following().gets({ offset: 3, lastEpoch: 2 }, { diverging: { epoch: 1, endOffset: 5 } });
-    expect(seat.told()).toEqual(["truncate orders-0 2", "sync", "broker2 <- fetch from 2 after epoch 1"]);
+    const fixture = following().gets({ offset: 3, lastEpoch: 2 }, { diverging: { epoch: 1, endOffset: 5 } });
+    expect(fixture.takeEffects()).toEqual(["truncate orders-0 2", "sync", "broker2 <- fetch from 2 after epoch 1"]);
   });
 
   it("ignores an answer to an earlier fetch", () => {
-    expect(following().gets({ offset: 0, lastEpoch: 0 }, { records }).told()).toEqual([]);
+    expect(following().gets({ offset: 0, lastEpoch: 0 }, { records }).takeEffects()).toEqual([]);
   });
 
   it("fetches again when an answer is missing", () => {
@@ -31,8 +31,8 @@ describe("a follower", () => {
   });
 
   it("keeps its records up to the first that a crash has torn or lost", () => {
-    const seat = following();
-    seat.disk.logs.set("orders-0", [records[0], { torn: true }, records[2]]);
-    expect(seat.restarted().told()).toContain("truncate orders-0 1");
+    const fixture = following();
+    fixture.disk.logs.set("orders-0", [records[0], { torn: true }, records[2]]);
+    expect(fixture.restarted().takeEffects()).toContain("truncate orders-0 1");
   });
 });

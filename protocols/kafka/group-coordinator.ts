@@ -87,7 +87,7 @@ export class GroupCoordinator {
     known.heardMs = this.ctx.elapsed();
     this.members.set(member, known);
     if (this.rebalanceSinceMs === undefined && isMember && generation < this.state.generation) {
-      if (this.begun === this.state.generation) this.tellAssignment(member);
+      if (this.begun === this.state.generation) this.sendAssignment(member);
       return;
     }
     known.joins = true;
@@ -136,7 +136,7 @@ export class GroupCoordinator {
       if (generation !== this.state.generation) return;
       this.begun = generation;
       this.ctx.fact("generation-committed", { generation, at: offset });
-      for (const member of this.members.keys()) this.tellAssignment(member);
+      for (const member of this.members.keys()) this.sendAssignment(member);
     });
   }
 
@@ -145,7 +145,7 @@ export class GroupCoordinator {
   }
 
   /** All offsets of earlier generations lie before this one in the log, so they are committed as well. */
-  private tellAssignment(member: MemberId): void {
+  private sendAssignment(member: MemberId): void {
     const { generation, assignment, offsets } = this.state;
     const positions = Object.fromEntries((assignment[member] ?? []).map((partition) => [partition, offsets[partition] ?? 0]));
     this.ctx.send(clientOf(member), { type: "JoinGroupResponse", member, generation, positions });
@@ -174,8 +174,8 @@ export class GroupCoordinator {
     });
   }
 
-  protected whenRecorded(offset: number, tell: () => void): void {
-    this.leader.whenCommitted(offset, tell);
+  protected whenRecorded(offset: number, respond: () => void): void {
+    this.leader.whenCommitted(offset, respond);
   }
 
   protected isOfGroup(member: MemberId, generation: number): boolean {

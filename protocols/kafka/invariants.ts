@@ -4,7 +4,7 @@ import type { FactSource, Invariant, NodeId, Returned, Sending } from "../../har
 import type { Polled, Position, TopicOp } from "../../harness/workloads/topic.ts";
 import { groupInvariants } from "./group-invariants.ts";
 import { lemmas } from "./lemmas.ts";
-import { type Leads, Logs, name, valueInWords } from "./logs-of-facts.ts";
+import { formatRecord, formatValue, type Leads, Logs } from "./logs-of-facts.ts";
 import type { Partition, Produce } from "./messages.ts";
 
 const acknowledgedKept: Invariant = {
@@ -57,13 +57,17 @@ const noPhantoms: Invariant = {
           const { partition, offset, value } = record;
           const data = { client, partition, offset, value };
           if (sent.get(value) !== partition)
-            fail(`${client} read ${name(record, partition)}, which no producer has sent there.`, "phantom", data);
+            fail(`${client} read ${formatRecord(record, partition)}, which no producer has sent there.`, "phantom", data);
           const committed = logs.committedIn(partition)[offset];
           if (committed === undefined)
-            fail(`${client} read ${name(record, partition)}, which is not committed and may still be lost.`, "uncommitted", data);
+            fail(
+              `${client} read ${formatRecord(record, partition)}, which is not committed and may still be lost.`,
+              "uncommitted",
+              data,
+            );
           else if (committed.value !== value)
             fail(
-              `${client} read ${name(record, partition)}, where record ${valueInWords(committed.value)} is committed.`,
+              `${client} read ${formatRecord(record, partition)}, where record ${formatValue(committed.value)} is committed.`,
               "changed",
               data,
             );

@@ -36,7 +36,7 @@ export interface FollowerState {
   /** A fetch that waits for something new. */
   waiting: { readonly fetch: FetchFollower; readonly sinceMs: Ms } | undefined;
   /** The high watermark in the latest response. */
-  toldHighWatermark: number;
+  sentHighWatermark: number;
 }
 
 /** Called when the record is committed, with its offset. */
@@ -147,7 +147,7 @@ export class Leader {
     if (!this.hasEnoughReplicas()) return;
     const committed = this.waiting.filter(({ offset }) => offset < replica.highWatermark);
     this.waiting = this.waiting.filter(({ offset }) => offset >= replica.highWatermark);
-    for (const { committed: tell } of committed) tell();
+    for (const { committed: notify } of committed) notify();
   }
 
   /** The in-sync replicas, and those that may be by now. */
@@ -176,7 +176,7 @@ export class Leader {
       caughtUpMs: nowMs,
       previous: { end: log.end, atMs: nowMs },
       waiting: undefined,
-      toldHighWatermark: 0,
+      sentHighWatermark: 0,
     };
     this.followers.set(from, follower);
     if (end.offset >= log.end) follower.caughtUpMs = nowMs;
@@ -203,10 +203,10 @@ export class Leader {
     if (follower.waiting === undefined) return;
     const { fetch, sinceMs } = follower.waiting;
     const { log, highWatermark } = this.replica;
-    const isNews = log.end > fetch.end.offset || highWatermark > follower.toldHighWatermark;
+    const isNews = log.end > fetch.end.offset || highWatermark > follower.sentHighWatermark;
     if (!isNews && this.ctx.elapsed() - sinceMs < this.settings.fetchWaitMs) return;
     follower.waiting = undefined;
-    follower.toldHighWatermark = highWatermark;
+    follower.sentHighWatermark = highWatermark;
     this.respond(id, fetch, {});
   }
 

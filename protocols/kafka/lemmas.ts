@@ -2,7 +2,7 @@
 
 import type { FactSource, Invariant, NodeId, Returned } from "../../harness/protocol.ts";
 import type { Position, TopicOp } from "../../harness/workloads/topic.ts";
-import { type Leads, Logs, name, type Records, valueInWords } from "./logs-of-facts.ts";
+import { formatRecord, formatValue, type Leads, Logs, type Records } from "./logs-of-facts.ts";
 import type { Partition, PartitionState } from "./messages.ts";
 
 /** The controller's fact "partition". */
@@ -47,7 +47,7 @@ const logMatching: Invariant = {
           for (const record of records) {
             const { offset, epoch, value } = record;
             const before = logs.of(node, partition)[offset - 1]?.epoch ?? 0;
-            const content = `${valueInWords(value)} after epoch ${before}`;
+            const content = `${formatValue(value)} after epoch ${before}`;
             const key = `${partition} ${offset} ${epoch}`;
             const other = known.get(key);
             if (other !== undefined && other.content !== content)
@@ -75,10 +75,10 @@ const inSyncReplicas: Invariant = {
       for (const node of ids) {
         const missing = logs.missingAt(node, partition);
         if (missing === undefined) continue;
-        fail(`${node} counts as in sync without the committed ${name(missing, partition)}.`, "not-in-sync", {
+        fail(`${node} counts as in sync without the committed ${formatRecord(missing, partition)}.`, "not-in-sync", {
           node,
           partition,
-          value: valueInWords(missing.value),
+          value: formatValue(missing.value),
           offset: missing.offset,
         });
         return;
@@ -115,7 +115,7 @@ const enoughCopies: Invariant = {
         const copies = nodes.filter((node) => logs.of(node, partition)[offset]?.value === value).length;
         if (copies < least)
           fail(
-            `The ${name({ value, offset }, partition)} was acknowledged while ${copies} of the brokers had it on disk; min.insync.replicas is ${least}.`,
+            `The ${formatRecord({ value, offset }, partition)} was acknowledged while ${copies} of the brokers had it on disk; min.insync.replicas is ${least}.`,
             "too-few-copies",
             { partition, value, offset, copies, least },
           );

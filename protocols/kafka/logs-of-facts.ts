@@ -74,11 +74,11 @@ export class Logs {
 }
 
 /** "record 17 at offset 3 of orders-0" */
-export function name({ value, offset }: Pick<LogRecord, "value" | "offset">, partition: Partition): string {
-  return `record ${valueInWords(value)} at offset ${offset} of ${partition}`;
+export function formatRecord({ value, offset }: Pick<LogRecord, "value" | "offset">, partition: Partition): string {
+  return `record ${formatValue(value)} at offset ${offset} of ${partition}`;
 }
 
 /** "17", or for the offsets topic "{"generation":3,...}" */
-export function valueInWords(value: LogRecord["value"]): string {
+export function formatValue(value: LogRecord["value"]): string {
   return JSON.stringify(value);
 }

@@ -99,8 +99,8 @@ class ShowsUncommitted extends Leader {
 }
 
 /** Trusts a follower that it has told where to truncate, as before the fetch itself was compared (KIP-595). */
-class TellsNoEpochs extends Leader {
-  private readonly told = new Map<NodeId, number>();
+class OmitsEpochs extends Leader {
+  private readonly sentOffsets = new Map<NodeId, number>();
   private asks: NodeId = "";
 
   override onFetchFollower(from: NodeId, fetch: FetchFollower): void {
@@ -108,8 +108,8 @@ class TellsNoEpochs extends Leader {
     super.onFetchFollower(from, fetch);
   }
   protected override isShared(end: LogEnd): boolean {
-    if (super.isShared(end) || end.offset <= (this.told.get(this.asks) ?? -1)) return true;
-    this.told.set(this.asks, this.replica.log.endOfEpoch(end.lastEpoch).endOffset);
+    if (super.isShared(end) || end.offset <= (this.sentOffsets.get(this.asks) ?? -1)) return true;
+    this.sentOffsets.set(this.asks, this.replica.log.endOfEpoch(end.lastEpoch).endOffset);
     return false;
   }
 }
@@ -123,9 +123,9 @@ class TruncatesWithoutTheEpoch extends Follower {
 // The controller
 
 class ElectsAnybody extends Controller {
-  protected override remaining(isr: readonly NodeId[]): readonly NodeId[] {
+  protected override remainingIsr(isr: readonly NodeId[]): readonly NodeId[] {
     const up = this.ctx.nodes("broker").filter((id) => this.isUp(id));
-    return isr.some((id) => this.isUp(id)) || up.length === 0 ? super.remaining(isr) : up;
+    return isr.some((id) => this.isUp(id)) || up.length === 0 ? super.remainingIsr(isr) : up;
   }
 }
 
@@ -150,8 +150,8 @@ class TakesLateCommits extends GroupCoordinator {
 }
 
 class AcknowledgesCommitsAtOnce extends GroupCoordinator {
-  protected override whenRecorded(_offset: number, tell: () => void): void {
-    tell();
+  protected override whenRecorded(_offset: number, respond: () => void): void {
+    respond();
   }
 }
 
@@ -202,41 +202,41 @@ class KeepsItsEpoch extends Producer {
   protected override beginEpoch(): void {}
 }
 
-const withReplica = (Wrong: typeof Replica): Parts => ({
+const withReplica = (MutantClass: typeof Replica): Parts => ({
   broker: class extends Broker {
     protected override newReplica(partition: Partition): Replica {
-      return new Wrong(this.ctx, partition);
+      return new MutantClass(this.ctx, partition);
     }
   },
 });
 
-const withFollower = (Wrong: typeof Follower): Parts => ({
+const withFollower = (MutantClass: typeof Follower): Parts => ({
   broker: class extends Broker {
     protected override newFollower(replica: Replica, state: PartitionState): Follower {
-      return new Wrong(this.ctx, replica, state, this.settings);
+      return new MutantClass(this.ctx, replica, state, this.settings);
     }
   },
 });
 
-const withLeader = (Wrong: typeof Leader): Parts => ({
+const withLeader = (MutantClass: typeof Leader): Parts => ({
   broker: class extends Broker {
     protected override newLeader(replica: Replica, state: PartitionState): Leader {
-      return new Wrong(this.ctx, replica, state, this.settings);
+      return new MutantClass(this.ctx, replica, state, this.settings);
     }
   },
 });
 
-const withCoordinator = (Wrong: typeof GroupCoordinator): Parts => ({
+const withCoordinator = (MutantClass: typeof GroupCoordinator): Parts => ({
   broker: class extends Broker {
     protected override newCoordinator(leader: Leader, replica: Replica): GroupCoordinator {
-      return new Wrong(this.ctx, leader, replica, this.settings);
+      return new MutantClass(this.ctx, leader, replica, this.settings);
     }
   },
 });
 
 /** The coordinator is unloaded too late: the high watermark of its successor's log completes the commits that wait. */
 class AcknowledgesAfterItWasReplaced extends Broker {
-  private waiting: { readonly offset: number; readonly tell: () => void }[] = [];
+  private waiting: { readonly offset: number; readonly respond: () => void }[] = [];
   private offsets: Replica | undefined;
   private follows = false;
 
@@ -246,11 +246,11 @@ class AcknowledgesAfterItWasReplaced extends Broker {
     this.offsets = replica;
     this.follows = false;
     return new (class extends GroupCoordinator {
-      protected override whenRecorded(offset: number, tell: () => void): void {
-        waiting.push({ offset, tell });
+      protected override whenRecorded(offset: number, respond: () => void): void {
+        waiting.push({ offset, respond });
         super.whenRecorded(offset, () => {
-          waiting.splice(0, waiting.length, ...waiting.filter((one) => one.tell !== tell));
-          tell();
+          waiting.splice(0, waiting.length, ...waiting.filter((one) => one.respond !== respond));
+          respond();
         });
       }
     })(this.ctx, leader, replica, this.settings);
@@ -265,31 +265,31 @@ class AcknowledgesAfterItWasReplaced extends Broker {
     if (!this.follows || this.waiting.every(({ offset }) => offset >= end)) return;
     const recorded = this.waiting.filter(({ offset }) => offset < end);
     this.waiting = this.waiting.filter(({ offset }) => offset >= end);
-    for (const { tell } of recorded) tell();
+    for (const { respond } of recorded) respond();
   }
 }
 
-const withConsumer = (Wrong: typeof Consumer, more: Partial<Settings> = {}): Parts => ({
+const withConsumer = (MutantClass: typeof Consumer, more: Partial<Settings> = {}): Parts => ({
   client: class extends Client {
     protected override newConsumer(settings: Settings, policy: ClientPolicy): Consumer {
-      return new Wrong(this.ctx, this.metadata, { ...settings, ...more }, policy);
+      return new MutantClass(this.ctx, this.metadata, { ...settings, ...more }, policy);
     }
   },
 });
 
-const withMember = (Wrong: typeof GroupMember): Parts =>
+const withMember = (MutantClass: typeof GroupMember): Parts =>
   withConsumer(
     class extends Consumer {
       protected override newMember(events: GroupEvents): GroupMember {
-        return new Wrong(this.ctx, this.metadata, this.settings, this.policy, events);
+        return new MutantClass(this.ctx, this.metadata, this.settings, this.policy, events);
       }
     },
   );
 
-const withProducer = (Wrong: typeof Producer): Parts => ({
+const withProducer = (MutantClass: typeof Producer): Parts => ({
   client: class extends Client {
     protected override newProducer(settings: Settings, policy: ClientPolicy): Producer {
-      return new Wrong(this.ctx, this.metadata, settings, policy);
+      return new MutantClass(this.ctx, this.metadata, settings, policy);
     }
   },
 });
@@ -335,7 +335,7 @@ export const mutants: readonly Mutant[] = [
     {
       broker: class extends Broker {
         protected override newLeader(replica: Replica, state: PartitionState): Leader {
-          return new TellsNoEpochs(this.ctx, replica, state, this.settings);
+          return new OmitsEpochs(this.ctx, replica, state, this.settings);
         }
         protected override newFollower(replica: Replica, state: PartitionState): Follower {
           return new TruncatesWithoutTheEpoch(this.ctx, replica, state, this.settings);

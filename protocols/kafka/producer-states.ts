@@ -7,7 +7,7 @@ interface Last extends Stamp {
 }
 
 /** A duplicate stands in the log at `offset` already. */
-export type Standing = { readonly next: true } | { readonly offset: number } | { readonly error: ProduceError };
+export type SequenceStatus = { readonly next: true } | { readonly offset: number } | { readonly error: ProduceError };
 
 export class ProducerStates {
   private readonly last = new Map<string, Last>();
@@ -26,7 +26,7 @@ export class ProducerStates {
    * The standing of a record that has arrived. Kafka remembers the last five batches, as many as a producer may have on their way; here a
    * producer waits for one record before it sends the next, so the last one is enough.
    */
-  check({ producerId, producerEpoch, sequence }: Stamp): Standing {
+  check({ producerId, producerEpoch, sequence }: Stamp): SequenceStatus {
     const last = this.last.get(producerId);
     if (last !== undefined && producerEpoch < last.producerEpoch) return { error: "INVALID_PRODUCER_EPOCH" };
     const previous = last === undefined || producerEpoch > last.producerEpoch ? -1 : last.sequence;

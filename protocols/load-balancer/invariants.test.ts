@@ -5,7 +5,7 @@ import type { AssignedFact } from "./messages.ts";
 import type { PolicyName } from "./policies.ts";
 
 /** Hears synthetic facts of a balancer with three workers, and keeps what the invariant says against them. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private requests = 0;
   private readonly monitor: Monitor;
@@ -82,7 +82,7 @@ class Hearing {
 }
 
 describe("load is given back", () => {
-  const heard = (): Hearing => new Hearing("load is given back");
+  const heard = (): MonitorFixture => new MonitorFixture("load is given back");
 
   it("refuses a count that stays when what it counts is over", () => {
     expect(heard().assigned("a/1", "w1").loads(1, 0, 0).over("a/1", "w1").loads(1, 0, 0).sentences).toEqual([
@@ -116,7 +116,7 @@ describe("load is given back", () => {
 });
 
 describe("no request to the dead", () => {
-  const heard = (): Hearing => new Hearing("no request to the dead");
+  const heard = (): MonitorFixture => new MonitorFixture("no request to the dead");
 
   it("refuses a request to a worker that is held for dead", () => {
     expect(heard().dead("w1").assigned("a/1", "w1").sentences).toEqual(["balancer sent a/1 to w1, which it considers dead."]);
@@ -129,7 +129,7 @@ describe("no request to the dead", () => {
 });
 
 describe("fewest open requests", () => {
-  const heard = (): Hearing => new Hearing("fewest open requests");
+  const heard = (): MonitorFixture => new MonitorFixture("fewest open requests");
 
   it("refuses a choice while another worker has fewer", () => {
     expect(heard().assigned("a/1", "w1").assigned("b/1", "w1").sentences).toEqual([
@@ -145,15 +145,15 @@ describe("fewest open requests", () => {
 
 describe("answered once", () => {
   it("refuses a second answer to one request, and no other", () => {
-    expect(new Hearing("answered once").answered("c1#1").answered("c1#2").sentences).toEqual([]);
-    expect(new Hearing("answered once").answered("c1#1").answered("c1#1").sentences).toEqual([
+    expect(new MonitorFixture("answered once").answered("c1#1").answered("c1#2").sentences).toEqual([]);
+    expect(new MonitorFixture("answered once").answered("c1#1").answered("c1#1").sentences).toEqual([
       "balancer answered c1#1 a second time.",
     ]);
   });
 });
 
 describe("the dead are noticed", () => {
-  const heard = (): Hearing => new Hearing("the dead are noticed").checked().crashed("w1").checked().checked();
+  const heard = (): MonitorFixture => new MonitorFixture("the dead are noticed").checked().crashed("w1").checked().checked();
 
   it("refuses a request to a worker that has been down for three checks, whatever the balancer holds it for", () => {
     expect(heard().assigned("a/1", "w1").sentences).toEqual([]);
@@ -171,7 +171,7 @@ describe("the dead are noticed", () => {
 
 describe("no request to the draining", () => {
   it("refuses a request to a worker that drains, until it serves again", () => {
-    const heard = new Hearing("no request to the draining").draining("w1").assigned("a/1", "w2").assigned("b/1", "w1");
+    const heard = new MonitorFixture("no request to the draining").draining("w1").assigned("a/1", "w2").assigned("b/1", "w1");
     expect(heard.sentences).toEqual(["balancer sent b/1 to w1, which is draining."]);
     expect(heard.serving("w1").assigned("c/1", "w1").sentences).toHaveLength(1);
     expect(heard.draining("w1").draining("w2").draining("w3").assigned("d/1", "w1").sentences).toHaveLength(1);
@@ -179,7 +179,7 @@ describe("no request to the draining", () => {
 });
 
 describe("the better of two", () => {
-  const heard = (): Hearing => new Hearing("the better of two").chose("two-choices", "w1", { among: ["w1", "w2"] });
+  const heard = (): MonitorFixture => new MonitorFixture("the better of two").chose("two-choices", "w1", { among: ["w1", "w2"] });
 
   it("refuses the busier of the two, and lets a third be freer still", () => {
     expect(heard().chose("two-choices", "w1", { among: ["w1", "w2"] }).sentences).toEqual([
@@ -202,7 +202,7 @@ describe("the better of two", () => {
 });
 
 describe("in turn", () => {
-  const heard = (): Hearing => new Hearing("in turn").chose("round-robin", "w1");
+  const heard = (): MonitorFixture => new MonitorFixture("in turn").chose("round-robin", "w1");
 
   it("refuses to pass over somebody in service", () => {
     expect(heard().chose("round-robin", "w3").sentences).toEqual(["balancer sent r2/1 to w3, but it was the turn of w2."]);
@@ -217,7 +217,7 @@ describe("in turn", () => {
 
 describe("shares by weight", () => {
   const turns = (...workers: NodeId[]): readonly string[] =>
-    workers.reduce((heard, worker) => heard.chose("weighted", worker), new Hearing("shares by weight")).sentences;
+    workers.reduce((heard, worker) => heard.chose("weighted", worker), new MonitorFixture("shares by weight")).sentences;
 
   it("refuses a round in which a worker got more or less than its weight", () => {
     expect(turns("w3", "w2", "w3", "w1", "w2", "w3")).toEqual([]);
@@ -228,7 +228,7 @@ describe("shares by weight", () => {
 });
 
 describe("a key moves only with cause", () => {
-  const heard = (): Hearing => new Hearing("a key moves only with cause").chose("hash", "w1", { key: "k1" });
+  const heard = (): MonitorFixture => new MonitorFixture("a key moves only with cause").chose("hash", "w1", { key: "k1" });
 
   it("refuses to move a key between two workers that were there all the time", () => {
     expect(heard().chose("hash", "w2", { key: "k2" }).chose("hash", "w2", { key: "k1" }).sentences).toEqual([
@@ -243,13 +243,13 @@ describe("a key moves only with cause", () => {
 });
 
 describe("bounded load", () => {
-  const heard = (): Hearing => new Hearing("bounded load").chose("hash", "w1");
+  const heard = (): MonitorFixture => new MonitorFixture("bounded load").chose("hash", "w1");
 
   it("refuses more than the bound, and an overflow while there is room", () => {
     expect(heard().chose("hash", "w1").sentences).toEqual([
       "balancer sent r2/1 to w1, which had 1 request open, where 1 are its bound.",
     ]);
-    expect(new Hearing("bounded load").chose("hash", "w2", { overflow: true }).sentences).toEqual([
+    expect(new MonitorFixture("bounded load").chose("hash", "w2", { overflow: true }).sentences).toEqual([
       "balancer sent r1/1 to w2, as an overflow, while nobody had the 1 request that are the bound.",
     ]);
   });

@@ -28,7 +28,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "never-counts-down",
     of: "whether it looks who lives",
-    story: (story) => story.markDead("worker1").asked().did(),
+    story: (story) => story.markDead("worker1").asked().takeActions(),
     right: ["worker2 <- work c1#1/1 20"],
     wrong: ["worker1 <- work c1#1/1 20"],
   },
@@ -52,8 +52,8 @@ const differences: readonly Difference[] = [
     story(story) {
       story.asked().asked();
       for (const ms of [300, 600]) story.checksAt(ms).alive("worker1").alive("worker2").alive("worker3");
-      story.told();
-      return story.checksAt(800).did();
+      story.takeEffects();
+      return story.checksAt(800).takeActions();
     },
     right: ["worker2 <- work c1#1/2 20", "worker1 <- work c1#2/2 20"],
     wrong: [],
@@ -61,14 +61,14 @@ const differences: readonly Difference[] = [
   {
     mutant: "sends-to-the-dead",
     of: "whether the dead are left out",
-    story: (story) => story.markDead("worker1").asked().did(),
+    story: (story) => story.markDead("worker1").asked().takeActions(),
     right: ["worker2 <- work c1#1/1 20"],
     wrong: ["worker1 <- work c1#1/1 20"],
   },
   {
     mutant: "trusts-the-connection",
     of: "whether a worker that says nothing is held for dead while its connection stands",
-    story: (story) => story.markDead("worker1").asked().did(),
+    story: (story) => story.markDead("worker1").asked().takeActions(),
     right: ["worker2 <- work c1#1/1 20"],
     wrong: ["worker1 <- work c1#1/1 20"],
   },
@@ -82,28 +82,28 @@ const differences: readonly Difference[] = [
   {
     mutant: "takes-turns",
     of: "whether it looks who has least",
-    story: (story) => story.asked().asked().asked().done("worker2", "c1#2/1").asked().did().at(-1),
+    story: (story) => story.asked().asked().asked().done("worker2", "c1#2/1").asked().takeActions().at(-1),
     right: "worker2 <- work c1#4/1 20",
     wrong: "worker1 <- work c1#4/1 20",
   },
   {
     mutant: "sends-to-the-draining",
     of: "whether a draining worker is left alone",
-    story: (story) => story.drains("worker1").asked().did(),
+    story: (story) => story.drains("worker1").asked().takeActions(),
     right: ["worker2 <- work c1#1/1 20"],
     wrong: ["worker1 <- work c1#1/1 20"],
   },
   {
     mutant: "believes-late-answers",
     of: "what an answer says that was long under way",
-    story: (story) => story.markDead("worker1").alive("worker1", 1, { atMs: 0 }).asked().did(),
+    story: (story) => story.markDead("worker1").alive("worker1", 1, { atMs: 0 }).asked().takeActions(),
     right: ["worker2 <- work c1#1/1 20"],
     wrong: ["worker1 <- work c1#1/1 20"],
   },
   {
     mutant: "believes-its-former-self",
     of: "what an answer says to a question of an earlier life",
-    story: (story) => story.markDead("worker1").alive("worker1", 1, { boot: 9 }).asked().did(),
+    story: (story) => story.markDead("worker1").alive("worker1", 1, { boot: 9 }).asked().takeActions(),
     right: ["worker2 <- work c1#1/1 20"],
     wrong: ["worker1 <- work c1#1/1 20"],
   },
@@ -111,7 +111,7 @@ const differences: readonly Difference[] = [
     mutant: "turns-by-place",
     of: "whose turn it is when a worker has gone",
     policy: "round-robin",
-    story: (story) => story.asked().markDead("worker1").did().at(-1),
+    story: (story) => story.asked().markDead("worker1").takeActions().at(-1),
     right: "worker2 <- work c1#1/2 20",
     wrong: "worker3 <- work c1#1/2 20",
   },
@@ -119,7 +119,7 @@ const differences: readonly Difference[] = [
     mutant: "one-of-two",
     of: "whether the two are compared",
     policy: "two-choices",
-    story: (story) => story.asked().asked().did().at(-1),
+    story: (story) => story.asked().asked().takeActions().at(-1),
     right: "worker2 <- work c1#2/1 20",
     wrong: "worker1 <- work c1#2/1 20",
   },
@@ -155,14 +155,15 @@ const differences: readonly Difference[] = [
     mutant: "ring-ignores-deaths",
     of: "whether a key leaves a worker that is gone",
     policy: "hash",
-    story: (story) => story.markDead("worker1").asked("k1").asked("k2").asked("k3").asked("k4").did().join().includes("worker1"),
+    story: (story) =>
+      story.markDead("worker1").asked("k1").asked("k2").asked("k3").asked("k4").takeActions().join().includes("worker1"),
     right: false,
     wrong: true,
   },
   {
     mutant: "stays-with-the-dead",
     of: "whether a caller is given another server when its own is gone",
-    story: (story) => story.asked("k1").markDead("worker1").asked("k1").did().at(-1),
+    story: (story) => story.asked("k1").markDead("worker1").asked("k1").takeActions().at(-1),
     right: "worker3 <- work c1#2/1 20",
     wrong: "worker1 <- work c1#2/1 20",
   },
@@ -171,8 +172,8 @@ const differences: readonly Difference[] = [
     of: "whether a second answer is passed on",
     story(story) {
       story.asked().done("worker1", "c1#1/1");
-      story.told();
-      return story.done("worker1", "c1#1/1").did();
+      story.takeEffects();
+      return story.done("worker1", "c1#1/1").takeActions();
     },
     right: [],
     wrong: ["reply c1#1 worker1"],
@@ -181,9 +182,9 @@ const differences: readonly Difference[] = [
 
 it.each(differences)("$mutant differs in $of", ({ mutant, policy, story, right, wrong }) => {
   const { create } = all.find(({ name }) => name === mutant)!;
-  const Wrong = create(new FakeContext("balancer", "balancer"), options).constructor as typeof Balancer;
+  const MutantClass = create(new FakeContext("balancer", "balancer"), options).constructor as typeof Balancer;
   expect(story(new Story(Balancer, policy))).toEqual(right);
-  expect(story(new Story(Wrong, policy))).toEqual(wrong);
+  expect(story(new Story(MutantClass, policy))).toEqual(wrong);
 });
 
 it("no mutant is without its difference", () => {

@@ -62,7 +62,7 @@ export class ConsensusLockClient extends LockClient<Ask, FromServer> {
     else if (this.current !== undefined) this.onAnswer(this.current, command, answer.result);
   }
 
-  private tell(request: Request, op: LockOp, nth = 0): void {
+  private sendCommand(request: Request, op: LockOp, nth = 0): void {
     this.commands += 1;
     const id = `${request.id}.${this.commands}`;
     this.command = { id, op, nth };
@@ -72,18 +72,18 @@ export class ConsensusLockClient extends LockClient<Ask, FromServer> {
   // ---- Workload lock: acquire, hold, write, release -----------------------------------------------------------------
 
   protected override sendAcquire({ request, owner, leaseMs }: CurrentOperation): void {
-    this.tell(request, { f: "acquire", owner, client: this.ctx.id, leaseMs });
+    this.sendCommand(request, { f: "acquire", owner, client: this.ctx.id, leaseMs });
   }
 
   protected override sendExtend(current: CurrentOperation): void {
     // Sends a new command: repeating the earlier extension would start the lease when that one was first sent.
-    this.tell(current.request, { f: "extend", owner: current.owner }, this.numberRequest(current));
+    this.sendCommand(current.request, { f: "extend", owner: current.owner }, this.numberRequest(current));
   }
 
   protected override sendReleaseFor(owner: Owner): void {
     const asked = this.command?.op;
     if (this.current === undefined || (asked?.f === "release" && asked.owner === owner)) return;
-    this.tell(this.current.request, { f: "release", owner });
+    this.sendCommand(this.current.request, { f: "release", owner });
   }
 
   /** The command is being repeated, so its outcome becomes known unless the time limit is reached. */
@@ -98,11 +98,11 @@ export class ConsensusLockClient extends LockClient<Ask, FromServer> {
         if (current.phase === "asking") this.onAcquired(current, result as Acquired);
         break;
       case "extend":
-        if (result === true) this.extended(current, nth);
-        else this.lost(current);
+        if (result === true) this.handleExtended(current, nth);
+        else this.handleLost(current);
         break;
       case "release":
-        this.released(current);
+        this.handleReleased(current);
         break;
       case "expire":
       case "holder":
@@ -113,7 +113,7 @@ export class ConsensusLockClient extends LockClient<Ask, FromServer> {
   }
 
   private onAcquired(current: CurrentOperation, result: Acquired): void {
-    if ("granted" in result) this.granted(current, { token: result.granted });
+    if ("granted" in result) this.handleGranted(current, { token: result.granted });
     else this.wait(current);
   }
 
@@ -122,7 +122,7 @@ export class ConsensusLockClient extends LockClient<Ask, FromServer> {
   private executeSingle(request: Request<LeaseOp>): void {
     this.singleRequest = request;
     this.ctx.setTimer("out of patience", this.singleTimeLimitMs);
-    this.tell(request, this.commandFor(request));
+    this.sendCommand(request, this.commandFor(request));
   }
 
   private commandFor({ id, op }: Request<LeaseOp>): LockOp {

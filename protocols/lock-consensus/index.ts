@@ -5,7 +5,7 @@ import { holder, nodesOf } from "../locking/index.ts";
 import { raft, raftGoals, raftOptions, raftOrders } from "../raft/index.ts";
 import { invariants } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 
 export const lockConsensus: Protocol = {
   name: "lock-consensus",
@@ -41,7 +41,7 @@ export const lockConsensus: Protocol = {
   /** As in Raft, except for damaged disks: the resource has a disk too, and there is only one resource. */
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
-  ...nodesOf(right),
+  ...nodesOf(correctParts),
   invariants,
   selectors: { ...raft.selectors, holder },
   goals: [

@@ -6,7 +6,7 @@ import { invariants } from "./invariants.ts";
 const cluster = { nodes: ["server1", "server2", "resource"], spares: [], role: () => "server" };
 
 /** Hears synthetic facts, and keeps what the invariant says against them. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
   private ms = 0;
@@ -38,7 +38,7 @@ class Hearing {
 }
 
 describe("one grant a token", () => {
-  const heard = (): Hearing => new Hearing("one grant a token").granted("c1#1.1", 4);
+  const heard = (): MonitorFixture => new MonitorFixture("one grant a token").granted("c1#1.1", 4);
 
   it("refuses one token for two owners, and two for one", () => {
     expect(heard().granted("c2#1.1", 4, "server2").sentences).toEqual([
@@ -53,7 +53,7 @@ describe("one grant a token", () => {
 });
 
 describe("lease is kept", () => {
-  const heard = (): Hearing => new Hearing("lease is kept").granted("c1#1.1", 4).acquired("c1#1.1");
+  const heard = (): MonitorFixture => new MonitorFixture("lease is kept").granted("c1#1.1", 4).acquired("c1#1.1");
 
   it("refuses a grant while another client counts on its lease", () => {
     expect(heard().at(400).granted("c2#1.1", 5).sentences).toEqual([
@@ -72,8 +72,8 @@ describe("lease is kept", () => {
 });
 
 describe("refuses only the stale", () => {
-  const heard = (): Hearing => new Hearing("refuses only the stale").acquired("c1#1.1").acquired("c2#1.1");
-  const write = (hearing: Hearing, what: "accepted" | "refused", owner: string): Hearing =>
+  const heard = (): MonitorFixture => new MonitorFixture("refuses only the stale").acquired("c1#1.1").acquired("c2#1.1");
+  const write = (hearing: MonitorFixture, what: "accepted" | "refused", owner: string): MonitorFixture =>
     hearing.handleAnswer("resource", what, { owner });
 
   it("refuses a refusal of the newest, and one before anything was accepted", () => {

@@ -3,7 +3,7 @@ import type { ClientContext, Context, Mutant } from "../../harness/protocol.ts";
 import { lockConsensus } from "./index.ts";
 import type { LockOp } from "./messages.ts";
 import { mutants } from "./mutants.ts";
-import { Seat } from "./testing/seat.ts";
+import { Fixture } from "./testing/fixture.ts";
 
 const options = {
   heartbeat: 100,
@@ -23,7 +23,7 @@ interface Difference {
   readonly wrong: unknown;
 }
 
-type Make = (id: string, more?: object) => Seat;
+type Make = (id: string, more?: object) => Fixture;
 
 const right = making(lockConsensus);
 
@@ -40,25 +40,25 @@ function making({ create, createClient }: Pick<Mutant, "create" | "createClient"
     );
 }
 
-function started(id: string, make: ConstructorParameters<typeof Seat>[2]): Seat {
-  const seat = new Seat(id, id === "server1" ? ["server1"] : ["server1", "resource"], make);
-  return id === "server1" ? seat.after(700) : seat;
+function started(id: string, make: ConstructorParameters<typeof Fixture>[2]): Fixture {
+  const fixture = new Fixture(id, id === "server1" ? ["server1"] : ["server1", "resource"], make);
+  return id === "server1" ? fixture.after(700) : fixture;
 }
 
 const acquire = (by: string): LockOp => ({ f: "acquire", owner: `${by}!`, client: by, leaseMs: 1_000 });
 
 /** The last thing that the server says when it is asked this. */
-function ask(seat: Seat, by: string, serial: number, op: LockOp): string | undefined {
-  return seat
-    .hears(by, { type: "ask", id: `${by}.${serial}`, serial, op })
-    .did()
+function ask(fixture: Fixture, by: string, serial: number, op: LockOp): string | undefined {
+  return fixture
+    .receives(by, { type: "ask", id: `${by}.${serial}`, serial, op })
+    .takeActions()
     .at(-1);
 }
 
-function write(seat: Seat, token: number): string | undefined {
-  return seat
-    .hears("c1", { type: "write", owner: `${token}`, value: 7, token })
-    .did()
+function write(fixture: Fixture, token: number): string | undefined {
+  return fixture
+    .receives("c1", { type: "write", owner: `${token}`, value: 7, token })
+    .takeActions()
     .at(-1);
 }
 
@@ -67,9 +67,9 @@ const differences: readonly Difference[] = [
     mutant: "replicas-expire-by-their-clocks",
     // Its own timer has not rung yet: nothing about the lease stands in the log.
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      return ask(seat.asleep(1_500), "c2", 1, acquire("c2"));
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      return ask(fixture.asleep(1_500), "c2", 1, acquire("c2"));
     },
     right: "c2 <- answer id=c2.1 result={taken:1}",
     wrong: "c2 <- answer id=c2.1 result={granted:2}",
@@ -88,10 +88,10 @@ const differences: readonly Difference[] = [
   {
     mutant: "expires-whoever-holds",
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      ask(seat, "c2", 1, { f: "expire", token: 0, extensions: 0 });
-      return ask(seat, "c2", 2, { f: "holder" });
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      ask(fixture, "c2", 1, { f: "expire", token: 0, extensions: 0 });
+      return ask(fixture, "c2", 2, { f: "holder" });
     },
     right: "c2 <- answer id=c2.2 result=1",
     wrong: "c2 <- answer id=c2.2 result=null",
@@ -99,11 +99,11 @@ const differences: readonly Difference[] = [
   {
     mutant: "expires-extended-leases",
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      ask(seat, "c1", 2, { f: "extend", owner: "c1!" });
-      ask(seat, "c2", 1, { f: "expire", token: 1, extensions: 0 });
-      return ask(seat, "c2", 2, { f: "holder" });
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      ask(fixture, "c1", 2, { f: "extend", owner: "c1!" });
+      ask(fixture, "c2", 1, { f: "expire", token: 1, extensions: 0 });
+      return ask(fixture, "c2", 2, { f: "holder" });
     },
     right: "c2 <- answer id=c2.2 result=1",
     wrong: "c2 <- answer id=c2.2 result=null",
@@ -111,10 +111,10 @@ const differences: readonly Difference[] = [
   {
     mutant: "tokens-in-memory",
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      ask(seat, "c1", 2, { f: "release", owner: "c1!" });
-      return ask(seat.restarted().after(700), "c2", 1, acquire("c2"));
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      ask(fixture, "c1", 2, { f: "release", owner: "c1!" });
+      return ask(fixture.restarted().after(700), "c2", 1, acquire("c2"));
     },
     right: "c2 <- answer id=c2.1 result={granted:2}",
     wrong: "c2 <- answer id=c2.1 result={granted:1}",
@@ -122,10 +122,10 @@ const differences: readonly Difference[] = [
   {
     mutant: "token-dies-with-the-lock",
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      ask(seat, "c1", 2, { f: "release", owner: "c1!" });
-      return ask(seat, "c2", 1, acquire("c2"));
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      ask(fixture, "c1", 2, { f: "release", owner: "c1!" });
+      return ask(fixture, "c2", 1, acquire("c2"));
     },
     right: "c2 <- answer id=c2.1 result={granted:2}",
     wrong: "c2 <- answer id=c2.1 result={granted:1}",
@@ -133,10 +133,10 @@ const differences: readonly Difference[] = [
   {
     mutant: "snapshot-without-the-count",
     story(make) {
-      const seat = make("server1", { "snapshot-every": 1 });
-      ask(seat, "c1", 1, acquire("c1"));
-      ask(seat, "c1", 2, { f: "release", owner: "c1!" });
-      return ask(seat.restarted().after(700), "c2", 1, acquire("c2"));
+      const fixture = make("server1", { "snapshot-every": 1 });
+      ask(fixture, "c1", 1, acquire("c1"));
+      ask(fixture, "c1", 2, { f: "release", owner: "c1!" });
+      return ask(fixture.restarted().after(700), "c2", 1, acquire("c2"));
     },
     right: "c2 <- answer id=c2.1 result={granted:2}",
     wrong: "c2 <- answer id=c2.1 result={granted:1}",
@@ -144,9 +144,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "release-by-anybody",
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      return ask(seat, "c2", 1, { f: "release", owner: "c2!" });
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      return ask(fixture, "c2", 1, { f: "release", owner: "c2!" });
     },
     right: "c2 <- answer id=c2.1 result=false",
     wrong: "c2 <- answer id=c2.1 result=true",
@@ -154,9 +154,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "no-sessions",
     story(make) {
-      const seat = make("server1");
-      ask(seat, "c1", 1, acquire("c1"));
-      return ask(seat, "c1", 1, acquire("c1"));
+      const fixture = make("server1");
+      ask(fixture, "c1", 1, acquire("c1"));
+      return ask(fixture, "c1", 1, acquire("c1"));
     },
     right: "c1 <- answer id=c1.1 result={granted:1}",
     wrong: "c1 <- answer id=c1.1 result={taken:1}",
@@ -164,9 +164,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "lease-from-the-answer",
     story(make) {
-      const seat = make("c1").asked({ f: "use", lease: 1_000, hold: 300, write: "resource", value: 7 }).asleep(900);
-      seat.did();
-      return seat.hears("server1", { type: "answer", id: "c1#1.1", result: { granted: 1 } }).told()[0];
+      const fixture = make("c1").asked({ f: "use", lease: 1_000, hold: 300, write: "resource", value: 7 }).asleep(900);
+      fixture.takeActions();
+      return fixture.receives("server1", { type: "answer", id: "c1#1.1", result: { granted: 1 } }).takeEffects()[0];
     },
     right: "server1 <- ask id=c1#1.2 serial=1048578 op={f:release,owner:c1#1.1}",
     wrong: "fact acquired owner=c1#1.1 leaseMs=1000 leftMs=990 token=1",
@@ -174,9 +174,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "tokens-compared-as-text",
     story(make) {
-      const seat = make("resource");
-      write(seat, 9);
-      return write(seat, 10);
+      const fixture = make("resource");
+      write(fixture, 9);
+      return write(fixture, 10);
     },
     right: "c1 <- accepted owner=10",
     wrong: "c1 <- refused owner=10 newest=9",
@@ -184,9 +184,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "refuses-its-equal",
     story(make) {
-      const seat = make("resource");
-      write(seat, 9);
-      return write(seat, 9);
+      const fixture = make("resource");
+      write(fixture, 9);
+      return write(fixture, 9);
     },
     right: "c1 <- accepted owner=9",
     wrong: "c1 <- refused owner=9 newest=9",
@@ -194,9 +194,9 @@ const differences: readonly Difference[] = [
   {
     mutant: "token-forgotten",
     story(make) {
-      const seat = make("resource");
-      write(seat, 9);
-      return write(seat.restarted(), 8);
+      const fixture = make("resource");
+      write(fixture, 9);
+      return write(fixture.restarted(), 8);
     },
     right: "c1 <- refused owner=8 newest=9",
     wrong: "c1 <- accepted owner=8",
@@ -211,12 +211,14 @@ it.each(
 });
 
 it("answers-before-commit and looks-at-its-own-copy answer where no majority is asked", () => {
-  const one = (name: string): Seat => {
+  const one = (name: string): Fixture => {
     const mutant = mutants.find((each) => each.name === name)!;
-    return new Seat("server1", ["server1", "server2", "server3"], (ctx) => mutant.create(ctx as Context, options));
+    return new Fixture("server1", ["server1", "server2", "server3"], (ctx) => mutant.create(ctx as Context, options));
   };
   expect(ask(one("answers-before-commit"), "c1", 1, acquire("c1"))).toBe("c1 <- answer id=c1.1 result={granted:1}");
   expect(ask(one("looks-at-its-own-copy"), "c1", 1, { f: "holder" })).toBe("c1 <- answer id=c1.1 result=null");
-  const rightOne = new Seat("server1", ["server1", "server2", "server3"], (ctx) => lockConsensus.create(ctx as Context, options));
+  const rightOne = new Fixture("server1", ["server1", "server2", "server3"], (ctx) =>
+    lockConsensus.create(ctx as Context, options),
+  );
   expect(ask(rightOne, "c1", 1, acquire("c1"))).toBeUndefined();
 });

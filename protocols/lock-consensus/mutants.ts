@@ -5,7 +5,7 @@ import { type CurrentOperation, mutantOf, type Stored, type Terms } from "../loc
 import { ConsensusLockClient } from "./client.ts";
 import { type Grant, type Rules, rules } from "./machine.ts";
 import type { Acquire, Ask, LockOp } from "./messages.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 import { FencedResource } from "./resource.ts";
 import { LockServer } from "./server.ts";
 
@@ -116,12 +116,12 @@ class NoSessions extends LockServer {
     });
   }
   protected override onAnswered(request: Request<LockOp>, result: unknown): void {
-    super.onAnswered(this.asked(request), result);
+    super.onAnswered(this.originalRequest(request), result);
   }
   protected override onRedirected(request: Request<LockOp>, to: NodeId | undefined): void {
-    super.onRedirected(this.asked(request), to);
+    super.onRedirected(this.originalRequest(request), to);
   }
-  private asked(request: Request<LockOp>): Request<LockOp> {
+  private originalRequest(request: Request<LockOp>): Request<LockOp> {
     const [id, rest] = request.id.split(" by ");
     return rest === undefined ? request : { ...request, id: id!, client: rest.slice(0, rest.indexOf(" ")) };
   }
@@ -135,13 +135,13 @@ class LooksAtItsOwnCopy extends LockServer {
 }
 
 class CountsFromTheAnswer extends ConsensusLockClient {
-  protected override granted(current: CurrentOperation, terms: Terms): void {
+  protected override handleGranted(current: CurrentOperation, terms: Terms): void {
     current.asked[terms.nth ?? 0] = this.ctx.elapsed();
-    super.granted(current, terms);
+    super.handleGranted(current, terms);
   }
-  protected override extended(current: CurrentOperation, nth: number): void {
+  protected override handleExtended(current: CurrentOperation, nth: number): void {
     current.asked[nth] = this.ctx.elapsed();
-    super.extended(current, nth);
+    super.handleExtended(current, nth);
   }
 }
 
@@ -164,7 +164,7 @@ class ForgetsItsToken extends FencedResource {
   }
 }
 
-const mutant = mutantOf(right);
+const mutant = mutantOf(correctParts);
 
 const history = "mutants/lock-consensus-history.yaml";
 

@@ -4,4 +4,4 @@ import { ConsensusLockClient } from "./client.ts";
 import { FencedResource } from "./resource.ts";
 import { LockServer } from "./server.ts";
 
-export const right = { server: LockServer, resource: FencedResource, client: ConsensusLockClient } as const;
+export const correctParts = { server: LockServer, resource: FencedResource, client: ConsensusLockClient } as const;

@@ -2,19 +2,21 @@ import { describe, expect, it } from "vitest";
 import type { Context } from "../../harness/protocol.ts";
 import type { LockOp } from "./messages.ts";
 import { LockServer } from "./server.ts";
-import { Seat } from "./testing/seat.ts";
+import { Fixture } from "./testing/fixture.ts";
 
 const options = { heartbeat: 100, "election-timeout": { min: 300, max: 600 }, try: 200, "snapshot-every": 0 };
 
 /** server1, which leads because it is alone. */
-function alone(more: object = {}): Seat {
-  const seat = new Seat("server1", ["server1"], (ctx) => new LockServer(ctx as Context, { ...options, ...more })).after(700);
-  seat.told();
-  return seat;
+function alone(more: object = {}): Fixture {
+  const fixture = new Fixture("server1", ["server1"], (ctx) => new LockServer(ctx as Context, { ...options, ...more })).after(
+    700,
+  );
+  fixture.takeEffects();
+  return fixture;
 }
 
-function ask(server: Seat, client: string, serial: number, op: LockOp): string[] {
-  return server.hears(client, { type: "ask", id: `${client}.${serial}`, serial, op }).told();
+function ask(server: Fixture, client: string, serial: number, op: LockOp): string[] {
+  return server.receives(client, { type: "ask", id: `${client}.${serial}`, serial, op }).takeEffects();
 }
 
 const acquire = (client: string, leaseMs = 1_000): LockOp => ({ f: "acquire", owner: `${client}!`, client, leaseMs });
@@ -69,7 +71,7 @@ describe("a server of the lock", () => {
     ask(before, "c1", 1, acquire("c1"));
     before.after(900);
     const server = before.restarted().after(700);
-    expect(server.told()).toContain("fact granted owner=c1! client=c1 token=1");
+    expect(server.takeEffects()).toContain("fact granted owner=c1! client=c1 token=1");
     server.after(200);
     expect(ask(server, "c2", 1, acquire("c2"))).toEqual(["c2 <- answer id=c2.1 result={taken:1}"]);
     server.after(1_000);
@@ -77,9 +79,9 @@ describe("a server of the lock", () => {
   });
 
   it("keeps silent while it does not know who leads, and points to who does", () => {
-    const server = new Seat("server1", ["server1", "server2", "server3"], (ctx) => new LockServer(ctx as Context, options));
+    const server = new Fixture("server1", ["server1", "server2", "server3"], (ctx) => new LockServer(ctx as Context, options));
     expect(ask(server, "c1", 1, acquire("c1"))).toEqual([]);
-    server.hears("server2", {
+    server.receives("server2", {
       type: "AppendEntries",
       term: 1,
       prevLogIndex: 0,
@@ -88,6 +90,6 @@ describe("a server of the lock", () => {
       leaderCommit: 0,
       round: 0,
     });
-    expect(server.told()).toEqual(["c1 <- redirect id=c1.1 to=server2"]);
+    expect(server.takeEffects()).toEqual(["c1 <- redirect id=c1.1 to=server2"]);
   });
 });

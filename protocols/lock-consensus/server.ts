@@ -90,7 +90,7 @@ export class LockServer implements Node {
       this.ctx.cancelTimer("lease");
       return;
     }
-    if (op.f === "acquire") this.tell(held);
+    if (op.f === "acquire") this.stateGranted(held);
     this.startLease(held, op);
   }
 
@@ -99,11 +99,11 @@ export class LockServer implements Node {
     this.ctx.cancelTimer("lease");
     if (state.held === null) return;
     this.ctx.sometimes("lock found in a snapshot");
-    this.tell(state.held);
+    this.stateGranted(state.held);
     this.startLease(state.held);
   }
 
-  private tell({ owner, client, token }: Grant): void {
+  private stateGranted({ owner, client, token }: Grant): void {
     const fact: GrantedFact = { owner, client, token };
     this.ctx.fact("granted", fact);
   }

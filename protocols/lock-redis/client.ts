@@ -28,7 +28,7 @@ export class RedisClient<To = never> extends LockClient<ToRedis | To, FromRedis>
     }
     switch (message.type) {
       case "granted":
-        if (current.phase === "asking") this.granted(current, message);
+        if (current.phase === "asking") this.handleGranted(current, message);
         // A holder that released on a duplicate of its grant would go on without the lock.
         else if (current.phase !== "holding" && current.phase !== "writing") this.sendReleaseFor(message.owner);
         break;
@@ -36,13 +36,13 @@ export class RedisClient<To = never> extends LockClient<ToRedis | To, FromRedis>
         if (current.phase === "asking") this.wait(current);
         break;
       case "released":
-        this.released(current);
+        this.handleReleased(current);
         break;
       case "extended":
-        this.extended(current, message.nth);
+        this.handleExtended(current, message.nth);
         break;
       case "not-yours":
-        this.lost(current);
+        this.handleLost(current);
         break;
       default:
         never(message);

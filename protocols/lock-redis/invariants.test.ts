@@ -10,7 +10,7 @@ const cluster = {
 };
 
 /** Hears synthetic facts, and keeps what the invariant says against them. The server's stop-watch shows the true time until it restarts. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
   private ms = 0;
@@ -60,7 +60,7 @@ class Hearing {
 }
 
 describe("mutual-exclusion", () => {
-  const heard = (): Hearing => new Hearing("mutual-exclusion");
+  const heard = (): MonitorFixture => new MonitorFixture("mutual-exclusion");
 
   it("refuses a grant while another client's lease runs", () => {
     expect(heard().granted("c1#1").at(400).granted("c2#1").sentences).toEqual([
@@ -93,7 +93,7 @@ describe("mutual-exclusion", () => {
 });
 
 describe("tokens-grow", () => {
-  const heard = (): Hearing => new Hearing("tokens-grow");
+  const heard = (): MonitorFixture => new MonitorFixture("tokens-grow");
 
   it("refuses a token that was given out before", () => {
     expect(heard().granted("c1#1", 3).granted("c2#1", 3).sentences).toEqual([
@@ -110,7 +110,7 @@ describe("tokens-grow", () => {
 });
 
 describe("holder-is-granted", () => {
-  const heard = (): Hearing => new Hearing("holder-is-granted");
+  const heard = (): MonitorFixture => new MonitorFixture("holder-is-granted");
 
   it("refuses a client that takes a lock that is another's by now", () => {
     expect(heard().granted("c1#1").at(500).granted("c2#1").acquired("c1#1").sentences).toEqual([

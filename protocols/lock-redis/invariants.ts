@@ -15,7 +15,7 @@ interface Grant extends GrantedFact {
 }
 
 /** The remaining lease: by the server's clock while it runs, after a restart by true time. */
-function left({ atMs, sinceMs, leaseMs, stale }: Grant, now: GrantedFact, { atMs: trueMs }: FactSource): Ms {
+function leaseLeftMs({ atMs, sinceMs, leaseMs, stale }: Grant, now: GrantedFact, { atMs: trueMs }: FactSource): Ms {
   return stale ? sinceMs + leaseMs * (1 - doubt) - trueMs : atMs + leaseMs - now.atMs;
 }
 
@@ -28,16 +28,16 @@ const mutualExclusion: Invariant = {
     return {
       facts: {
         granted(now: GrantedFact, source: FactSource): void {
-          if (last !== undefined && last.client !== now.client && !last.released && left(last, now, source) > 0) {
+          if (last !== undefined && last.client !== now.client && !last.released && leaseLeftMs(last, now, source) > 0) {
             fail(
-              `The lock was granted to ${now.client} (${now.owner}), when ${last.client} (${last.owner}) had ${Math.ceil(left(last, now, source))} ms of its lease left and had not released it.`,
+              `The lock was granted to ${now.client} (${now.owner}), when ${last.client} (${last.owner}) had ${Math.ceil(leaseLeftMs(last, now, source))} ms of its lease left and had not released it.`,
               "granted-within-lease",
               {
                 client: now.client,
                 owner: now.owner,
                 holder: last.client,
                 holderOwner: last.owner,
-                leftMs: Math.ceil(left(last, now, source)),
+                leftMs: Math.ceil(leaseLeftMs(last, now, source)),
               },
             );
           }
@@ -103,9 +103,9 @@ const holderIsGranted: Invariant = {
             });
           else if (source.atMs > last.sinceMs + leaseMs * (1 + doubt))
             fail(
-              `${node} took the lock as ${owner}, ${since(last, source)} ms after it had been granted for ${leaseMs} ms.`,
+              `${node} took the lock as ${owner}, ${grantAgeMs(last, source)} ms after it had been granted for ${leaseMs} ms.`,
               "taken-after-lease",
-              { node, owner, afterMs: since(last, source), leaseMs },
+              { node, owner, afterMs: grantAgeMs(last, source), leaseMs },
             );
         },
       },
@@ -164,7 +164,7 @@ export const grantsAreExtended: Invariant = {
   },
 };
 
-function since({ sinceMs }: Grant, { atMs }: FactSource): number {
+function grantAgeMs({ sinceMs }: Grant, { atMs }: FactSource): number {
   return Math.round(atMs - sinceMs);
 }
 

@@ -14,7 +14,7 @@ interface Difference {
   readonly wrong: unknown;
 }
 
-const answer = (server: RedisServer | ResourceServer): string | undefined => server.did().at(-1);
+const answer = (server: RedisServer | ResourceServer): string | undefined => server.takeActions().at(-1);
 
 const differences: readonly Difference[] = [
   {
@@ -35,8 +35,8 @@ const differences: readonly Difference[] = [
     mutant: "setnx-expire-del",
     of: "how soon it asks again, and when it loses its patience",
     story(parts) {
-      const client = new Client(parts).asked().hears({ type: "taken", owner: "c1#1.1" });
-      return [client.did().at(-1), client.at(5_001).timerRings().did().at(-1)];
+      const client = new Client(parts).asked().receives({ type: "taken", owner: "c1#1.1" });
+      return [client.takeActions().at(-1), client.at(5_001).timerFires().takeActions().at(-1)];
     },
     right: ["timer next 20ms", "timer next 100ms"],
     wrong: ["timer next 0ms", "fail c1#1: the lock was not to be had"],
@@ -58,14 +58,14 @@ const differences: readonly Difference[] = [
   {
     mutant: "extends-what-it-gave-up",
     of: "what it does with a lock that is granted when it has given up",
-    story: (parts) => new Client(parts).asked({ lease: 6_000 }).timerRings().granted().did().at(-1),
+    story: (parts) => new Client(parts).asked({ lease: 6_000 }).timerFires().granted().takeActions().at(-1),
     right: "redis <- delete-if-mine c1#1.1",
     wrong: "timer renew c1#1.1 2000ms",
   },
   {
     mutant: "lease-taken-whole",
     of: "whether it begins when most of its lease has passed",
-    story: (parts) => new Client(parts).asked().at(4_900).granted().did().at(-1),
+    story: (parts) => new Client(parts).asked().at(4_900).granted().takeActions().at(-1),
     right: "timer next 100ms",
     wrong: "timer next 300ms",
   },
@@ -79,7 +79,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "answers-before-it-syncs",
     of: "whether a grant is durable before it is told",
-    story: (parts) => new RedisServer(parts).set("c1#1.1").did(),
+    story: (parts) => new RedisServer(parts).set("c1#1.1").takeActions(),
     right: ["write lock c1#1.1 c1 1 5000", "sync", "c1 <- granted c1#1.1 1"],
     wrong: ["write lock c1#1.1 c1 1 5000", "c1 <- granted c1#1.1 1"],
   },

@@ -88,10 +88,10 @@ export class Redis implements Node<ToRedis> {
     this.count = grant.token;
     this.persist(grant);
     this.hold(grant);
-    this.tell(grant);
+    this.sendGranted(grant);
   }
 
-  protected tell({ client, owner, token }: Grant): void {
+  protected sendGranted({ client, owner, token }: Grant): void {
     this.answer(client, { type: "granted", owner, ...(this.fencing && { token }) });
   }
 

@@ -45,17 +45,17 @@ export class TicketClient extends LockClient<ToServer, ToClient> {
         if (current.phase === "waiting") this.sendReleaseFor(message.owner);
         break;
       case "called":
-        if (current.phase === "asking") this.granted(current, { ...message, token: message.ticket });
+        if (current.phase === "asking") this.handleGranted(current, { ...message, token: message.ticket });
         else if (current.phase === "waiting" || current.phase === "releasing") this.sendReleaseFor(message.owner);
         break;
       case "returned":
-        this.released(current);
+        this.handleReleased(current);
         break;
       case "extended":
-        this.extended(current, message.nth);
+        this.handleExtended(current, message.nth);
         break;
       case "not-yours":
-        this.lost(current);
+        this.handleLost(current);
         break;
       default:
         never(message);

@@ -4,7 +4,7 @@ import type { Protocol } from "../../harness/protocol.ts";
 import { holder, nodesOf } from "../locking/index.ts";
 import { invariants } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 
 export const lockTicket: Protocol = {
   name: "lock-ticket",
@@ -31,7 +31,7 @@ export const lockTicket: Protocol = {
   },
   ignoresWallClock: true,
   tolerates: () => ({ wiped: 0 }),
-  ...nodesOf(right),
+  ...nodesOf(correctParts),
   invariants,
   selectors: { holder },
   goals: [

@@ -7,7 +7,7 @@ import type { Context, Disk, Mutant, NodeId } from "../../harness/protocol.ts";
 import { type CurrentOperation, ForgetsItsToken, mutantOf, type Terms } from "../locking/index.ts";
 import { TicketClient } from "./client.ts";
 import type { LogEntry, Ticket, ToClient } from "./messages.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 import { TicketServer } from "./server.ts";
 import { TicketLog } from "./ticket-log.ts";
 
@@ -77,9 +77,9 @@ class CallsThePassedOver extends TicketServer {
 }
 
 class ClosesWhoseverTicket extends TicketServer {
-  protected override returned(owner: string): Ticket | undefined {
+  protected override findReturnedTicket(owner: string): Ticket | undefined {
     const { serving, open } = this.ticketLog;
-    return super.returned(owner) ?? (serving && open.get(serving.ticket));
+    return super.findReturnedTicket(owner) ?? (serving && open.get(serving.ticket));
   }
 }
 
@@ -91,10 +91,10 @@ class CallsBeforeItSyncs extends TicketServer {
   protected override syncCalled(): void {}
 }
 
-function keeping(Wrong: new (disk: Disk) => TicketLog): Partial<typeof right> {
+function withTicketLog(MutantClass: new (disk: Disk) => TicketLog): Partial<typeof correctParts> {
   class ServerKeeping extends TicketServer {
     protected override createLog({ disk }: Context<ToClient>): TicketLog {
-      return new Wrong(disk);
+      return new MutantClass(disk);
     }
   }
   return { server: ServerKeeping };
@@ -122,13 +122,13 @@ class ReadsOnBehindAHole extends TicketLog {
 }
 
 class CountsFromTheAnswer extends TicketClient {
-  protected override granted(current: CurrentOperation, terms: Terms): void {
+  protected override handleGranted(current: CurrentOperation, terms: Terms): void {
     current.asked[terms.nth ?? 0] = this.ctx.elapsed();
-    super.granted(current, terms);
+    super.handleGranted(current, terms);
   }
 }
 
-const mutant = mutantOf(right);
+const mutant = mutantOf(correctParts);
 
 export const mutants: readonly Mutant[] = [
   {
@@ -178,17 +178,17 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     "strikes-out-first",
-    keeping(StrikesOutFirst),
+    withTicketLog(StrikesOutFirst),
     "Log entries are removed before the checkpoint that replaces them is on disk, so a crash can lose both.",
   ),
   mutant(
     "copies-open-tickets-only",
-    keeping(CopiesOpenTicketsOnly),
+    withTicketLog(CopiesOpenTicketsOnly),
     "The checkpoint derives the next number from the open tickets only, so numbers of closed tickets are issued again.",
   ),
   mutant(
     "reads-on-behind-a-hole",
-    keeping(ReadsOnBehindAHole),
+    withTicketLog(ReadsOnBehindAHole),
     "Recovery uses every complete log entry instead of stopping at the first missing one, so the log can contain a ticket that was called but never taken.",
   ),
   mutant(

@@ -4,4 +4,4 @@ import { Resource } from "../locking/index.ts";
 import { TicketClient } from "./client.ts";
 import { TicketServer } from "./server.ts";
 
-export const right = { server: TicketServer, resource: Resource, client: TicketClient } as const;
+export const correctParts = { server: TicketServer, resource: Resource, client: TicketClient } as const;

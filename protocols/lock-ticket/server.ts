@@ -165,7 +165,7 @@ export class TicketServer implements Node<ToServer> {
   // Give a ticket back
 
   private onReturn(from: NodeId, { owner }: Return): void {
-    const ticket = this.returned(owner);
+    const ticket = this.findReturnedTicket(owner);
     if (ticket !== undefined) {
       this.close(ticket);
       this.ticketLog.sync();
@@ -174,7 +174,7 @@ export class TicketServer implements Node<ToServer> {
     this.callNext();
   }
 
-  protected returned(owner: Owner): Ticket | undefined {
+  protected findReturnedTicket(owner: Owner): Ticket | undefined {
     return this.ticketLog.find(owner);
   }
 

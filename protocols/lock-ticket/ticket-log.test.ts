@@ -51,10 +51,10 @@ describe("the book", () => {
     const ticketLog = new TicketLog(disk);
     for (let ticket = 1; ticket <= 24; ticket++) ticketLog.write(taken(ticket));
     for (let ticket = 1; ticket <= 22; ticket++) ticketLog.write({ kind: "closed", ticket });
-    const told: string[] = [];
-    disk.tell = (line) => told.push(line.split(" ").slice(0, 2).join(" "));
+    const effects: string[] = [];
+    disk.recordEffect = (line) => effects.push(line.split(" ").slice(0, 2).join(" "));
     ticketLog.sync();
-    expect(told).toEqual(["sync", "write fair-copy", "sync", "truncate book"]);
+    expect(effects).toEqual(["sync", "write fair-copy", "sync", "truncate book"]);
     expect(found(disk)).toEqual({ open: [23, 24], next: 25 });
   });
 

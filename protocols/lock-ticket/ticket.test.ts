@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Options } from "../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../locking/testing/fake-context.ts";
-import { Hearing } from "../locking/testing/hearing.ts";
+import { MonitorFixture } from "../locking/testing/monitor-fixture.ts";
 import { TicketClient } from "./client.ts";
 import { invariants } from "./invariants.ts";
 import type { ToServer } from "./messages.ts";
@@ -29,13 +29,13 @@ class Server {
     return this;
   }
 
-  hears(message: ToServer): this {
+  receives(message: ToServer): this {
     this.node.onMessage(message.owner.slice(0, 2), message);
     return this;
   }
 
   takes(owner: string, nth = 0): this {
-    return this.hears({ type: "take", owner, nth, leaseMs: 1_000 });
+    return this.receives({ type: "take", owner, nth, leaseMs: 1_000 });
   }
 
   timeIsUp(): this {
@@ -44,22 +44,22 @@ class Server {
   }
 
   /** What it has sent since the last look. */
-  said(): string[] {
-    return this.did().filter((line) => line.includes("<-"));
+  takeSent(): string[] {
+    return this.takeActions().filter((line) => line.includes("<-"));
   }
 
-  did(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeActions(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 }
 
 describe("the server", () => {
   it("hands out numbers, each in the book before it is told, and calls the first at once", () => {
     const server = new Server();
-    server.did();
-    expect(server.takes("c1#1.1").did()).toEqual([
+    server.takeActions();
+    expect(server.takes("c1#1.1").takeActions()).toEqual([
       "append book taken 1 c1#1.1 c1 1000 0",
       "sync",
       "fact taken 1 c1#1.1",
@@ -69,55 +69,61 @@ describe("the server", () => {
       "timer up 1000ms",
       "c1 <- called c1#1.1 1 0 1000",
     ]);
-    expect(server.takes("c2#1.1").said()).toEqual(["c2 <- wait c2#1.1 2"]);
-    expect(server.takes("c2#1.1", 1).said()).toEqual(["c2 <- wait c2#1.1 2"]);
+    expect(server.takes("c2#1.1").takeSent()).toEqual(["c2 <- wait c2#1.1 2"]);
+    expect(server.takes("c2#1.1", 1).takeSent()).toEqual(["c2 <- wait c2#1.1 2"]);
   });
 
   it("calls the next when a number comes back, and tells which ask it has heard last", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").takes("c3#1.1").takes("c2#1.1", 1);
-    server.did();
-    expect(server.hears({ type: "return", owner: "c1#1.1" }).said()).toEqual([
+    server.takeActions();
+    expect(server.receives({ type: "return", owner: "c1#1.1" }).takeSent()).toEqual([
       "c1 <- returned c1#1.1",
       "c2 <- called c2#1.1 2 1 1000",
     ]);
-    expect(server.hears({ type: "return", owner: "c1#1.1" }).said()).toEqual(["c1 <- returned c1#1.1"]);
+    expect(server.receives({ type: "return", owner: "c1#1.1" }).takeSent()).toEqual(["c1 <- returned c1#1.1"]);
   });
 
   it("times out who stays too long, and passes over who does not ask any more", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").takes("c3#1.1");
-    server.at(600).takes("c3#1.1", 6).did();
-    expect(server.at(1_000).timeIsUp().said()).toEqual(["c3 <- called c3#1.1 3 6 1000"]);
+    server.at(600).takes("c3#1.1", 6).takeActions();
+    expect(server.at(1_000).timeIsUp().takeSent()).toEqual(["c3 <- called c3#1.1 3 6 1000"]);
   });
 
   it("gives who was passed over another number", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").at(1_000).timeIsUp();
-    server.did();
-    expect(server.takes("c2#1.1", 9).said()).toEqual(["c2 <- called c2#1.1 3 9 1000"]);
+    server.takeActions();
+    expect(server.takes("c2#1.1", 9).takeSent()).toEqual(["c2 <- called c2#1.1 3 9 1000"]);
   });
 
   it("lets who was called go on for a whole lease after a restart, and then goes on in order", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").restarted();
-    expect(server.did()).toEqual(["fact recovered 1,2 3", "sometimes ticket being served at a restart", "timer up 1000ms"]);
-    expect(server.takes("c2#1.1", 4).said()).toEqual(["c2 <- wait c2#1.1 2"]);
-    expect(server.at(900).takes("c2#1.1", 9).at(1_000).timeIsUp().said()).toContain("c2 <- called c2#1.1 2 9 1000");
+    expect(server.takeActions()).toEqual([
+      "fact recovered 1,2 3",
+      "sometimes ticket being served at a restart",
+      "timer up 1000ms",
+    ]);
+    expect(server.takes("c2#1.1", 4).takeSent()).toEqual(["c2 <- wait c2#1.1 2"]);
+    expect(server.at(900).takes("c2#1.1", 9).at(1_000).timeIsUp().takeSent()).toContain("c2 <- called c2#1.1 2 9 1000");
   });
 
   it("gives those who wait time to ask again after a restart", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").restarted();
-    expect(server.at(499).timeIsUp().said()).toEqual(["c2 <- called c2#1.1 2 0 1000"]);
+    expect(server.at(499).timeIsUp().takeSent()).toEqual(["c2 <- called c2#1.1 2 0 1000"]);
     const late = new Server().takes("c1#1.1").takes("c2#1.1").restarted();
-    expect(late.at(500).timeIsUp().said()).toEqual([]);
+    expect(late.at(500).timeIsUp().takeSent()).toEqual([]);
   });
 
   it("lends the lock for longer to nobody but whom it has called", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1");
-    server.did();
-    expect(server.hears({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 3 }).did()).toEqual([
+    server.takeActions();
+    expect(server.receives({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 3 }).takeActions()).toEqual([
       "timer up 1000ms",
       "c1 <- extended c1#1.1 3",
     ]);
-    expect(server.hears({ type: "extend", owner: "c2#1.1", ticket: 2, nth: 3 }).said()).toEqual(["c2 <- not-yours c2#1.1"]);
-    expect(server.at(1_000).hears({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 4 }).said()).toEqual([
+    expect(server.receives({ type: "extend", owner: "c2#1.1", ticket: 2, nth: 3 }).takeSent()).toEqual([
+      "c2 <- not-yours c2#1.1",
+    ]);
+    expect(server.at(1_000).receives({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 4 }).takeSent()).toEqual([
       "c1 <- not-yours c1#1.1",
     ]);
   });
@@ -125,9 +131,13 @@ describe("the server", () => {
   it("lends nothing for longer on a ticket that is closed, though its owner has a new one by a take that came late", () => {
     const server = new Server().takes("c1#1.1");
     server.at(1_000).timeIsUp().takes("c1#1.1");
-    server.did();
-    expect(server.hears({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 3 }).said()).toEqual(["c1 <- not-yours c1#1.1"]);
-    expect(server.hears({ type: "extend", owner: "c1#1.1", ticket: 2, nth: 3 }).said()).toEqual(["c1 <- extended c1#1.1 3"]);
+    server.takeActions();
+    expect(server.receives({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 3 }).takeSent()).toEqual([
+      "c1 <- not-yours c1#1.1",
+    ]);
+    expect(server.receives({ type: "extend", owner: "c1#1.1", ticket: 2, nth: 3 }).takeSent()).toEqual([
+      "c1 <- extended c1#1.1 3",
+    ]);
   });
 });
 
@@ -147,7 +157,7 @@ describe("the client", () => {
     node.onMessage("server", { type: "called", owner: "c1#1.1", ticket: 5, nth: 1, leaseMs: 1_000 });
     node.onTimer("next");
     node.onMessage("server", { type: "wait", owner: "c1#0.1", ticket: 4 });
-    expect(ctx.told.filter((line) => /<-|acquired/.test(line))).toEqual([
+    expect(ctx.effects.filter((line) => /<-|acquired/.test(line))).toEqual([
       "server <- take c1#1.1 1000 0",
       "server <- take c1#1.1 1000 1",
       "fact acquired c1#1.1 1000 990 5",
@@ -158,8 +168,8 @@ describe("the client", () => {
 });
 
 describe("the invariants", () => {
-  const lastRequests = (name: string): Hearing => new Hearing(invariants, name);
-  const say = (all: Hearing, name: "taken" | "called" | "closed", ticket: number): Hearing =>
+  const lastRequests = (name: string): MonitorFixture => new MonitorFixture(invariants, name);
+  const say = (all: MonitorFixture, name: "taken" | "called" | "closed", ticket: number): MonitorFixture =>
     all.hear("server", name, { ticket, owner: `c${ticket}#1` });
 
   it("tickets-are-new refuses a number twice, and a count that has gone back", () => {
@@ -182,7 +192,7 @@ describe("the invariants", () => {
   });
 
   it("nobody-is-forgotten refuses a number while a smaller one is out", () => {
-    const out = (): Hearing => say(say(lastRequests("nobody-is-forgotten"), "taken", 1), "taken", 2);
+    const out = (): MonitorFixture => say(say(lastRequests("nobody-is-forgotten"), "taken", 1), "taken", 2);
     expect(say(out(), "called", 2).sentences).toEqual([
       "Ticket 2 of c2#1 was called, while c1#1 was still waiting with ticket 1.",
     ]);

@@ -53,7 +53,7 @@ export class TokenClient extends LockClient<FromClient, ToClient> {
     }
     switch (message.type) {
       case "granted":
-        if (current.phase === "asking") this.granted(current, message);
+        if (current.phase === "asking") this.handleGranted(current, message);
         else if (current.phase === "waiting" || current.phase === "releasing") this.sendReleaseFor(message.owner);
         break;
       case "queued":
@@ -62,13 +62,13 @@ export class TokenClient extends LockClient<FromClient, ToClient> {
         this.onElsewhere(from, message);
         break;
       case "returned":
-        this.released(current);
+        this.handleReleased(current);
         break;
       case "extended":
-        this.extended(current, message.nth);
+        this.handleExtended(current, message.nth);
         break;
       case "not-yours":
-        this.lost(current);
+        this.handleLost(current);
         break;
       default:
         never(message);

@@ -5,7 +5,7 @@ import { holder, nodesOf } from "../locking/index.ts";
 import { invariants } from "./invariants.ts";
 import type { CoordinatorFact } from "./messages.ts";
 import { mutants } from "./mutants.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 
 export const lockToken: Protocol = {
   name: "lock-token",
@@ -43,7 +43,7 @@ export const lockToken: Protocol = {
   ignoresWallClock: true,
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
-  ...nodesOf(right),
+  ...nodesOf(correctParts),
   invariants,
   selectors: {
     holder,

@@ -7,7 +7,7 @@ import { type CurrentOperation, ForgetsItsToken, mutantOf, type Terms } from "..
 import { TokenClient } from "./client.ts";
 import { type Candidacy, Election } from "./election.ts";
 import type { AmongServers } from "./messages.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 import { type Holder, TokenServer, type Waiting } from "./server.ts";
 
 /**
@@ -54,12 +54,12 @@ class TakesFromAnybody extends TokenServer {
   }
 }
 
-function electing(
-  Wrong: new (ctx: Context<AmongServers>, options: Options, candidacy: Candidacy) => Election,
-): Partial<typeof right> {
+function withElection(
+  MutantClass: new (ctx: Context<AmongServers>, options: Options, candidacy: Candidacy) => Election,
+): Partial<typeof correctParts> {
   class ServerElecting extends TokenServer {
     protected override elections(ctx: Context<AmongServers>, options: Options): Election {
-      return new Wrong(ctx, options, this);
+      return new MutantClass(ctx, options, this);
     }
   }
   return { server: ServerElecting };
@@ -94,13 +94,13 @@ class VotesAtOnce extends Election {
 }
 
 class CountsFromTheAnswer extends TokenClient {
-  protected override granted(current: CurrentOperation, terms: Terms): void {
+  protected override handleGranted(current: CurrentOperation, terms: Terms): void {
     current.asked[terms.nth ?? 0] = this.ctx.elapsed();
-    super.granted(current, terms);
+    super.handleGranted(current, terms);
   }
 }
 
-const mutant = mutantOf(right);
+const mutant = mutantOf(correctParts);
 
 export const mutants: readonly Mutant[] = [
   {
@@ -123,28 +123,28 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     "bully",
-    electing(Bully),
+    withElection(Bully),
     "A server that knows no coordinator takes office with any number of votes, so each side of a partition has one (Garcia-Molina's bully algorithm, 1982, assumes that a silent node is dead).",
   ),
   mutant(
     "votes-in-memory",
-    electing(VotesInMemory),
+    withElection(VotesInMemory),
     "A vote is not on disk, so a restarted server can vote twice in an epoch, and two coordinators issue the same tokens (Raft Figure 2, persistent state).",
   ),
   mutant(
     "votes-before-it-syncs",
-    electing(VotesBeforeItSyncs),
+    withElection(VotesBeforeItSyncs),
     "A vote is sent before it is on disk, so a crash can forget it (hashicorp/raft issue 661).",
   ),
   mutant(
     "counts-messages",
-    electing(CountsMessages),
+    withElection(CountsMessages),
     "Counts votes instead of voters, so a duplicated vote counts twice (as votes in akka-raft).",
   ),
   {
     ...mutant(
       "votes-at-once",
-      electing(VotesAtOnce),
+      withElection(VotesAtOnce),
       "A server votes right after a restart, although it may have promised a coordinator not to, so a second one is elected during the first one's term (PaxosLease waits after a restart for this reason).",
     ),
     needs: {

@@ -4,4 +4,4 @@ import { Resource } from "../locking/index.ts";
 import { TokenClient } from "./client.ts";
 import { TokenServer } from "./server.ts";
 
-export const right = { server: TokenServer, resource: Resource, client: TokenClient } as const;
+export const correctParts = { server: TokenServer, resource: Resource, client: TokenClient } as const;

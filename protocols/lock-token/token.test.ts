@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { FakeContext, FakeDisk } from "../locking/testing/fake-context.ts";
-import { Hearing } from "../locking/testing/hearing.ts";
+import { MonitorFixture } from "../locking/testing/monitor-fixture.ts";
 import { TokenClient } from "./client.ts";
 import { invariants } from "./invariants.ts";
 import { names, options, Server } from "./testing/server.ts";
@@ -8,19 +8,19 @@ import { names, options, Server } from "./testing/server.ts";
 describe("the coordinator", () => {
   it("hands out nothing for as long as a token of its predecessor may be out", () => {
     const server = new Server("server1").reigning(1_360);
-    expect(server.at(1_405).wants("c1#1.1").did()).toEqual(["c1 <- queued c1#1.1"]);
-    expect(server.at(1_410).rings("serve").did()).toEqual(["c1 <- granted c1#1.1 1000001 0 1000"]);
+    expect(server.at(1_405).wants("c1#1.1").takeActions()).toEqual(["c1 <- queued c1#1.1"]);
+    expect(server.at(1_410).fires("serve").takeActions()).toEqual(["c1 <- granted c1#1.1 1000001 0 1000"]);
   });
 
   it("lends the token to one at a time, in the order of asking, and tells which ask it has heard last", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1").wants("c2#1.1").wants("c3#1.1").wants("c2#1.1", 1);
-    expect(server.did()).toEqual([
+    expect(server.takeActions()).toEqual([
       "c1 <- granted c1#1.1 1000001 0 1000",
       "c2 <- queued c2#1.1",
       "c3 <- queued c3#1.1",
       "c2 <- queued c2#1.1",
     ]);
-    expect(server.hears("c1", { type: "return", owner: "c1#1.1" }).did()).toEqual([
+    expect(server.receives("c1", { type: "return", owner: "c1#1.1" }).takeActions()).toEqual([
       "c1 <- returned c1#1.1",
       "c2 <- granted c2#1.1 1000002 1 1000",
     ]);
@@ -28,14 +28,14 @@ describe("the coordinator", () => {
 
   it("tells a grant that was lost again as it was: the lease has run since then", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1");
-    server.did();
-    expect(server.at(1_500).wants("c1#1.1", 3).did()).toEqual(["c1 <- granted c1#1.1 1000001 0 1000"]);
+    server.takeActions();
+    expect(server.at(1_500).wants("c1#1.1", 3).takeActions()).toEqual(["c1 <- granted c1#1.1 1000001 0 1000"]);
   });
 
   it("has another token when one is lost with its holder, and passes over who asks no longer", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1").wants("c2#1.1").wants("c3#1.1");
     server.reignsOn(2_380, (ms) => server.wants("c3#1.1", ms)).reignsOn(2_440);
-    expect(server.did().filter((line) => line.includes("granted"))).toEqual([
+    expect(server.takeActions().filter((line) => line.includes("granted"))).toEqual([
       "c1 <- granted c1#1.1 1000001 0 1000",
       "c3 <- granted c3#1.1 1000002 2380 1000",
     ]);
@@ -43,10 +43,10 @@ describe("the coordinator", () => {
 
   it("takes a token back from nobody but its holder, and lends it for longer to nobody else", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1").wants("c2#1.1");
-    server.did();
-    expect(server.hears("c2", { type: "extend", owner: "c2#1.1", nth: 5 }).did()).toEqual(["c2 <- not-yours c2#1.1"]);
-    expect(server.hears("c3", { type: "return", owner: "c3#1.1" }).did()).toEqual(["c3 <- returned c3#1.1"]);
-    expect(server.hears("c1", { type: "extend", owner: "c1#1.1", nth: 5 }).did()).toEqual(["c1 <- extended c1#1.1 5"]);
+    server.takeActions();
+    expect(server.receives("c2", { type: "extend", owner: "c2#1.1", nth: 5 }).takeActions()).toEqual(["c2 <- not-yours c2#1.1"]);
+    expect(server.receives("c3", { type: "return", owner: "c3#1.1" }).takeActions()).toEqual(["c3 <- returned c3#1.1"]);
+    expect(server.receives("c1", { type: "extend", owner: "c1#1.1", nth: 5 }).takeActions()).toEqual(["c1 <- extended c1#1.1 5"]);
   });
 });
 
@@ -55,12 +55,12 @@ describe("the client", () => {
     const ctx = new FakeContext("c1", new FakeDisk(), names);
     const node = new TokenClient(ctx, options);
     node.onRequest({ id: "c1#1", client: "c1", serial: 1, op: { f: "use", lease: 1_000, hold: 100, value: 7 } });
-    const did = (): string[] => {
-      const lines = ctx.told.filter((line) => !/^(timer|sometimes)/.test(line));
-      ctx.told = [];
+    const takeActions = (): string[] => {
+      const lines = ctx.effects.filter((line) => !/^(timer|sometimes)/.test(line));
+      ctx.effects = [];
       return lines;
     };
-    return { ctx, node, did };
+    return { ctx, node, did: takeActions };
   };
 
   it("goes on asking where it is sent, and counts its lease from the ask that the grant names", () => {
@@ -95,7 +95,7 @@ describe("the client", () => {
 });
 
 describe("the invariants", () => {
-  const heard = (name: string): Hearing => new Hearing(invariants, name);
+  const heard = (name: string): MonitorFixture => new MonitorFixture(invariants, name);
 
   it("one-coordinator-an-epoch refuses a second election in an epoch", () => {
     const one = heard("one-coordinator-an-epoch").hear("server1", "coordinator", { epoch: 3 });
@@ -106,7 +106,7 @@ describe("the invariants", () => {
   });
 
   it("promises-last refuses a promise that became older, unless the disk was emptied", () => {
-    const promised = (): Hearing => heard("promises-last").hear("server1", "promised", { epoch: 3, votedFor: "" });
+    const promised = (): MonitorFixture => heard("promises-last").hear("server1", "promised", { epoch: 3, votedFor: "" });
     expect(promised().hear("server1", "promised", { epoch: 2, votedFor: "" }).sentences).toEqual([
       "server1 has promised epoch 2 after epoch 3.",
     ]);
@@ -114,7 +114,7 @@ describe("the invariants", () => {
   });
 
   it("no-starvation refuses who is served out of turn, but not who has left, nor in a new epoch", () => {
-    const queue = (...owners: string[]): Hearing =>
+    const queue = (...owners: string[]): MonitorFixture =>
       owners.reduce((all, owner) => all.hear("server1", "queued", { epoch: 1, owner }), heard("no-starvation"));
     expect(queue("c1#1", "c2#1").hear("server1", "served", { epoch: 1, owner: "c2#1" }).sentences).toEqual([
       "c2#1 was served in epoch 1, although c1#1 had waited longer.",

@@ -114,7 +114,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
   private onResourceMessage(message: FromResource): void {
     const { current } = this;
     if (current?.owner !== message.owner || current.phase !== "writing") return;
-    this.release(current, message.type === "accepted" ? this.success(current) : this.refused(current, message));
+    this.release(current, message.type === "accepted" ? this.success(current) : this.refusalOutcome(current, message));
   }
 
   onTimer(name: string): void {
@@ -190,7 +190,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
     return this.ctx.random.integer(this.backOff.min, this.backOff.max);
   }
 
-  protected granted(current: CurrentOperation, { token, nth = 0, leaseMs = current.leaseMs }: Terms): void {
+  protected handleGranted(current: CurrentOperation, { token, nth = 0, leaseMs = current.leaseMs }: Terms): void {
     current.sinceMs = current.asked[nth] ?? current.sinceMs;
     current.leaseMs = leaseMs;
     current.token = token;
@@ -241,7 +241,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
   }
 
   /** The lease was restarted by the nth request. Answers can arrive in any order, and so late that the lease is over again. */
-  protected extended(current: CurrentOperation, nth: number): void {
+  protected handleExtended(current: CurrentOperation, nth: number): void {
     const sinceMs = current.asked[nth];
     if (current.phase !== "holding" || sinceMs === undefined || sinceMs <= current.sinceMs) return;
     if (this.leftMs({ ...current, sinceMs }) <= 0) return;
@@ -251,7 +251,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
   }
 
   /** Another client may have the lock by now. */
-  protected lost(current: CurrentOperation): void {
+  protected handleLost(current: CurrentOperation): void {
     if (current.phase !== "holding") return;
     this.ctx.sometimes("lock lost while held");
     this.release(current, { kind: "fail", reason: "the lock was lost before anything was written" });
@@ -283,7 +283,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
     return { kind: "ok", result: token === undefined ? {} : { token } };
   }
 
-  private refused({ writes, token }: CurrentOperation, { newest }: Refused): Outcome {
+  private refusalOutcome({ writes, token }: CurrentOperation, { newest }: Refused): Outcome {
     const reason = `the resource refused the write: its token ${token} is older than ${newest}`;
     return writes === 1 ? { kind: "fail", reason } : { kind: "info", reason: `${reason}; an earlier try may have been accepted` };
   }
@@ -308,7 +308,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
     else this.end(current);
   }
 
-  protected released(current: CurrentOperation): void {
+  protected handleReleased(current: CurrentOperation): void {
     if (current.phase === "releasing") this.end(current);
   }
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { FactSource, NodeId } from "../../harness/protocol.ts";
 import { holder, mutualExclusion, noLostWrite, tokensGrow } from "./invariants.ts";
-import { Hearing } from "./testing/hearing.ts";
+import { MonitorFixture } from "./testing/monitor-fixture.ts";
 
-const heard = (name: string): Hearing => new Hearing([mutualExclusion, noLostWrite, tokensGrow], name);
+const heard = (name: string): MonitorFixture => new MonitorFixture([mutualExclusion, noLostWrite, tokensGrow], name);
 
 describe("mutual-exclusion", () => {
   it("refuses a second holder in the first one's time", () => {
@@ -23,7 +23,7 @@ describe("mutual-exclusion", () => {
   });
 
   it("refuses a slow watch when its owner leaves and thinks that it is in time", () => {
-    const overtaken = (): Hearing => heard("mutual-exclusion").acquired("c1#1").at(1_000).acquired("c2#1").at(1_200);
+    const overtaken = (): MonitorFixture => heard("mutual-exclusion").acquired("c1#1").at(1_000).acquired("c2#1").at(1_200);
     expect(overtaken().left("c1#1", 50).sentences).toEqual([
       "c1 (c1#1) held the lock within its lease, but c2 (c2#1) took it in the meantime.",
     ]);
@@ -40,7 +40,7 @@ describe("no-lost-write", () => {
   });
 
   it("goes by the tokens where there are some", () => {
-    const both = (): Hearing => heard("no-lost-write").acquired("c1#1", { token: 7 }).acquired("c2#1", { token: 6 });
+    const both = (): MonitorFixture => heard("no-lost-write").acquired("c1#1", { token: 7 }).acquired("c2#1", { token: 6 });
     expect(both().accepted("c2#1", 8).accepted("c1#1", 7).sentences).toEqual([]);
     expect(both().accepted("c1#1", 7).accepted("c2#1", 8).sentences).toHaveLength(1);
   });

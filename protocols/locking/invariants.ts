@@ -70,16 +70,16 @@ export const noLostWrite: Invariant = {
         accepted(now: AcceptedFact, { node }: FactSource): void {
           if (newest !== undefined && grants.isOlder(now.owner, newest.owner)) {
             fail(
-              `${node} accepted the write of ${now.value} under ${now.owner}, ${grants.name(now.owner)}, after that of ${newest.value} under ${newest.owner}, ${grants.name(newest.owner)}: the newer write is lost.`,
+              `${node} accepted the write of ${now.value} under ${now.owner}, ${grants.describeGrant(now.owner)}, after that of ${newest.value} under ${newest.owner}, ${grants.describeGrant(newest.owner)}: the newer write is lost.`,
               "newer-write-lost",
               {
                 node,
                 value: now.value,
                 owner: now.owner,
-                grant: grants.name(now.owner),
+                grant: grants.describeGrant(now.owner),
                 newerValue: newest.value,
                 newerOwner: newest.owner,
-                newerGrant: grants.name(newest.owner),
+                newerGrant: grants.describeGrant(newest.owner),
               },
             );
           }
@@ -132,7 +132,7 @@ class Grants {
   }
 
   /** "the 3rd to take the lock, with the token 7" */
-  name(owner: Owner): string {
+  describeGrant(owner: Owner): string {
     const { place, token } = this.places.get(owner)!;
     const suffix = place % 100 >= 11 && place % 100 <= 13 ? "th" : (["th", "st", "nd", "rd"][place % 10] ?? "th");
     return `the ${place}${suffix} to take the lock${token === undefined ? "" : ` (token ${token})`}`;

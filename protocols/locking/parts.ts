@@ -8,19 +8,21 @@ type Part = new (ctx: ClientContext<never>, options: Options) => object;
 export type Parts = Readonly<Record<string, Part>> & { readonly client: Part };
 
 export function nodesOf(parts: Parts): Required<Pick<Mutant, "create" | "createClient">> {
-  const made = (part: Part, ctx: Context, options: Options): Node => new part(ctx as ClientContext<never>, options) as Node;
+  const createNode = (part: Part, ctx: Context, options: Options): Node => new part(ctx as ClientContext<never>, options) as Node;
   return {
-    create: (ctx, options) => made(parts[ctx.role]!, ctx, options),
-    createClient: (ctx, options) => made(parts.client, ctx, options),
+    create: (ctx, options) => createNode(parts[ctx.role]!, ctx, options),
+    createClient: (ctx, options) => createNode(parts.client, ctx, options),
   };
 }
 
 /** Makes mutants from the correct classes by replacing some of them. */
-export function mutantOf<P extends Parts>(right: P): (name: string, wrong: Partial<P>, breaks: string, id?: string) => Mutant {
-  return (name, wrong, breaks, id) => ({
+export function mutantOf<P extends Parts>(
+  correctParts: P,
+): (name: string, replacements: Partial<P>, breaks: string, id?: string) => Mutant {
+  return (name, replacements, breaks, id) => ({
     name,
     breaks,
-    ...nodesOf({ ...right, ...wrong }),
+    ...nodesOf({ ...correctParts, ...replacements }),
     ...(id !== undefined && { id }),
   });
 }

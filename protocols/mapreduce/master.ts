@@ -127,7 +127,7 @@ export class Master implements Node<Message, CountWords> {
       if (!worker.alive || nowMs - worker.heardMs <= this.settings.workerTimeoutMs) continue;
       worker.alive = false;
       this.ctx.sometimes("worker failed");
-      this.lose(id);
+      this.handleLostWorker(id);
     }
     this.pings += 1;
     this.ctx.broadcast({ type: "ping", epoch: this.epoch, number: this.pings }, this.ctx.nodes("worker"));
@@ -138,7 +138,7 @@ export class Master implements Node<Message, CountWords> {
     if (this.epoch === 0 || worker === undefined || boot < worker.boot || number < worker.answered) return;
     if (boot > worker.boot) {
       worker.boot = boot;
-      this.lose(from, boot);
+      this.handleLostWorker(from, boot);
     }
     worker.answered = number;
     worker.heardMs = this.ctx.elapsed();
@@ -158,7 +158,7 @@ export class Master implements Node<Message, CountWords> {
    * The worker has failed, or has started again as `boot`. Its completed map tasks are executed again, as nobody can read their output any
    * more. That is also checked when a new master hears of a worker for the first time, since the checkpoint is older.
    */
-  private lose(id: NodeId, boot?: number): void {
+  private handleLostWorker(id: NodeId, boot?: number): void {
     const worker = this.workers.get(id)!;
     if (worker.assigned !== undefined) this.end(worker.assigned.attempt);
     worker.assigned = undefined;
@@ -258,13 +258,13 @@ export class Master implements Node<Message, CountWords> {
         task.completed = true;
         if (task.kind === "map") {
           task.output = { worker, boot: this.workers.get(worker)!.boot, attempt };
-          this.tellReducers(job);
+          this.notifyReducers(job);
         } else this.readOutputs(job);
       }
   }
 
   /** Reduce tasks in progress may wait for output that was lost. */
-  private tellReducers(job: Job): void {
+  private notifyReducers(job: Job): void {
     if (!isCompleted(job.maps)) return;
     for (const task of job.reduces)
       for (const [attempt, { worker }] of task.executions)

@@ -47,7 +47,7 @@ export class Acceptor {
     // The log may still contain pvalues that the checkpoint covers. A torn entry was never synced, so it was never acknowledged.
     for (const pvalue of [...accepted, ...disk.log<PValue>(ACCEPTED).entries()]) if (!("torn" in pvalue)) this.restore(pvalue);
     this.lastContactAt = this.initialContactAt();
-    this.ctx.fact("recovered", { promised: this.promised, state, accepted: this.from(1).map(summaryOf) });
+    this.ctx.fact("recovered", { promised: this.promised, state, accepted: this.pvaluesFrom(1).map(summaryOf) });
     return state;
   }
 
@@ -71,7 +71,7 @@ export class Acceptor {
     else {
       this.promise(ballot);
       const complete = first > this.collected;
-      const accepted = this.from(complete ? first : state.slot + 1);
+      const accepted = this.pvaluesFrom(complete ? first : state.slot + 1);
       this.ctx.send(from, { type: "P1b", ballot, accepted, state: complete ? null : state });
     }
   }
@@ -99,7 +99,7 @@ export class Acceptor {
     this.ctx.disk.sync();
   }
 
-  private from(first: Slot): PValue[] {
+  private pvaluesFrom(first: Slot): PValue[] {
     return [...this.accepted.values()].filter(({ slot }) => slot >= first).sort((a, b) => a.slot - b.slot);
   }
 
@@ -144,19 +144,19 @@ export class Acceptor {
   /** Everything up to `state.slot` is decided and part of the state. */
   collect(state: State): void {
     this.collected = state.slot;
-    this.accepted = new Map(this.staying(state.slot).map((pvalue) => [pvalue.slot, pvalue]));
-    const checkpoint: Checkpoint = { state: this.stored(state), accepted: this.from(1) };
+    this.accepted = new Map(this.pvaluesToKeep(state.slot).map((pvalue) => [pvalue.slot, pvalue]));
+    const checkpoint: Checkpoint = { state: this.stateToStore(state), accepted: this.pvaluesFrom(1) };
     this.ctx.disk.write(CHECKPOINT, checkpoint);
     this.ctx.disk.sync();
     this.ctx.disk.log<PValue>(ACCEPTED).truncate(0);
     this.ctx.fact("checkpoint", { state });
   }
 
-  protected staying(collected: Slot): PValue[] {
-    return this.from(collected + 1);
+  protected pvaluesToKeep(collected: Slot): PValue[] {
+    return this.pvaluesFrom(collected + 1);
   }
 
-  protected stored(state: State): State {
+  protected stateToStore(state: State): State {
     return state;
   }
 

@@ -13,14 +13,14 @@ import {
   promisesBind,
   sameState,
 } from "./invariants.ts";
-import { ballot } from "./testing/seat.ts";
+import { ballot } from "./testing/fixture.ts";
 
 /** [node, fact, data], or [node, "crash" | "wipe"]. */
 type Step = readonly [node: string, what: string, data?: object];
 
 const cluster = { nodes: ["n1", "n2", "n3"], spares: [], role: () => "server" };
 
-function tell(monitor: Monitor, steps: readonly Step[]): void {
+function feedSteps(monitor: Monitor, steps: readonly Step[]): void {
   for (const [i, [node, what, data]] of steps.entries()) {
     if (what === "crash") monitor.onCrash?.(node);
     else if (what === "wipe") monitor.onWipe?.(node);
@@ -31,7 +31,7 @@ function tell(monitor: Monitor, steps: readonly Step[]): void {
 /** What the invariant says against this story; empty when it accepts it. */
 function judged(invariant: Invariant, ...steps: Step[]): string[] {
   const sentences: string[] = [];
-  tell(
+  feedSteps(
     invariant.monitor(cluster, (sentence) => sentences.push(sentence)),
     steps,
   );
@@ -184,7 +184,7 @@ describe("the selector leader", () => {
   const leads = (node: string, round: number): Step => [node, "leader", { ballot: ballot(round, node) }];
   const selected = (...steps: Step[]): string | undefined => {
     const selector = leader.track(cluster);
-    tell(selector, steps);
+    feedSteps(selector, steps);
     return selector.current();
   };
 

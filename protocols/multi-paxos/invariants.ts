@@ -32,10 +32,10 @@ interface Reached {
   readonly state: State;
 }
 
-const words = (request: string | null): string => (request === null ? "a no-op" : `request ${request}`);
+const formatCommand = (request: string | null): string => (request === null ? "a no-op" : `request ${request}`);
 
 /** The value of the key, created if missing. */
-function at<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
+function getOrCreate<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
   let value = map.get(key);
   if (value === undefined) {
     value = make();
@@ -45,20 +45,20 @@ function at<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Valu
 }
 
 /** Calls `hear` for every pvalue when a majority has accepted it. */
-function chosen({ nodes }: ClusterView, hear: (about: About) => void): Pick<Required<Monitor>, "facts">["facts"] {
+function watchChosen({ nodes }: ClusterView, hear: (about: About) => void): Pick<Required<Monitor>, "facts">["facts"] {
   const quorum = majority(nodes.length);
   const slots = new Map<Slot, Map<string, Set<NodeId>>>();
-  const accepted = (about: About, { node }: FactSource): void => {
-    const pvalues = at(slots, about.slot, () => new Map<string, Set<NodeId>>());
-    const acceptors = at(pvalues, `${nameOf(about.ballot)} ${about.request}`, () => new Set<NodeId>());
+  const recordAccepted = (about: About, { node }: FactSource): void => {
+    const pvalues = getOrCreate(slots, about.slot, () => new Map<string, Set<NodeId>>());
+    const acceptors = getOrCreate(pvalues, `${nameOf(about.ballot)} ${about.request}`, () => new Set<NodeId>());
     if (acceptors.has(node)) return;
     acceptors.add(node);
     if (acceptors.size === quorum) hear(about);
   };
   return {
-    accepted,
+    accepted: recordAccepted,
     recovered({ accepted: all }: Recovered, source: FactSource) {
-      for (const about of all) accepted(about, source);
+      for (const about of all) recordAccepted(about, source);
     },
   };
 }
@@ -111,7 +111,7 @@ export const nothingForgotten: Invariant = {
     return {
       facts: {
         accepted: ({ slot, ballot }: About, { node }: FactSource) =>
-          void at(accepted, node, () => new Map<Slot, Ballot>()).set(slot, ballot),
+          void getOrCreate(accepted, node, () => new Map<Slot, Ballot>()).set(slot, ballot),
         recovered({ state, accepted: all }: Recovered, { node }: FactSource) {
           const held = new Map(all.map(({ slot, ballot }) => [slot, ballot]));
           for (const [slot, before] of accepted.get(node) ?? []) {
@@ -138,12 +138,12 @@ export const oneCommandPerBallot: Invariant = {
     return {
       facts: {
         proposed({ slot, ballot, request }: About, { node }: FactSource) {
-          const known = at(proposed, `${slot} ${nameOf(ballot)}`, () => request);
+          const known = getOrCreate(proposed, `${slot} ${nameOf(ballot)}`, () => request);
           if (known !== request)
             fail(
-              `for slot ${slot} under ballot ${nameOf(ballot)}, ${words(known)} was proposed, and then ${words(request)} by ${node}.`,
+              `for slot ${slot} under ballot ${nameOf(ballot)}, ${formatCommand(known)} was proposed, and then ${formatCommand(request)} by ${node}.`,
               "two-commands",
-              { slot, ballot: nameOf(ballot), command: words(known), otherCommand: words(request), node },
+              { slot, ballot: nameOf(ballot), command: formatCommand(known), otherCommand: formatCommand(request), node },
             );
         },
       },
@@ -156,31 +156,32 @@ export const chosenIsFinal: Invariant = {
   states: "C2: once a majority has accepted a command for a slot, every higher ballot proposes the same command for it.",
   monitor(cluster, fail) {
     const slots = new Map<Slot, { lowest?: About; readonly proposed: About[] }>();
-    const of = (slot: Slot): { lowest?: About; readonly proposed: About[] } => at(slots, slot, () => ({ proposed: [] }));
+    const proposalsOf = (slot: Slot): { lowest?: About; readonly proposed: About[] } =>
+      getOrCreate(slots, slot, () => ({ proposed: [] }));
     const judge = (lowest: About, proposed: About): void => {
       if (compare(proposed.ballot, lowest.ballot) > 0 && proposed.request !== lowest.request)
         fail(
-          `for slot ${lowest.slot}, a majority has accepted ${words(lowest.request)} under ballot ${nameOf(lowest.ballot)}, but ballot ${nameOf(proposed.ballot)} proposed ${words(proposed.request)}.`,
+          `for slot ${lowest.slot}, a majority has accepted ${formatCommand(lowest.request)} under ballot ${nameOf(lowest.ballot)}, but ballot ${nameOf(proposed.ballot)} proposed ${formatCommand(proposed.request)}.`,
           "chosen-command-replaced",
           {
             slot: lowest.slot,
-            chosen: words(lowest.request),
+            chosen: formatCommand(lowest.request),
             chosenBallot: nameOf(lowest.ballot),
             ballot: nameOf(proposed.ballot),
-            command: words(proposed.request),
+            command: formatCommand(proposed.request),
           },
         );
     };
     return {
       facts: {
-        ...chosen(cluster, (about) => {
-          const slot = of(about.slot);
+        ...watchChosen(cluster, (about) => {
+          const slot = proposalsOf(about.slot);
           if (slot.lowest !== undefined && compare(slot.lowest.ballot, about.ballot) <= 0) return;
           slot.lowest = about;
           for (const proposed of slot.proposed) judge(about, proposed);
         }),
         proposed(about: About) {
-          const slot = of(about.slot);
+          const slot = proposalsOf(about.slot);
           slot.proposed.push(about);
           if (slot.lowest !== undefined) judge(slot.lowest, about);
         },
@@ -195,29 +196,29 @@ export const oneValuePerSlot: Invariant = {
   monitor(cluster, fail) {
     const accepted = new Set<string>();
     const slots = new Map<Slot, { readonly node: NodeId; readonly request: string | null }>();
-    const hear = ({ slot, request }: Performed, node: NodeId): void => {
-      const known = at(slots, slot, () => ({ node, request }));
+    const checkDecision = ({ slot, request }: Performed, node: NodeId): void => {
+      const known = getOrCreate(slots, slot, () => ({ node, request }));
       if (known.request !== request)
         fail(
-          `for slot ${slot}, ${known.node} decided ${words(known.request)} and ${node} decided ${words(request)}.`,
+          `for slot ${slot}, ${known.node} decided ${formatCommand(known.request)} and ${node} decided ${formatCommand(request)}.`,
           "two-decisions",
-          { slot, otherNode: known.node, otherCommand: words(known.request), node, command: words(request) },
+          { slot, otherNode: known.node, otherCommand: formatCommand(known.request), node, command: formatCommand(request) },
         );
     };
     return {
       facts: {
-        ...chosen(cluster, ({ slot, request }) => void accepted.add(`${slot} ${request}`)),
+        ...watchChosen(cluster, ({ slot, request }) => void accepted.add(`${slot} ${request}`)),
         decided(about: About, { node }: FactSource) {
           const { slot, ballot, request } = about;
           if (!accepted.has(`${slot} ${request}`))
             fail(
-              `${node} considered ${words(request)} decided in slot ${slot} under ballot ${nameOf(ballot)}, but no majority has accepted it.`,
+              `${node} considered ${formatCommand(request)} decided in slot ${slot} under ballot ${nameOf(ballot)}, but no majority has accepted it.`,
               "decided-without-majority",
-              { node, command: words(request), slot, ballot: nameOf(ballot) },
+              { node, command: formatCommand(request), slot, ballot: nameOf(ballot) },
             );
-          hear(about, node);
+          checkDecision(about, node);
         },
-        performed: (performed: Performed, { node }: FactSource) => hear(performed, node),
+        performed: (performed: Performed, { node }: FactSource) => checkDecision(performed, node),
       },
     };
   },
@@ -257,9 +258,9 @@ export const sameState: Invariant = {
   states: "R3: all replicas that have executed the same slots have the same state, including the client sessions.",
   monitor(_cluster, fail) {
     const states = new Map<Slot, { readonly node: NodeId; readonly text: string }>();
-    const hear = ({ state }: Reached, { node }: FactSource): void => {
+    const checkDecision = ({ state }: Reached, { node }: FactSource): void => {
       const text = JSON.stringify(state);
-      const known = at(states, state.slot, () => ({ node, text }));
+      const known = getOrCreate(states, state.slot, () => ({ node, text }));
       if (known.text !== text)
         fail(
           `after slot ${state.slot}, the state of ${known.node} was ${known.text}, but that of ${node} is ${text}.`,
@@ -267,7 +268,7 @@ export const sameState: Invariant = {
           { slot: state.slot, otherNode: known.node, otherState: known.text, node, state: text },
         );
     };
-    return { facts: { checkpoint: hear, installed: hear, recovered: hear } };
+    return { facts: { checkpoint: checkDecision, installed: checkDecision, recovered: checkDecision } };
   },
 };
 
@@ -288,7 +289,7 @@ export const leader: Selector = {
   track(): Monitor & { current(): NodeId | undefined } {
     let current: NodeId | undefined;
     let highest = noBallot;
-    const lose = (node: NodeId): void => {
+    const clearLeader = (node: NodeId): void => {
       if (current === node) current = undefined;
     };
     return {
@@ -299,10 +300,10 @@ export const leader: Selector = {
           current = node;
         },
         "stepped-down"({ ballot }: { ballot: Ballot }, { node }: FactSource) {
-          if (compare(ballot, highest) === 0) lose(node);
+          if (compare(ballot, highest) === 0) clearLeader(node);
         },
       },
-      onCrash: lose,
+      onCrash: clearLeader,
       current: () => current,
     };
   },

@@ -23,7 +23,7 @@ interface Proposed {
   readonly request: string | null;
 }
 
-const words = (request: string | null): string => (request === null ? "a no-op" : `request ${request}`);
+const formatCommand = (request: string | null): string => (request === null ? "a no-op" : `request ${request}`);
 
 /** Counts promises as they are sent, so it also knows those that the leader has not received: then another majority may allow the command. */
 export const followsPromises: Invariant = {
@@ -34,7 +34,7 @@ export const followsPromises: Invariant = {
   monitor({ nodes }, fail) {
     const quorum = majority(nodes.length);
     const promises = new Map<string, Map<NodeId, P1b>>();
-    const of = (ballot: Ballot): Map<NodeId, P1b> => {
+    const promisesOf = (ballot: Ballot): Map<NodeId, P1b> => {
       const known = promises.get(nameOf(ballot)) ?? new Map<NodeId, P1b>();
       promises.set(nameOf(ballot), known);
       return known;
@@ -42,12 +42,12 @@ export const followsPromises: Invariant = {
     return {
       messages: {
         P1b(promise: P1b, { from }: Sending) {
-          if (!of(promise.ballot).has(from)) of(promise.ballot).set(from, promise);
+          if (!promisesOf(promise.ballot).has(from)) promisesOf(promise.ballot).set(from, promise);
         },
       },
       facts: {
         leader({ ballot }: { ballot: Ballot }, { node }: FactSource) {
-          const count = of(ballot).size;
+          const count = promisesOf(ballot).size;
           if (count < quorum)
             fail(
               `${node} leads under ballot ${nameOf(ballot)} with the promises of ${count} acceptors, but a majority is ${quorum}.`,
@@ -57,7 +57,7 @@ export const followsPromises: Invariant = {
         },
         proposed({ slot, ballot, request }: Proposed, { node }: FactSource) {
           /** An acceptor that has garbage-collected the slot knows its decision, and allows no proposal. */
-          const open = [...of(ballot).values()].filter(({ state }) => state === null || state.slot < slot);
+          const open = [...promisesOf(ballot).values()].filter(({ state }) => state === null || state.slot < slot);
           const reported = open.map(({ accepted }) => accepted.find((pvalue) => pvalue.slot === slot));
           const isHighest = (highest: Ballot): boolean =>
             reported.filter((pvalue) => compare(pvalue?.ballot ?? noBallot, highest) <= 0).length >= quorum;
@@ -66,9 +66,9 @@ export const followsPromises: Invariant = {
             (pvalue) => pvalue !== undefined && (pvalue.command?.id ?? null) === request && isHighest(pvalue.ballot),
           );
           if (same) return;
-          const others = reported.flatMap((pvalue) => (pvalue === undefined ? [] : [words(pvalue.command?.id ?? null)]));
+          const others = reported.flatMap((pvalue) => (pvalue === undefined ? [] : [formatCommand(pvalue.command?.id ?? null)]));
           fail(
-            `${node} proposed ${words(request)} for slot ${slot} under ballot ${nameOf(ballot)}, but the acceptors that promised it had accepted ${others.join(", ")}.`,
+            `${node} proposed ${formatCommand(request)} for slot ${slot} under ballot ${nameOf(ballot)}, but the acceptors that promised it had accepted ${others.join(", ")}.`,
             "wrong-command",
             { node, request, slot, ballot: nameOf(ballot) },
           );

@@ -12,7 +12,7 @@ class PromisesInMemory extends Acceptor {
   protected override persistPromise(): void {}
 }
 
-class TellsBeforeItSyncs extends Acceptor {
+class AnswersBeforeSync extends Acceptor {
   protected override flush(): void {}
 }
 
@@ -29,13 +29,13 @@ class AcceptsBelowItsPromise extends Acceptor {
 }
 
 class CollectsEverything extends Acceptor {
-  protected override staying(): PValue[] {
+  protected override pvaluesToKeep(): PValue[] {
     return [];
   }
 }
 
 class CheckpointsWithoutSessions extends Acceptor {
-  protected override stored(state: State): State {
+  protected override stateToStore(state: State): State {
     return { ...state, sessions: {} };
   }
 }
@@ -77,9 +77,9 @@ class CountsMessages extends Leader {
 }
 
 class SkipsHoles extends Replica {
-  protected override decided(slot: Slot): Decided | undefined {
+  protected override decisionAt(slot: Slot): Decided | undefined {
     const later = [...this.decisions.keys()].some((known) => known > slot);
-    return super.decided(slot) ?? (later ? { slot, command: null } : undefined);
+    return super.decisionAt(slot) ?? (later ? { slot, command: null } : undefined);
   }
 }
 
@@ -113,10 +113,16 @@ class ReadsUnsettled extends Leader {
   }
 }
 
-type Wrong = Partial<Parts> & { readonly server?: typeof Server };
+type Replacements = Partial<Parts> & { readonly server?: typeof Server };
 
-function mutant(name: string, id: string | undefined, wrong: Wrong, breaks: string, needs?: Mutant["needs"]): Mutant {
-  const { server: One = Server, ...parts } = wrong;
+function mutant(
+  name: string,
+  id: string | undefined,
+  replacement: Replacements,
+  breaks: string,
+  needs?: Mutant["needs"],
+): Mutant {
+  const { server: One = Server, ...parts } = replacement;
   return {
     name,
     ...(id !== undefined && { id }),
@@ -136,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "tells-before-it-syncs",
     "P02",
-    { acceptor: TellsBeforeItSyncs },
+    { acceptor: AnswersBeforeSync },
     "An acceptor does not sync an accepted pvalue before it acknowledges it, so a crash can remove what a leader has counted (Paxos Made Simple §2.2; etcd issues 14143, 14370 for Raft's log).",
   ),
   mutant(

@@ -3,7 +3,7 @@
 import type { Context, NodeId, Request } from "../../harness/protocol.ts";
 import type { Acceptor } from "./acceptor.ts";
 import type { CatchUp, CaughtUp, Command, Decided, Message, Op, Slot } from "./messages.ts";
-import { initial, perform, resultOf, type Standing, type State, standing } from "./state.ts";
+import { classifyRequest, initial, perform, type RequestStatus, resultOf, type State } from "./state.ts";
 
 /** The maximum number of decisions in one message. */
 const batch = 64;
@@ -40,8 +40,8 @@ export class Replica {
 
   // ---- Clients --------------------------------------------------------------------------------------------------
 
-  standing(request: Request<Op>): Standing {
-    return standing(this.state, request);
+  classifyRequest(request: Request<Op>): RequestStatus {
+    return classifyRequest(this.state, request);
   }
 
   answer(request: Request<Op>): void {
@@ -65,21 +65,21 @@ export class Replica {
   learn({ slot, command }: Decided): void {
     if (this.knows(slot)) return;
     this.decisions.set(slot, command);
-    for (let next = this.decided(this.next); next !== undefined; next = this.decided(this.next)) this.perform(next.command);
+    for (let next = this.decisionAt(this.next); next !== undefined; next = this.decisionAt(this.next)) this.perform(next.command);
     if (this.state.slot - this.acceptor.checkpoint >= this.every) this.checkpoint();
   }
 
-  protected decided(slot: Slot): Decided | undefined {
+  protected decisionAt(slot: Slot): Decided | undefined {
     const command = this.decisions.get(slot);
     return command === undefined ? undefined : { slot, command };
   }
 
   private perform(command: Command): void {
-    if (command !== null && this.standing(command) !== "new") this.ctx.sometimes("command decided in two slots");
+    if (command !== null && this.classifyRequest(command) !== "new") this.ctx.sometimes("command decided in two slots");
     this.state = this.execute(command);
     this.ctx.fact("performed", { slot: this.state.slot, request: command?.id ?? null });
     if (command === null || !this.pending.delete(command.id)) return;
-    if (this.standing(command) === "answered") this.answer(command);
+    if (this.classifyRequest(command) === "answered") this.answer(command);
   }
 
   protected execute(command: Command): State {
@@ -116,7 +116,7 @@ export class Replica {
     const kept = first > this.acceptor.checkpoint;
     const decisions: Decided[] = [];
     for (let slot = kept ? first : this.next; decisions.length < batch; slot += 1) {
-      const decided = this.decided(slot);
+      const decided = this.decisionAt(slot);
       if (decided === undefined) break;
       decisions.push(decided);
     }

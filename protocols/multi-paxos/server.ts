@@ -31,7 +31,7 @@ export interface Parts {
   readonly leader: typeof Leader;
 }
 
-const right: Parts = { acceptor: Acceptor, replica: Replica, leader: Leader };
+const correctParts: Parts = { acceptor: Acceptor, replica: Replica, leader: Leader };
 
 export class Server implements Node<Message, Op> {
   protected readonly ctx: Context<Message>;
@@ -59,7 +59,7 @@ export class Server implements Node<Message, Op> {
   private readonly waitingForLeader = new Map<NodeId, Request<Op>>();
 
   constructor(ctx: Context<Message>, options: Options, parts: Partial<Parts> = {}) {
-    const all = { ...right, ...parts };
+    const all = { ...correctParts, ...parts };
     this.ctx = ctx;
     this.heartbeat = options["heartbeat"] as Ms;
     this.electionTimeout = options["election-timeout"] as { min: Ms; max: Ms };
@@ -89,7 +89,7 @@ export class Server implements Node<Message, Op> {
       this.ctx.reply(request, read(this.replica.state, request.op));
       return;
     }
-    const standing = this.replica.standing(request);
+    const standing = this.replica.classifyRequest(request);
     if (standing === "answered") {
       this.ctx.sometimes("retried request answered from the session");
       this.replica.answer(request);

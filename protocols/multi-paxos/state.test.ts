@@ -2,8 +2,8 @@
 
 import { expect, it } from "vitest";
 import type { Command, Op } from "./messages.ts";
-import { initial, perform, read, resultOf, type State, standing } from "./state.ts";
-import { request, write } from "./testing/seat.ts";
+import { classifyRequest, initial, perform, read, resultOf, type State } from "./state.ts";
+import { request, write } from "./testing/fixture.ts";
 
 const after = (...commands: Command[]): State => commands.reduce((state, command) => perform(state, command), initial);
 const cas = (from: number | null, to: number): Op => ({ f: "cas", key: "x", from, to });
@@ -31,8 +31,8 @@ it("counts a slot for every command, and changes nothing else for a no-op, a ret
 
 it("tells a new request from the latest one and from older ones, for each client apart", () => {
   const state = after(write(7, 2));
-  expect([1, 2, 3].map((serial) => standing(state, write(0, serial)))).toEqual(["superseded", "answered", "new"]);
-  expect(standing(state, write(0, 1, "c2"))).toBe("new");
+  expect([1, 2, 3].map((serial) => classifyRequest(state, write(0, serial)))).toEqual(["superseded", "answered", "new"]);
+  expect(classifyRequest(state, write(0, 1, "c2"))).toBe("new");
 });
 
 it("leaves the state before as it was", () => {

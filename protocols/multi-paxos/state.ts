@@ -32,9 +32,9 @@ export interface State {
 export const initial: State = { slot: 0, store: {}, sessions: {} };
 
 /** "superseded": a later request of this client was already executed, so no client waits for this one. */
-export type Standing = "new" | "answered" | "superseded";
+export type RequestStatus = "new" | "answered" | "superseded";
 
-export function standing({ sessions }: State, { client, serial }: Request<Op>): Standing {
+export function classifyRequest({ sessions }: State, { client, serial }: Request<Op>): RequestStatus {
   const last = sessions[client]?.serial ?? 0;
   if (serial > last) return "new";
   return serial === last ? "answered" : "superseded";
@@ -50,7 +50,7 @@ export function read({ store }: State, op: Op): Value {
 }
 
 /** The state after executing this command in the next slot. `isNew` tells whether it still has to be executed. */
-export function perform(state: State, command: Command, isNew = standing): State {
+export function perform(state: State, command: Command, isNew = classifyRequest): State {
   const slot = state.slot + 1;
   if (command === null || isNew(state, command) !== "new") return { ...state, slot };
   const { client, serial, op } = command;

@@ -20,7 +20,7 @@ const nodes = ["proposer1", "proposer2", "acceptor1", "acceptor2", "acceptor3", 
 const cluster = { nodes, spares: [], role: (node: string) => node.replace(/\d+$/, "") };
 const [a1, a2, a3] = ["acceptor1", "acceptor2", "acceptor3"] as const;
 
-function tell(monitor: Monitor, steps: readonly Step[]): void {
+function feedSteps(monitor: Monitor, steps: readonly Step[]): void {
   for (const [i, [node, what, data]] of steps.entries()) {
     if (what === "crash") monitor.onCrash?.(node);
     else if (what === "restart") monitor.onRestart?.(node);
@@ -32,7 +32,7 @@ function tell(monitor: Monitor, steps: readonly Step[]): void {
 /** What the invariant says against this story; empty when it accepts it. */
 function judged(invariant: Invariant, ...steps: Step[]): string[] {
   const sentences: string[] = [];
-  tell(
+  feedSteps(
     invariant.monitor(cluster, (sentence) => sentences.push(sentence)),
     steps,
   );
@@ -172,11 +172,11 @@ describe("the selector president", () => {
   it("is the last by name of those that are up", () => {
     const selector = president.track(cluster);
     expect(selector.current()).toBe("proposer2");
-    tell(selector, [["proposer2", "crash"]]);
+    feedSteps(selector, [["proposer2", "crash"]]);
     expect(selector.current()).toBe("proposer1");
-    tell(selector, [["proposer1", "crash"]]);
+    feedSteps(selector, [["proposer1", "crash"]]);
     expect(selector.current()).toBeUndefined();
-    tell(selector, [
+    feedSteps(selector, [
       ["acceptor1", "restart"],
       ["proposer2", "restart"],
     ]);

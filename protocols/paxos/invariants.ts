@@ -57,13 +57,13 @@ function quorumOf({ nodes, role }: Pick<ClusterView, "nodes" | "role">): number 
 }
 
 /** Calls `hear` for every proposal when a majority of the acceptors has accepted it. */
-function chosen(
+function watchChosen(
   { nodes, role }: ClusterView,
   hear: (about: About) => void,
 ): { accepted(about: About, source: FactSource): void; recovered(recovered: Recovered, source: FactSource): void } {
   const quorum = quorumOf({ nodes, role });
   const votes = perDecree(() => new Map<string, Set<NodeId>>());
-  const accepted = (about: About, { node }: FactSource): void => {
+  const recordAccepted = (about: About, { node }: FactSource): void => {
     const of = votes(about.decree);
     const name = `${nameOf(about.ballot)} ${about.value}`;
     const voters = of.get(name) ?? new Set<NodeId>();
@@ -73,9 +73,9 @@ function chosen(
     if (voters.size === quorum) hear(about);
   };
   return {
-    accepted,
+    accepted: recordAccepted,
     recovered({ votes }, source) {
-      for (const { decree, accepted: proposal } of votes) if (proposal !== null) accepted({ decree, ...proposal }, source);
+      for (const { decree, accepted: proposal } of votes) if (proposal !== null) recordAccepted({ decree, ...proposal }, source);
     },
   };
 }
@@ -88,7 +88,7 @@ export const validity: Invariant = {
     return {
       facts: {
         requested: ({ decree, value }: Requested) => void requested(decree).add(value),
-        ...chosen(cluster, ({ decree, ballot, value }) => {
+        ...watchChosen(cluster, ({ decree, ballot, value }) => {
           if (!requested(decree).has(value))
             fail(
               `proposal ${nameOf(ballot)} for ${value} was chosen on ${decree}, but no client had proposed ${value}.`,
@@ -108,7 +108,7 @@ export const agreement: Invariant = {
     const first = perDecree((): { about?: About } => ({}));
     return {
       facts: {
-        ...chosen(cluster, (about) => {
+        ...watchChosen(cluster, (about) => {
           const { decree, ballot, value } = about;
           const known = first(decree);
           if (known.about === undefined) known.about = about;
@@ -133,7 +133,7 @@ export const learnedIsChosen: Invariant = {
     const values = perDecree(() => new Set<Value>());
     return {
       facts: {
-        ...chosen(cluster, ({ decree, value }) => void values(decree).add(value)),
+        ...watchChosen(cluster, ({ decree, value }) => void values(decree).add(value)),
         learned({ decree, ballot, value }: About, { node }: FactSource) {
           if (!values(decree).has(value))
             fail(
@@ -153,27 +153,27 @@ export const promisesBind: Invariant = {
     "P1a: an acceptor accepts no proposal numbered less than one that it has promised, and forgets no promise, not even in a crash.",
   monitor(_cluster, fail) {
     const promised = new Map<NodeId, Map<Decree, Ballot>>();
-    const of = (node: NodeId): Map<Decree, Ballot> => {
+    const promisesOf = (node: NodeId): Map<Decree, Ballot> => {
       const all = promised.get(node) ?? new Map<Decree, Ballot>();
       promised.set(node, all);
       return all;
     };
     return {
       facts: {
-        promised: ({ decree, ballot }: Promised, { node }: FactSource) => void of(node).set(decree, ballot),
+        promised: ({ decree, ballot }: Promised, { node }: FactSource) => void promisesOf(node).set(decree, ballot),
         accepted({ decree, ballot }: About, { node }: FactSource) {
-          const before = of(node).get(decree) ?? noBallot;
+          const before = promisesOf(node).get(decree) ?? noBallot;
           if (compare(ballot, before) < 0)
             fail(
               `${node} accepted proposal ${nameOf(ballot)} on ${decree}, but had promised ${nameOf(before)}.`,
               "accepted-below-promise",
               { node, ballot: nameOf(ballot), decree, promised: nameOf(before) },
             );
-          of(node).set(decree, ballot);
+          promisesOf(node).set(decree, ballot);
         },
         recovered({ votes }: Recovered, { node }: FactSource) {
           const held = new Map(votes.map(({ decree, promised }) => [decree, promised]));
-          for (const [decree, before] of of(node)) {
+          for (const [decree, before] of promisesOf(node)) {
             const now = held.get(decree) ?? noBallot;
             if (compare(now, before) < 0) {
               const kept = now === noBallot ? "nothing is" : `only ${nameOf(now)} is`;
@@ -185,7 +185,7 @@ export const promisesBind: Invariant = {
               );
             }
           }
-          for (const [decree, now] of held) of(node).set(decree, now);
+          for (const [decree, now] of held) promisesOf(node).set(decree, now);
         },
       },
       onWipe: (node) => void promised.delete(node),
@@ -242,7 +242,7 @@ export const chosenBinds: Invariant = {
           state.issued.push(about);
           if (state.lowest !== undefined) judge(state.lowest, about);
         },
-        ...chosen(cluster, (about) => {
+        ...watchChosen(cluster, (about) => {
           const state = decrees(about.decree);
           if (state.lowest !== undefined && compare(state.lowest.ballot, about.ballot) <= 0) return;
           state.lowest = about;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { mutants } from "./mutants.ts";
-import { type Make, proposal, Seat } from "./testing/seat.ts";
+import { Fixture, type Make, proposal } from "./testing/fixture.ts";
 
 interface Difference {
   readonly mutant: string;
@@ -12,14 +12,14 @@ interface Difference {
   readonly wrong: unknown;
 }
 
-const acceptor = (make?: Make): Seat => Seat.of("acceptor1", make);
-const proposer = (make?: Make): Seat => Seat.of("proposer2", make);
-const learner = (make?: Make): Seat => Seat.of("learner1", make);
+const acceptor = (make?: Make): Fixture => Fixture.of("acceptor1", make);
+const proposer = (make?: Make): Fixture => Fixture.of("proposer2", make);
+const learner = (make?: Make): Fixture => Fixture.of("learner1", make);
 const [a1, a2] = ["acceptor1", "acceptor2"] as const;
 /** What was sent last, to whomever. */
-const last = (seat: Seat): string =>
-  seat
-    .did()
+const last = (fixture: Fixture): string =>
+  fixture
+    .takeActions()
     .at(-1)!
     .replace(/^\w+ <- /, "");
 
@@ -41,7 +41,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "tells-before-it-syncs",
     of: "whether a promise is durable before it is told",
-    story: (make) => acceptor(make).prepared(1).did(),
+    story: (make) => acceptor(make).prepared(1).takeActions(),
     right: ["append ledger", "sync", "proposer1 <- promise 1.proposer1"],
     wrong: ["append ledger", "proposer1 <- promise 1.proposer1"],
   },
@@ -97,7 +97,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "late-promises-count",
     of: "whether it counts promises for its proposal before",
-    story: (make) => last(proposer(make).asks(7).timerRings("retry d1", "d1").promised(a1, 1).promised(a2, 1)),
+    story: (make) => last(proposer(make).asks(7).timerFires("retry d1", "d1").promised(a1, 1).promised(a2, 1)),
     right: "prepare 2.proposer2",
     wrong: "accept 2.proposer2 7",
   },
@@ -105,8 +105,8 @@ const differences: readonly Difference[] = [
     mutant: "never-waits-longer",
     of: "how long it waits the third time",
     story(make) {
-      const seat = proposer(make).asks(7).timerRings("retry d1", "d1").timerRings("retry d1", "d1");
-      return seat.told().findLast((line) => line.startsWith("timer"));
+      const fixture = proposer(make).asks(7).timerFires("retry d1", "d1").timerFires("retry d1", "d1");
+      return fixture.takeEffects().findLast((line) => line.startsWith("timer"));
     },
     right: "timer retry d1 400ms",
     wrong: "timer retry d1 100ms",
@@ -114,14 +114,14 @@ const differences: readonly Difference[] = [
   {
     mutant: "acceptances-counted-by-value",
     of: "whether one value under two numbers is chosen",
-    story: (make) => learner(make).accepted(a1, 1, 7).accepted(a2, 2, 7).did().length,
+    story: (make) => learner(make).accepted(a1, 1, 7).accepted(a2, 2, 7).takeActions().length,
     right: 0,
     wrong: 3,
   },
   {
     mutant: "acceptances-counted-as-messages",
     of: "whether a doubled acceptance is two",
-    story: (make) => learner(make).accepted(a1, 1, 7).accepted(a1, 1, 7).did().length,
+    story: (make) => learner(make).accepted(a1, 1, 7).accepted(a1, 1, 7).takeActions().length,
     right: 0,
     wrong: 3,
   },

@@ -21,7 +21,7 @@ class AcceptsInMemory extends Acceptor {
   }
 }
 
-class TellsBeforeItSyncs extends Acceptor {
+class AnswersBeforeSync extends Acceptor {
   protected override persist(line: LedgerEntry): void {
     this.ctx.disk.log<LedgerEntry>("ledger").append(line);
   }
@@ -126,7 +126,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     "tells-before-it-syncs",
     undefined,
-    { acceptor: TellsBeforeItSyncs },
+    { acceptor: AnswersBeforeSync },
     "An acceptor does not sync before it answers, so a crash can remove a promise or an acceptance that others have counted (etcd issues 14143, 14370 for Raft's log).",
   ),
   mutant(

@@ -14,10 +14,10 @@ export interface Parts {
   readonly learner?: Make;
 }
 
-const right: Required<Parts> = { proposer: Proposer, acceptor: Acceptor, learner: Learner };
+const correctParts: Required<Parts> = { proposer: Proposer, acceptor: Acceptor, learner: Learner };
 
 export function node(ctx: Context, options: Options, parts: Parts = {}): Node {
-  const all = { ...right, ...parts };
+  const all = { ...correctParts, ...parts };
   const Part = all[ctx.role as keyof Parts];
   return new Part(ctx, options);
 }

@@ -22,13 +22,17 @@ describe("naive primary-backup", () => {
   });
 
   it("a backup that missed a write fetches it when the next one comes", () => {
-    const story = new Story().cut("n1", "n2").ask("c1", write(1)).mend("n1", "n2").ask("c1", { f: "write", key: "y", value: 2 });
+    const story = new Story()
+      .cut("n1", "n2")
+      .ask("c1", write(1))
+      .reconnect("n1", "n2")
+      .ask("c1", { f: "write", key: "y", value: 2 });
     story.crash("n1").wait(300).ask("c2", read);
     expect(story.answers).toEqual([null, null, 1]);
   });
 
   it("a backup that missed the last write hears of it by heartbeat", () => {
-    const story = new Story().cut("n1", "n2").ask("c1", write(1)).mend("n1", "n2").wait(100);
+    const story = new Story().cut("n1", "n2").ask("c1", write(1)).reconnect("n1", "n2").wait(100);
     story.crash("n1").wait(300).ask("c2", read);
     expect(story.answers).toEqual([null, 1]);
   });
@@ -44,7 +48,7 @@ describe("the selector primary", () => {
   it("points at who took over, and back when that one has stepped down", () => {
     const story = new Story().wait(100).cut("n1", "n2").cut("n1", "n3").wait(300);
     expect(story.primary).toBe("n2");
-    story.mend("n1", "n2").mend("n1", "n3").wait(100);
+    story.reconnect("n1", "n2").reconnect("n1", "n3").wait(100);
     expect(story.primary).toBe("n1");
   });
 

@@ -4,7 +4,7 @@ import type { Protocol } from "../../harness/protocol.ts";
 import { nodesOf } from "../locking/index.ts";
 import { invariants } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 
 export const serviceRegistry: Protocol = {
   name: "service-registry",
@@ -48,7 +48,7 @@ export const serviceRegistry: Protocol = {
   /** Nothing is stored on disk. */
   tolerates: (servers) => ({ wiped: servers }),
   survivesWithout: ({ registry = 0, instance = 0 }) => ({ registry: registry - 1, instance: instance - 1 }),
-  ...nodesOf(right),
+  ...nodesOf(correctParts),
   invariants,
   goals: [
     "instance failing",

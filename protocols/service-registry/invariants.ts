@@ -23,7 +23,7 @@ class Service {
   }
 
   /** A crash has no time of its own. It counts from the next thing that is seen. */
-  see({ atMs }: { readonly atMs: Ms }): void {
+  observeTime({ atMs }: { readonly atMs: Ms }): void {
     for (const [node, sinceMs] of this.downMs) this.downMs.set(node, sinceMs ?? atMs);
   }
 
@@ -62,10 +62,10 @@ const noTrafficToTheDead: Invariant = {
     const leaseMs = leaseOf(cluster);
     const service = new Service(cluster);
     return {
-      facts: { ...service.facts, checked: (_fact: CheckedFact, source: FactSource) => service.see(source) },
+      facts: { ...service.facts, checked: (_fact: CheckedFact, source: FactSource) => service.observeTime(source) },
       messages: {
         work(_work: object, sending: Sending): void {
-          service.see(sending);
+          service.observeTime(sending);
           const { from, to, atMs } = sending;
           const forMs = Math.round(service.outMs(to, atMs));
           if (forMs > leaseMs * doubt)
@@ -89,14 +89,14 @@ const everybodyLearns: Invariant = {
     const service = new Service(cluster);
     const known = new Map<NodeId, string>();
     let away: ReadonlySet<NodeId> = new Set();
-    const expected = (): string =>
+    const expectedInstances = (): string =>
       service.instances
         .filter((node) => service.serves(node) && !away.has(node))
         .sort()
         .join(", ");
-    const mistaken = (): NodeId | undefined => {
-      const right = expected();
-      for (const [node, instances] of known) if (instances !== right && !away.has(node)) return node;
+    const findMistakenNode = (): NodeId | undefined => {
+      const inService = expectedInstances();
+      for (const [node, instances] of known) if (instances !== inService && !away.has(node)) return node;
       return undefined;
     };
     return {
@@ -111,14 +111,14 @@ const everybodyLearns: Invariant = {
       onHeal(_atMs, left): void {
         away = left;
       },
-      awaits: () => mistaken() !== undefined,
+      awaits: () => findMistakenNode() !== undefined,
       end(): void {
-        const node = mistaken();
+        const node = findMistakenNode();
         if (node !== undefined)
           fail(
-            `${node} knows ${known.get(node) || "no instance"}, although all faults have ended; in service: ${expected() || "none"}.`,
+            `${node} knows ${known.get(node) || "no instance"}, although all faults have ended; in service: ${expectedInstances() || "none"}.`,
             "not-learned",
-            { node, knows: known.get(node), serving: expected() },
+            { node, knows: known.get(node), serving: expectedInstances() },
           );
       },
     };

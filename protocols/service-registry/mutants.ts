@@ -6,7 +6,7 @@ import { Client } from "./client.ts";
 import type { Health } from "./health.ts";
 import { Instance } from "./instance.ts";
 import type { Offer } from "./messages.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 import { Registry } from "./registry.ts";
 
 class LeasesFromTheAnswer extends Registry {
@@ -92,7 +92,7 @@ class AsksOnlyTheWell extends Client {
   protected override readonly panicPercent = 0;
 }
 
-const mutant = mutantOf(right);
+const mutant = mutantOf(correctParts);
 
 export const mutants: readonly Mutant[] = [
   mutant(

@@ -4,4 +4,4 @@ import { Client } from "./client.ts";
 import { Instance } from "./instance.ts";
 import { Registry } from "./registry.ts";
 
-export const right = { registry: Registry, instance: Instance, client: Client };
+export const correctParts = { registry: Registry, instance: Instance, client: Client };

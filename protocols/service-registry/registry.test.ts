@@ -4,7 +4,7 @@ import type { Catalogue, FromRegistry } from "./messages.ts";
 import { Registry } from "./registry.ts";
 
 /** A registry with a lease of a second, and what it tells its clients. */
-class Desk {
+class RegistryFixture {
   private readonly recording = new Recording<FromRegistry>("registry1", ["registry1", "instance1"]);
   private readonly registry = new Registry(this.recording, {
     interval: 100,
@@ -36,7 +36,7 @@ class Desk {
   }
 
   /** What a client hears that knows this version. Nothing, if the answer is held back. */
-  tells(version = 0): readonly string[] {
+  watchCatalogue(version = 0): readonly string[] {
     this.recording.take();
     this.watches += 1;
     this.registry.onMessage("c1", { type: "watch", number: this.watches, version, boot: 1 });
@@ -53,25 +53,29 @@ class Desk {
 
 describe("a registry", () => {
   it("offers an instance for a lease, counted from the question that it has answered", () => {
-    const desk = new Desk().at(2_000).registers("instance1").at(2_400).answers("instance1", 2_000);
-    expect(desk.tells()).toEqual(["instance1 for 600 ms"]);
-    expect(desk.at(3_001).tells()).toEqual([]);
+    const desk = new RegistryFixture().at(2_000).registers("instance1").at(2_400).answers("instance1", 2_000);
+    expect(desk.watchCatalogue()).toEqual(["instance1 for 600 ms"]);
+    expect(desk.at(3_001).watchCatalogue()).toEqual([]);
   });
 
   it("is not misled by an answer that was overtaken", () => {
-    const desk = new Desk().at(2_000).registers("instance1").answers("instance1", 1_900, true).answers("instance1", 1_800);
-    expect(desk.tells()).toEqual([]);
+    const desk = new RegistryFixture()
+      .at(2_000)
+      .registers("instance1")
+      .answers("instance1", 1_900, true)
+      .answers("instance1", 1_800);
+    expect(desk.watchCatalogue()).toEqual([]);
   });
 
   it("gives no catalogue before the instances had the time to register", () => {
-    const desk = new Desk().at(10).registers("instance1").answers("instance1", 10);
-    expect(desk.tells()).toEqual([]);
-    expect(desk.at(1_005).tells()).toEqual(["instance1 for 5 ms"]);
+    const desk = new RegistryFixture().at(10).registers("instance1").answers("instance1", 10);
+    expect(desk.watchCatalogue()).toEqual([]);
+    expect(desk.at(1_005).watchCatalogue()).toEqual(["instance1 for 5 ms"]);
   });
 
   it("holds the answer back until something changes", () => {
-    const desk = new Desk().at(2_000).registers("instance1").answers("instance1", 2_000);
-    expect(desk.tells(2)).toEqual([]);
+    const desk = new RegistryFixture().at(2_000).registers("instance1").answers("instance1", 2_000);
+    expect(desk.watchCatalogue(2)).toEqual([]);
     desk.registers("instance2").answers("instance2", 2_000);
     expect(desk.heard()).toEqual(["instance1 for 1000 ms", "instance2 for 1000 ms"]);
   });

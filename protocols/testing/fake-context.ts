@@ -7,7 +7,7 @@ export interface Setting<Message> {
   /** All servers by their roles. */
   readonly servers: Readonly<Record<string, readonly NodeId[]>>;
   /** A message in a few words. */
-  words(message: Message): string;
+  formatMessage(message: Message): string;
 }
 
 export class FakeContext<Message> implements Context<Message> {
@@ -17,7 +17,7 @@ export class FakeContext<Message> implements Context<Message> {
   readonly spares: readonly NodeId[] = [];
   readonly disk: FakeDisk;
   /** Effects since the test last looked: "acceptor1 <- prepare d1 1.proposer1", "sync", "reply c1#1 7". */
-  told: string[] = [];
+  effects: string[] = [];
   elapsedMs = 0;
   private readonly setting: Setting<Message>;
 
@@ -28,7 +28,7 @@ export class FakeContext<Message> implements Context<Message> {
     this.role = Object.keys(servers).find((role) => servers[role]!.includes(id))!;
     this.peers = this.nodes().filter((server) => server !== id);
     this.disk = disk;
-    disk.tell = (line) => this.told.push(line);
+    disk.recordEffect = (line) => this.effects.push(line);
   }
 
   /** The middle of every range: no test depends on chance. */
@@ -45,31 +45,31 @@ export class FakeContext<Message> implements Context<Message> {
     return this.elapsedMs;
   }
   send(to: NodeId, message: Message): void {
-    this.told.push(`${to} <- ${this.setting.words(message)}`);
+    this.effects.push(`${to} <- ${this.setting.formatMessage(message)}`);
   }
   broadcast(message: Message, to: readonly NodeId[] = this.peers): void {
     for (const peer of to) this.send(peer, message);
   }
   reply(request: Request, result: unknown): void {
-    this.told.push(`reply ${request.id} ${JSON.stringify(result)}`);
+    this.effects.push(`reply ${request.id} ${JSON.stringify(result)}`);
   }
   fail(): void {
     throw new Error("Paxos never knows that a request will not happen");
   }
   redirect(request: Request, to?: NodeId): void {
-    this.told.push(`redirect ${request.id} to ${to}`);
+    this.effects.push(`redirect ${request.id} to ${to}`);
   }
   setTimer(name: string, afterMs: Ms): void {
-    this.told.push(`timer ${name} ${afterMs}ms`);
+    this.effects.push(`timer ${name} ${afterMs}ms`);
   }
   cancelTimer(name: string): void {
-    this.told.push(`cancel ${name}`);
+    this.effects.push(`cancel ${name}`);
   }
   fact(name: string, data: object = {}): void {
-    this.told.push(`fact ${name} ${JSON.stringify(data)}`);
+    this.effects.push(`fact ${name} ${JSON.stringify(data)}`);
   }
   sometimes(goal: string): void {
-    this.told.push(`sometimes ${goal}`);
+    this.effects.push(`sometimes ${goal}`);
   }
   log(): void {}
   count(): void {}
@@ -81,17 +81,17 @@ export class FakeContext<Message> implements Context<Message> {
 export class FakeDisk implements Disk {
   readonly records = new Map<string, unknown>();
   readonly logs = new Map<string, unknown[]>();
-  tell: (line: string) => void = () => undefined;
+  recordEffect: (line: string) => void = () => undefined;
 
   read<T>(name: string): T | undefined {
     return this.records.get(name) as T | undefined;
   }
   write(name: string, value: unknown): void {
     this.records.set(name, value);
-    this.tell(`write ${name}`);
+    this.recordEffect(`write ${name}`);
   }
   sync(): void {
-    this.tell("sync");
+    this.recordEffect("sync");
   }
   log<Entry>(name: string): Log<Entry> {
     const entries = this.logs.get(name) ?? [];
@@ -104,11 +104,11 @@ export class FakeDisk implements Disk {
       entries: () => [...entries] as Entry[],
       append: (entry) => {
         entries.push(entry);
-        this.tell(`append ${name}`);
+        this.recordEffect(`append ${name}`);
       },
       truncate: (length) => {
         entries.length = Math.min(length, entries.length);
-        this.tell(`truncate ${name} ${length}`);
+        this.recordEffect(`truncate ${name} ${length}`);
       },
     };
   }

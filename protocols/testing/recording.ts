@@ -13,13 +13,13 @@ export class Recording<Message> extends FakeContext<Message> {
   };
 
   constructor(id: NodeId, nodes: readonly NodeId[]) {
-    super({ id, servers: { server: nodes }, words: (message) => JSON.stringify(message) }, new FakeDisk());
+    super({ id, servers: { server: nodes }, formatMessage: (message) => JSON.stringify(message) }, new FakeDisk());
   }
 
   /** The effects since the last call that begin with this. */
   take(prefix = ""): readonly string[] {
-    const taken = this.told.filter((line) => line.startsWith(prefix));
-    this.told = [];
+    const taken = this.effects.filter((line) => line.startsWith(prefix));
+    this.effects = [];
     return taken;
   }
 }

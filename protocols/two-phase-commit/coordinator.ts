@@ -105,8 +105,8 @@ export class Coordinator implements Node<Message, Op> {
         this.setOutcome(client, txn, commits ? entry.result : "aborted");
       }
     }
-    const of = (outcome: Outcome): Txn[] => [...outcomes.keys()].filter((txn) => outcomes.get(txn) === outcome);
-    this.ctx.fact("recovered", { prepared: [], committed: of("commit"), aborted: of("abort") });
+    const transactionsWith = (outcome: Outcome): Txn[] => [...outcomes.keys()].filter((txn) => outcomes.get(txn) === outcome);
+    this.ctx.fact("recovered", { prepared: [], committed: transactionsWith("commit"), aborted: transactionsWith("abort") });
     for (const [txn, { client, participants }] of started) {
       if (outcomes.has(txn)) continue;
       this.ctx.sometimes("aborted at recovery");

@@ -4,7 +4,7 @@ import { invariants, type Recovered } from "./invariants.ts";
 import type { Txn } from "./messages.ts";
 
 /** Hears synthetic facts, and keeps what the invariant says against them. */
-class Hearing {
+class MonitorFixture {
   readonly sentences: string[] = [];
   private nowMs = 0;
   private readonly monitor: Monitor;
@@ -64,7 +64,7 @@ class Hearing {
 const [p1, p2] = ["participant1", "participant2"] as const;
 
 describe("atomicity", () => {
-  const heard = (): Hearing => new Hearing("atomicity");
+  const heard = (): MonitorFixture => new MonitorFixture("atomicity");
 
   it("refuses a participant that aborts what another has committed", () => {
     expect(heard().committed(p1, "t1").aborted(p2, "t1").sentences).toEqual([
@@ -102,7 +102,7 @@ describe("atomicity", () => {
 });
 
 describe("stable decision", () => {
-  const heard = (): Hearing => new Hearing("stable decision");
+  const heard = (): MonitorFixture => new MonitorFixture("stable decision");
 
   it("refuses a change of mind", () => {
     expect(heard().aborted(p1, "t1").committed(p1, "t1").sentences).toEqual([
@@ -134,7 +134,7 @@ describe("stable decision", () => {
 });
 
 describe("unanimity", () => {
-  const heard = (): Hearing => new Hearing("unanimity");
+  const heard = (): MonitorFixture => new MonitorFixture("unanimity");
 
   it("refuses a commit without everybody's vote", () => {
     expect(heard().prepared(p1, "t1").prepared(p2, "t2").decided("t1", "commit").sentences).toEqual([
@@ -157,7 +157,7 @@ describe("unanimity", () => {
 });
 
 describe("votes bind", () => {
-  const heard = (): Hearing => new Hearing("votes bind");
+  const heard = (): MonitorFixture => new MonitorFixture("votes bind");
 
   it("refuses a participant that comes back without what it was ready for", () => {
     expect(
@@ -176,7 +176,7 @@ describe("votes bind", () => {
 });
 
 describe("decided", () => {
-  const heard = (): Hearing => new Hearing("decided");
+  const heard = (): MonitorFixture => new MonitorFixture("decided");
 
   it("refuses a participant that is in doubt to the end", () => {
     expect(heard().prepared(p1, "t1").prepared(p2, "t1").committed(p2, "t1").healed().ended().sentences).toEqual([
@@ -206,11 +206,11 @@ describe("decided", () => {
 });
 
 describe("bounded blocking", () => {
-  const heard = (): Hearing => new Hearing("bounded blocking");
+  const heard = (): MonitorFixture => new MonitorFixture("bounded blocking");
   const sentence = "participant1 was in doubt about transaction t1 for 901 ms, and the limit is 900 ms.";
 
   it("refuses a participant that learns the outcome too late, before a crash or after it, or never", () => {
-    const inDoubt = (): Hearing => heard().at(100).preparedFor(900, p1, "t1").at(1_001);
+    const inDoubt = (): MonitorFixture => heard().at(100).preparedFor(900, p1, "t1").at(1_001);
     expect(inDoubt().aborted(p1, "t1").sentences).toEqual([sentence]);
     expect(inDoubt().recovered(p1, { committed: ["t1"] }).sentences).toEqual([sentence]);
     expect(
@@ -228,7 +228,7 @@ describe("bounded blocking", () => {
 });
 
 describe("votes lock", () => {
-  const heard = (): Hearing => new Hearing("votes lock");
+  const heard = (): MonitorFixture => new MonitorFixture("votes lock");
 
   it("refuses a yes to a transaction that uses what another one holds in doubt", () => {
     expect(heard().prepared(p1, "t1").prepared(p1, "t2", {}, ["a1"]).sentences).toEqual([

@@ -31,10 +31,10 @@ export interface Recovered {
   readonly aborted: readonly Txn[];
 }
 
-type Hear = (txn: Txn, outcome: Outcome, node: NodeId) => void;
+type OutcomeListener = (txn: Txn, outcome: Outcome, node: NodeId) => void;
 
 /** Calls `hear` for every outcome that a node states, including repeated statements. */
-function outcomes(hear: Hear): Record<string, (data: never, source: FactSource) => void> {
+function outcomes(hear: OutcomeListener): Record<string, (data: never, source: FactSource) => void> {
   return {
     decided: ({ txn, outcome }: Decided, { node }: FactSource) => hear(txn, outcome, node),
     committed: ({ txn }: Concluded, { node }: FactSource) => hear(txn, "commit", node),

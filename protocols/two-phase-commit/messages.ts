@@ -67,17 +67,17 @@ export function homeOf(account: string, participants: readonly NodeId[]): NodeId
 /** Splits an operation into the parts of the participants involved. */
 export function splitWork(op: Op, participants: readonly NodeId[]): ReadonlyMap<NodeId, Work> {
   const splitWork = new Map<NodeId, { changes: Record<string, number>; reads: string[] }>();
-  const at = (account: string): { changes: Record<string, number>; reads: string[] } => {
+  const workFor = (account: string): { changes: Record<string, number>; reads: string[] } => {
     const home = homeOf(account, participants);
     const part = splitWork.get(home) ?? { changes: {}, reads: [] };
     splitWork.set(home, part);
     return part;
   };
-  if (op.f === "read") for (const account of op.accounts) at(account).reads.push(account);
-  else if (op.from === op.to) at(op.from).changes[op.from] = 0;
+  if (op.f === "read") for (const account of op.accounts) workFor(account).reads.push(account);
+  else if (op.from === op.to) workFor(op.from).changes[op.from] = 0;
   else {
-    at(op.from).changes[op.from] = -op.amount;
-    at(op.to).changes[op.to] = op.amount;
+    workFor(op.from).changes[op.from] = -op.amount;
+    workFor(op.to).changes[op.to] = op.amount;
   }
   return splitWork;
 }

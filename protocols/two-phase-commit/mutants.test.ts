@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Op } from "./messages.ts";
 import { mutants } from "./mutants.ts";
-import { CoordinatorSeat, type Make, ParticipantSeat } from "./testing/seat.ts";
+import { CoordinatorFixture, type Make, ParticipantFixture } from "./testing/fixture.ts";
 
 /** The decision that a mutant gets wrong: a story, and what comes of it with the right node and with the wrong one. */
 interface Difference {
@@ -22,7 +22,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "tells-before-it-logs",
     of: "whether a commit is on the log before it is told",
-    story: (make) => CoordinatorSeat.make(make).asks(transfer).votes("t1", true, one, two).did().slice(4),
+    story: (make) => CoordinatorFixture.make(make).asks(transfer).votes("t1", true, one, two).takeActions().slice(4),
     right: ["append committed t1", "sync", `${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true"],
     wrong: [`${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true", "append committed t1", "sync"],
   },
@@ -30,9 +30,9 @@ const differences: readonly Difference[] = [
     mutant: "aborts-in-doubt",
     of: "what it does when it has heard nothing for a while",
     story(make) {
-      const seat = ParticipantSeat.make(make).isAsked("t1", debit);
-      seat.told();
-      return seat.timerRings("in doubt t1", "t1").did();
+      const fixture = ParticipantFixture.make(make).isAsked("t1", debit);
+      fixture.takeEffects();
+      return fixture.timerFires("in doubt t1", "t1").takeActions();
     },
     right: ["coordinator <- inquire t1", "participant2 <- inquire t1"],
     wrong: ["append aborted t1", "sync"],
@@ -40,7 +40,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "prepared-in-memory",
     of: "whether a yes is on the log",
-    story: (make) => ParticipantSeat.make(make).isAsked("t1", debit).did(),
+    story: (make) => ParticipantFixture.make(make).isAsked("t1", debit).takeActions(),
     right: ["append prepared t1", "sync", "coordinator <- vote t1 yes"],
     wrong: ["coordinator <- vote t1 yes"],
   },
@@ -48,9 +48,9 @@ const differences: readonly Difference[] = [
     mutant: "never-inquires",
     of: "whether it asks what became of its vote",
     story(make) {
-      const seat = ParticipantSeat.make(make).isAsked("t1", debit);
-      seat.told();
-      return seat.timerRings("in doubt t1", "t1").did();
+      const fixture = ParticipantFixture.make(make).isAsked("t1", debit);
+      fixture.takeEffects();
+      return fixture.timerFires("in doubt t1", "t1").takeActions();
     },
     right: ["coordinator <- inquire t1", "participant2 <- inquire t1"],
     wrong: [],
@@ -59,9 +59,9 @@ const differences: readonly Difference[] = [
     mutant: "asks-only-who-pays",
     of: "whether it waits for the vote of who gets the money",
     story(make) {
-      const seat = CoordinatorSeat.make(make).asks(transfer);
-      seat.told();
-      return seat.votes("t1", true, one).did().at(-1);
+      const fixture = CoordinatorFixture.make(make).asks(transfer);
+      fixture.takeEffects();
+      return fixture.votes("t1", true, one).takeActions().at(-1);
     },
     right: undefined,
     wrong: "reply c1#1 true",
@@ -70,9 +70,9 @@ const differences: readonly Difference[] = [
     mutant: "executes-retries",
     of: "what a request does that is sent again",
     story(make) {
-      const seat = CoordinatorSeat.make(make).asks(transfer);
-      seat.told();
-      return seat.asks(transfer).did();
+      const fixture = CoordinatorFixture.make(make).asks(transfer);
+      fixture.takeEffects();
+      return fixture.asks(transfer).takeActions();
     },
     right: [],
     wrong: ["append started t2", "sync", `${one} <- prepare t2 a1-30`, `${two} <- prepare t2 a2+30`],
@@ -80,7 +80,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "counts-messages",
     of: "whether a doubled yes is two",
-    story: (make) => CoordinatorSeat.make(make).asks(transfer).votes("t1", true, one, one).did().slice(4),
+    story: (make) => CoordinatorFixture.make(make).asks(transfer).votes("t1", true, one, one).takeActions().slice(4),
     right: [],
     wrong: ["append committed t1", "sync", `${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true"],
   },
@@ -88,7 +88,13 @@ const differences: readonly Difference[] = [
     mutant: "forgets-once-told",
     of: "what it tells one who has not acknowledged",
     story: (make) =>
-      CoordinatorSeat.make(make).asks(transfer).votes("t1", true, one, two).hears(two, ack).hears(one, inquire).did().at(-1),
+      CoordinatorFixture.make(make)
+        .asks(transfer)
+        .votes("t1", true, one, two)
+        .receives(two, ack)
+        .receives(one, inquire)
+        .takeActions()
+        .at(-1),
     right: `${one} <- commit t1`,
     wrong: `${one} <- abort t1`,
   },
@@ -96,9 +102,9 @@ const differences: readonly Difference[] = [
     mutant: "presumes-too-early",
     of: "what it tells while votes are coming in",
     story(make) {
-      const seat = CoordinatorSeat.make(make).asks(transfer);
-      seat.told();
-      return seat.hears(one, inquire).did();
+      const fixture = CoordinatorFixture.make(make).asks(transfer);
+      fixture.takeEffects();
+      return fixture.receives(one, inquire).takeActions();
     },
     right: [],
     wrong: [`${one} <- abort t1`],
@@ -106,7 +112,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "starts-unforced",
     of: "whether the start is durable before votes are asked for",
-    story: (make) => CoordinatorSeat.make(make).asks(transfer).did().slice(0, 2),
+    story: (make) => CoordinatorFixture.make(make).asks(transfer).takeActions().slice(0, 2),
     right: ["append started t1", "sync"],
     wrong: ["append started t1", `${one} <- prepare t1 a1-30`],
   },
@@ -114,10 +120,10 @@ const differences: readonly Difference[] = [
     mutant: "unlocks-when-voted",
     of: "whether two may spend the same money",
     story: (make) =>
-      ParticipantSeat.make(make)
+      ParticipantFixture.make(make)
         .isAsked("t1", { changes: { a2: -60 } })
         .isAsked("t2", { changes: { a2: -60 } })
-        .did()
+        .takeActions()
         .at(-1),
     right: "coordinator <- vote t2 no",
     wrong: "coordinator <- vote t2 yes",
@@ -126,10 +132,10 @@ const differences: readonly Difference[] = [
     mutant: "reads-unlock-when-voted",
     of: "whether an account may be changed under a read",
     story: (make) =>
-      ParticipantSeat.make(make)
+      ParticipantFixture.make(make)
         .isAsked("t1", { reads: ["a2"] })
         .isAsked("t2", debit)
-        .did()
+        .takeActions()
         .at(-1),
     right: "coordinator <- vote t2 no",
     wrong: "coordinator <- vote t2 yes",
@@ -137,14 +143,14 @@ const differences: readonly Difference[] = [
   {
     mutant: "acknowledges-before-it-logs",
     of: "whether a commit is on the log before it is acknowledged",
-    story: (make) => ParticipantSeat.make(make).isAsked("t1", debit).isTold("commit", "t1").did().slice(3),
+    story: (make) => ParticipantFixture.make(make).isAsked("t1", debit).receivesDecision("commit", "t1").takeActions().slice(3),
     right: ["append committed t1", "sync", "coordinator <- ack t1"],
     wrong: ["coordinator <- ack t1", "append committed t1", "sync"],
   },
   {
     mutant: "says-abort-without-aborting",
     of: "how it votes on what it has told another to abort",
-    story: (make) => ParticipantSeat.make(make).hears("participant2", inquire).isAsked("t1", debit).did().at(-1),
+    story: (make) => ParticipantFixture.make(make).receives("participant2", inquire).isAsked("t1", debit).takeActions().at(-1),
     right: "coordinator <- vote t1 no",
     wrong: "coordinator <- vote t1 yes",
   },
@@ -152,11 +158,11 @@ const differences: readonly Difference[] = [
     mutant: "collapses-its-aborts",
     of: "how it votes on what it has aborted before another",
     story: (make) =>
-      ParticipantSeat.make(make)
-        .hears("participant2", inquire)
-        .hears("participant2", { type: "inquire", txn: "t2" })
+      ParticipantFixture.make(make)
+        .receives("participant2", inquire)
+        .receives("participant2", { type: "inquire", txn: "t2" })
         .isAsked("t1", debit)
-        .did()
+        .takeActions()
         .at(-1),
     right: "coordinator <- vote t1 no",
     wrong: "coordinator <- vote t1 yes",
@@ -164,7 +170,7 @@ const differences: readonly Difference[] = [
   {
     mutant: "tells-abort-unforced",
     of: "whether an abort is on disk before another participant is told",
-    story: (make) => ParticipantSeat.make(make).hears("participant2", inquire).did(),
+    story: (make) => ParticipantFixture.make(make).receives("participant2", inquire).takeActions(),
     right: ["append aborted t1", "sync", "participant2 <- abort t1"],
     wrong: ["append aborted t1", "participant2 <- abort t1"],
   },
@@ -172,9 +178,9 @@ const differences: readonly Difference[] = [
     mutant: "takes-promises-for-decisions",
     of: "what one in doubt tells another",
     story(make) {
-      const seat = ParticipantSeat.make(make).isAsked("t1", debit);
-      seat.told();
-      return seat.hears("participant2", inquire).did();
+      const fixture = ParticipantFixture.make(make).isAsked("t1", debit);
+      fixture.takeEffects();
+      return fixture.receives("participant2", inquire).takeActions();
     },
     right: [],
     wrong: ["participant2 <- commit t1"],

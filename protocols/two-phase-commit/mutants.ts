@@ -5,7 +5,7 @@ import { Coordinator, type Started, type Transaction } from "./coordinator.ts";
 import { type Decision, homeOf, type Inquire, type Txn, type Work } from "./messages.ts";
 import { Participant } from "./participant.ts";
 
-class TellsBeforeItLogs extends Coordinator {
+class SendsBeforeLogging extends Coordinator {
   protected override commit(transaction: Transaction): void {
     this.close(transaction);
     this.sendCommit(transaction);
@@ -34,7 +34,7 @@ class AsksOnlyWhoPays extends Coordinator {
   }
 }
 
-class ForgetsOnceTold extends Coordinator {
+class ForgetsAfterSending extends Coordinator {
   protected override sendCommit(transaction: Transaction): void {
     super.sendCommit(transaction);
     this.forget(transaction.txn);
@@ -93,7 +93,7 @@ class SaysAbortWithoutAborting extends Participant {
   }
 }
 
-class TellsAbortUnforced extends Participant {
+class SendsAbortUnforced extends Participant {
   protected override abortDurably(txn: Txn): void {
     if (!this.outcomes.has(txn)) this.abort(txn);
   }
@@ -120,10 +120,10 @@ class CollapsesItsAborts extends Participant {
   }
 }
 
-type Wrong = { readonly coordinator: typeof Coordinator } | { readonly participant: typeof Participant };
+type Replacements = { readonly coordinator: typeof Coordinator } | { readonly participant: typeof Participant };
 
-function mutant(name: string, wrong: Wrong, breaks: string): Mutant {
-  const { coordinator, participant } = { coordinator: Coordinator, participant: Participant, ...wrong };
+function mutant(name: string, replacement: Replacements, breaks: string): Mutant {
+  const { coordinator, participant } = { coordinator: Coordinator, participant: Participant, ...replacement };
   return {
     name,
     breaks,
@@ -136,7 +136,7 @@ export const mutants: readonly Mutant[] = [
   {
     ...mutant(
       "tells-before-it-logs",
-      { coordinator: TellsBeforeItLogs },
+      { coordinator: SendsBeforeLogging },
       "The coordinator sends a commit before it is in its log, so after a crash in between it presumes that a transaction was aborted that a participant has committed (horizontal-scaling-convex #101).",
     ),
     id: "T01",
@@ -185,7 +185,7 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant(
     "forgets-once-told",
-    { coordinator: ForgetsOnceTold },
+    { coordinator: ForgetsAfterSending },
     "The coordinator forgets a commit without waiting for acknowledgements, so a participant that missed it receives the presumed abort (the end record of Mohan, Lindsay and Obermarck prevents this).",
   ),
   mutant(
@@ -226,7 +226,7 @@ export const mutants: readonly Mutant[] = [
   {
     ...mutant(
       "tells-abort-unforced",
-      { participant: TellsAbortUnforced },
+      { participant: SendsAbortUnforced },
       "A participant that has not voted answers an inquiry with abort without forcing its own abort to disk, so after a crash it can vote yes. Presumed abort saves this record only where no one but the coordinator learns of the abort.",
     ),
     needs: {

@@ -55,9 +55,10 @@ export class Participant implements Node<Message> {
       else this.setOutcome(entry.txn, entry.kind === "committed" ? "commit" : "abort");
       if (entry.kind === "committed") this.apply(entry.changes);
     }
-    const of = (outcome: Outcome): Txn[] => [...this.outcomes.keys()].filter((txn) => this.outcomes.get(txn) === outcome);
+    const transactionsWith = (outcome: Outcome): Txn[] =>
+      [...this.outcomes.keys()].filter((txn) => this.outcomes.get(txn) === outcome);
     const prepared = [...this.prepared.keys()];
-    this.ctx.fact("recovered", { prepared, committed: of("commit"), aborted: of("abort") });
+    this.ctx.fact("recovered", { prepared, committed: transactionsWith("commit"), aborted: transactionsWith("abort") });
     for (const txn of prepared) this.onInDoubt(txn);
   }
 
@@ -102,10 +103,10 @@ export class Participant implements Node<Message> {
 
   /** Shared locks for reads, exclusive ones for changes. */
   protected conflicts(holder: Work, other: Work): boolean {
-    const written = (work: Work, account: string): boolean => Object.hasOwn(work.changes, account);
+    const writesAccount = (work: Work, account: string): boolean => Object.hasOwn(work.changes, account);
     return (
-      [...Object.keys(other.changes), ...other.reads].some((account) => written(holder, account)) ||
-      holder.reads.some((account) => written(other, account))
+      [...Object.keys(other.changes), ...other.reads].some((account) => writesAccount(holder, account)) ||
+      holder.reads.some((account) => writesAccount(other, account))
     );
   }
 

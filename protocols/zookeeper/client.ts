@@ -141,17 +141,17 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
     else this.ctx.giveUp(request, outcome.reason);
   }
 
-  answered(answer: Answer): void {
+  handleAnswer(answer: Answer): void {
     this.resume(answer);
   }
 
   /** While a program waits for something else, a broken connection does not concern it. */
-  failed(code: KeeperError["code"]): void {
+  handleError(code: KeeperError["code"]): void {
     if (this.program === undefined || (code === "ConnectionLoss" && this.step?.wait !== "answer")) return;
     this.run(() => this.program!.throw(new KeeperError(code)));
   }
 
-  happened(path: Path): void {
+  handleWatchEvent(path: Path): void {
     if (this.step?.wait === "event" && this.step.path === path) this.resume(undefined);
   }
 

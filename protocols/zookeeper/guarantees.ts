@@ -63,10 +63,10 @@ const answersAreCommitted: Invariant = {
           const state = states.at(zxid);
           if (state === undefined) return;
           const real = state.znodes[path]?.mzxid ?? 0;
-          const inWords = (by: Zxid): string => (by === 0 ? "does not exist" : `was changed last by ${by}`);
+          const describeChange = (by: Zxid): string => (by === 0 ? "does not exist" : `was changed last by ${by}`);
           if (real !== mzxid)
             fail(
-              `${node} received the answer that ${path} ${inWords(mzxid)}, but in the state of that answer (after ${zxid}) it ${inWords(real)}.`,
+              `${node} received the answer that ${path} ${describeChange(mzxid)}, but in the state of that answer (after ${zxid}) it ${describeChange(real)}.`,
               "state-never-was",
               { node, path, mzxid, zxid, real },
             );

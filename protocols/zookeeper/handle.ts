@@ -11,10 +11,10 @@ import { noZxid, type Zxid } from "./zxid.ts";
 
 /** Callbacks for the user of a handle. */
 export interface HandleUser {
-  answered(answer: Answer): void;
+  handleAnswer(answer: Answer): void;
   /** The call in progress is lost, or the session with everything that belongs to it. */
-  failed(code: KeeperError["code"]): void;
-  happened(path: Path): void;
+  handleError(code: KeeperError["code"]): void;
+  handleWatchEvent(path: Path): void;
 }
 
 interface CurrentCall {
@@ -112,7 +112,7 @@ export class Handle {
     const isLost = this.current?.sentMs !== undefined;
     if (isLost) this.current = undefined;
     this.connect();
-    if (isLost) this.user.failed("ConnectionLoss");
+    if (isLost) this.user.handleError("ConnectionLoss");
   }
 
   /** The next call opens a new session. */
@@ -124,7 +124,7 @@ export class Handle {
     this.current = undefined;
     this.watches.clear();
     this.ctx.cancelTimer("beat");
-    this.user.failed("SessionExpired");
+    this.user.handleError("SessionExpired");
   }
 
   // ---- Connected ------------------------------------------------------------------------------------------------
@@ -153,7 +153,7 @@ export class Handle {
     this.watches.delete(path);
     this.lastEvents.set(path, number);
     this.ctx.fact("event", { path, zxid });
-    this.user.happened(path);
+    this.user.handleWatchEvent(path);
   }
 
   private onAnswer(answer: Answer): void {
@@ -170,7 +170,7 @@ export class Handle {
       this.ctx.fact("read", { path: op.path, mzxid, zxid, watch });
       if (watch) this.watches.set(op.path, mzxid);
     }
-    this.user.answered(answer);
+    this.user.handleAnswer(answer);
   }
 
   /** False once the event of a watch has arrived. */

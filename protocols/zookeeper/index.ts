@@ -6,7 +6,7 @@ import { caughtUp } from "./caught-up.ts";
 import { guarantees } from "./guarantees.ts";
 import { invariants, leader } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 import { quorumsAnswer } from "./quorums.ts";
 
 export const zookeeper: Protocol = {
@@ -37,7 +37,7 @@ export const zookeeper: Protocol = {
   /** A server that forgets a promised epoch or an acknowledged transaction can help to elect a leader that lacks committed ones. */
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
-  ...nodesOf(right),
+  ...nodesOf(correctParts),
   invariants: [...invariants, ...guarantees, noLostWrite, quorumsAnswer, caughtUp],
   selectors: { leader, holder },
   goals: [

@@ -10,7 +10,7 @@ import { Handle } from "./handle.ts";
 import { History } from "./history.ts";
 import { directory, type Held, Lock } from "./lock.ts";
 import type { Diff, Entry, Message, NewLeader, Revalidate } from "./messages.ts";
-import { right } from "./nodes.ts";
+import { correctParts } from "./nodes.ts";
 import { compareRecency } from "./peer.ts";
 import { call, create, getChildren, getData, isError, type Recipe, untilAnswered } from "./recipe.ts";
 import { type Connection, Server } from "./server.ts";
@@ -326,7 +326,7 @@ class InterruptedSyncStaysInMemory extends Server {
   }
 }
 
-const withParts = mutantOf(right);
+const withParts = mutantOf(correctParts);
 
 function mutant(name: string, server: typeof Server, breaks: string, id?: string): Mutant {
   return withParts(name, { server }, breaks, id);

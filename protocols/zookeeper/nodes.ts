@@ -4,4 +4,4 @@ import { Resource } from "../locking/index.ts";
 import { Client } from "./client.ts";
 import { Server } from "./server.ts";
 
-export const right = { server: Server, resource: Resource, client: Client };
+export const correctParts = { server: Server, resource: Resource, client: Client };

@@ -198,11 +198,11 @@ export class Server extends Sessions implements Node<Message | FromClient> {
     if ((this.tree.znodes[path]?.mzxid ?? noZxid) === mzxid) this.watches.add(path, client);
     else {
       this.ctx.sometimes("znode changed while its watcher was away");
-      this.tellOf(client, path, this.lastApplied);
+      this.queueWatchEvent(client, path, this.lastApplied);
     }
   }
 
-  private tellOf(client: NodeId, path: Path, zxid: Zxid): void {
+  private queueWatchEvent(client: NodeId, path: Path, zxid: Zxid): void {
     const connection = this.connections.get(client);
     if (connection === undefined) return;
     connection.lastEvent += 1;
@@ -222,7 +222,7 @@ export class Server extends Sessions implements Node<Message | FromClient> {
     this.lastApplied = zxid;
     for (const path of changed) {
       for (const client of this.watches.trigger(path)) {
-        this.tellOf(client, path, zxid);
+        this.queueWatchEvent(client, path, zxid);
         this.sendEvents(client, this.connections.get(client)!);
       }
     }

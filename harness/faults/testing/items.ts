@@ -97,8 +97,8 @@ function link(nodes: readonly string[], arrow: Arrow): fc.Arbitrary<string> {
 }
 
 function groups(nodes: readonly string[]): fc.Arbitrary<string[][]> {
-  const seats = fc.array(fc.nat({ max: 3 }), { minLength: nodes.length, maxLength: nodes.length });
-  return seats.map((seat) =>
-    [0, 1, 2].map((side) => nodes.filter((_, i) => seat[i] === side)).filter((group) => group.length > 0),
+  const placements = fc.array(fc.nat({ max: 3 }), { minLength: nodes.length, maxLength: nodes.length });
+  return placements.map((placement) =>
+    [0, 1, 2].map((side) => nodes.filter((_, i) => placement[i] === side)).filter((group) => group.length > 0),
   );
 }

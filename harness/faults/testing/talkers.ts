@@ -79,8 +79,8 @@ function talker(ctx: Context, node: NodeId, nowUs: () => number): Node {
     onOrder(order) {
       orders.push(`${node} at ${nowUs() / 1_000}: ${order}`);
     },
-    onMessage(from, said) {
-      notes.push({ atUs: nowUs(), node, from, number: said as number, wallMs: ctx.now() });
+    onMessage(from, message) {
+      notes.push({ atUs: nowUs(), node, from, number: message as number, wallMs: ctx.now() });
     },
   };
 }

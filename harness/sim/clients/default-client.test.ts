@@ -42,9 +42,9 @@ function story(
 }
 
 function run(...args: Parameters<typeof story>): Story & { readonly outcomes: string[] } {
-  const told = story(...args);
-  told.cluster.runUntil(ms(5_000));
-  return { ...told, outcomes: outcomes(told.cluster) };
+  const result = story(...args);
+  result.cluster.runUntil(ms(5_000));
+  return { ...result, outcomes: outcomes(result.cluster) };
 }
 
 /** "o1 ok by 0" and, when there is one, the reason. */

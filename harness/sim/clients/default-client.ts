@@ -56,13 +56,13 @@ export class DefaultClient implements Node<Answer> {
     switch (answer.kind) {
       case "ok":
         // A server of another role may have answered, which clients do not ask.
-        if (this.knows(from)) this.favourite = from;
+        if (this.isKnownServer(from)) this.favourite = from;
         this.end(from);
         this.ctx.reply(request, answer.result);
         return;
       case "fail":
         // The server that was asked may have had another one answer.
-        if (!this.answered(from)) this.open.pop();
+        if (!this.markAnswered(from)) this.open.pop();
         this.end(this.open[0]);
         if (this.open.length > 0)
           this.ctx.giveUp(request, `${from} refused (${answer.reason}), but an earlier try is unanswered and may still happen`);
@@ -70,7 +70,7 @@ export class DefaultClient implements Node<Answer> {
         return;
       case "redirect":
         // A duplicate answer says nothing about the server that was asked since.
-        if (this.answered(from)) this.redirected(from, answer.to);
+        if (this.markAnswered(from)) this.followRedirect(from, answer.to);
     }
   }
 
@@ -85,7 +85,7 @@ export class DefaultClient implements Node<Answer> {
     }
     this.favourite = undefined;
     this.hops = 0;
-    this.ask(this.another(this.asked));
+    this.ask(this.pickOtherServer(this.asked));
   }
 
   /** The fault `resubmit` sends these orders. */
@@ -98,8 +98,8 @@ export class DefaultClient implements Node<Answer> {
     } else if (last !== undefined && order !== resubmits.open) this.ctx.ask(last.to, last.request);
   }
 
-  private redirected(from: NodeId, to: NodeId | undefined): void {
-    if (to !== undefined && to !== from && this.hops < mostHops && this.knows(to)) {
+  private followRedirect(from: NodeId, to: NodeId | undefined): void {
+    if (to !== undefined && to !== from && this.hops < mostHops && this.isKnownServer(to)) {
       this.hops++;
       if (this.policy.target !== "any") this.favourite = to;
       this.ask(to);
@@ -119,18 +119,18 @@ export class DefaultClient implements Node<Answer> {
   }
 
   /** Notes that the server has answered; false when it had no open request. */
-  private answered(server: NodeId): boolean {
+  private markAnswered(server: NodeId): boolean {
     const at = this.open.indexOf(server);
     if (at < 0) return false;
     this.open.splice(at, 1);
     return true;
   }
 
-  private knows(server: NodeId): boolean {
+  private isKnownServer(server: NodeId): boolean {
     return this.servers.includes(server) || this.spares.includes(server);
   }
 
-  private another(than: NodeId | undefined): NodeId {
+  private pickOtherServer(than: NodeId | undefined): NodeId {
     const others = this.servers.filter((server) => server !== than);
     return others.length === 0 ? this.servers[0]! : this.ctx.random.pick(others);
   }

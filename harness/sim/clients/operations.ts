@@ -74,7 +74,7 @@ export class Operations implements OperationHooks {
     for (const state of this.states.values()) state.backlog.length = 0;
   }
 
-  started(node: NodeIdentity): void {
+  onClientStarted(node: NodeIdentity): void {
     const state = this.states.get(node);
     if (state !== undefined) this.beginSoon(node, state);
   }
@@ -109,7 +109,7 @@ export class Operations implements OperationHooks {
     this.deps.deliver({ kind: eventKind.deliver, node: client, from: client, channel, subject: request, hash, cause: 0 });
   }
 
-  invoked(client: NodeIdentity, hash: number): number {
+  recordInvocation(client: NodeIdentity, hash: number): number {
     const { loop, recorder } = this.deps;
     const operation = this.states.get(client)!.open!;
     operation.invoked = this.position++;
@@ -121,7 +121,7 @@ export class Operations implements OperationHooks {
     return recorder.record(client.id, 0, { kind: "invoke", op: id, process, input: op });
   }
 
-  completed(client: NodeIdentity, { outcome, detail, hash, cause, site }: Completion): void {
+  recordCompletion(client: NodeIdentity, { outcome, detail, hash, cause, site }: Completion): void {
     const state = this.states.get(client)!;
     const operation = state.open;
     if (operation === undefined || operation.invoked < 0) return;
@@ -153,12 +153,12 @@ export class Operations implements OperationHooks {
     this.beginSoon(client, state);
   }
 
-  crashed(client: NodeIdentity, cause: number): void {
+  onClientCrashed(client: NodeIdentity, cause: number): void {
     const state = this.states.get(client)!;
     const { open } = state;
     if (open === undefined) return;
     if (open.invoked >= 0)
-      this.completed(client, { outcome: "info", detail: "the client crashed", hash: 0, cause, site: undefined });
+      this.recordCompletion(client, { outcome: "info", detail: "the client crashed", hash: 0, cause, site: undefined });
     else {
       // It waited in the inbox of a paused client, and has not begun.
       state.open = undefined;

@@ -46,19 +46,19 @@ function outcomes({ cluster }: Story): string[] {
 }
 
 /** One operation at 1 ms, and a copy at another time. */
-function told(answers: Parameters<typeof story>[0], afterMs: number, order: string, atMs: number): Story {
-  const told = story(answers, afterMs);
-  told.cluster.offer(ms(1), "c1", "o1", "x");
-  told.cluster.at(ms(atMs), () => told.cluster.operate("f", "c1", order));
-  told.cluster.runUntil(ms(1_000));
-  return told;
+function runResubmit(answers: Parameters<typeof story>[0], afterMs: number, order: string, atMs: number): Story {
+  const result = story(answers, afterMs);
+  result.cluster.offer(ms(1), "c1", "o1", "x");
+  result.cluster.at(ms(atMs), () => result.cluster.operate("f", "c1", order));
+  result.cluster.runUntil(ms(1_000));
+  return result;
 }
 const effects = ({ cluster }: Story): number => cluster.effectCounts.get("f") ?? 0;
 
 describe("a request that is sent again", () => {
   it("while it is under way comes to the same server under the same id", () => {
     for (const order of [resubmits.open, resubmits.any]) {
-      const both = told([ok], 20, order, 10);
+      const both = runResubmit([ok], 20, order, 10);
       expect(both.asked).toEqual(["2 c1#1", "11 c1#1"]);
       expect([outcomes(both), effects(both)]).toEqual([["o1 ok at 23"], 1]);
     }
@@ -66,7 +66,7 @@ describe("a request that is sent again", () => {
 
   it("after its answer changes nothing of what the client knows", () => {
     for (const order of [resubmits.answered, resubmits.any]) {
-      const both = told([ok, refuse], 1, order, 50);
+      const both = runResubmit([ok, refuse], 1, order, 50);
       expect(both.asked).toEqual(["2 c1#1", "51 c1#1"]);
       expect([outcomes(both), effects(both)]).toEqual([["o1 ok at 4"], 1]);
     }
@@ -78,23 +78,23 @@ describe("a request that is sent again", () => {
       [resubmits.answered, 3],
       [resubmits.any, 0],
     ] as const) {
-      const none = told([ok], 10, order, atMs);
+      const none = runResubmit([ok], 10, order, atMs);
       expect([none.asked.length, effects(none)]).toEqual([1, 0]);
     }
   });
 
   it("is never one that surely did not happen", () => {
-    const failed = told([refuse], 1, resubmits.answered, 50);
+    const failed = runResubmit([refuse], 1, resubmits.answered, 50);
     expect([failed.asked.length, outcomes(failed), effects(failed)]).toEqual([1, ["o1 fail at 4"], 0]);
-    const unknown = told([silent], 1, resubmits.answered, 500);
+    const unknown = runResubmit([silent], 1, resubmits.answered, 500);
     expect([unknown.asked.length, outcomes(unknown), effects(unknown)]).toEqual([2, ["o1 info at 201"], 1]);
   });
 
   it("may still happen when one of the two was refused: a failure is sure only when both were", () => {
-    const one = told([refuse, silent], 20, resubmits.open, 10);
+    const one = runResubmit([refuse, silent], 20, resubmits.open, 10);
     expect(outcomes(one)).toEqual(["o1 info at 23"]);
     // The second refusal comes later than the first, which ended the operation already.
-    const both = told([silent, refuse], 20, resubmits.open, 10);
+    const both = runResubmit([silent, refuse], 20, resubmits.open, 10);
     expect(outcomes(both)).toEqual(["o1 info at 32"]);
   });
 

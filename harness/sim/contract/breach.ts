@@ -19,7 +19,7 @@ export interface Breach {
 const frozen = /read only property|not extensible|Cannot delete property|Cannot add property|Cannot redefine property/;
 
 /** `handler`: the label of the one that threw. */
-export function thrown(node: string, handler: string, error: unknown): Breach {
+export function breachFromError(node: string, handler: string, error: unknown): Breach {
   const site = siteOf(error);
   const where = site === undefined ? {} : { where: site };
   const text = error instanceof Error ? error.message : String(error);
@@ -48,7 +48,7 @@ export function thrown(node: string, handler: string, error: unknown): Breach {
 }
 
 /** A handler returned `result`, which is not undefined. */
-export function returned(node: string, handler: string, result: unknown): Breach {
+export function breachFromResult(node: string, handler: string, result: unknown): Breach {
   const promise = typeof result === "object" && result !== null && typeof (result as { then?: unknown }).then === "function";
   // Otherwise the rejection of a Promise that nobody awaits would end the process.
   if (promise) (result as PromiseLike<unknown>).then(undefined, () => undefined);
@@ -63,7 +63,7 @@ export function returned(node: string, handler: string, result: unknown): Breach
 const late: Breach[] = [];
 
 /** Keeps a breach that happened after its run was judged. */
-export function tooLate(breach: Breach): void {
+export function recordLateBreach(breach: Breach): void {
   late.push(breach);
 }
 

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import type { Context, Node, Request } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import { at, boot, build, buildWith, type Handlers, ms, records, type Setup, told } from "../testing/world.ts";
+import { at, boot, build, buildWith, type Handlers, ms, records, type Setup, traceLines } from "../testing/world.ts";
 import { ContractError } from "./breach.ts";
 
 /** How the run of n1 (with n2 beside it) ended. */
@@ -92,12 +92,12 @@ describe("ctx outside its handler", () => {
   });
 
   it("in a promise that nobody waits for", async () => {
-    let said = "nothing";
+    let output = "nothing";
     const cluster = boot({
       n1: {
         onStart: (ctx) => {
           void Promise.resolve().then(() => {
-            said = refusal(() => ctx.send("n2", { type: "late" }));
+            output = refusal(() => ctx.send("n2", { type: "late" }));
           });
         },
       },
@@ -105,8 +105,8 @@ describe("ctx outside its handler", () => {
     });
     cluster.runUntil(ms(5));
     await Promise.resolve();
-    expect(said).toBe(`n1 used ctx.send outside a handler (in the constructor, in a promise or in a callback); ${only}`);
-    expect(cluster.stop?.sentence).toBe(said);
+    expect(output).toBe(`n1 used ctx.send outside a handler (in the constructor, in a promise or in a callback); ${only}`);
+    expect(cluster.stop?.sentence).toBe(output);
   });
 
   it("in a closure that is called later", () => {
@@ -218,7 +218,7 @@ describe("a handler that throws", () => {
       },
     });
     cluster.runUntil(ms(50));
-    expect([cluster.nowUs, told(cluster, "n1")]).toEqual([ms(2), ["start", "timer 1", "timer 2"]]);
+    expect([cluster.nowUs, traceLines(cluster, "n1")]).toEqual([ms(2), ["start", "timer 1", "timer 2"]]);
     expect(cluster.trace.at(-1)).toMatchObject({ kind: "violation", check: "contract", cause: cluster.trace.length - 1 });
   });
 });

@@ -7,7 +7,7 @@ import { Cluster } from "../cluster.ts";
 import { roots } from "../core/chance.ts";
 import { Hosted, type Io, runUntil } from "../testing/hosted.ts";
 import { stormy } from "../testing/stormy.ts";
-import { at, ms, records, told } from "../testing/world.ts";
+import { at, ms, records, traceLines } from "../testing/world.ts";
 import type { Driver } from "./driver.ts";
 import { setGuards } from "./guards.ts";
 
@@ -126,7 +126,7 @@ describe("an asynchronous node", () => {
     cluster.boot();
     cluster.armCrash("cut", "n1", { handler: "timer sleep 1", after: 2 }, () => {});
     await runUntil(cluster, ms(20));
-    expect(told(cluster, "n1")).toEqual(["start", "write a", "fact b", "timer sleep 1", "write c", "fact d", "crash"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "write a", "fact b", "timer sleep 1", "write c", "fact d", "crash"]);
     expect(records(cluster, "fact", "n1").map(({ atUs }) => atUs)).toEqual([0, ms(5)]);
   });
 

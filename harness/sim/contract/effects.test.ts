@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
 import type { CutCondition, CutPlace } from "../model/world.ts";
-import { at, boot, build, type Handlers, listener, ms, records, type Setup, told } from "../testing/world.ts";
+import { at, boot, build, type Handlers, listener, ms, records, type Setup, traceLines } from "../testing/world.ts";
 import { Effects } from "./effects.ts";
 
 const silent: Handlers = {};
@@ -21,7 +21,7 @@ function everything(ctx: Context): void {
   ctx.send("n2", { type: "second" });
   ctx.sometimes("was here");
 }
-const everythingTold = [
+const everythingTraced = [
   "write vote",
   "sync",
   "send n2 first",
@@ -45,7 +45,7 @@ function goes(setup: Setup = {}, go: (ctx: Context) => void = everything): Clust
 
 /** What n1 did once it had heard "go". */
 function done(cluster: Cluster): string[] {
-  const all = told(cluster, "n1");
+  const all = traceLines(cluster, "n1");
   return all.slice(all.indexOf("deliver n2 go") + 1).filter((line) => line !== "timer soon");
 }
 
@@ -69,7 +69,7 @@ describe("effects of a handler", () => {
     const cluster = goes();
     cluster.boot();
     cluster.runUntil(ms(20));
-    expect(done(cluster)).toEqual(everythingTold);
+    expect(done(cluster)).toEqual(everythingTraced);
   });
 
   it("wait until the handler has returned", () => {
@@ -114,7 +114,7 @@ describe("a crash between two effects", () => {
   it.each([0, 1, 2, 3, 4, 5, 6, 7, 8])("at an explicit place applies exactly the first %i", (after) => {
     const { cluster, cut } = runCut({ handler: "message go", after });
     expect(cut).toBe(true);
-    expect(done(cluster)).toEqual([...everythingTold.slice(0, after > 4 ? after - 1 : after), "crash"]);
+    expect(done(cluster)).toEqual([...everythingTraced.slice(0, after > 4 ? after - 1 : after), "crash"]);
     expect(records(cluster, "crash", "n1")[0]!.cut).toEqual({ handler: "message go", after, of: 9 });
     expect(cluster.effectCounts.get("cutter")).toBe(1);
   });
@@ -182,7 +182,7 @@ describe("a crash between two effects", () => {
       const cluster = boot({ n1: twice });
       before(cluster);
       cluster.runUntil(ms(10));
-      return told(cluster, "n1").filter((line) => line.startsWith("log"));
+      return traceLines(cluster, "n1").filter((line) => line.startsWith("log"));
     };
     const whole = ["log a one", "log a two", "log b one", "log b two"];
     expect(run((cluster) => cluster.armCrash("f", "n1", "two-effects", () => cluster.restart("f", "n1")))).toEqual([
@@ -207,7 +207,7 @@ describe("a crash between two effects", () => {
     const cluster = build({ n1: { onStart: everything }, n2: silent }, { goals: ["was here"] });
     cluster.armCrash("f", "n1", { handler: "start", after: 2 }, () => undefined);
     cluster.boot();
-    expect(told(cluster, "n1")).toEqual(["start", "write vote", "sync", "crash"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "write vote", "sync", "crash"]);
     expect(cluster.isUp("n1")).toBe(false);
   });
 
@@ -281,7 +281,7 @@ describe("a broadcast", () => {
 
 describe("persist before you tell", () => {
   /** What the client knows and what the disk holds when the handler was cut after `after` effects. */
-  function told(order: "tells first" | "writes first", after: number, seed: number): { knows: boolean; holds: boolean } {
+  function runWithCrash(order: "tells first" | "writes first", after: number, seed: number): { knows: boolean; holds: boolean } {
     let holds = false;
     const cluster = boot(
       {
@@ -308,17 +308,17 @@ describe("persist before you tell", () => {
   }
 
   it("told first and cut: the client knows, and the disk does not", () => {
-    expect(told("tells first", 1, 1)).toEqual({ knows: true, holds: false });
+    expect(runWithCrash("tells first", 1, 1)).toEqual({ knows: true, holds: false });
     const outcomes = new Set<string>();
-    for (let seed = 1; seed <= 20; seed++) outcomes.add(JSON.stringify(told("tells first", 2, seed)));
+    for (let seed = 1; seed <= 20; seed++) outcomes.add(JSON.stringify(runWithCrash("tells first", 2, seed)));
     // Written but not synced: chance decides what is left.
     expect([...outcomes].sort()).toEqual(['{"knows":true,"holds":false}', '{"knows":true,"holds":true}']);
   });
 
   it("written first: whoever is told can rely on it, wherever the crash falls", () => {
     for (let seed = 1; seed <= 20; seed++) {
-      for (const after of [0, 1, 2]) expect(told("writes first", after, seed).knows).toBe(false);
-      expect(told("writes first", 3, seed)).toEqual({ knows: true, holds: true });
+      for (const after of [0, 1, 2]) expect(runWithCrash("writes first", after, seed).knows).toBe(false);
+      expect(runWithCrash("writes first", 3, seed)).toEqual({ knows: true, holds: true });
     }
   });
 });

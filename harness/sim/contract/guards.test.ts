@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, it } from "vitest";
 import { boot, build, buildWith, type Handlers, listener, ms } from "../testing/world.ts";
-import { entering, leaving, setGuards } from "./guards.ts";
+import { enterHandler, leaving, setGuards } from "./guards.ts";
 
 const places: readonly (readonly [object, string])[] = [
   [globalThis, "Date"],
@@ -161,13 +161,13 @@ describe("when the guards are taken away", () => {
     const inner = setGuards();
     inner();
     inner();
-    entering();
+    enterHandler();
     expect(() => Math.random()).toThrow("Math.random was used inside a handler");
     leaving();
     outer();
     expect(look()).toEqual(pristine);
     const again = setGuards();
-    entering();
+    enterHandler();
     expect(() => Math.random()).toThrow("Math.random was used inside a handler");
     leaving();
     again();

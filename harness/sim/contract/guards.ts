@@ -65,7 +65,7 @@ function traps(isInside: () => boolean): Trap[] {
   const put = (holder: Holder, key: string, trap: unknown): void => {
     found.push({ holder, key, trap, before: Object.getOwnPropertyDescriptor(holder, key) });
   };
-  const trapped = (real: unknown, name: string, path = name): unknown => {
+  const wrapWithTrap = (real: unknown, name: string, path = name): unknown => {
     if (typeof real !== "function") return real;
     const call = real as (...args: unknown[]) => unknown;
     const trap = function (this: unknown, ...args: unknown[]): unknown {
@@ -74,15 +74,15 @@ function traps(isInside: () => boolean): Trap[] {
       return answer === undefined ? call.apply(this, args) : answer(...args);
     };
     // A method of the function (process.hrtime.bigint) is guarded as well. Other properties stay as they are.
-    const own = Object.entries(real).map(([key, value]) => [key, trapped(value, name, `${path}.${key}`)]);
+    const own = Object.entries(real).map(([key, value]) => [key, wrapWithTrap(value, name, `${path}.${key}`)]);
     return Object.assign(trap, real, Object.fromEntries(own));
   };
   const add = (holder: unknown, key: string, name: string): void => {
     const real = (holder as Holder | undefined)?.[key];
-    if (typeof real === "function") put(holder as Holder, key, trapped(real, name));
+    if (typeof real === "function") put(holder as Holder, key, wrapWithTrap(real, name));
   };
   const RealDate = world["Date"] as DateConstructor;
-  const now = trapped(RealDate.now, "Date", "now");
+  const now = wrapWithTrap(RealDate.now, "Date", "now");
   const TrapDate = new Proxy(RealDate, {
     apply: (target, self, args) => (isInside() ? refuse("Date") : Reflect.apply(target as unknown as () => string, self, args)),
     construct: (target, args, self) => {
@@ -125,7 +125,7 @@ let set: Trap[] = [];
 let depth = 0;
 
 /** Whether protocol code is running. A plain variable, as it changes with every event. */
-export function entering(): void {
+export function enterHandler(): void {
   inside = true;
 }
 export function leaving(): void {

@@ -168,8 +168,8 @@ describe("freezing", () => {
       let chain: unknown = { end: true };
       for (let level = 0; level < levels; level++) {
         chain = { before: chain };
-        const said = refused(chain);
-        if (said !== "nothing") return `level ${level}`;
+        const output = refused(chain);
+        if (output !== "nothing") return `level ${level}`;
         afterEach();
       }
       return "nothing";

@@ -81,7 +81,7 @@ function walkObject(value: object, depth: number): number {
     hash = mix(0x54, value.length);
     for (let i = 0; i < value.length; i++) {
       const item: unknown = value[i];
-      hash = mix(hash, typeof item === "number" && (item | 0) === item ? mix(0x51, item) : inside(item, depth, i));
+      hash = mix(hash, typeof item === "number" && (item | 0) === item ? mix(0x51, item) : walkChild(item, depth, i));
     }
   } else {
     const prototype: unknown = Object.getPrototypeOf(value);
@@ -95,8 +95,8 @@ function walkObject(value: object, depth: number): number {
       if (typeof field === "number" && (field | 0) === field) contents = mix(0x51, field);
       else if (key === "type" && typeof field === "string") contents = hashName(field);
       else if (field === null) contents = 0x2545f491;
-      else contents = typeof field === "object" ? inside(field, depth, key) : leaf(field, key);
-      hash = (hash + scattered(hashName(key), contents)) | 0;
+      else contents = typeof field === "object" ? walkChild(field, depth, key) : leaf(field, key);
+      hash = (hash + hashField(hashName(key), contents)) | 0;
     }
     hash = mix(0x56, hash);
   }
@@ -122,7 +122,7 @@ function hashName(name: string): number {
 }
 
 /** The hash of one field. Hashes are added up, so each is scattered well: swapping two values must change the sum. */
-function scattered(key: number, value: number): number {
+function hashField(key: number, value: number): number {
   let h = key ^ Math.imul(value, 0xcc9e2d51);
   h = Math.imul(h ^ (h >>> 15), 0x85ebca6b);
   return h ^ (h >>> 13);
@@ -139,7 +139,7 @@ function instanceOf(value: object): string {
 }
 
 /** Like `walk`, for a value inside another. Builds the path only when there is an error. */
-function inside(value: unknown, depth: number, key: string | number): number {
+function walkChild(value: unknown, depth: number, key: string | number): number {
   try {
     return walk(value, depth + 1);
   } catch (error) {
@@ -154,11 +154,11 @@ function leaf(value: unknown, key: string): number {
       return hashText(value);
     case "number":
       if ((value | 0) === value) return mix(0x51, value);
-      return inside(value, 0, key);
+      return walkChild(value, 0, key);
     case "boolean":
       return value ? 0x3c6ef372 : 0x1b873593;
     default:
-      return inside(value, 0, key);
+      return walkChild(value, 0, key);
   }
 }
 

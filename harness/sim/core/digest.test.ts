@@ -29,8 +29,8 @@ describe("the digest of a run", () => {
       return skip("dist/ is older than the sources; npm test builds it first");
     }
     const script = `import { stormy } from ${JSON.stringify(built)}; console.log([1, 2, 3].map((seed) => stormy(seed, false).digestText()).join());`;
-    const said = execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" });
-    expect(said.trim()).toBe(Object.values(golden).join());
+    const output = execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" });
+    expect(output.trim()).toBe(Object.values(golden).join());
   });
 
   it("does not depend on what ran before it in the same process", () => {
@@ -122,7 +122,7 @@ describe("two runs that differ", () => {
       jump: (cluster) => cluster.jumpClock("f", "n2", 5),
       drift: (cluster) => cluster.drift("f", "n2", 5),
       healed: (cluster) => cluster.heal(),
-      told: (cluster) => cluster.faultRecord("f", "begin", ""),
+      recorded: (cluster) => cluster.faultRecord("f", "begin", ""),
     };
     const seen = new Map<string, string>();
     for (const [name, meddle] of Object.entries(faults)) {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { stormy } from "../testing/stormy.ts";
-import { at, boot, ms, records, told } from "../testing/world.ts";
+import { at, boot, ms, records, traceLines } from "../testing/world.ts";
 import type { TraceRecord } from "./trace.ts";
 
 const trace = stormy(1, true).trace;
@@ -112,8 +112,8 @@ describe("a trace", () => {
     cluster.offer(ms(1), "c1", "o1", "write");
     at(cluster, 9, () => cluster.faultRecord("crash-1", "begin", "crash: n1"));
     cluster.runUntil(ms(10));
-    expect(told(cluster, "c1")).toEqual(["start", "invoke", "send n1 ", "deliver n1 ok", "return"]);
-    expect(told(cluster, "n1")).toEqual(["start", "deliver c1 ", "write x", "send c1 ok"]);
+    expect(traceLines(cluster, "c1")).toEqual(["start", "invoke", "send n1 ", "deliver n1 ok", "return"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "deliver c1 ", "write x", "send c1 ok"]);
     expect(cluster.trace.at(-1)).toEqual({
       n: 10,
       atUs: ms(9),

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Context, Request } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import { at, boot, ms, told } from "../testing/world.ts";
+import { at, boot, ms, traceLines } from "../testing/world.ts";
 import { parseMutation } from "./mutation.ts";
 
 const lines = readFileSync(import.meta.filename, "utf8").split("\n");
@@ -52,7 +52,7 @@ function world(id: string, more: { readonly clients?: number } = {}): Cluster {
 function doings(id: string): string[] {
   const cluster = world(id);
   cluster.runUntil(ms(6));
-  const all = told(cluster, "n1");
+  const all = traceLines(cluster, "n1");
   return all.slice(all.indexOf("timer go") + 1).map((text) => text.replace("log mutation: here ", "- "));
 }
 
@@ -129,13 +129,13 @@ describe("a mutation", () => {
   it("keeps a timer from being set", () => {
     const cluster = world(`no-timer:go@${line("timer")}`);
     cluster.runUntil(ms(8));
-    expect(told(cluster, "n1")).not.toContain("timer go");
+    expect(traceLines(cluster, "n1")).not.toContain("timer go");
   });
 
   it("keeps a timer from being cancelled", () => {
     const cluster = world(`no-cancel:later@${line("cancel")}`);
     cluster.runUntil(ms(10));
-    expect(told(cluster, "n1")).toContain("timer later");
+    expect(traceLines(cluster, "n1")).toContain("timer later");
   });
 
   it("takes a record back by one write at each crash, and a log by one entry", () => {
@@ -158,7 +158,7 @@ describe("a mutation", () => {
     const mutation = parseMutation("twice:message vote")!;
     const cluster = boot({ n1: greeting, n2: nodes.n2 }, { transport: "stream", mutation });
     cluster.runUntil(ms(500));
-    expect(told(cluster, "n2").filter((text) => text === "fact heard")).toHaveLength(2);
+    expect(traceLines(cluster, "n2").filter((text) => text === "fact heard")).toHaveLength(2);
   });
 });
 

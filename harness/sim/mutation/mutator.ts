@@ -119,7 +119,7 @@ export class Mutator implements MutationHooks {
       this.counts.mattered++;
       this.windows.set(this.node!, { messages: this.deps.messages() });
       this.log(this.node!, `here a ${this.word} is delayed until after the sends that follow it`);
-      effects.delay(this.alongWith(at, last), last);
+      effects.delay(this.findEffectsToDelay(at, last), last);
     }
     late.length = 0;
   }
@@ -156,7 +156,7 @@ export class Mutator implements MutationHooks {
   }
 
   /** Later writes to the same record or log are delayed as well, so that they keep their order. */
-  private alongWith(at: number, last: number): number[] {
+  private findEffectsToDelay(at: number, last: number): number[] {
     const { kinds, subjects } = this.effects;
     const found = [at];
     if (kinds[at] !== effectKind.disk) return found;
@@ -167,7 +167,7 @@ export class Mutator implements MutationHooks {
     return found;
   }
 
-  skipped(node: SimNode, effect: SkippedEffect): string {
+  recordSkipped(node: SimNode, effect: SkippedEffect): string {
     if (effect.matters === undefined && mattersNow(node, effect)) this.counts.mattered++;
     return describeSkipped(effect);
   }
@@ -190,7 +190,7 @@ export class Mutator implements MutationHooks {
 
   afterCrash(node: SimNode): void {
     if (this.lacking.has(node)) this.counts.tested++;
-    if (this.mutation.operator === "older") this.goBack(node);
+    if (this.mutation.operator === "older") this.rollBackDisk(node);
   }
 
   private keep(write: DiskWrite, hash: number): void {
@@ -198,18 +198,18 @@ export class Mutator implements MutationHooks {
     if (name !== "*" && name !== write.name) return;
     const node = this.node!;
     if (write.kind !== "write") {
-      named(this.logs, node, () => new Set<string>()).add(write.name);
+      getOrCreate(this.logs, node, () => new Set<string>()).add(write.name);
       return;
     }
-    const versions = named(
-      named(this.versions, node, () => new Map<string, { hash: number; value: unknown }[]>()),
+    const versions = getOrCreate(
+      getOrCreate(this.versions, node, () => new Map<string, { hash: number; value: unknown }[]>()),
       write.name,
       () => [],
     );
     if (versions.at(-1)?.hash !== hash) versions.push({ hash, value: write.value });
   }
 
-  private goBack(node: SimNode): void {
+  private rollBackDisk(node: SimNode): void {
     const { disk } = node;
     let went = false;
     for (const [name, versions] of this.versions.get(node) ?? []) {
@@ -240,11 +240,11 @@ export class Mutator implements MutationHooks {
     const { operator, name } = this.mutation;
     if (operator !== "twice" || event.kind !== eventKind.deliver) return false;
     if (this.again.delete(event)) return false;
-    const isMeant =
+    const isTarget =
       event.channel === channelNumber.request
         ? !node.isClient && name === "request"
         : event.channel === channelNumber.message && name === `message ${typeOf(event.subject)}`;
-    if (!isMeant) return false;
+    if (!isTarget) return false;
     this.again.add(event);
     this.log(node, `${name} is handled twice`);
     this.counts.executed++;
@@ -292,7 +292,7 @@ class MutatedEffects extends Effects {
   }
 }
 
-function named<K, V>(map: Map<K, V>, key: K, make: () => V): V {
+function getOrCreate<K, V>(map: Map<K, V>, key: K, make: () => V): V {
   let found = map.get(key);
   if (found === undefined) {
     found = make();
@@ -308,7 +308,7 @@ function hashOf(value: unknown): number | undefined {
 
 /** Makes a write durable on the disk of a node that is down. */
 function force({ disk }: SimNode, write: DiskWrite): void {
-  disk.see(write);
-  disk.written(write);
+  disk.applyToView(write);
+  disk.addPending(write);
   disk.sync();
 }

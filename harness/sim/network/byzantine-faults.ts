@@ -7,7 +7,7 @@ import type { NodeIdentity } from "../model/node-identity.ts";
 import type { FaultId, Lie } from "../model/world.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import { linkHash } from "../observe/recorder.ts";
-import { falsified } from "./falsify.ts";
+import { falsifyMessage } from "./falsify.ts";
 
 /** What a fault did to a message that a node sends. */
 export interface ForgedMessage {
@@ -108,7 +108,7 @@ export class ByzantineFaults {
         continue;
       }
       const draw = lie.kind === "corrupt" ? this.drawCorruption(id, lie.ppm, one) : this.drawEquivocation(id, lie.to, one, all);
-      const changed = draw === undefined ? undefined : falsified(message, draw, bits[lie.kind], lie.field);
+      const changed = draw === undefined ? undefined : falsifyMessage(message, draw, bits[lie.kind], lie.field);
       if (changed === undefined) continue;
       ({ message, hash } = changed);
       by.push(id);

@@ -7,7 +7,7 @@ type Path = readonly (string | number)[];
 type Leaf = number | bigint | boolean | string;
 
 /** A changed copy, frozen, and its hash. */
-export interface Falsified {
+export interface Forgery {
   readonly message: unknown;
   readonly hash: number;
 }
@@ -16,12 +16,12 @@ export interface Falsified {
  * Returns a copy of a message with one field changed: the one of this name at any depth, or a random one other than `type`, by which
  * handlers distinguish messages. The same draw changes equal messages in the same way. Undefined when there is nothing to change.
  */
-export function falsified(message: unknown, draw: number, bits: number, field?: string): Falsified | undefined {
+export function falsifyMessage(message: unknown, draw: number, bits: number, field?: string): Forgery | undefined {
   const all = leaves(message, []);
   const fit = all.filter(({ path }) => (field === undefined ? path.length !== 1 || path[0] !== "type" : path.includes(field)));
   if (fit.length === 0) return undefined;
   const { path, leaf } = fit[below(draw, fit.length)]!;
-  const copy = put(message, path, changed(leaf, finish(mix(draw, 1)), bits));
+  const copy = put(message, path, changeLeaf(leaf, finish(mix(draw, 1)), bits));
   return { message: copy, hash: freezeAndHash(copy) };
 }
 
@@ -36,7 +36,7 @@ function leaves(value: unknown, path: Path): readonly { readonly path: Path; rea
     .flatMap((key) => leaves(fields[key], [...path, key]));
 }
 
-function changed(leaf: Leaf, draw: number, bits: number): Leaf {
+function changeLeaf(leaf: Leaf, draw: number, bits: number): Leaf {
   switch (typeof leaf) {
     case "boolean":
       return !leaf;

@@ -48,7 +48,7 @@ export function shuffle({ gates }: Pick<Queue<unknown>, "gates">): { by: FaultId
 }
 
 /** Puts messages in a random order. It depends on each message's contents, so removing one keeps the order of the others. */
-export function shuffled<M extends { readonly hash: number }>(
+export function shuffleBurst<M extends { readonly hash: number }>(
   waiting: readonly M[],
   key: number,
 ): { readonly message: M; readonly place: number }[] {
@@ -57,7 +57,7 @@ export function shuffled<M extends { readonly hash: number }>(
 }
 
 /** How many of the messages come after one that had arrived later. */
-export function overtaken(order: readonly { readonly place: number }[]): number {
+export function countOvertaken(order: readonly { readonly place: number }[]): number {
   let furthest = -1;
   let count = 0;
   for (const { place } of order) {

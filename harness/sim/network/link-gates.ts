@@ -7,7 +7,7 @@ import { mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { ScheduledEvent } from "../model/events.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
-import { isBlocked, overtaken, pushedOut, shuffle, shuffled } from "./gates.ts";
+import { countOvertaken, isBlocked, pushedOut, shuffle, shuffleBurst } from "./gates.ts";
 import type { Network } from "./network.ts";
 
 interface Dependencies {
@@ -28,7 +28,7 @@ export class LinkGates {
   }
 
   /** A message was added to the queue of a held link. */
-  queued(link: number): void {
+  onQueued(link: number): void {
     const { loop, faultEffects, network, drop } = this.deps;
     const queue = network.queue(link);
     if (queue.gates.size === 0) return;
@@ -53,8 +53,8 @@ export class LinkGates {
     const { loop, faultEffects, network, release } = this.deps;
     const queue = network.queue(link);
     const { by } = shuffle(queue);
-    const order = shuffled(queue.waiting.splice(0), mix(network.chance(link, loop.nowUs, "shuffle"), 1));
-    for (let i = overtaken(order); i > 0; i--) faultEffects.countAll(by);
+    const order = shuffleBurst(queue.waiting.splice(0), mix(network.chance(link, loop.nowUs, "shuffle"), 1));
+    for (let i = countOvertaken(order); i > 0; i--) faultEffects.countAll(by);
     for (const { message } of order) {
       if (loop.stop !== undefined) return;
       release(message);

@@ -2,7 +2,7 @@
 
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { FaultId, Latency, LinkChange, Weather } from "../model/world.ts";
-import { biased } from "./bias.ts";
+import { applyBias } from "./bias.ts";
 import { type Gate, isBlocked, type Queue } from "./gates.ts";
 import { delayUs } from "./latency.ts";
 
@@ -156,7 +156,7 @@ export class Network<M> {
       if (toward === undefined || fate.lost) continue;
       const latency = this.latency(link);
       const side = finish(mix(mix(key, hashText(id)), 6));
-      fate.delayUs = delayUs(latency, biased(finish(mix(key, 1)), toward, side));
+      fate.delayUs = delayUs(latency, applyBias(finish(mix(key, 1)), toward, side));
       addFault(fate, id);
     }
     for (const [id, change] of worseBy) {
@@ -228,7 +228,7 @@ export class Network<M> {
   }
 
   setCut(id: FaultId, link: number, on: boolean): void {
-    const faults = this.at(link);
+    const faults = this.faultsOf(link);
     if (on) faults.cutBy.add(id);
     else faults.cutBy.delete(id);
     this.flag(link, cut, faults.cutBy.size > 0);
@@ -236,27 +236,27 @@ export class Network<M> {
 
   /** Returns the messages that waited, in order of arrival, if no fault holds the link any more. */
   setHeld(id: FaultId, link: number, on: boolean): readonly M[] {
-    const faults = this.at(link);
+    const faults = this.faultsOf(link);
     if (on) faults.heldBy.add(id);
     else faults.heldBy.delete(id);
-    return this.released(link, faults);
+    return this.takeReleased(link, faults);
   }
 
   /** Returns the messages that waited, like `setHeld`. */
   setGate(id: FaultId, link: number, gate: Gate | undefined): readonly M[] {
-    const faults = this.at(link);
+    const faults = this.faultsOf(link);
     if (gate !== undefined) faults.gates.set(id, gate);
     else faults.gates.delete(id);
-    return this.released(link, faults);
+    return this.takeReleased(link, faults);
   }
 
-  private released(link: number, faults: LinkFaults<M>): readonly M[] {
+  private takeReleased(link: number, faults: LinkFaults<M>): readonly M[] {
     this.flag(link, held, faults.heldBy.size > 0 || faults.gates.size > 0);
     return isBlocked(faults) ? [] : faults.waiting.splice(0);
   }
 
   setWorse(id: FaultId, link: number, change: LinkChange | undefined): void {
-    const faults = this.at(link);
+    const faults = this.faultsOf(link);
     if (change !== undefined) faults.worseBy.set(id, change);
     else {
       faults.worseBy.delete(id);
@@ -276,7 +276,7 @@ export class Network<M> {
     return released;
   }
 
-  private at(link: number): LinkFaults<M> {
+  private faultsOf(link: number): LinkFaults<M> {
     let faults = this.faults.get(link);
     if (faults === undefined) {
       const kept = { heldBy: new Set<FaultId>(), gates: new Map<FaultId, Gate>(), waiting: [] };

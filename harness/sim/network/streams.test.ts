@@ -5,10 +5,10 @@ import { describe, expect, it } from "vitest";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Latency } from "../model/world.ts";
-import { at, boot, type Handlers, ms, records, type Setup, told } from "../testing/world.ts";
+import { at, boot, type Handlers, ms, records, type Setup, traceLines } from "../testing/world.ts";
 
 /** Tells every peer a number every so often, connected or not, and none after `untilMs`. */
-function teller(untilMs: number, everyMs = 10): () => Handlers {
+function sender(untilMs: number, everyMs = 10): () => Handlers {
   return () => {
     let n = 0;
     return {
@@ -23,7 +23,7 @@ function teller(untilMs: number, everyMs = 10): () => Handlers {
 }
 
 function pair(setup: Setup = {}, untilMs = 2_000): Cluster {
-  return boot({ n1: teller(untilMs), n2: teller(untilMs) }, { transport: "stream", ...setup });
+  return boot({ n1: sender(untilMs), n2: sender(untilMs) }, { transport: "stream", ...setup });
 }
 
 /** What a node was delivered from another, and when, in ms. */
@@ -127,7 +127,7 @@ describe("a connection", () => {
   it("takes messages to oneself as before, connected or not", () => {
     const cluster = boot({ n1: { onStart: (ctx) => ctx.send("n1", { type: "self" }) }, n2: {} }, { transport: "stream" });
     cluster.runUntil(ms(50));
-    expect(told(cluster, "n1")).toEqual(["start", "send n1 self", "deliver n1 self"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "send n1 self", "deliver n1 self"]);
   });
 
   const latencies: fc.Arbitrary<Latency> = fc.oneof(
@@ -351,7 +351,7 @@ describe("a crash", () => {
     );
     cluster.armCrash("crash", "n1", { handler: "timer go", after: 1 }, () => {});
     cluster.runUntil(ms(500));
-    expect(told(cluster, "n2")).toEqual(["start", "connect n1", "drop", "disconnect n1 crash"]);
+    expect(traceLines(cluster, "n2")).toEqual(["start", "connect n1", "drop", "disconnect n1 crash"]);
   });
 
   it("may fall into the handler that hears of a connection", () => {
@@ -369,7 +369,7 @@ describe("a crash", () => {
     );
     cluster.armCrash("crash", "n1", { handler: "connect n2", after: 1 }, () => {});
     cluster.runUntil(ms(500));
-    expect(told(cluster, "n1")).toEqual(["start", "connect n2", "fact first", "crash"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "connect n2", "fact first", "crash"]);
   });
 });
 
@@ -454,8 +454,8 @@ describe("a fault on a connection", () => {
       () => cluster.disconnect("gone", "n1", "n2", "both"),
     );
     cluster.runUntil(ms(150));
-    expect(told(cluster, "n1")).toEqual(["start", "connect n2", "send n2 first", "send n2 second", "disconnect n2 fault"]);
-    expect(told(cluster, "n2")).toEqual(["start", "drop", "connect n1", "disconnect n1 fault"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "connect n2", "send n2 first", "send n2 second", "disconnect n2 fault"]);
+    expect(traceLines(cluster, "n2")).toEqual(["start", "drop", "connect n1", "disconnect n1 fault"]);
   });
 });
 
@@ -466,7 +466,7 @@ describe("a node that is paused or busy", () => {
     at(cluster, 505, () => cluster.disconnect("gone", "n1", "n2", "both"));
     at(cluster, 625, () => cluster.resume("nap", "n2"));
     cluster.runUntil(ms(626));
-    const heard = told(cluster, "n2");
+    const heard = traceLines(cluster, "n2");
     expect(heard.slice(heard.indexOf("resume"))).toEqual([
       "resume",
       "deliver n1 n",
@@ -483,13 +483,20 @@ describe("a node that is paused or busy", () => {
 
   it("sends over no connection that it has not heard of", () => {
     const cluster = boot(
-      { n1: teller(1_000), n2: { onConnect: (ctx, peer) => ctx.send(peer, { type: "hello" }) } },
+      { n1: sender(1_000), n2: { onConnect: (ctx, peer) => ctx.send(peer, { type: "hello" }) } },
       { transport: "stream" },
     );
     cluster.pause("nap", "n1");
     at(cluster, 300, () => cluster.resume("nap", "n1"));
     cluster.runUntil(ms(400));
-    expect(told(cluster, "n1").slice(0, 6)).toEqual(["start", "pause", "resume", "connect n2", "deliver n2 hello", "timer tell"]);
+    expect(traceLines(cluster, "n1").slice(0, 6)).toEqual([
+      "start",
+      "pause",
+      "resume",
+      "connect n2",
+      "deliver n2 hello",
+      "timer tell",
+    ]);
   });
 
   it("that answers a break sends nothing over the next connection, which it has not heard of yet", () => {
@@ -518,7 +525,7 @@ describe("a node that is paused or busy", () => {
       },
     );
     cluster.runUntil(ms(600));
-    expect(told(cluster, "n2")).toEqual(["start", "connect n1", "crash", "restart"]);
+    expect(traceLines(cluster, "n2")).toEqual(["start", "connect n1", "crash", "restart"]);
   });
 
   it("is not told what an earlier incarnation would have heard", () => {
@@ -584,7 +591,7 @@ describe("whatever happens", () => {
 
   function troubled(troubles: readonly Trouble[], seed: number, trace = true): Cluster {
     const cluster = boot(
-      { n1: teller(8_000, 40), n2: teller(8_000, 40), n3: teller(8_000, 40) },
+      { n1: sender(8_000, 40), n2: sender(8_000, 40), n3: sender(8_000, 40) },
       {
         seed,
         trace,
@@ -680,7 +687,7 @@ describe("whatever happens", () => {
   it("a pair's connections do not depend on who else is there", () => {
     const weather = { latency: { kind: "uniform", minUs: 100, maxUs: 90_000 } } as const;
     const lines = (names: readonly NodeId[]): string[] => {
-      const cluster = boot(Object.fromEntries(names.map((name) => [name, teller(1_000)])), { transport: "stream", weather });
+      const cluster = boot(Object.fromEntries(names.map((name) => [name, sender(1_000)])), { transport: "stream", weather });
       at(cluster, 505, () => cluster.disconnect("gone", "n1", "n3", "one"));
       cluster.runUntil(ms(5_000));
       return news(cluster).filter((line) => !line.includes("n2"));

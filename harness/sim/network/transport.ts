@@ -212,7 +212,7 @@ export class Transport {
       if (network.isHeld(link)) {
         deps.faultEffects.countAll(network.heldBy(link));
         network.wait(link, event);
-        this.gates.queued(link);
+        this.gates.onQueued(link);
         return;
       }
     }

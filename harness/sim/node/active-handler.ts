@@ -1,9 +1,9 @@
 /** The handler that is running: whose it is, which effects it has recorded, and what ends the run when it breaks the contract. */
 
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
-import { type Breach, ContractError, thrown, tooLate } from "../contract/breach.ts";
+import { type Breach, breachFromError, ContractError, recordLateBreach } from "../contract/breach.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
-import { entering, leaving } from "../contract/guards.ts";
+import { enterHandler, leaving } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { Recorder } from "../observe/recorder.ts";
@@ -56,7 +56,7 @@ export class ActiveHandler {
     if (mutation !== undefined) mutation.handlerBegins(node);
     if (survey !== undefined) survey.enter(kind, subject);
     this.context = node.context;
-    entering();
+    enterHandler();
   }
 
   /** The handler threw. A disk error makes the process die once its effects so far are applied; anything else ends the run. */
@@ -68,7 +68,7 @@ export class ActiveHandler {
       this.effects.add(effectKind.die, error, undefined, 0, 0);
       return;
     }
-    this.reportBreach(thrown(node.id, this.label(), error));
+    this.reportBreach(breachFromError(node.id, this.label(), error));
   }
 
   /** "message AppendEntries": how reports and crash points name the handler. */
@@ -84,7 +84,7 @@ export class ActiveHandler {
   /** Ends the run, and returns the error to throw. */
   reportBreach(breach: Breach): ContractError {
     const { sentence, ...details } = breach;
-    if (this.closed) tooLate(breach);
+    if (this.closed) recordLateBreach(breach);
     this.deps.recorder.halt("contract", "contract", sentence, details);
     return new ContractError(sentence);
   }

@@ -53,7 +53,7 @@ export class ContextDisk implements Disk {
 
   record(write: DiskWrite, hash: number): void {
     if (!this.node.disk.sound && write.kind !== "truncate") this.faults.checkWrite(this.node, write.name);
-    if (this.handler.effects.add(effectKind.disk, write, undefined, 0, hash)) this.node.disk.see(write);
+    if (this.handler.effects.add(effectKind.disk, write, undefined, 0, hash)) this.node.disk.applyToView(write);
   }
 }
 

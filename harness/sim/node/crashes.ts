@@ -45,7 +45,7 @@ interface Dependencies {
   readonly mutation: MutationHooks | undefined;
   readonly restart: (node: SimNode) => void;
   /** Gives the node an order at once. */
-  readonly tell: (node: SimNode, order: string, cause: number) => void;
+  readonly deliverOrder: (node: SimNode, order: string, cause: number) => void;
 }
 
 export class Crashes {
@@ -82,12 +82,12 @@ export class Crashes {
       if (event.kind === eventKind.deliver && !isOperation) transport.drop(event, "down");
     }
     monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
-    if (node.isClient) operations.crashed(node, record);
+    if (node.isClient) operations.onClientCrashed(node, record);
   }
 
   /** Ends the process on a machine that stays up: what it has written is still there. */
   endProcess(node: SimNode, { by, cause = 0, place, site }: CrashReason): void {
-    const { recorder, monitors, tell } = this.deps;
+    const { recorder, monitors, deliverOrder: tell } = this.deps;
     node.killed = true;
     node.disk.withdraw();
     recorder.addToDigest(digestKind.crash, node.key, 0);

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { type Context, DiskError } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import { at, boot, type Handlers, listener, ms, records, told } from "../testing/world.ts";
+import { at, boot, type Handlers, listener, ms, records, traceLines } from "../testing/world.ts";
 
 /** Counts on its disk, every 10 ms: one record and one log, synced, and then tells. */
 const counter: Handlers = {
@@ -40,7 +40,7 @@ describe("an error of the disk that nobody catches", () => {
     const cluster = counting();
     cluster.ail("f", "n1", { kind: "full" });
     cluster.runUntil(ms(10));
-    expect(told(cluster, "n1")).toEqual(["start", "fact started", "timer tick", "send n2 before", "crash"]);
+    expect(traceLines(cluster, "n1")).toEqual(["start", "fact started", "timer tick", "send n2 before", "crash"]);
     const [crash] = records(cluster, "crash");
     expect(crash).toMatchObject({ by: "f", why: '"count" cannot be written, as the disk is full' });
     expect([cluster.stop, cluster.isUp("n1"), effects(cluster)]).toEqual([undefined, false, 1]);
@@ -209,7 +209,7 @@ describe("a slow sync", () => {
       expect(records(cluster, "crash").map(({ cut, atUs }) => [cut, atUs])).toEqual([
         [{ handler: "timer tick", after: 4, of: 6 }, 10_000 + extraUs],
       ]);
-      expect(told(cluster, "n1").slice(-2)).toEqual(["sync", "crash"]);
+      expect(traceLines(cluster, "n1").slice(-2)).toEqual(["sync", "crash"]);
     }
   });
 });

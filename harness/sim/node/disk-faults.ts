@@ -112,7 +112,7 @@ export class DiskFaults {
   sync({ disk }: SimNode, name?: string): void {
     const liars = [...disk.ails].flatMap(([id, ailment]) => (ailment.kind === "lies" ? [{ id, beyond: ailment.beyond }] : []));
     if (liars.length === 0) disk.sync(this.deps.loop.nowUs, name);
-    for (const { id, beyond } of liars) disk.feign(id, beyond, name);
+    for (const { id, beyond } of liars) disk.pretendSync(id, beyond, name);
   }
 
   // Loss of durable state
@@ -139,7 +139,7 @@ export class DiskFaults {
       disk.keepPretended(this.deps.loop.nowUs);
       return;
     }
-    this.recordDestruction(first, node, "forgets", `loses ${writes(count)} that a sync had pretended to make durable`);
+    this.recordDestruction(first, node, "forgets", `loses ${formatWrites(count)} that a sync had pretended to make durable`);
     for (const id of liars.keys()) this.deps.faultEffects.count(id);
   }
 
@@ -192,12 +192,12 @@ export class DiskFaults {
     if (!node.up || node.disk.youngerThan(toUs) === 0 || !this.mayDestroy(id, node, "forgets", beyond)) return false;
     crash();
     const count = node.disk.youngerThan(toUs);
-    node.disk.goBack(toUs);
+    node.disk.rollBack(toUs);
     this.recordDestruction(
       id,
       node,
       "forgets",
-      `gets back an older copy of its disk, without ${writes(count)} of the last ${ageUs / 1000} ms`,
+      `gets back an older copy of its disk, without ${formatWrites(count)} of the last ${ageUs / 1000} ms`,
     );
     faultEffects.count(id);
     return true;
@@ -216,24 +216,24 @@ export class DiskFaults {
   private mayDestroy(id: FaultId, node: SimNode, how: Destruction, beyond: boolean): boolean {
     const { tolerance, recorder } = this.deps;
     if (beyond || node.isClient || tolerance === undefined) return true;
-    const bears = completeTolerance(tolerance);
+    const tolerated = completeTolerance(tolerance);
     const all = new Set(destructions.flatMap((one) => [...this.destroyed[one]])).add(node.id);
-    const most = Math.max(...destructions.map((one) => bears[one]));
+    const most = Math.max(...destructions.map((one) => tolerated[one]));
     const size = new Set(this.destroyed[how]).add(node.id).size;
-    if (size <= bears[how] && all.size <= most) return true;
-    const says = `is spared: the protocol states that it tolerates ${counted(bears[how])} ${hows[how]}`;
+    if (size <= tolerated[how] && all.size <= most) return true;
+    const says = `is spared: the protocol states that it tolerates ${formatServerLimit(tolerated[how])} ${hows[how]}`;
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });
     return false;
   }
 
   /** Which servers lost state beyond this tolerance: "1 server with a wiped disk (n2), where it tolerates 0". Undefined when none did. */
-  exceeding(tolerance: Tolerance): string | undefined {
-    const bears = completeTolerance(tolerance);
+  describeExcess(tolerance: Tolerance): string | undefined {
+    const tolerated = completeTolerance(tolerance);
     const found = destructions.flatMap((how) => {
       const nodes = [...this.destroyed[how]];
-      if (nodes.length <= bears[how]) return [];
+      if (nodes.length <= tolerated[how]) return [];
       return [
-        `${nodes.length === 1 ? "1 server" : `${nodes.length} servers`} ${hows[how]} (${nodes.join(", ")}), where it tolerates ${bears[how]}`,
+        `${nodes.length === 1 ? "1 server" : `${nodes.length} servers`} ${hows[how]} (${nodes.join(", ")}), where it tolerates ${tolerated[how]}`,
       ];
     });
     return found.length === 0 ? undefined : found.join("; ");
@@ -246,10 +246,10 @@ const hows: Readonly<Record<Destruction, string>> = {
   damaged: "with a damaged disk",
 };
 
-function counted(servers: number): string {
+function formatServerLimit(servers: number): string {
   return servers === 0 ? "no server" : `at most ${servers} server${servers === 1 ? "" : "s"}`;
 }
 
-function writes(count: number): string {
+function formatWrites(count: number): string {
   return `${count} ${count === 1 ? "write" : "writes"}`;
 }

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TORN } from "../../protocol.ts";
 import { finish, mix } from "../core/chance.ts";
-import { at, boot, type Handlers, listener, ms, records, told } from "../testing/world.ts";
+import { at, boot, type Handlers, listener, ms, records, traceLines } from "../testing/world.ts";
 import { type DiskWrite, SimDisk } from "./disk.ts";
 
 const write = (name: string, value: unknown): DiskWrite => ({ kind: "write", name, value });
@@ -13,8 +13,8 @@ const truncate = (name: string, length: number): DiskWrite => ({ kind: "truncate
 
 function put(disk: SimDisk, ...writes: readonly DiskWrite[]): void {
   for (const one of writes) {
-    disk.see(one);
-    disk.written(one);
+    disk.applyToView(one);
+    disk.addPending(one);
   }
 }
 
@@ -61,7 +61,7 @@ describe("a disk", () => {
   it("loses by a sync that lies only what that sync was asked for", () => {
     const disk = new SimDisk();
     put(disk, append("log", "a"), append("other", "x"));
-    disk.feign("liar", false, "log");
+    disk.pretendSync("liar", false, "log");
     expect(disk.pretended).toBe(1);
     disk.crash(keep);
     expect(contents(disk, [], ["log", "other"])).toBe('[[],[[],["x"]]]');
@@ -70,7 +70,7 @@ describe("a disk", () => {
   it("shows what was applied, and nothing else, when the process dies and the disk stays", () => {
     const disk = new SimDisk();
     put(disk, append("log", "a"));
-    disk.see(append("log", "b"));
+    disk.applyToView(append("log", "b"));
     disk.withdraw();
     expect([disk.log("log"), disk.unsynced]).toEqual([["a"], 1]);
   });
@@ -78,8 +78,8 @@ describe("a disk", () => {
   it("forgets what was seen but whose turn never came", () => {
     const disk = new SimDisk();
     put(disk, write("a", 1));
-    disk.see(write("a", 2));
-    disk.see(append("log", "x"));
+    disk.applyToView(write("a", 2));
+    disk.applyToView(append("log", "x"));
     expect([disk.read("a"), disk.log("log").length]).toEqual([2, 1]);
     disk.crash(keep);
     expect([disk.read("a"), disk.log("log").length]).toEqual([1, 0]);
@@ -261,7 +261,7 @@ describe("a node's disk", () => {
       { invariants: [listener([], lines)] },
     );
     cluster.wipe("f", "n1");
-    expect(told(cluster, "n1")).not.toContain("wipe");
+    expect(traceLines(cluster, "n1")).not.toContain("wipe");
     cluster.crash("f", "n1");
     cluster.crash("f", "n2");
     cluster.wipe("w", "n1");

@@ -53,7 +53,7 @@ function apply(contents: Contents, write: DiskWrite): void {
   }
 }
 
-function copied({ records, logs }: Contents): Contents {
+function copyContents({ records, logs }: Contents): Contents {
   return { records: new Map(records), logs: new Map([...logs].map(([name, log]) => [name, [...log]])) };
 }
 
@@ -98,12 +98,12 @@ export class SimDisk {
   }
 
   /** Makes a recorded write visible to the node. */
-  see(write: DiskWrite): void {
+  applyToView(write: DiskWrite): void {
     apply(this.view, write);
   }
 
   /** The write is applied. */
-  written(write: DiskWrite): void {
+  addPending(write: DiskWrite): void {
     this.pending.push(write);
   }
 
@@ -116,7 +116,7 @@ export class SimDisk {
     }
     for (const write of this.pending) this.commit(write, nowUs);
     this.pending.length = 0;
-    this.believe();
+    this.clearPretended();
   }
 
   private commitAll(covers: (write: DiskWrite) => boolean, nowUs: number): void {
@@ -139,14 +139,14 @@ export class SimDisk {
   }
 
   /** A sync that reports success without making anything durable. */
-  feign(by: FaultId, beyond: boolean, name?: string): void {
+  pretendSync(by: FaultId, beyond: boolean, name?: string): void {
     const covered = name === undefined ? this.pending : this.pending.filter((write) => write.name === name);
     if (covered.length === 0) return;
     for (const write of covered) this.feigned.add(write);
     this.liars.set(by, beyond);
   }
 
-  private believe(): void {
+  private clearPretended(): void {
     this.feigned.clear();
     this.liars.clear();
   }
@@ -214,14 +214,14 @@ export class SimDisk {
       } else this.commit(write, nowUs);
     }
     pending.length = 0;
-    this.believe();
-    this.view = copied(this.durable);
+    this.clearPretended();
+    this.view = copyContents(this.durable);
     return { lost, torn };
   }
 
   /** Forgets the writes that were only recorded: the process that made them has died before they were applied. */
   withdraw(): void {
-    this.view = copied(this.durable);
+    this.view = copyContents(this.durable);
     for (const write of this.pending) apply(this.view, write);
   }
 
@@ -239,7 +239,7 @@ export class SimDisk {
     this.durable = empty();
     this.view = empty();
     this.pending.length = 0;
-    this.believe();
+    this.clearPretended();
     this.damaged = false;
     if (this.past !== undefined) this.past = { start: empty(), since: [] };
     this.updateSound();
@@ -247,7 +247,7 @@ export class SimDisk {
 
   /** Keeps the history of durable writes from now on, for `goBack`. */
   remember(): void {
-    this.past ??= { start: copied(this.durable), since: [] };
+    this.past ??= { start: copyContents(this.durable), since: [] };
   }
 
   /** How many writes became durable after this time. */
@@ -256,13 +256,13 @@ export class SimDisk {
   }
 
   /** Sets the disk back to what was durable at this time. The node must be down. */
-  goBack(toUs: number): void {
+  rollBack(toUs: number): void {
     const { start, since } = this.past!;
     const kept = since.filter(({ atUs }) => atUs <= toUs);
-    this.durable = copied(start);
+    this.durable = copyContents(start);
     for (const { write } of kept) apply(this.durable, write);
     this.past = { start, since: kept };
-    this.view = copied(this.durable);
+    this.view = copyContents(this.durable);
   }
 
   /**
@@ -271,13 +271,15 @@ export class SimDisk {
    */
   rot(key: number, by: FaultId, record?: string): Spot | undefined {
     const { records, logs } = this.durable;
-    const sound = (value: unknown): boolean => !(value instanceof Damaged);
-    const named = (name: string): boolean => record === undefined || name === record;
-    const whole = [...records].filter(([name, value]) => named(name) && sound(value)).map(([name]): Spot => ({ record: name }));
+    const isIntact = (value: unknown): boolean => !(value instanceof Damaged);
+    const matchesName = (name: string): boolean => record === undefined || name === record;
+    const whole = [...records]
+      .filter(([name, value]) => matchesName(name) && isIntact(value))
+      .map(([name]): Spot => ({ record: name }));
     const some = [...logs]
-      .filter(([name, log]) => named(name) && log.some(sound))
+      .filter(([name, log]) => matchesName(name) && log.some(isIntact))
       .map(([name]): Spot => ({ record: name, index: 0 }));
-    const spot = chosen([...whole, ...some], (one) => mix(mix(key, hashText(one.record)), one.index ?? -1));
+    const spot = pickByHash([...whole, ...some], (one) => mix(mix(key, hashText(one.record)), one.index ?? -1));
     if (spot === undefined) return undefined;
     const damaged = this.damage(by);
     if (spot.index === undefined) {
@@ -286,8 +288,8 @@ export class SimDisk {
       return spot;
     }
     const log = logs.get(spot.record)!;
-    const index = chosen(
-      [...log.keys()].filter((i) => sound(log[i])),
+    const index = pickByHash(
+      [...log.keys()].filter((i) => isIntact(log[i])),
       (i) => mix(mix(key, hashText(spot.record)), i),
     )!;
     const seen = logOf(this.view, spot.record);
@@ -309,7 +311,7 @@ export class SimDisk {
 }
 
 /** The element with the smallest hash. Removing another one does not change the choice. */
-function chosen<T>(list: readonly T[], hash: (one: T) => number): T | undefined {
+function pickByHash<T>(list: readonly T[], hash: (one: T) => number): T | undefined {
   let best: T | undefined;
   let least = Number.POSITIVE_INFINITY;
   for (const one of list) {

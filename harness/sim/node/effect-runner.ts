@@ -113,7 +113,7 @@ export class EffectRunner {
           this.log(node, subjects[i] as string, details[i], hash, cause, site);
           break;
         case effectKind.done:
-          deps.operations.completed(node, { outcome: subjects[i] as Outcome, detail: details[i], hash, cause, site });
+          deps.operations.recordCompletion(node, { outcome: subjects[i] as Outcome, detail: details[i], hash, cause, site });
           break;
         case effectKind.skipped:
           this.skip(node, subjects[i] as SkippedEffect, cause, site);
@@ -164,7 +164,7 @@ export class EffectRunner {
     if (watches.waits(at, moment.what, moment.name)) {
       const place = { handler: handler.label(), after: effects.base + next, of: effects.base + effects.count };
       this.position = { node, place, cause };
-      watches.happen(node, at, moment.what, moment.name);
+      watches.trigger(node, at, moment.what, moment.name);
       this.position = undefined;
       if (node.killedBy !== undefined) {
         const by = node.killedBy;
@@ -230,7 +230,7 @@ export class EffectRunner {
   /** A skipped write or sync counts in the digest like a real one, so a digest differs only by what follows from the mutation. */
   private skip(node: SimNode, effect: SkippedEffect, cause: number, site: string | undefined): void {
     const { recorder, mutation } = this.deps;
-    const message = mutation!.skipped(node, effect);
+    const message = mutation!.recordSkipped(node, effect);
     if (effect.kind === effectKind.sync) recorder.addToDigest(digestKind.sync, node.key, 0);
     else if (effect.kind === effectKind.disk)
       recorder.addToDigest(digestKind.disk, node.key, hashOfWrite(effect.subject as DiskWrite, effect.hash));
@@ -239,7 +239,7 @@ export class EffectRunner {
 
   private write(node: SimNode, write: DiskWrite, hash: number, cause: number, site: string | undefined): void {
     const { recorder } = this.deps;
-    node.disk.written(write);
+    node.disk.addPending(write);
     recorder.addToDigest(digestKind.disk, node.key, hashOfWrite(write, hash));
     if (!recorder.tracing) return;
     if (write.kind === "write") recorder.record(node.id, cause, { kind: "write", record: write.name, value: write.value }, site);

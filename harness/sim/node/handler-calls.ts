@@ -1,7 +1,7 @@
 /** Calls the node's handler for each event, then has the recorded effects applied. */
 
 import type { Request } from "../../protocol.ts";
-import { returned } from "../contract/breach.ts";
+import { breachFromResult } from "../contract/breach.ts";
 import type { Driver } from "../contract/driver.ts";
 import { leaving } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
@@ -15,7 +15,7 @@ import type { FaultEffects } from "../observe/fault-effects.ts";
 import { typeOf, type Watches } from "../observe/moments.ts";
 import type { Afterwards, Monitors } from "../observe/monitors.ts";
 import { digestKind, linkHash, type Recorder } from "../observe/recorder.ts";
-import { shown } from "../observe/shown.ts";
+import { toDisplayValue } from "../observe/shown.ts";
 import type { StateHistory } from "../observe/states.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { EffectRunner } from "./effect-runner.ts";
@@ -61,11 +61,11 @@ export class HandlerCalls {
       return;
     }
     const name = nameOf(event);
-    watches.happen(node, "before", "receive", name);
+    watches.trigger(node, "before", "receive", name);
     // A fault that began at this moment may have crashed or paused the node, or cut the link.
     if (node.up && !node.paused) {
       this.handleMessage(node, event);
-      watches.happen(node, "after", "receive", name);
+      watches.trigger(node, "after", "receive", name);
     } else transport.arrive(event);
   }
 
@@ -96,7 +96,7 @@ export class HandlerCalls {
     }
     const isRequest = channel === channelNumber.request;
     let cause = 0;
-    if (node.isClient && isRequest) cause = operations.invoked(node, hash);
+    if (node.isClient && isRequest) cause = operations.recordInvocation(node, hash);
     else {
       const from = event.from!;
       recorder.addToDigest(digestKind.deliver, linkHash(from, node), mix(hash, channel));
@@ -167,7 +167,7 @@ export class HandlerCalls {
     const { order, by } = given;
     recorder.addToDigest(digestKind.order, node.key, event.hash);
     if (by === undefined) {
-      this.tell(node, order, 0);
+      this.deliverOrder(node, order, 0);
       return;
     }
     const cause = recorder.tracing ? recorder.record(node.id, 0, { kind: "order", order, by }) : 0;
@@ -182,14 +182,14 @@ export class HandlerCalls {
   }
 
   /** Gives the node an order at once, whatever it is doing. */
-  tell(node: SimNode, order: string, cause: number): void {
+  deliverOrder(node: SimNode, order: string, cause: number): void {
     this.call(node, handlerKind.order, order, cause, (driver) => driver.order(order));
   }
 
   fireTimer(node: SimNode, timer: Timer): void {
     const { recorder, handler, watches } = this.deps;
     if (!watches.none) {
-      watches.happen(node, "before", "timer", timer.name);
+      watches.trigger(node, "before", "timer", timer.name);
       if (!node.up) return;
       if (node.paused) {
         timer.armed = true;
@@ -273,10 +273,10 @@ export class HandlerCalls {
   private finish(node: SimNode, result: unknown, cause: number): void {
     const { loop, handler, effectRunner, faultEffects, mutation, states, scout } = this.deps;
     handler.context = undefined;
-    if (result !== undefined) handler.reportBreach(returned(node.id, handler.label(), result));
+    if (result !== undefined) handler.reportBreach(breachFromResult(node.id, handler.label(), result));
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
-    if (states !== undefined) states.record(node, () => inspect(node, shown));
+    if (states !== undefined) states.record(node, () => inspect(node, toDisplayValue));
     if (scout !== undefined) {
       scout(node, handler.label(), handler.effects, {
         atUs: loop.nowUs,

@@ -19,12 +19,12 @@ export interface Completion {
 /** The operations of clients, as nodes report them. */
 export interface OperationHooks {
   /** A client's handler receives its next operation. Returns the record in the trace. */
-  invoked(client: NodeIdentity, hash: number): number;
+  recordInvocation(client: NodeIdentity, hash: number): number;
   /** A client's handler has stated an outcome. */
-  completed(client: NodeIdentity, completion: Completion): void;
-  started(node: NodeIdentity): void;
+  recordCompletion(client: NodeIdentity, completion: Completion): void;
+  onClientStarted(node: NodeIdentity): void;
   /** `cause`: the crash's record in the trace. */
-  crashed(client: NodeIdentity, cause: number): void;
+  onClientCrashed(client: NodeIdentity, cause: number): void;
 }
 
 /** A mutation, as nodes see it. */
@@ -33,7 +33,7 @@ export interface MutationHooks {
   /** The handler has returned, and its effects are about to be applied. */
   handlerReturned(): void;
   /** It is the turn of an effect that the mutation left out. Returns a sentence for the trace. */
-  skipped(node: SimNode, effect: SkippedEffect): string;
+  recordSkipped(node: SimNode, effect: SkippedEffect): string;
   /** The disk has not lost anything yet. */
   beforeCrash(node: SimNode): void;
   afterCrash(node: SimNode): void;

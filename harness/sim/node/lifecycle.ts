@@ -1,7 +1,7 @@
 /** Starts, crashes, pauses and restarts nodes. */
 
 import type { Driver } from "../contract/driver.ts";
-import { entering, leaving } from "../contract/guards.ts";
+import { enterHandler, leaving } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import { hashText } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -80,7 +80,7 @@ export class Lifecycle {
     if (!node.isClient) monitors.node(isBoot ? "onStart" : "onRestart", node.id);
     else if (!isBoot) monitors.node("onClientRestart", node.id);
     handler.kind = handlerKind.start;
-    entering();
+    enterHandler();
     try {
       node.driver = createDriver(context, node);
       node.isAsync = node.driver.settle !== undefined;
@@ -91,7 +91,7 @@ export class Lifecycle {
     if (node.driver === undefined || loop.stop !== undefined) return;
     calls.start(node, cause);
     if (!node.isClient) transport.nodeStarted(node);
-    operations.started(node);
+    operations.onClientStarted(node);
   }
 
   /** False when the node is down already. */
@@ -146,7 +146,7 @@ export class Lifecycle {
     recorder.addToDigest(digestKind.restart, node.key, node.incarnation);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "restart" });
     monitors.node(node.isClient ? "onClientRestart" : "onRestart", node.id);
-    this.tell(node, { order: "start", by: undefined });
+    this.queueOrder(node, { order: "start", by: undefined });
     return true;
   }
 
@@ -165,10 +165,10 @@ export class Lifecycle {
   }
 
   resume(id: FaultId, node: SimNode): void {
-    if (node.pausedBy.delete(id) && !node.paused && node.up) this.resumed(node);
+    if (node.pausedBy.delete(id) && !node.paused && node.up) this.finishResume(node);
   }
 
-  private resumed(node: SimNode): void {
+  private finishResume(node: SimNode): void {
     const { recorder, inbox } = this.deps;
     recorder.addToDigest(digestKind.resume, node.key, 0);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "resume" });
@@ -179,11 +179,11 @@ export class Lifecycle {
   operate(id: FaultId, node: SimNode, order: string): void {
     // A selector may name a client, and a protocol's own clients take no orders.
     if (node.isClient && this.deps.membership.hasOwnClients) return;
-    this.tell(node, { order, by: id });
+    this.queueOrder(node, { order, by: id });
   }
 
   /** Gives an order in an event of its own, as the fault may begin in the middle of a handler. */
-  tell(node: SimNode, order: Order): void {
+  queueOrder(node: SimNode, order: Order): void {
     const { loop } = this.deps;
     loop.push(loop.nowUs, {
       kind: eventKind.order,
@@ -208,7 +208,7 @@ export class Lifecycle {
       else {
         if (node.paused) {
           node.pausedBy.clear();
-          this.resumed(node);
+          this.finishResume(node);
         }
         this.startProcess(node);
       }

@@ -11,7 +11,7 @@ interface Message {
 }
 
 /** n1 tells everybody to commit, after writing it down; the others acknowledge. */
-class Teller implements Node<Message> {
+class Broadcaster implements Node<Message> {
   private readonly ctx: Context<Message>;
   constructor(ctx: Context<Message>) {
     this.ctx = ctx;
@@ -41,7 +41,7 @@ function world(): Cluster {
     clients: [],
     weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 100, timeoutMs: 1_000, retry: false },
-    create: (ctx) => new Teller(ctx),
+    create: (ctx) => new Broadcaster(ctx),
     invariants: [],
     selectors: {},
     goals: [],

@@ -106,7 +106,7 @@ export class Watches {
   }
 
   /** The moment has come on this node: starts the faults that wait for it. */
-  happen(node: { readonly id: string }, at: Side, what: MomentWord, name: string): void {
+  trigger(node: { readonly id: string }, at: Side, what: MomentWord, name: string): void {
     if (!this.waits(at, what, name)) return;
     const words = this.sides[at];
     const own = words.get(what);
@@ -130,10 +130,10 @@ export class Watches {
     this.turns.delete(watch);
     const { what, name } = watch.moment;
     const waiting = words.get(what)!;
-    const others = (watches: readonly Watch[]): Watch[] => watches.filter((other) => other !== watch);
-    if (name === undefined) waiting.any = others(waiting.any);
+    const withoutWatch = (watches: readonly Watch[]): Watch[] => watches.filter((other) => other !== watch);
+    if (name === undefined) waiting.any = withoutWatch(waiting.any);
     else {
-      const left = others(waiting.named.get(name)!);
+      const left = withoutWatch(waiting.named.get(name)!);
       if (left.length > 0) waiting.named.set(name, left);
       else waiting.named.delete(name);
     }

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { ClusterView, Invariant, Monitor, NodeId, Returned, Selector } from "../../protocol.ts";
-import { at, boot, build, type Handlers, listener, ms, records, type Setup, told } from "../testing/world.ts";
+import { at, boot, build, type Handlers, listener, ms, records, type Setup, traceLines } from "../testing/world.ts";
 
 function invariant(name: string, monitor: (fail: (sentence: string) => void, cluster: ClusterView) => Monitor): Invariant {
   return { name, states: "", monitor: (cluster, fail) => monitor(fail, cluster) };
@@ -200,7 +200,7 @@ describe("a monitor", () => {
     });
     expect(cluster.nowUs).toBe(ms(3));
     // The log line that stood after the fact never came.
-    expect(told(cluster, "n1").slice(-2)).toEqual(["timer tick", "fact tick"]);
+    expect(traceLines(cluster, "n1").slice(-2)).toEqual(["timer tick", "fact tick"]);
     expect(cluster.trace.at(-1)).toMatchObject({ kind: "violation", check: "no third tick", node: "" });
   });
 

@@ -5,7 +5,7 @@ const deepest = 8;
 const most = 200;
 
 /** Maps become objects, sets become lists, instances become their fields. Functions and undefined fields are left out. */
-export function shown(value: unknown): unknown {
+export function toDisplayValue(value: unknown): unknown {
   return copy(value, [], 0);
 }
 
@@ -24,21 +24,21 @@ function copy(value: unknown, above: readonly object[], depth: number): unknown 
   if (value === null) return null;
   if (above.includes(value)) return "(again)";
   if (depth === deepest) return "...";
-  const inside = (inner: unknown): unknown => copy(inner, [...above, value], depth + 1) ?? null;
-  if (Array.isArray(value)) return listed(value, inside);
-  if (value instanceof Set) return listed([...value], inside);
+  const copyChild = (inner: unknown): unknown => copy(inner, [...above, value], depth + 1) ?? null;
+  if (Array.isArray(value)) return copyList(value, copyChild);
+  if (value instanceof Set) return copyList([...value], copyChild);
   if (ArrayBuffer.isView(value)) return `(${value.byteLength} bytes)`;
   const entries: [string, unknown][] =
     value instanceof Map
-      ? [...value].map(([key, inner]) => [typeof key === "string" ? key : JSON.stringify(inside(key)), inner])
+      ? [...value].map(([key, inner]) => [typeof key === "string" ? key : JSON.stringify(copyChild(key)), inner])
       : Object.entries(value);
   const kept = entries.filter(([, inner]) => inner !== undefined && typeof inner !== "function");
-  const fields = kept.slice(0, most).map(([key, inner]): [string, unknown] => [key, inside(inner)]);
+  const fields = kept.slice(0, most).map(([key, inner]): [string, unknown] => [key, copyChild(inner)]);
   if (kept.length > most) fields.push(["...", `${kept.length - most} more`]);
   return Object.fromEntries(fields);
 }
 
-function listed(items: readonly unknown[], inside: (item: unknown) => unknown): unknown[] {
+function copyList(items: readonly unknown[], inside: (item: unknown) => unknown): unknown[] {
   const kept = items.slice(0, most).map(inside);
   return items.length > most ? [...kept, `... ${items.length - most} more`] : kept;
 }

@@ -7,7 +7,7 @@ import type { Scout } from "../contract/scout.ts";
 import { roots } from "../core/chance.ts";
 import { stormy } from "../testing/stormy.ts";
 import { records } from "../testing/world.ts";
-import { shown } from "./shown.ts";
+import { toDisplayValue } from "./shown.ts";
 
 /** Counts its ticks, and shows what `inspect` says. */
 class Counter implements Node {
@@ -145,15 +145,15 @@ describe("a scout", () => {
       },
     });
     for (const look of [({ context }: Counter) => ({ now: context.now() }), lazy, () => ({ now: Date.now() })]) {
-      const { cluster, states } = heard(look, shown, look === lazy);
+      const { cluster, states } = heard(look, toDisplayValue, look === lazy);
       expect(cluster.stop).toBeUndefined();
       expect(states).toHaveLength(2);
     }
-    expect(heard(({ context }) => context.now(), shown).states[1]).toEqual([
+    expect(heard(({ context }) => context.now(), toDisplayValue).states[1]).toEqual([
       "timer tick",
       "ctx.now was used in inspect(), which may only read the node's fields",
     ]);
-    expect(heard(lazy, shown).states[1]).toEqual([
+    expect(heard(lazy, toDisplayValue).states[1]).toEqual([
       "timer tick",
       "ctx.elapsed was used in inspect(), which may only read the node's fields",
     ]);
@@ -165,7 +165,7 @@ describe("what is shown of a value", () => {
     const circle: Record<string, unknown> = { name: "c" };
     circle["self"] = circle;
     expect(
-      shown({
+      toDisplayValue({
         map: new Map([["a", 1]]),
         set: new Set([1n]),
         nan: Number.NaN,
@@ -180,8 +180,8 @@ describe("what is shown of a value", () => {
   it("ends somewhere", () => {
     let deep: unknown = 0;
     for (let i = 0; i < 50; i++) deep = [deep];
-    expect(JSON.stringify(shown(deep)).length).toBeLessThan(40);
-    expect(shown(Array.from({ length: 1000 }, (_, i) => i))).toHaveLength(201);
+    expect(JSON.stringify(toDisplayValue(deep)).length).toBeLessThan(40);
+    expect(toDisplayValue(Array.from({ length: 1000 }, (_, i) => i))).toHaveLength(201);
   });
 });
 

@@ -112,11 +112,11 @@ export function records<K extends TraceRecord["kind"]>(cluster: Cluster, kind: K
 }
 
 /** Everything that the trace has of one node, as "kind what". */
-export function told(cluster: Cluster, node: NodeId): string[] {
-  return cluster.trace.filter((record) => record.node === node).map(inShort);
+export function traceLines(cluster: Cluster, node: NodeId): string[] {
+  return cluster.trace.filter((record) => record.node === node).map(formatRecord);
 }
 
-function inShort(record: TraceRecord): string {
+function formatRecord(record: TraceRecord): string {
   switch (record.kind) {
     case "send":
       return `send ${record.to} ${nameOf(record.message)}`;

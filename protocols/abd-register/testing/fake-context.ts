@@ -10,7 +10,7 @@ export class FakeContext implements Context<Message, Result> {
   readonly spares: readonly string[] = [];
   readonly disk: FakeDisk;
   /** Effects since the test last looked: "n2 <- store 1.n1=7", "sync", "reply c1#1 null". */
-  told: string[] = [];
+  effects: string[] = [];
   /** What was sent last, to be acknowledged by the test. */
   asked: Message | undefined;
 
@@ -18,7 +18,7 @@ export class FakeContext implements Context<Message, Result> {
     this.id = id;
     this.peers = servers.filter((server) => server !== id);
     this.disk = disk;
-    disk.tell = (line) => this.told.push(line);
+    disk.recordEffect = (line) => this.effects.push(line);
   }
 
   nodes(): readonly NodeId[] {
@@ -26,28 +26,28 @@ export class FakeContext implements Context<Message, Result> {
   }
   send(to: NodeId, message: Message): void {
     this.asked = message;
-    this.told.push(`${to} <- ${inWords(message)}`);
+    this.effects.push(`${to} <- ${formatMessage(message)}`);
   }
   broadcast(message: Message, to: readonly NodeId[] = this.peers): void {
     for (const peer of to) this.send(peer, message);
   }
   reply(request: Request, result: Result): void {
-    this.told.push(`reply ${request.id} ${JSON.stringify(result)}`);
+    this.effects.push(`reply ${request.id} ${JSON.stringify(result)}`);
   }
   fail(request: Request): void {
-    this.told.push(`fail ${request.id}`);
+    this.effects.push(`fail ${request.id}`);
   }
   setTimer(name: string, afterMs: Ms): void {
-    this.told.push(`timer ${name} ${afterMs}ms`);
+    this.effects.push(`timer ${name} ${afterMs}ms`);
   }
   fact(name: string, data: object = {}): void {
-    this.told.push(`fact ${name} ${timestamp(data as Copy["timestamp"])}`);
+    this.effects.push(`fact ${name} ${timestamp(data as Copy["timestamp"])}`);
   }
   count(): void {}
   gauge(): void {}
   observe(): void {}
   sometimes(goal: string): void {
-    this.told.push(`sometimes ${goal}`);
+    this.effects.push(`sometimes ${goal}`);
   }
   redirect = unused;
   cancelTimer = unused;
@@ -60,17 +60,17 @@ export class FakeContext implements Context<Message, Result> {
 /** Everything written survives: what an unsynced write may become is the simulator's to show. */
 export class FakeDisk implements Disk {
   readonly records = new Map<string, unknown>();
-  tell: (line: string) => void = () => undefined;
+  recordEffect: (line: string) => void = () => undefined;
 
   read<T>(name: string): T | undefined {
     return this.records.get(name) as T | undefined;
   }
   write(name: string, value: unknown): void {
     this.records.set(name, value);
-    this.tell(`write ${name} ${typeof value === "object" ? copied(value as Copy) : value}`);
+    this.recordEffect(`write ${name} ${typeof value === "object" ? copied(value as Copy) : value}`);
   }
   sync(): void {
-    this.tell("sync");
+    this.recordEffect("sync");
   }
   log<Entry>(): Log<Entry> {
     return unused();
@@ -81,7 +81,7 @@ function unused(): never {
   throw new Error("an ABD register has no use for this");
 }
 
-function inWords(message: Message): string {
+function formatMessage(message: Message): string {
   return message.type === "query" ? "query" : `${message.type} ${copied(message.copy)}`;
 }
 

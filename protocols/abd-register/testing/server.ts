@@ -6,7 +6,7 @@ import type { Copy, Message, Op } from "../messages.ts";
 import { FakeContext, FakeDisk } from "./fake-context.ts";
 
 export type Make = (ctx: FakeContext, options: Options) => Abd;
-const right: Make = (ctx, options) => new Abd(ctx, options);
+const createCorrect: Make = (ctx, options) => new Abd(ctx, options);
 
 export class Server {
   readonly ctx: FakeContext;
@@ -15,13 +15,13 @@ export class Server {
   private requests = 0;
 
   /** n1 of so many. */
-  constructor(servers = 3, make = right, disk = new FakeDisk()) {
+  constructor(servers = 3, make = createCorrect, disk = new FakeDisk()) {
     const names = Array.from({ length: servers }, (_, i) => `n${i + 1}`);
     this.make = make;
     this.ctx = new FakeContext("n1", names, disk);
     this.node = make(this.ctx, { "ask-again": 50 });
     this.node.onStart();
-    this.ctx.told = [];
+    this.ctx.effects = [];
   }
 
   /** The next incarnation, on the same disk. */
@@ -52,7 +52,7 @@ export class Server {
   }
 
   /** Another coordinator tells it to hold this. */
-  isToldToStore(copyOf: Copy, key = ""): void {
+  receivesStore(copyOf: Copy, key = ""): void {
     this.node.onMessage("n2", { type: "store", phase: { incarnation: 1, operation: 1, name: "store" }, key, copy: copyOf });
   }
 
@@ -60,20 +60,20 @@ export class Server {
     this.node.onMessage("n2", { type: "query", phase: { incarnation: 1, operation: 1, name: "query" }, key });
   }
 
-  timerRings(): void {
+  timerFires(): void {
     this.node.onTimer();
   }
 
   /** All effects since the last look. */
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
   /** Without facts and goals. */
-  did(): string[] {
-    return this.told().filter((line) => !/^(fact|sometimes)/.test(line));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => !/^(fact|sometimes)/.test(line));
   }
 }
 

@@ -14,7 +14,7 @@ import { BenOr, type Entry } from "../ben-or.ts";
 import type { Message, Result, Step, Value } from "../messages.ts";
 
 export type Make = (ctx: Context<Message, Result>) => BenOr;
-const right: Make = (ctx) => new BenOr(ctx as Context, { repeat: 50 });
+const createCorrect: Make = (ctx) => new BenOr(ctx as Context, { repeat: 50 });
 
 /** n1 of so many; what is decided is always "d1". */
 export class Server {
@@ -27,7 +27,7 @@ export class Server {
   /** How the next coins fall. */
   coins: Value[] = [];
 
-  constructor(servers = 5, make = right, disk: (Entry | Torn)[] = []) {
+  constructor(servers = 5, make = createCorrect, disk: (Entry | Torn)[] = []) {
     this.make = make;
     this.servers = servers;
     this.disk = disk;
@@ -49,7 +49,7 @@ export class Server {
   }
 
   /** "n2 1", "n3 ?": who says what. */
-  hears(type: Step["type"], round: number, ...words: readonly string[]): this {
+  receives(type: Step["type"], round: number, ...words: readonly string[]): this {
     for (const word of words) {
       const [from, value] = word.split(" ") as [NodeId, string];
       const sent = value === "?" ? "?" : (Number(value) as Value);
@@ -58,18 +58,18 @@ export class Server {
     return this;
   }
 
-  isTold(value: Value): this {
+  receivesDecision(value: Value): this {
     this.node.onMessage("n2", { type: "decided", key: "d1", value });
     return this;
   }
 
-  timerRings(): this {
+  timerFires(): this {
     this.node.onTimer();
     return this;
   }
 
   /** All effects since the last look: "log report 1: 0", "sync", "all <- report 1: 0", "reply c1#1 0". */
-  told(): string[] {
+  takeEffects(): string[] {
     const { lines } = this;
     this.lines = [];
     return lines;
@@ -77,7 +77,7 @@ export class Server {
 
   /** What it says to others, and to its clients. */
   sent(): string[] {
-    return this.told().filter((line) => line.includes("<-") || line.startsWith("reply"));
+    return this.takeEffects().filter((line) => line.includes("<-") || line.startsWith("reply"));
   }
 
   private context(): Context<Message, Result> {
@@ -90,8 +90,8 @@ export class Server {
       nodes: () => names,
       disk,
       random,
-      send: (to: NodeId, message: Message) => persistAndBroadcast(`${to} <- ${inWords(message)}`),
-      broadcast: (message: Message) => persistAndBroadcast(`all <- ${inWords(message)}`),
+      send: (to: NodeId, message: Message) => persistAndBroadcast(`${to} <- ${formatMessage(message)}`),
+      broadcast: (message: Message) => persistAndBroadcast(`all <- ${formatMessage(message)}`),
       reply: ({ id }: Request, result: Result) => persistAndBroadcast(`reply ${id} ${result}`),
       setTimer: (name: string, afterMs: number) => persistAndBroadcast(`timer ${name} ${afterMs}ms`),
       fact: (name: string, data: object) => persistAndBroadcast(`fact ${name} ${JSON.stringify(data)}`),
@@ -105,12 +105,12 @@ export class Server {
       entries: () => [...this.disk],
       append: (entry) => {
         this.disk.push(entry);
-        this.lines.push(`log ${inWords(entry)}`);
+        this.lines.push(`log ${formatMessage(entry)}`);
       },
     };
   }
 }
 
-function inWords(message: Entry): string {
+function formatMessage(message: Entry): string {
   return message.type === "decided" ? `decided ${message.value}` : `${message.type} ${message.round}: ${message.value}`;
 }

@@ -1,7 +1,7 @@
 /** A cell of one server, which is its master, and what clients may tell it. */
 
 import type { Context, Node } from "../../../harness/protocol.ts";
-import { Seat } from "../../lock-consensus/testing/seat.ts";
+import { Fixture } from "../../lock-consensus/testing/fixture.ts";
 import type { CallOp } from "../messages.ts";
 import { server } from "../nodes.ts";
 
@@ -18,42 +18,45 @@ export const options = {
 };
 
 type Make = (ctx: Context) => Node;
-const right: Make = (ctx) => server(ctx, options);
+const createCorrect: Make = (ctx) => server(ctx, options);
 
 export class Master {
-  private readonly seat: Seat;
+  private readonly fixture: Fixture;
   private readonly taken = new Map<string, number>();
   private keepAlives = 0;
   private calls = 0;
   epoch = 1;
 
-  constructor(make: Make = right, seat = new Seat("server1", ["server1", "resource"], (ctx) => make(ctx as Context))) {
-    this.seat = seat.after(700);
-    this.told();
+  constructor(
+    make: Make = createCorrect,
+    fixture = new Fixture("server1", ["server1", "resource"], (ctx) => make(ctx as Context)),
+  ) {
+    this.fixture = fixture.after(700);
+    this.takeEffects();
   }
 
   /** The next incarnation, in the next epoch. Clients know of that only when told. */
-  restarted(make: Make = right): Master {
-    const next = new Master(make, this.seat.restarted());
+  restarted(make: Make = createCorrect): Master {
+    const next = new Master(make, this.fixture.restarted());
     next.calls = this.calls;
     return next;
   }
 
   after(ms: number): this {
-    this.seat.after(ms);
+    this.fixture.after(ms);
     return this;
   }
 
   /** A call of this client's, whose session has its name. */
   call(client: string, op: CallOp, epoch = this.epoch): this {
     this.calls += 1;
-    this.seat.hears(client, { type: "call", id: `${client}.${this.calls}`, serial: this.calls, epoch, op });
+    this.fixture.receives(client, { type: "call", id: `${client}.${this.calls}`, serial: this.calls, epoch, op });
     return this;
   }
 
   opened(...clients: string[]): this {
     for (const client of clients) this.call(client, { f: "open-session", session: client, client });
-    this.told();
+    this.takeEffects();
     return this;
   }
 
@@ -73,7 +76,7 @@ export class Master {
   keepAlive(client: string, taken = this.taken.get(client) ?? 0, epoch = this.epoch): this {
     this.taken.set(client, taken);
     this.keepAlives += 1;
-    this.seat.hears(client, { type: "keep-alive", session: client, epoch, n: this.keepAlives, taken });
+    this.fixture.receives(client, { type: "keep-alive", session: client, epoch, n: this.keepAlives, taken });
     return this;
   }
 
@@ -87,8 +90,8 @@ export class Master {
   }
 
   /** In short: "c1 answer 1" of an answer's result, "c1 kept fail-over" of a keep-alive's events; facts without session and client. */
-  told(): string[] {
-    return this.seat.told().map(short);
+  takeEffects(): string[] {
+    return this.fixture.takeEffects().map(short);
   }
 }
 

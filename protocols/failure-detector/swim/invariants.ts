@@ -222,7 +222,7 @@ const newestWins: Invariant = {
           const before = known.get(key) ?? { state: "alive" as State, incarnation: 0 };
           if (!overrides(view, before))
             fail(
-              `${node} considered ${view.member} ${inWords(before)}, and now considers it ${inWords(view)}.`,
+              `${node} considered ${view.member} ${formatView(before)}, and now considers it ${formatView(view)}.`,
               "older-update-accepted",
               { node, peer: view.member, state: view.state, before: before.state },
             );
@@ -269,7 +269,7 @@ const accuracy = accuracyInTheEnd((views) => ({
   },
 }));
 
-function inWords({ state, incarnation }: Omit<Update, "member">): string {
+function formatView({ state, incarnation }: Omit<Update, "member">): string {
   return `${state === "suspect" ? "suspected" : state} in incarnation ${incarnation}`;
 }
 

@@ -12,13 +12,13 @@ class NoSuspicion extends Swim {
 }
 
 class NeverRefutes extends Swim {
-  protected override hearOfOwnDeath(): void {}
+  protected override handleAccusation(): void {}
 }
 
 class RefutesWithOldIncarnation extends Swim {
-  protected override hearOfOwnDeath(update: Update): void {
+  protected override handleAccusation(update: Update): void {
     const { incarnation } = this;
-    super.hearOfOwnDeath({ ...update, incarnation: Math.min(update.incarnation, incarnation - 1) });
+    super.handleAccusation({ ...update, incarnation: Math.min(update.incarnation, incarnation - 1) });
   }
 }
 
@@ -29,10 +29,10 @@ class LastWordCounts extends Swim {
 }
 
 class RaisesOthers extends Swim {
-  protected override hear(update: Update): void {
+  protected override handleUpdate(update: Update): void {
     const known = this.members.get(update.member);
     const isRefuted = known?.state === "suspect" && update.state === "alive" && update.incarnation === known.incarnation;
-    super.hear(isRefuted ? { ...update, incarnation: update.incarnation + 1 } : update);
+    super.handleUpdate(isRefuted ? { ...update, incarnation: update.incarnation + 1 } : update);
   }
 }
 
@@ -52,7 +52,7 @@ class PicksAtRandom extends Swim {
   }
 }
 
-class AsksNobody extends Swim {
+class SkipsIndirectPings extends Swim {
   protected override askHelpers(): void {}
 }
 
@@ -118,7 +118,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "asks-nobody",
     breaks: "Suspects a member after its own ping failed, without asking others. One broken link between two members is enough.",
-    create: create(AsksNobody),
+    create: create(SkipsIndirectPings),
   },
   {
     name: "one-suspicion-timer",

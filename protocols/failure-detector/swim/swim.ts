@@ -83,7 +83,7 @@ export class Swim implements Node<Message, Op> {
   }
 
   onMessage(from: NodeId, message: Message): void {
-    for (const update of message.updates) this.hear(update);
+    for (const update of message.updates) this.handleUpdate(update);
     switch (message.type) {
       case "ping":
         this.ctx.send(from, { ...message, type: "ack", updates: this.updatesFor(from) });
@@ -112,12 +112,12 @@ export class Swim implements Node<Message, Op> {
     this.probe.target = undefined;
   }
 
-  protected hear(update: Update): void {
+  protected handleUpdate(update: Update): void {
     if (update.member !== this.ctx.id) this.accept(update);
-    else if (update.state !== "alive") this.hearOfOwnDeath(update);
+    else if (update.state !== "alive") this.handleAccusation(update);
   }
 
-  protected hearOfOwnDeath({ incarnation }: Update): void {
+  protected handleAccusation({ incarnation }: Update): void {
     if (incarnation >= this.incarnation) {
       this.incarnation = incarnation + 1;
       this.ctx.sometimes("a live member refuted its suspicion");

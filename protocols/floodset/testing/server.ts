@@ -5,7 +5,7 @@ import { FloodSet } from "../floodset.ts";
 import type { Message, Result } from "../messages.ts";
 
 export type Make = (ctx: Context<Message, Result>, options: { f: number; round: number }) => FloodSet;
-const right: Make = (ctx, options) => new FloodSet(ctx as Context, options);
+const createCorrect: Make = (ctx, options) => new FloodSet(ctx as Context, options);
 
 /** n1 of five; what is decided is always "d1", at most so many servers crash, and a round has 20ms. */
 export class Server {
@@ -16,11 +16,11 @@ export class Server {
   private lines: string[] = [];
   private requests = 0;
 
-  constructor(f = 2, make = right, disk = new FakeDisk()) {
+  constructor(f = 2, make = createCorrect, disk = new FakeDisk()) {
     this.f = f;
     this.make = make;
     this.disk = disk;
-    disk.tell = (line) => this.lines.push(line);
+    disk.recordEffect = (line) => this.lines.push(line);
     this.node = make(this.context(), { f, round: 20 });
     this.node.onStart();
   }
@@ -37,12 +37,12 @@ export class Server {
     return this;
   }
 
-  hears(from: NodeId, ...values: readonly number[]): this {
+  receives(from: NodeId, ...values: readonly number[]): this {
     this.node.onMessage(from, { type: "flood", key: "d1", values });
     return this;
   }
 
-  isTold(value: number): this {
+  receivesDecision(value: number): this {
     this.node.onMessage("n2", { type: "decided", key: "d1", value });
     return this;
   }
@@ -59,31 +59,31 @@ export class Server {
   }
 
   /** All effects since the last look: "timer round d1 20ms", "all <- 3 5", "reply c1#1 3". */
-  told(): string[] {
+  takeEffects(): string[] {
     const { lines } = this;
     this.lines = [];
     return lines;
   }
 
   /** What it says to others, and to its clients. */
-  said(): string[] {
-    return this.told().filter((line) => line.includes("<-") || line.startsWith("re"));
+  takeSent(): string[] {
+    return this.takeEffects().filter((line) => line.includes("<-") || line.startsWith("re"));
   }
 
   private context(): Context<Message, Result> {
-    const tell = (line: string): void => void this.lines.push(line);
+    const recordEffect = (line: string): void => void this.lines.push(line);
     return {
       id: "n1",
       nodes: () => ["n1", "n2", "n3", "n4", "n5"],
       disk: this.disk as Pick<Disk, "read" | "write" | "log" | "sync">,
-      send: (to: NodeId, message: Message) => tell(`${to} <- ${inWords(message)}`),
-      broadcast: (message: Message) => tell(`all <- ${inWords(message)}`),
-      reply: ({ id }: Request, result: Result) => tell(`reply ${id} ${result}`),
-      redirect: ({ id }: Request) => tell(`redirect ${id}`),
-      setTimer: (name: string, afterMs: number) => tell(`timer ${name} ${afterMs}ms`),
-      cancelTimer: (name: string) => tell(`cancel ${name}`),
-      fact: (name: string, data: object) => tell(`fact ${name} ${JSON.stringify(data)}`),
-      sometimes: (goal: string) => tell(`sometimes ${goal}`),
+      send: (to: NodeId, message: Message) => recordEffect(`${to} <- ${formatMessage(message)}`),
+      broadcast: (message: Message) => recordEffect(`all <- ${formatMessage(message)}`),
+      reply: ({ id }: Request, result: Result) => recordEffect(`reply ${id} ${result}`),
+      redirect: ({ id }: Request) => recordEffect(`redirect ${id}`),
+      setTimer: (name: string, afterMs: number) => recordEffect(`timer ${name} ${afterMs}ms`),
+      cancelTimer: (name: string) => recordEffect(`cancel ${name}`),
+      fact: (name: string, data: object) => recordEffect(`fact ${name} ${JSON.stringify(data)}`),
+      sometimes: (goal: string) => recordEffect(`sometimes ${goal}`),
     } as unknown as Context<Message, Result>;
   }
 }
@@ -91,29 +91,29 @@ export class Server {
 class FakeDisk {
   readonly entries: unknown[] = [];
   private readonly records = new Map<string, unknown>();
-  tell: (line: string) => void = () => undefined;
+  recordEffect: (line: string) => void = () => undefined;
 
   read(name: string): unknown {
     return this.records.get(name);
   }
   write(name: string, value: unknown): void {
     this.records.set(name, value);
-    this.tell(`write ${name}`);
+    this.recordEffect(`write ${name}`);
   }
   log(): unknown {
     return {
       entries: () => [...this.entries],
       append: (entry: { readonly value: number }) => {
         this.entries.push(entry);
-        this.tell(`log ${entry.value}`);
+        this.recordEffect(`log ${entry.value}`);
       },
     };
   }
   sync(): void {
-    this.tell("sync");
+    this.recordEffect("sync");
   }
 }
 
-function inWords(message: Message): string {
+function formatMessage(message: Message): string {
   return message.type === "flood" ? message.values.join(" ") : `decided ${message.value}`;
 }

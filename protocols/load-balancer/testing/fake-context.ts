@@ -13,7 +13,7 @@ export class FakeContext implements Context {
   /** The stop-watch, in ms; set by the test. */
   elapsedMs: Ms = 0;
   /** Effects since the test last looked: "worker1 <- work c1#1/1 20", "reply c1#1 worker1", "loads 1 0 0". */
-  told: string[] = [];
+  effects: string[] = [];
 
   constructor(id: NodeId, role: string) {
     this.id = id;
@@ -27,27 +27,27 @@ export class FakeContext implements Context {
     return this.elapsedMs;
   }
   send(to: NodeId, message: unknown): void {
-    this.told.push(`${to} <- ${values(message as object)}`);
+    this.effects.push(`${to} <- ${values(message as object)}`);
   }
   broadcast(message: unknown): void {
-    this.told.push(`all <- ${values(message as object)}`);
+    this.effects.push(`all <- ${values(message as object)}`);
   }
   reply(request: Request, result: unknown): void {
-    this.told.push(`reply ${request.id} ${result}`);
+    this.effects.push(`reply ${request.id} ${result}`);
   }
   fail(request: Request, reason: string): void {
-    this.told.push(`fail ${request.id}: ${reason}`);
+    this.effects.push(`fail ${request.id}: ${reason}`);
   }
   setTimer(name: string, afterMs: Ms): void {
-    this.told.push(`timer ${name} ${afterMs}ms`);
+    this.effects.push(`timer ${name} ${afterMs}ms`);
   }
   fact(name: string, data: object = {}): void {
-    if (name === "loads") this.told.push(`loads ${values((data as LoadsFact).open)}`);
-    else if (name === "assigned") this.told.push(assigned(data as AssignedFact));
-    else if (name !== "checked") this.told.push(`fact ${name} ${values(data)}`);
+    if (name === "loads") this.effects.push(`loads ${values((data as LoadsFact).open)}`);
+    else if (name === "assigned") this.effects.push(assigned(data as AssignedFact));
+    else if (name !== "checked") this.effects.push(`fact ${name} ${values(data)}`);
   }
   sometimes(goal: string): void {
-    this.told.push(`sometimes ${goal}`);
+    this.effects.push(`sometimes ${goal}`);
   }
   gauge(): void {}
   count(): void {}

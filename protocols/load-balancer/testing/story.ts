@@ -26,7 +26,7 @@ export class Story {
   constructor(One: typeof Balancer = Balancer, policy: PolicyName = "least-connections") {
     this.node = new One(this.ctx, { ...options, policy });
     this.node.onStart();
-    this.ctx.told = [];
+    this.ctx.effects = [];
   }
 
   /** The next request of c1, for 20 ms of work. */
@@ -92,26 +92,26 @@ export class Story {
   /** Which workers get so many keys; each request is done before the next one comes. */
   places(keys: number): readonly NodeId[] {
     return Array.from({ length: keys }, (_, i) => {
-      this.told();
-      const worker = this.asked(`k${i}`).did()[0]!.split(" ")[0]!;
+      this.takeEffects();
+      const worker = this.asked(`k${i}`).takeActions()[0]!.split(" ")[0]!;
       this.done(worker, `c1#${this.requests}/1`);
       return worker;
     });
   }
 
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
   /** What was sent to workers and clients. */
-  did(): string[] {
-    return this.told().filter((line) => /^(worker|reply|fail)/.test(line));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => /^(worker|reply|fail)/.test(line));
   }
 
   /** What is counted: the newest "loads". */
   loads(): string | undefined {
-    return this.told().findLast((line) => line.startsWith("loads"));
+    return this.takeEffects().findLast((line) => line.startsWith("loads"));
   }
 }

@@ -69,19 +69,19 @@ export class RedlockClient extends LockClient<ToRedis | TakeToken, FromRedis | T
         if (current.phase === "asking" && this.isTooMany(count)) this.giveUpThisTry(current);
         break;
       case "token-taken":
-        if (current.phase === "asking" && this.isEnough(count)) this.granted(current, { token: this.token });
+        if (current.phase === "asking" && this.isEnough(count)) this.handleGranted(current, { token: this.token });
         break;
       case "token-too-old":
         if (current.phase === "asking") this.giveUpThisTry(current);
         break;
       case "extended":
-        if (this.isEnoughToExtend(count)) this.extended(current, message.nth);
+        if (this.isEnoughToExtend(count)) this.handleExtended(current, message.nth);
         break;
       case "not-yours":
-        if (this.isTooMany(count)) this.lost(current);
+        if (this.isTooMany(count)) this.handleLost(current);
         break;
       case "released":
-        if (this.isEnough(count)) this.released(current);
+        if (this.isEnough(count)) this.handleReleased(current);
         break;
       default:
         never(message);
@@ -96,7 +96,7 @@ export class RedlockClient extends LockClient<ToRedis | TakeToken, FromRedis | T
     if (newest !== undefined) this.newest = Math.max(this.newest, newest);
     if (!this.isEnough(count) || this.token !== undefined) return;
     if (this.answers.count("taken") > 0) this.ctx.sometimes("majority against a rival");
-    if (newest === undefined) this.granted(current, {});
+    if (newest === undefined) this.handleGranted(current, {});
     else this.takeToken(current, this.newest + 1);
   }
 

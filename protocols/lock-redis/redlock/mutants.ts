@@ -46,9 +46,9 @@ class DeletesWhoseverLock extends RedlockRedis {
 }
 
 class CountsFromTheAnswer extends RedlockClient {
-  protected override granted(current: CurrentOperation, terms: Terms): void {
+  protected override handleGranted(current: CurrentOperation, terms: Terms): void {
     current.asked = [this.ctx.elapsed()];
-    super.granted(current, terms);
+    super.handleGranted(current, terms);
   }
 }
 
@@ -66,7 +66,7 @@ class TakesAnyExtension extends RedlockClient {
 
 class TokenAlone extends RedlockClient {
   protected override takeToken(current: CurrentOperation, token: number): void {
-    this.granted(current, { token });
+    this.handleGranted(current, { token });
   }
 }
 

@@ -58,7 +58,7 @@ export class RedlockRedis extends Redis {
     this.ctx.send(from, { type: "token-taken", owner });
   }
 
-  protected override tell({ client, owner }: Grant): void {
+  protected override sendGranted({ client, owner }: Grant): void {
     this.answer(client, { type: "granted", owner, ...(this.tokens && { token: this.taken.token }) });
   }
 

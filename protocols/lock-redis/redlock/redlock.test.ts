@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Options } from "../../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../../locking/testing/fake-context.ts";
-import { Hearing } from "../../locking/testing/hearing.ts";
+import { MonitorFixture } from "../../locking/testing/monitor-fixture.ts";
 import type { FromRedis } from "../messages.ts";
 import { RedlockClient } from "./client.ts";
 import { invariants } from "./invariants.ts";
@@ -26,17 +26,17 @@ class Client {
     this.node.onRequest({ id: "c1#1", client: "c1", serial: 1, op: { f: "use", lease: 5_000, hold: 300, value: 7 } });
   }
 
-  hears(servers: readonly number[], message: FromRedis | TokenTaken | TokenTooOld): this {
+  receives(servers: readonly number[], message: FromRedis | TokenTaken | TokenTooOld): this {
     for (const server of servers) this.node.onMessage(`redis${server}`, message);
     return this;
   }
 
   granted(servers: readonly number[], token?: number, owner = "c1#1.1"): this {
-    return this.hears(servers, { type: "granted", owner, ...(token !== undefined && { token }) });
+    return this.receives(servers, { type: "granted", owner, ...(token !== undefined && { token }) });
   }
 
   taken(servers: readonly number[]): this {
-    return this.hears(servers, { type: "taken", owner: "c1#1.1" });
+    return this.receives(servers, { type: "taken", owner: "c1#1.1" });
   }
 
   at(ms: number): this {
@@ -44,22 +44,22 @@ class Client {
     return this;
   }
 
-  rings(name = "next"): this {
+  fires(name = "next"): this {
     this.node.onTimer(name);
     return this;
   }
 
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
   /** "set-nx to 1 2 3 4 5", or one of whatever else it did. */
-  did(): string[] {
+  takeActions(): string[] {
     const sent = new Map<string, string[]>();
     const others: string[] = [];
-    for (const line of this.told()) {
+    for (const line of this.takeEffects()) {
       const [, to, what] = /^redis(\d) <- (\S+)/.exec(line) ?? [];
       if (what !== undefined) sent.set(what, [...(sent.get(what) ?? []), to!]);
       else if (!/^(timer|no timer|sometimes)/.test(line)) others.push(line);
@@ -71,20 +71,20 @@ class Client {
 describe("the client", () => {
   it("has the lock when a majority has granted it, for what is left less the drift", () => {
     const client = new Client();
-    expect(client.did()).toEqual(["set-nx to 1 2 3 4 5", "fact asked c1#1.1"]);
-    expect(client.at(40).granted([1, 2]).did()).toEqual([]);
-    expect(client.granted([2]).did()).toEqual([]);
-    expect(client.granted([5]).did()).toEqual(["fact acquired c1#1.1 5000 4908"]);
-    expect(client.granted([3]).did()).toEqual([]);
+    expect(client.takeActions()).toEqual(["set-nx to 1 2 3 4 5", "fact asked c1#1.1"]);
+    expect(client.at(40).granted([1, 2]).takeActions()).toEqual([]);
+    expect(client.granted([2]).takeActions()).toEqual([]);
+    expect(client.granted([5]).takeActions()).toEqual(["fact acquired c1#1.1 5000 4908"]);
+    expect(client.granted([3]).takeActions()).toEqual([]);
   });
 
   it("gives back everywhere, also what it may not have got, when a majority is out of reach", () => {
     const client = new Client().granted([1]);
-    client.did();
-    expect(client.taken([2, 3]).did()).toEqual([]);
-    expect(client.taken([4]).did()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
-    expect(client.granted([5]).did()).toEqual(["delete-if-mine to 5"]);
-    expect(client.hears([1, 2, 3], { type: "released", owner: "c1#1.1" }).rings().did()).toEqual([
+    client.takeActions();
+    expect(client.taken([2, 3]).takeActions()).toEqual([]);
+    expect(client.taken([4]).takeActions()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
+    expect(client.granted([5]).takeActions()).toEqual(["delete-if-mine to 5"]);
+    expect(client.receives([1, 2, 3], { type: "released", owner: "c1#1.1" }).fires().takeActions()).toEqual([
       "set-nx to 1 2 3 4 5",
       "fact asked c1#1.2",
     ]);
@@ -92,26 +92,28 @@ describe("the client", () => {
 
   it("gives back everywhere when too few have answered in time", () => {
     const client = new Client().granted([1, 2]);
-    client.did();
-    expect(client.at(100).rings().did()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
+    client.takeActions();
+    expect(client.at(100).fires().takeActions()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
   });
 
   it("does not hold what it has got too late", () => {
     const client = new Client();
-    client.did();
-    expect(client.at(4_649).granted([1, 2, 3]).did()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
+    client.takeActions();
+    expect(client.at(4_649).granted([1, 2, 3]).takeActions()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
   });
 
   it("takes the next token at a majority before it holds the lock, and gives up when somebody has a newer one", () => {
     const client = new Client().granted([1], 4).granted([2], 7);
-    client.did();
-    expect(client.granted([3], 2).did()).toEqual(["take-token to 1 2 3 4 5"]);
-    client.hears([1, 2], { type: "token-taken", owner: "c1#1.1" });
-    expect(client.did()).toEqual([]);
-    expect(client.hears([4], { type: "token-taken", owner: "c1#1.1" }).did()).toEqual(["fact acquired c1#1.1 5000 4948 8"]);
+    client.takeActions();
+    expect(client.granted([3], 2).takeActions()).toEqual(["take-token to 1 2 3 4 5"]);
+    client.receives([1, 2], { type: "token-taken", owner: "c1#1.1" });
+    expect(client.takeActions()).toEqual([]);
+    expect(client.receives([4], { type: "token-taken", owner: "c1#1.1" }).takeActions()).toEqual([
+      "fact acquired c1#1.1 5000 4948 8",
+    ]);
     const late = new Client().granted([1, 2, 3], 4);
-    late.did();
-    expect(late.hears([2], { type: "token-too-old", owner: "c1#1.1" }).did()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
+    late.takeActions();
+    expect(late.receives([2], { type: "token-too-old", owner: "c1#1.1" }).takeActions()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
   });
 });
 
@@ -122,7 +124,7 @@ describe("a server", () => {
     node.onStart();
     return { ctx, node };
   };
-  const sent = ({ ctx }: { ctx: FakeContext }): string[] => ctx.told.filter((line) => line.includes("<-"));
+  const sent = ({ ctx }: { ctx: FakeContext }): string[] => ctx.effects.filter((line) => line.includes("<-"));
   const set = (owner: string) => ({ type: "set-nx", owner, leaseMs: 5_000 }) as const;
 
   it("tells with a grant the greatest token that it knows, also after a restart", () => {
@@ -137,7 +139,7 @@ describe("a server", () => {
     const one = boot();
     for (const owner of ["c1#1.1", "c1#1.1", "c2#1.1"]) one.node.onMessage("c1", { type: "take-token", owner, token: 4 });
     one.node.onMessage("c2", { type: "take-token", owner: "c2#1.1", token: 3 });
-    expect(one.ctx.told).toEqual([
+    expect(one.ctx.effects).toEqual([
       "write token 4 c1#1.1",
       "sync",
       "c1 <- token-taken c1#1.1",
@@ -155,13 +157,13 @@ describe("a server", () => {
     one.ctx.elapsedMs = 6_000;
     one.node.onMessage("c1", set("c1#1.2"));
     expect(sent(one)).toEqual(["c1 <- granted c1#1.2 0"]);
-    expect(one.ctx.told).not.toContain("sync");
+    expect(one.ctx.effects).not.toContain("sync");
   });
 });
 
 describe("the invariants", () => {
-  const heard = (name: string): Hearing => new Hearing(invariants, name, names.slice(0, 5));
-  const granted = (hearing: Hearing, owner: string, servers: readonly number[]): Hearing =>
+  const heard = (name: string): MonitorFixture => new MonitorFixture(invariants, name, names.slice(0, 5));
+  const granted = (hearing: MonitorFixture, owner: string, servers: readonly number[]): MonitorFixture =>
     servers.reduce((all, server) => all.hear(`redis${server}`, "granted", { owner }), hearing);
 
   it("majority-grants refuses a holder that two of five have granted the lock, however often", () => {
@@ -172,7 +174,7 @@ describe("the invariants", () => {
   });
 
   it("tokens-grow refuses the same token twice, and a smaller one of somebody who has asked since", () => {
-    const asked = (owner: string): Hearing => heard("tokens-grow").hear("c1", "asked", { owner });
+    const asked = (owner: string): MonitorFixture => heard("tokens-grow").hear("c1", "asked", { owner });
     expect(asked("c2#1").acquired("c1#1", { token: 5 }).acquired("c2#1", { token: 4 }).sentences).toEqual([]);
     expect(asked("c2#1").acquired("c1#1", { token: 5 }).acquired("c2#1", { token: 5 }).sentences).toHaveLength(1);
     const later = heard("tokens-grow").acquired("c1#1", { token: 5 }).hear("c2", "asked", { owner: "c2#1" });

@@ -50,9 +50,9 @@ class ForgetsTheEpoch extends Sentinel {
 }
 
 class CountsFromTheAnswer extends ReplicatedClient {
-  protected override granted(current: CurrentOperation, terms: Terms): void {
+  protected override handleGranted(current: CurrentOperation, terms: Terms): void {
     current.asked = [this.ctx.elapsed()];
-    super.granted(current, terms);
+    super.handleGranted(current, terms);
   }
 }
 

@@ -53,7 +53,7 @@ export class ReplicatedRedis extends Redis {
     this.config = this.ctx.disk.read<Config>("config") ?? { epoch: 1, primary: this.ctx.nodes("redis")[0]! };
     this.copy = this.recall();
     super.onStart();
-    if (this.isPrimary()) this.reign();
+    if (this.isPrimary()) this.becomePrimary();
   }
 
   override onMessage(from: NodeId, message: ToRedis | ToReplicated): void {
@@ -79,7 +79,7 @@ export class ReplicatedRedis extends Redis {
 
   // The primary
 
-  private reign(): void {
+  private becomePrimary(): void {
     const fact: PrimaryFact = { epoch: this.config.epoch };
     this.ctx.fact("primary", fact);
     this.replicate();
@@ -185,7 +185,7 @@ export class ReplicatedRedis extends Redis {
       this.ctx.disk.sync();
       this.heldBack = [];
       this.acknowledged.clear();
-      if (this.isPrimary()) this.reign();
+      if (this.isPrimary()) this.becomePrimary();
       else if (deposed) this.ctx.sometimes("old primary deposed alive");
     }
     const { epoch: copied = 0, offset = 0 } = this.copy ?? {};

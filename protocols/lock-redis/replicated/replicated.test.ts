@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Options } from "../../../harness/protocol.ts";
 import type { FromResource } from "../../locking/index.ts";
 import { FakeContext, FakeDisk } from "../../locking/testing/fake-context.ts";
-import { Hearing } from "../../locking/testing/hearing.ts";
+import { MonitorFixture } from "../../locking/testing/monitor-fixture.ts";
 import type { FromRedis, ToRedis } from "../messages.ts";
 import { ReplicatedClient } from "./client.ts";
 import { invariants } from "./invariants.ts";
@@ -28,21 +28,21 @@ function started<Message>(
   const ctx = new FakeContext(id, disk, names);
   const node = make(ctx);
   node.onStart();
-  const did = (): string[] => {
-    const lines = ctx.told.filter((line) => !/^(fact|sometimes|timer|no timer)/.test(line));
-    ctx.told = [];
+  const takeActions = (): string[] => {
+    const lines = ctx.effects.filter((line) => !/^(fact|sometimes|timer|no timer)/.test(line));
+    ctx.effects = [];
     return lines;
   };
-  did();
-  const hears = (from: string, message: Message): string[] => {
+  takeActions();
+  const receives = (from: string, message: Message): string[] => {
     node.onMessage(from, message);
-    return did();
+    return takeActions();
   };
-  const rings = (name: string): string[] => {
+  const fires = (name: string): string[] => {
     node.onTimer(name);
-    return did();
+    return takeActions();
   };
-  return { ctx, hears, rings };
+  return { ctx, hears: receives, rings: fires };
 }
 
 const redis = (id: string, wait: number, disk?: FakeDisk) =>
@@ -164,15 +164,15 @@ describe("the client", () => {
   it("asks the sentinel when the one it asked is silent or a replica, and goes where it is told", () => {
     const ctx = new FakeContext("c1", new FakeDisk(), names);
     const client = new ReplicatedClient(ctx, options);
-    const hears = (from: string, message: FromRedis | FromResource | PrimaryIs | ReadOnly): void =>
+    const receives = (from: string, message: FromRedis | FromResource | PrimaryIs | ReadOnly): void =>
       client.onMessage(from, message);
     client.onRequest({ id: "c1#1", client: "c1", serial: 1, op: { f: "use", lease: 5_000, hold: 0, value: 7 } });
-    hears("redis1", { type: "read-only", owner: "c1#1.1" });
-    hears("sentinel", { type: "primary-is", epoch: 2, primary: "redis2" });
-    hears("sentinel", { type: "primary-is", epoch: 1, primary: "redis1" });
+    receives("redis1", { type: "read-only", owner: "c1#1.1" });
+    receives("sentinel", { type: "primary-is", epoch: 2, primary: "redis2" });
+    receives("sentinel", { type: "primary-is", epoch: 1, primary: "redis1" });
     client.onTimer("next");
     client.onTimer("next");
-    expect(ctx.told.filter((line) => line.includes("<-"))).toEqual([
+    expect(ctx.effects.filter((line) => line.includes("<-"))).toEqual([
       "redis1 <- set-nx c1#1.1 5000",
       "sentinel <- who-is-primary",
       "redis2 <- set-nx c1#1.2 5000",
@@ -183,7 +183,7 @@ describe("the client", () => {
 });
 
 describe("the invariants", () => {
-  const heard = (name: string): Hearing => new Hearing(invariants, name, ["redis1", "redis2"]);
+  const heard = (name: string): MonitorFixture => new MonitorFixture(invariants, name, ["redis1", "redis2"]);
 
   it("one-primary-an-epoch refuses a second one, and lets one say it twice", () => {
     const one = heard("one-primary-an-epoch").hear("redis1", "primary", { epoch: 1 }).hear("redis1", "primary", { epoch: 1 });

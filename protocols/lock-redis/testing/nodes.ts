@@ -22,14 +22,14 @@ class Watched {
     this.ctx = ctx;
   }
 
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
-  did(): string[] {
-    return this.told().filter((line) => !/^(fact|sometimes)/.test(line));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => !/^(fact|sometimes)/.test(line));
   }
 
   at(ms: number): this {
@@ -98,7 +98,7 @@ export class Client extends Watched {
     super(new FakeContext("c1"));
     this.node = new parts.client(this.ctx, options);
     this.node.onStart();
-    this.told();
+    this.takeEffects();
   }
 
   /** c1#1: hold for 300 ms of a lease of 5 s, and write 7. */
@@ -109,16 +109,16 @@ export class Client extends Watched {
     return this;
   }
 
-  hears(message: FromRedis | FromResource): this {
+  receives(message: FromRedis | FromResource): this {
     this.node.onMessage(["accepted", "refused"].includes(message.type) ? "resource" : "redis", message);
     return this;
   }
 
   granted(token = 1, owner = "c1#1.1"): this {
-    return this.hears({ type: "granted", owner, token });
+    return this.receives({ type: "granted", owner, token });
   }
 
-  timerRings(name = "next"): this {
+  timerFires(name = "next"): this {
     this.node.onTimer(name);
     return this;
   }

@@ -25,11 +25,11 @@ export class Server {
   /** Of its heartbeats: one when it was elected, which nobody has heard, and one every 60 ms. */
   private round = 1_000_001;
 
-  constructor(id: string, disk = new FakeDisk(), Wrong: typeof TokenServer = TokenServer) {
+  constructor(id: string, disk = new FakeDisk(), ServerClass: typeof TokenServer = TokenServer) {
     this.ctx = new FakeContext(id, disk, names);
-    this.node = new Wrong(this.ctx, options);
+    this.node = new ServerClass(this.ctx, options);
     this.node.onStart();
-    this.did();
+    this.takeActions();
   }
 
   at(ms: number): this {
@@ -37,44 +37,44 @@ export class Server {
     return this;
   }
 
-  hears(from: string, message: AmongServers | FromClient): this {
+  receives(from: string, message: AmongServers | FromClient): this {
     this.node.onMessage(from, message);
     return this;
   }
 
-  rings(name: "election" | "serve"): this {
+  fires(name: "election" | "serve"): this {
     this.node.onTimer(name);
     return this;
   }
 
   wants(owner: string, nth = 0): this {
-    return this.hears(owner.slice(0, 2), { type: "want", owner, nth, leaseMs: 1_000 });
+    return this.receives(owner.slice(0, 2), { type: "want", owner, nth, leaseMs: 1_000 });
   }
 
   /** Elected in epoch 1 by server2 at 400, and heard by it until `untilMs`. Hands out tokens from 1410 on. */
   reigning(untilMs = 400): this {
-    this.at(400).rings("election");
-    this.hears("server2", { type: "vote", epoch: 1, nth: 1_000_000 });
+    this.at(400).fires("election");
+    this.receives("server2", { type: "vote", epoch: 1, nth: 1_000_000 });
     this.reignsOn(untilMs);
-    this.did();
+    this.takeActions();
     return this;
   }
 
   /** And `meanwhile` happens after each heartbeat. */
   reignsOn(untilMs: number, meanwhile: (ms: number) => void = () => undefined): this {
     while (this.ctx.elapsedMs + 60 <= untilMs) {
-      this.at(this.ctx.elapsedMs + 60).rings("election");
+      this.at(this.ctx.elapsedMs + 60).fires("election");
       this.round += 1;
-      this.hears("server2", { type: "heard", epoch: 1, nth: this.round });
+      this.receives("server2", { type: "heard", epoch: 1, nth: this.round });
       meanwhile(this.ctx.elapsedMs);
     }
     return this;
   }
 
   /** What it has sent and written since the last look; facts and timers are left out. */
-  did(): string[] {
-    const lines = this.ctx.told.filter((line) => !/^(fact|sometimes|timer|no timer)/.test(line));
-    this.ctx.told = [];
+  takeActions(): string[] {
+    const lines = this.ctx.effects.filter((line) => !/^(fact|sometimes|timer|no timer)/.test(line));
+    this.ctx.effects = [];
     return lines;
   }
 }

@@ -14,7 +14,7 @@ export class FakeContext implements ClientContext {
   /** By how much the wall clock is ahead of it. */
   aheadMs: Ms = 1_000_000;
   /** Effects since the test last looked: "redis <- set-nx c1#1.1 5000", "sync", "reply c1#1 {}". */
-  told: string[] = [];
+  effects: string[] = [];
 
   constructor(id: NodeId, disk = new FakeDisk(), servers: readonly NodeId[] = ["redis", "resource"]) {
     this.id = id;
@@ -22,7 +22,7 @@ export class FakeContext implements ClientContext {
     this.servers = servers;
     this.peers = servers.filter((server) => server !== id);
     this.disk = disk;
-    disk.tell = (line) => this.told.push(line);
+    disk.recordEffect = (line) => this.effects.push(line);
   }
 
   nodes(role?: string): readonly NodeId[] {
@@ -32,28 +32,28 @@ export class FakeContext implements ClientContext {
     return this.elapsedMs;
   }
   send(to: NodeId, message: unknown): void {
-    this.told.push(`${to} <- ${values(message as object)}`);
+    this.effects.push(`${to} <- ${values(message as object)}`);
   }
   reply(request: Request, result: unknown): void {
-    this.told.push(`reply ${request.id} ${JSON.stringify(result)}`);
+    this.effects.push(`reply ${request.id} ${JSON.stringify(result)}`);
   }
   fail(request: Request, reason: string): void {
-    this.told.push(`fail ${request.id}: ${reason}`);
+    this.effects.push(`fail ${request.id}: ${reason}`);
   }
   giveUp(request: Request, reason: string): void {
-    this.told.push(`info ${request.id}: ${reason}`);
+    this.effects.push(`info ${request.id}: ${reason}`);
   }
   setTimer(name: string, afterMs: Ms): void {
-    this.told.push(`timer ${name} ${afterMs}ms`);
+    this.effects.push(`timer ${name} ${afterMs}ms`);
   }
   cancelTimer(name: string): void {
-    this.told.push(`no timer ${name}`);
+    this.effects.push(`no timer ${name}`);
   }
   fact(name: string, data: object = {}): void {
-    this.told.push(`fact ${name} ${values(data)}`.trim());
+    this.effects.push(`fact ${name} ${values(data)}`.trim());
   }
   sometimes(goal: string): void {
-    this.told.push(`sometimes ${goal}`);
+    this.effects.push(`sometimes ${goal}`);
   }
   /** The smallest that may be drawn, and the first. */
   readonly random: Random = { integer: (min) => min, real: unused, pick: (list) => list[0]!, shuffle: unused };
@@ -76,17 +76,17 @@ export class FakeDisk implements Disk {
   private readonly records = new Map<string, unknown>();
   /** By name: what a test may take entries out of, or tear. */
   readonly logs = new Map<string, unknown[]>();
-  tell: (line: string) => void = () => undefined;
+  recordEffect: (line: string) => void = () => undefined;
 
   read<T>(name: string): T | undefined {
     return this.records.get(name) as T | undefined;
   }
   write(name: string, value: unknown): void {
     this.records.set(name, value);
-    this.tell(`write ${name} ${values(value as object)}`);
+    this.recordEffect(`write ${name} ${values(value as object)}`);
   }
   sync(): void {
-    this.tell("sync");
+    this.recordEffect("sync");
   }
   log<Entry>(name: string): Log<Entry> {
     const entries = (this.logs.get(name) ?? []) as (Entry | Torn)[];
@@ -99,11 +99,11 @@ export class FakeDisk implements Disk {
       entries: () => [...entries],
       append: (entry): void => {
         entries.push(entry);
-        this.tell(`append ${name} ${values(entry as object)}`);
+        this.recordEffect(`append ${name} ${values(entry as object)}`);
       },
       truncate: (length): void => {
         entries.length = length;
-        this.tell(`truncate ${name} ${length}`);
+        this.recordEffect(`truncate ${name} ${length}`);
       },
     };
   }

@@ -46,7 +46,7 @@ export class Story {
     return this;
   }
 
-  mend(one: NodeId, other: NodeId): this {
+  reconnect(one: NodeId, other: NodeId): this {
     for (const [from, to] of [[one, other] as const, [other, one] as const]) this.cluster.uncut("a cut", { from, to });
     return this;
   }

@@ -12,42 +12,42 @@ export class FakeContext implements Context<Message, Result> {
   readonly spares: readonly string[] = [];
   readonly disk: FakeDisk;
   /** Effects since the test last looked: "participant1 <- commit t1", "append committed t1", "sync", "reply c1#1 true". */
-  told: string[] = [];
+  effects: string[] = [];
 
   constructor(id: NodeId, disk: FakeDisk) {
     this.id = id;
     this.role = id === "coordinator" ? "coordinator" : "participant";
     this.peers = ["coordinator", ...participants].filter((server) => server !== id);
     this.disk = disk;
-    disk.tell = (line) => this.told.push(line);
+    disk.recordEffect = (line) => this.effects.push(line);
   }
 
   nodes(role?: string): readonly NodeId[] {
     return role === "coordinator" ? ["coordinator"] : participants;
   }
   send(to: NodeId, message: Message): void {
-    this.told.push(`${to} <- ${inWords(message)}`);
+    this.effects.push(`${to} <- ${formatMessage(message)}`);
   }
   broadcast(message: Message, to: readonly NodeId[] = this.peers): void {
     for (const peer of to) this.send(peer, message);
   }
   reply(request: Request, result: Result): void {
-    this.told.push(`reply ${request.id} ${JSON.stringify(result)}`);
+    this.effects.push(`reply ${request.id} ${JSON.stringify(result)}`);
   }
   fail(request: Request, reason: string): void {
-    this.told.push(`fail ${request.id}: ${reason}`);
+    this.effects.push(`fail ${request.id}: ${reason}`);
   }
   setTimer(name: string, afterMs: Ms): void {
-    this.told.push(`timer ${name} ${afterMs}ms`);
+    this.effects.push(`timer ${name} ${afterMs}ms`);
   }
   cancelTimer(name: string): void {
-    this.told.push(`cancel ${name}`);
+    this.effects.push(`cancel ${name}`);
   }
   fact(name: string, data: object = {}): void {
-    this.told.push(`fact ${name} ${JSON.stringify(data)}`);
+    this.effects.push(`fact ${name} ${JSON.stringify(data)}`);
   }
   sometimes(goal: string): void {
-    this.told.push(`sometimes ${goal}`);
+    this.effects.push(`sometimes ${goal}`);
   }
   count(): void {}
   gauge(): void {}
@@ -62,12 +62,12 @@ export class FakeContext implements Context<Message, Result> {
 /** One log, of which a test may take away the end. */
 export class FakeDisk implements Disk {
   entries: unknown[] = [];
-  tell: (line: string) => void = () => undefined;
+  recordEffect: (line: string) => void = () => undefined;
 
   read = unused;
   write = unused;
   sync(): void {
-    this.tell("sync");
+    this.recordEffect("sync");
   }
   log<Entry>(): Log<Entry> {
     const disk = this;
@@ -80,11 +80,11 @@ export class FakeDisk implements Disk {
       append: (one) => {
         disk.entries.push(one);
         const { kind, txn } = (one as { entry: { kind: string; txn: string } }).entry;
-        disk.tell(`append ${kind} ${txn}`);
+        disk.recordEffect(`append ${kind} ${txn}`);
       },
       truncate: (length) => {
         disk.entries.length = length;
-        disk.tell(`truncate ${length}`);
+        disk.recordEffect(`truncate ${length}`);
       },
     };
   }
@@ -94,7 +94,7 @@ function unused(): never {
   throw new Error("two-phase commit has no use for this");
 }
 
-function inWords(message: Message): string {
+function formatMessage(message: Message): string {
   const { type, txn } = message;
   if (type === "prepare") return `prepare ${txn} ${work(message.work)}`;
   if (type === "vote") return `vote ${txn} ${message.yes ? "yes" : "no"}${read(message.read)}`;

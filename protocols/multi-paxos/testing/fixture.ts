@@ -11,7 +11,7 @@ const usual: Options = { heartbeat: 50, "election-timeout": { min: 200, max: 400
 
 export type Make = typeof multiPaxos.create;
 
-export class Seat {
+export class Fixture {
   readonly disk: FakeDisk;
   private readonly make: Make;
   private readonly options: Options;
@@ -22,33 +22,33 @@ export class Seat {
     this.make = make;
     this.options = options;
     this.disk = disk;
-    this.ctx = new FakeContext<Message>({ id: "n1", servers, words }, disk);
+    this.ctx = new FakeContext<Message>({ id: "n1", servers, formatMessage }, disk);
     this.ctx.elapsedMs = elapsedMs;
     this.node = make(this.ctx as Context, { ...usual, ...options }) as Node<Message, Op>;
     this.node.onStart?.();
   }
 
   /** Booted from an empty disk. */
-  static make(make: Make = multiPaxos.create, options: Options = {}): Seat {
-    const seat = new Seat(make, options, new FakeDisk(), 1_000);
-    seat.told();
-    return seat;
+  static make(make: Make = multiPaxos.create, options: Options = {}): Fixture {
+    const fixture = new Fixture(make, options, new FakeDisk(), 1_000);
+    fixture.takeEffects();
+    return fixture;
   }
 
   /** Leads under 1.n1, with the promises of itself and n2, who had accepted this. */
-  static leading(make?: Make, options?: Options, ...accepted: PValue[]): Seat {
-    const seat = Seat.make(make, options).timesOut();
-    seat.promised("n1", ballot(1)).promised("n2", ballot(1), accepted);
-    seat.told();
-    return seat;
+  static leading(make?: Make, options?: Options, ...accepted: PValue[]): Fixture {
+    const fixture = Fixture.make(make, options).timesOut();
+    fixture.promised("n1", ballot(1)).promised("n2", ballot(1), accepted);
+    fixture.takeEffects();
+    return fixture;
   }
 
   /** The next incarnation, on the same disk; what it does at its start is to be seen. */
-  restarted(): Seat {
-    return new Seat(this.make, this.options, this.disk, this.ctx.elapsedMs);
+  restarted(): Fixture {
+    return new Fixture(this.make, this.options, this.disk, this.ctx.elapsedMs);
   }
 
-  hears(from: NodeId, message: Message): this {
+  receives(from: NodeId, message: Message): this {
     this.node.onMessage(from, message);
     return this;
   }
@@ -60,23 +60,23 @@ export class Seat {
 
   /** Phase 1 from the acceptor's side. */
   scouted(by: NodeId, under: Ballot, from: Slot = 1): this {
-    return this.hears(by, { type: "P1a", ballot: under, from });
+    return this.receives(by, { type: "P1a", ballot: under, from });
   }
   /** Phase 2 from the acceptor's side. */
   commanded(by: NodeId, pvalue: PValue): this {
-    return this.hears(by, { type: "P2a", ...pvalue });
+    return this.receives(by, { type: "P2a", ...pvalue });
   }
   /** Phase 1 from the leader's side. */
   promised(by: NodeId, under: Ballot, accepted: readonly PValue[] = [], state: State | null = null): this {
-    return this.hears(by, { type: "P1b", ballot: under, accepted, state });
+    return this.receives(by, { type: "P1b", ballot: under, accepted, state });
   }
   /** Phase 2 from the leader's side, under 1.n1. */
   accepted(slot: Slot, ...by: NodeId[]): this {
-    for (const acceptor of by) this.hears(acceptor, { type: "P2b", ballot: ballot(1), slot });
+    for (const acceptor of by) this.receives(acceptor, { type: "P2b", ballot: ballot(1), slot });
     return this;
   }
   decided(slot: Slot, command: Command): this {
-    return this.hears("n2", { type: "decision", slot, command });
+    return this.receives("n2", { type: "decision", slot, command });
   }
   /** Decided in this order from slot 1 on. */
   knows(...commands: Command[]): this {
@@ -84,13 +84,13 @@ export class Seat {
     return this;
   }
   heartbeat(from: NodeId, under: Ballot, decided = 0): this {
-    return this.hears(from, { type: "heartbeat", ballot: under, decided, sent: 7 });
+    return this.receives(from, { type: "heartbeat", ballot: under, decided, sent: 7 });
   }
   acknowledged(by: NodeId, sent: number): this {
-    return this.hears(by, { type: "heartbeat-ack", ballot: ballot(1), sent });
+    return this.receives(by, { type: "heartbeat-ack", ballot: ballot(1), sent });
   }
 
-  rings(name: string): this {
+  fires(name: string): this {
     this.node.onTimer?.(name);
     return this;
   }
@@ -99,26 +99,26 @@ export class Seat {
     return this;
   }
   timesOut(): this {
-    return this.later(400).rings("election");
+    return this.later(400).fires("election");
   }
   get elapsed(): number {
     return this.ctx.elapsedMs;
   }
 
   /** All effects since the last look. */
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
   /** Without facts, goals and timers. */
-  did(): string[] {
-    return this.told().filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
   }
 
   goals(): string[] {
-    return this.told().flatMap((line) => /^sometimes (.*)/.exec(line)?.[1] ?? []);
+    return this.takeEffects().flatMap((line) => /^sometimes (.*)/.exec(line)?.[1] ?? []);
   }
 }
 
@@ -138,7 +138,7 @@ export function pvalue(slot: Slot, under: Ballot, command: Command): PValue {
   return { slot, ballot: under, command };
 }
 
-function words(message: Message): string {
+function formatMessage(message: Message): string {
   const { type } = message;
   switch (type) {
     case "P1a":
@@ -146,20 +146,20 @@ function words(message: Message): string {
     case "P1b": {
       const { accepted, state } = message;
       const behind = state === null ? "" : ` behind ${state.slot}`;
-      return `P1b ${nameOf(message.ballot)}${behind} [${accepted.map(({ slot, ballot, command }) => `${slot} ${nameOf(ballot)} ${said(command)}`).join(", ")}]`;
+      return `P1b ${nameOf(message.ballot)}${behind} [${accepted.map(({ slot, ballot, command }) => `${slot} ${nameOf(ballot)} ${formatCommand(command)}`).join(", ")}]`;
     }
     case "P2a":
-      return `P2a ${nameOf(message.ballot)} ${message.slot} ${said(message.command)}`;
+      return `P2a ${nameOf(message.ballot)} ${message.slot} ${formatCommand(message.command)}`;
     case "P2b":
       return `P2b ${nameOf(message.ballot)} ${message.slot}`;
     case "decision":
-      return `decision ${message.slot} ${said(message.command)}`;
+      return `decision ${message.slot} ${formatCommand(message.command)}`;
     case "catch-up":
       return `catch-up from ${message.from}`;
     case "caught-up": {
       const { state, decisions } = message;
       const behind = state === null ? "" : ` behind ${state.slot}`;
-      return `caught-up${behind} [${decisions.map(({ slot, command }) => `${slot} ${said(command)}`).join(", ")}]`;
+      return `caught-up${behind} [${decisions.map(({ slot, command }) => `${slot} ${formatCommand(command)}`).join(", ")}]`;
     }
     case "heartbeat":
       return `heartbeat ${nameOf(message.ballot)} decided ${message.decided}`;
@@ -168,6 +168,6 @@ function words(message: Message): string {
   }
 }
 
-function said(command: Command): string {
+function formatCommand(command: Command): string {
   return command?.id ?? "no-op";
 }

@@ -7,12 +7,12 @@ import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Problem } from "./fault.ts";
 
 /** The side of each placed client, as a number to take modulo the final number of sides. */
-export type Seats = ReadonlyMap<NodeId, number>;
+export type Placement = ReadonlyMap<NodeId, number>;
 
 type Names = string | readonly string[] | undefined;
 
 /** The options of a partition that place clients. */
-interface SeatItem {
+interface PlacementItem {
   readonly clients?: "keep" | "split" | undefined;
   readonly with?: Names;
   readonly against?: Names;
@@ -22,7 +22,7 @@ const clientNames = z.union([z.string(), z.array(z.string()).min(1)], {
   error: "expected a client such as c1, or a list of clients",
 });
 
-export const seatOptions = {
+export const placementOptions = {
   clients: z
     .enum(["keep", "split"], { error: "expected keep or split" })
     .describe(
@@ -35,7 +35,7 @@ export const seatOptions = {
   against: clientNames.describe("clients on the other side, which reach only that side: a name or a list").optional(),
 };
 
-export function checkSeats(item: SeatItem, cluster: Cluster): readonly Problem[] {
+export function checkPlacement(item: PlacementItem, cluster: Cluster): readonly Problem[] {
   const problems: Problem[] = [];
   if (item.with === "one client") {
     if (cluster.clients.length === 0)
@@ -56,25 +56,25 @@ export function checkSeats(item: SeatItem, cluster: Cluster): readonly Problem[]
 }
 
 /** Undefined when the item places nobody, so that nothing need be drawn. */
-export function drawSeats(item: SeatItem, cluster: Cluster): fc.Arbitrary<Seats> | undefined {
+export function drawPlacement(item: PlacementItem, cluster: Cluster): fc.Arbitrary<Placement> | undefined {
   const { clients } = cluster;
   if (item.clients !== "split" && item.with === undefined && item.against === undefined) return undefined;
   const count = clients.length + 1;
   // 720720 is a multiple of every number of sides up to 16, so a number modulo the sides is fair.
   return fc.array(fc.nat({ max: 720_719 }), { minLength: count, maxLength: count, size: "max" }).map((drawn) => {
-    const seats = new Map<NodeId, number>();
-    if (item.clients === "split") clients.forEach((client, i) => void seats.set(client, drawn[i]!));
-    for (const client of asList(item.against)) seats.set(client, 1);
+    const placement = new Map<NodeId, number>();
+    if (item.clients === "split") clients.forEach((client, i) => void placement.set(client, drawn[i]!));
+    for (const client of asList(item.against)) placement.set(client, 1);
     const free = clients.filter((client) => !asList(item.against).includes(client));
     const taken = item.with === "one client" ? [free[drawn[clients.length]! % free.length]!] : asList(item.with);
-    for (const client of taken) seats.set(client, 0);
-    return seats;
+    for (const client of taken) placement.set(client, 0);
+    return placement;
   });
 }
 
 /** The clients of side `side` of `sides`. */
-export function seatedAt(seats: Seats, side: number, sides: number): readonly NodeId[] {
-  return [...seats].filter(([, seat]) => seat % sides === side).map(([client]) => client);
+export function clientsOnSide(placement: Placement, side: number, sides: number): readonly NodeId[] {
+  return [...placement].filter(([, position]) => position % sides === side).map(([client]) => client);
 }
 
 function asList(value: Names): readonly string[] {
@@ -83,15 +83,15 @@ function asList(value: Names): readonly string[] {
 
 function checkClients(named: readonly string[], field: "with" | "against", cluster: Cluster): readonly Problem[] {
   const problem = (message: string): readonly Problem[] => [{ path: [field], message }];
-  const stranger = named.find((name) => !cluster.clients.includes(name));
-  if (stranger !== undefined && cluster.servers.some((server) => server.id === stranger)) {
+  const nonClient = named.find((name) => !cluster.clients.includes(name));
+  if (nonClient !== undefined && cluster.servers.some((server) => server.id === nonClient)) {
     return problem(
-      `${stranger} is a server, and "${field}" places clients; write the sides as groups instead, as in [[n1, n2], [n3]]`,
+      `${nonClient} is a server, and "${field}" places clients; write the sides as groups instead, as in [[n1, n2], [n3]]`,
     );
   }
-  if (stranger !== undefined)
+  if (nonClient !== undefined)
     return problem(
-      `there is no client "${stranger}" in this cluster; ${didYouMean(stranger, [...cluster.clients, "one client"])}`,
+      `there is no client "${nonClient}" in this cluster; ${didYouMean(nonClient, [...cluster.clients, "one client"])}`,
     );
   const twice = named.find((client, i) => named.indexOf(client) < i);
   return twice === undefined ? [] : problem(`the client "${twice}" is listed twice; list it once`);

@@ -2,7 +2,7 @@
 
 import type { FactSource, Invariant, Monitor, NodeId } from "../../../harness/protocol.ts";
 
-export class Hearing {
+export class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
   private ms = 0;

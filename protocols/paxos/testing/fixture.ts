@@ -15,7 +15,7 @@ const options: Options = { presence: 40, absence: 150, patience: 100, "back-off"
 
 export type Make = typeof paxos.create;
 
-export class Seat {
+export class Fixture {
   readonly disk: FakeDisk;
   private readonly id: NodeId;
   private readonly make: Make;
@@ -26,21 +26,21 @@ export class Seat {
     this.id = id;
     this.make = make;
     this.disk = disk;
-    this.ctx = new FakeContext<Message>({ id, servers, words }, disk);
+    this.ctx = new FakeContext<Message>({ id, servers, formatMessage }, disk);
     this.node = make(this.ctx as Context, options) as Node<Message, Op>;
     this.node.onStart?.();
   }
 
   /** Booted from an empty disk. */
-  static of(id: NodeId, make: Make = paxos.create): Seat {
-    const seat = new Seat(id, make, new FakeDisk());
-    seat.told();
-    return seat;
+  static of(id: NodeId, make: Make = paxos.create): Fixture {
+    const fixture = new Fixture(id, make, new FakeDisk());
+    fixture.takeEffects();
+    return fixture;
   }
 
   /** The next incarnation, on the same disk; what it does at its start is to be seen. */
-  restarted(): Seat {
-    return new Seat(this.id, this.make, this.disk);
+  restarted(): Fixture {
+    return new Fixture(this.id, this.make, this.disk);
   }
 
   asks(value: number, serial = 1, client: NodeId = "c1"): this {
@@ -48,37 +48,37 @@ export class Seat {
     return this;
   }
 
-  hears(from: NodeId, message: Message): this {
+  receives(from: NodeId, message: Message): this {
     this.node.onMessage(from, message);
     return this;
   }
 
   prepared(round: number, proposer = "proposer1"): this {
-    return this.hears(proposer, { type: "prepare", decree: "d1", ballot: { round, proposer } });
+    return this.receives(proposer, { type: "prepare", decree: "d1", ballot: { round, proposer } });
   }
 
   accepts(round: number, value: number, proposer = "proposer1"): this {
-    return this.hears(proposer, { type: "accept", decree: "d1", ballot: { round, proposer }, value });
+    return this.receives(proposer, { type: "accept", decree: "d1", ballot: { round, proposer }, value });
   }
 
   /** A promise to proposer1 or proposer2, whoever this is. */
   promised(acceptor: NodeId, round: number, accepted: Proposal | null = null): this {
-    return this.hears(acceptor, { type: "promise", decree: "d1", ballot: { round, proposer: this.id }, accepted });
+    return this.receives(acceptor, { type: "promise", decree: "d1", ballot: { round, proposer: this.id }, accepted });
   }
 
   rejected(round: number, promised: { round: number; proposer: NodeId }): this {
-    return this.hears("acceptor1", { type: "reject", decree: "d1", ballot: { round, proposer: this.id }, promised });
+    return this.receives("acceptor1", { type: "reject", decree: "d1", ballot: { round, proposer: this.id }, promised });
   }
 
   accepted(acceptor: NodeId, round: number, value: number, proposer = "proposer1"): this {
-    return this.hears(acceptor, { type: "accepted", decree: "d1", ballot: { round, proposer }, value });
+    return this.receives(acceptor, { type: "accepted", decree: "d1", ballot: { round, proposer }, value });
   }
 
   learned(value: number): this {
-    return this.hears("learner1", { type: "learned", decree: "d1", ballot: { round: 1, proposer: "proposer1" }, value });
+    return this.receives("learner1", { type: "learned", decree: "d1", ballot: { round: 1, proposer: "proposer1" }, value });
   }
 
-  timerRings(name: string, data?: unknown): this {
+  timerFires(name: string, data?: unknown): this {
     this.node.onTimer?.(name, data);
     return this;
   }
@@ -89,15 +89,15 @@ export class Seat {
   }
 
   /** All effects since the last look. */
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
   /** Without facts, goals and timers. */
-  did(): string[] {
-    return this.told().filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
   }
 }
 
@@ -105,7 +105,7 @@ export function proposal(round: number, value: number, proposer = "proposer1"): 
   return { ballot: { round, proposer }, value };
 }
 
-function words(message: Message): string {
+function formatMessage(message: Message): string {
   switch (message.type) {
     case "prepare":
       return `prepare ${nameOf(message.ballot)}`;

@@ -17,11 +17,11 @@ const settings: Settings = {
   leaseMs: 10_000,
 };
 
-export class Seat {
+export class Fixture {
   protected readonly ctx: FakeContext<Message>;
 
   constructor(id: NodeId) {
-    this.ctx = new FakeContext<Message>({ id, servers, words }, new FakeDisk());
+    this.ctx = new FakeContext<Message>({ id, servers, formatMessage }, new FakeDisk());
     Object.assign(this.ctx.random, { integer: (min: number) => min });
   }
 
@@ -30,14 +30,14 @@ export class Seat {
   }
 
   /** Messages and answers since the last look, but not what is sent all the time. */
-  did(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told.filter((line) => /<-|^reply/.test(line) && !/ping|pong|checkpoint|become-master/.test(line));
+  takeActions(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects.filter((line) => /<-|^reply/.test(line) && !/ping|pong|checkpoint|become-master/.test(line));
   }
 }
 
-export class MasterSeat extends Seat {
+export class MasterFixture extends Fixture {
   private readonly master: Master;
   private pings = 0;
 
@@ -54,7 +54,7 @@ export class MasterSeat extends Seat {
   }
 
   /** The worker's next answer to a ping. */
-  hears(worker: NodeId, running: string | null, done: readonly string[] = [], boot = 1): this {
+  receives(worker: NodeId, running: string | null, done: readonly string[] = [], boot = 1): this {
     this.pings += 1;
     this.master.onMessage(worker, { type: "pong", boot, number: this.pings, running, done });
     return this;
@@ -72,7 +72,7 @@ export class MasterSeat extends Seat {
   }
 }
 
-export class WorkerSeat extends Seat {
+export class WorkerFixture extends Fixture {
   private readonly worker: Worker;
 
   constructor() {
@@ -81,7 +81,7 @@ export class WorkerSeat extends Seat {
     this.worker.onStart();
   }
 
-  hears(from: NodeId, message: Message): this {
+  receives(from: NodeId, message: Message): this {
     this.worker.onMessage(from, message);
     return this;
   }
@@ -92,7 +92,7 @@ export class WorkerSeat extends Seat {
   }
 }
 
-function words(message: Message): string {
+function formatMessage(message: Message): string {
   switch (message.type) {
     case "assign": {
       const { kind, number } = message.task;

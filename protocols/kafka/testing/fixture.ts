@@ -17,7 +17,7 @@ const defaults = {
   "group-session-timeout": 600,
 };
 const settings = settingsOf(defaults);
-export class Seat {
+export class Fixture {
   readonly disk: FakeDisk;
   private readonly partition: Partition;
   private readonly ctx: FakeContext<Message>;
@@ -28,39 +28,39 @@ export class Seat {
   constructor(disk = new FakeDisk(), partition = "orders-0") {
     this.disk = disk;
     this.partition = partition;
-    this.ctx = new FakeContext<Message>({ id: "broker1", servers, words }, disk);
+    this.ctx = new FakeContext<Message>({ id: "broker1", servers, formatMessage }, disk);
     this.broker = new Broker(this.ctx as Context<Message>, settings);
     this.broker.onStart();
   }
 
   /** The next life, on the same disk. */
-  restarted(): Seat {
-    return new Seat(this.disk, this.partition);
+  restarted(): Fixture {
+    return new Fixture(this.disk, this.partition);
   }
 
   /** The controller has decided. */
-  isTold(leader: NodeId, epoch: number, ...isr: NodeId[]): this {
+  receivesLeaderAndIsr(leader: NodeId, epoch: number, ...isr: NodeId[]): this {
     this.partitionEpoch += 1;
     this.epoch = epoch;
     const brokerEpoch = this.disk.read<number>("broker epoch")!;
     const state = { leader, leaderEpoch: epoch, isr, partitionEpoch: this.partitionEpoch };
-    return this.hears("controller", { type: "LeaderAndIsr", brokerEpoch, partitions: { [this.partition]: state } });
+    return this.receives("controller", { type: "LeaderAndIsr", brokerEpoch, partitions: { [this.partition]: state } });
   }
 
-  hears(from: NodeId, message: Message): this {
+  receives(from: NodeId, message: Message): this {
     this.broker.onMessage(from, message);
     return this;
   }
 
   produce(value: number, more: Partial<Produce> = {}): this {
     const { partition } = this;
-    return this.hears("c1", { type: "Produce", correlationId: `c1#${value}`, partition, acks: "all", value, ...more });
+    return this.receives("c1", { type: "Produce", correlationId: `c1#${value}`, partition, acks: "all", value, ...more });
   }
 
   /** A follower's log ends so. */
   fetches(from: NodeId, offset: number, lastEpoch: number): this {
     const { partition } = this;
-    return this.hears(from, { type: "FetchFollower", partition, leaderEpoch: this.epoch, end: { offset, lastEpoch } });
+    return this.receives(from, { type: "FetchFollower", partition, leaderEpoch: this.epoch, end: { offset, lastEpoch } });
   }
 
   /** The leader's answer to a log that ended so. */
@@ -78,7 +78,7 @@ export class Seat {
       highWatermark: 0,
       records,
     } as const;
-    return this.hears("broker2", { ...response, ...(diverging !== undefined && { diverging }) });
+    return this.receives("broker2", { ...response, ...(diverging !== undefined && { diverging }) });
   }
 
   after(ms: number): this {
@@ -89,17 +89,17 @@ export class Seat {
 
   /** What it has sent since the last look. */
   sent(): string[] {
-    return this.told().filter((line) => line.includes("<-"));
+    return this.takeEffects().filter((line) => line.includes("<-"));
   }
 
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told.filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects.filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
   }
 }
 
-function words(message: Message): string {
+function formatMessage(message: Message): string {
   switch (message.type) {
     case "ProduceResponse":
       return `${message.correlationId} ${"offset" in message.result ? `at ${message.result.offset}` : message.result.error}`;

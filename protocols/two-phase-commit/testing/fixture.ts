@@ -15,7 +15,7 @@ const options: Options = {
 
 export type Make = typeof twoPhaseCommit.create;
 
-class Seat {
+class Fixture {
   readonly disk: FakeDisk;
   private readonly make: Make;
   private readonly more: Options;
@@ -31,41 +31,41 @@ class Seat {
     this.ctx = new FakeContext(id, disk);
     this.node = make(this.ctx, { ...options, ...more }) as Node<Message, Op>;
     this.node.onStart?.();
-    if (!keepStart) this.ctx.told = [];
+    if (!keepStart) this.ctx.effects = [];
   }
 
-  hears(from: NodeId, message: Message): this {
+  receives(from: NodeId, message: Message): this {
     this.node.onMessage(from, message);
     return this;
   }
 
-  timerRings(name: string, txn?: Txn): this {
+  timerFires(name: string, txn?: Txn): this {
     this.node.onTimer?.(name, txn);
     return this;
   }
 
   /** The next incarnation, on the same disk; what it does at its start is to be seen. */
   restarted(): this {
-    const Same = this.constructor as new (...given: ConstructorParameters<typeof Seat>) => this;
+    const Same = this.constructor as new (...given: ConstructorParameters<typeof Fixture>) => this;
     return new Same(this.id, this.make, this.more, this.disk, true);
   }
 
   /** All effects since the last look. */
-  told(): string[] {
-    const { told } = this.ctx;
-    this.ctx.told = [];
-    return told;
+  takeEffects(): string[] {
+    const { effects } = this.ctx;
+    this.ctx.effects = [];
+    return effects;
   }
 
   /** Without facts, goals and timers. */
-  did(): string[] {
-    return this.told().filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => !/^(fact|sometimes|timer|cancel)/.test(line));
   }
 }
 
-export class CoordinatorSeat extends Seat {
-  static make(make?: Make): CoordinatorSeat {
-    return new CoordinatorSeat("coordinator", make);
+export class CoordinatorFixture extends Fixture {
+  static make(make?: Make): CoordinatorFixture {
+    return new CoordinatorFixture("coordinator", make);
   }
 
   asks(op: Op, serial = 1, client: NodeId = "c1"): this {
@@ -74,22 +74,22 @@ export class CoordinatorSeat extends Seat {
   }
 
   votes(txn: Txn, yes: boolean, ...from: NodeId[]): this {
-    for (const participant of from) this.hears(participant, { type: "vote", txn, yes, read: {} });
+    for (const participant of from) this.receives(participant, { type: "vote", txn, yes, read: {} });
     return this;
   }
 }
 
-export class ParticipantSeat extends Seat {
-  static make(make?: Make, more?: Options): ParticipantSeat {
-    return new ParticipantSeat("participant1", make, more);
+export class ParticipantFixture extends Fixture {
+  static make(make?: Make, more?: Options): ParticipantFixture {
+    return new ParticipantFixture("participant1", make, more);
   }
 
   isAsked(txn: Txn, work: Partial<Work>): this {
     const participants = ["participant1", "participant2"];
-    return this.hears("coordinator", { type: "prepare", txn, work: { changes: {}, reads: [], ...work }, participants });
+    return this.receives("coordinator", { type: "prepare", txn, work: { changes: {}, reads: [], ...work }, participants });
   }
 
-  isTold(type: "commit" | "abort", txn: Txn, from: NodeId = "coordinator"): this {
-    return this.hears(from, { type, txn });
+  receivesDecision(type: "commit" | "abort", txn: Txn, from: NodeId = "coordinator"): this {
+    return this.receives(from, { type, txn });
   }
 }

@@ -5,7 +5,7 @@ import type { Fault, Params } from "./fault.ts";
 
 type Item = Readonly<Record<string, unknown>>;
 
-export interface Rewording {
+export interface FaultAlias {
   readonly word: string;
   readonly doc: string;
   readonly effect: string;
@@ -16,9 +16,9 @@ export interface Rewording {
 }
 
 /** Renames `fault`. Its problems, explicit items and simpler variants use the new word. */
-export function reworded<I, P extends Params>(
+export function aliasFault<I, P extends Params>(
   fault: Fault<I, P>,
-  { word, doc, effect, target, without = [] }: Rewording,
+  { word, doc, effect, target, without = [] }: FaultAlias,
 ): Fault<Item, P> {
   const { schema } = fault;
   if (!(schema instanceof z.ZodObject))
@@ -26,11 +26,11 @@ export function reworded<I, P extends Params>(
   const options = Object.entries(schema.shape as Record<string, z.ZodType>).filter(
     ([name]) => name !== fault.word && !without.includes(name),
   );
-  const swapped = (item: unknown, from: string, to: string): Item => {
+  const renameKey = (item: unknown, from: string, to: string): Item => {
     const { [from]: aim, ...rest } = item as Item;
     return { [to]: aim, ...rest };
   };
-  const theirs = (item: Item): I => swapped(item, word, fault.word) as I;
+  const toOriginalItem = (item: Item): I => renameKey(item, word, fault.word) as I;
   const { usualForUs } = fault;
   return {
     ...fault,
@@ -40,12 +40,12 @@ export function reworded<I, P extends Params>(
     schema: z.strictObject({ [word]: target, ...Object.fromEntries(options) }),
     check: (item, cluster) =>
       fault
-        .check(theirs(item), cluster)
+        .check(toOriginalItem(item), cluster)
         .map((problem) => ({ ...problem, path: problem.path.map((step) => (step === fault.word ? word : step)) })),
-    draw: (item, cluster) => fault.draw(theirs(item), cluster),
-    explicit: (params) => swapped(fault.explicit(params), fault.word, word),
+    draw: (item, cluster) => fault.draw(toOriginalItem(item), cluster),
+    explicit: (params) => renameKey(fault.explicit(params), fault.word, word),
     simpler: (params, cluster) =>
       fault.simpler(params, cluster).map((variant) => (variant.fault === fault.word ? { ...variant, fault: word } : variant)),
-    ...(usualForUs === undefined ? {} : { usualForUs: (item: Item) => usualForUs.call(fault, theirs(item)) }),
+    ...(usualForUs === undefined ? {} : { usualForUs: (item: Item) => usualForUs.call(fault, toOriginalItem(item)) }),
   } as Fault<Item, P>;
 }

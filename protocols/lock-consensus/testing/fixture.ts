@@ -5,20 +5,20 @@ import type { ClientContext, Disk, Log, Ms, Node, NodeId, Random, Request, Torn 
 /** What Raft itself states and does is the affair of its own tests. */
 const ofRaft = /^fact (term|leader|appended|committed|applied|recovered|truncated|compacted|changed|stepped-down)/;
 
-export class Seat implements ClientContext {
+export class Fixture implements ClientContext {
   readonly id: NodeId;
   readonly role: string;
   readonly spares: readonly NodeId[] = [];
-  readonly disk: SeatDisk;
+  readonly disk: FakeDisk;
   private readonly servers: readonly NodeId[];
-  private readonly make: (ctx: Seat) => Node;
+  private readonly make: (ctx: Fixture) => Node;
   private node: Node;
   private readonly due = new Map<string, Ms>();
   private lines: string[] = [];
   private nowMs: Ms = 0;
 
   /** Started, and looked at for the first time. */
-  constructor(id: NodeId, servers: readonly NodeId[], make: (ctx: Seat) => Node, disk = new SeatDisk()) {
+  constructor(id: NodeId, servers: readonly NodeId[], make: (ctx: Fixture) => Node, disk = new FakeDisk()) {
     this.id = id;
     this.role = roleOf(id);
     this.servers = servers;
@@ -29,8 +29,8 @@ export class Seat implements ClientContext {
   }
 
   /** The next incarnation, on the same disk. Its stop-watch shows 0. */
-  restarted(): Seat {
-    return new Seat(this.id, this.servers, this.make, this.disk);
+  restarted(): Fixture {
+    return new Fixture(this.id, this.servers, this.make, this.disk);
   }
 
   /** Lets time go by, and rings what is due on the way. */
@@ -53,7 +53,7 @@ export class Seat implements ClientContext {
     return this;
   }
 
-  hears(from: NodeId, message: unknown): this {
+  receives(from: NodeId, message: unknown): this {
     this.node.onMessage(from, message);
     return this;
   }
@@ -64,15 +64,15 @@ export class Seat implements ClientContext {
   }
 
   /** What it has told others, answered and stated since the last look. */
-  told(): string[] {
+  takeEffects(): string[] {
     const { lines } = this;
     this.lines = [];
     return lines;
   }
 
   /** The same without facts. */
-  did(): string[] {
-    return this.told().filter((line) => !line.startsWith("fact "));
+  takeActions(): string[] {
+    return this.takeEffects().filter((line) => !line.startsWith("fact "));
   }
 
   private say(line: string): void {
@@ -98,7 +98,8 @@ export class Seat implements ClientContext {
     return this.nowMs;
   }
   send(to: NodeId, message: unknown): void {
-    if (!/^(Request|Append|PreVote|Install)/.test((message as { type: string }).type)) this.say(`${to} <- ${inWords(message)}`);
+    if (!/^(Request|Append|PreVote|Install)/.test((message as { type: string }).type))
+      this.say(`${to} <- ${formatData(message)}`);
   }
   broadcast(message: unknown, to: readonly NodeId[] = this.peers): void {
     for (const peer of to) this.send(peer, message);
@@ -122,7 +123,7 @@ export class Seat implements ClientContext {
     this.due.delete(name);
   }
   fact(name: string, data: object = {}): void {
-    this.say(`fact ${name} ${inWords(data)}`.trim());
+    this.say(`fact ${name} ${formatData(data)}`.trim());
   }
   log(): void {}
   sometimes(): void {}
@@ -132,7 +133,7 @@ export class Seat implements ClientContext {
 }
 
 /** Everything written survives: what an unsynced write may become is the simulator's to show. */
-class SeatDisk implements Disk {
+class FakeDisk implements Disk {
   private readonly records = new Map<string, unknown>();
   private readonly logs = new Map<string, unknown[]>();
 
@@ -168,7 +169,7 @@ function roleOf(id: NodeId): string {
 }
 
 /** "answer id=c1#1.1 result={granted:1}" */
-function inWords(data: unknown): string {
+function formatData(data: unknown): string {
   const { type, ...rest } = data as { readonly type?: string };
   const fields = Object.entries(rest).map(([name, value]) => `${name}=${plain(value)}`);
   return [...(type === undefined ? [] : [type]), ...fields].join(" ");
