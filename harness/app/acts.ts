@@ -3,7 +3,7 @@
  * a write, a sync, a message, an answer or a timer, each known by the line that asked for it.
  */
 
-import { type Act, actOfOperator, isMeant, type Mutation } from "../sim/mutation/mutation.ts";
+import { type Act, actOfOperator, type Mutation, matchesAct } from "../sim/mutation/mutation.ts";
 import type { MutationSeen } from "../sim/mutation/mutator.ts";
 import type { Survey } from "../sim/mutation/survey.ts";
 import { afterRun } from "./leftovers.ts";
@@ -42,7 +42,8 @@ export function isMutated(life: Life, word: Act["word"], later?: () => void): bo
   const { survey, mutation } = watcher;
   const act = { word, name: "" };
   survey?.note({ ...act, path: [line], beforeTelling: later !== undefined });
-  if (mutation === undefined || actOfOperator[mutation.operator] !== word || !isMeant(mutation, act, () => [line])) return false;
+  if (mutation === undefined || actOfOperator[mutation.operator] !== word || !matchesAct(mutation, act, () => [line]))
+    return false;
   watcher.executed++;
   const isLate = later !== undefined && mutation.operator.startsWith("late-");
   life.host.log(`mutation: this ${word} ${isLate ? `takes effect ${lateMs} ms late` : "is left out"}`);

@@ -1,7 +1,7 @@
 /** A simulated machine with one hosted process on it, as a node of the simulated cluster. */
 
 import type { Context, Node, NodeId } from "../protocol.ts";
-import { leaving } from "../sim/contract/guards.ts";
+import { leaveHandler } from "../sim/contract/guards.ts";
 import type { Facts } from "./define.ts";
 import { findFacts } from "./facts.ts";
 import { Files } from "./files.ts";
@@ -193,7 +193,7 @@ export class Machine implements Node<Segment>, Host {
   /** Runs `work` and all due tasks, then sets the timer for the next task. */
   protected attend(work: () => void): void {
     // The traps for ambient time and randomness apply only to protocols.
-    leaving();
+    leaveHandler();
     work();
     for (;;) {
       const task = this.kernel.takeDue() ?? this.life?.loop.takeDue();

@@ -73,7 +73,7 @@ export function writtenLinks(value: Target): readonly Link[] | undefined {
 }
 
 /** Resolves written links, expanding each role to its nodes. Returns an error message for the first invalid one. */
-export function meantLinks(links: readonly Link[], cluster: Pick<Cluster, "servers" | "clients">): readonly string[] | string {
+export function resolveLinks(links: readonly Link[], cluster: Pick<Cluster, "servers" | "clients">): readonly string[] | string {
   const all: string[] = [];
   for (const { from, to } of links) {
     if (to === "") return `"${from}" is not a link; write all of them as n1 -> n2`;
@@ -103,7 +103,7 @@ export function nodesOf(name: string, { servers, clients }: Pick<Cluster, "serve
 export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word: string): readonly Problem[] {
   const written = writtenLinks(value);
   if (written === undefined) return checkTarget(value, cluster, [word]);
-  const links = meantLinks(written, cluster);
+  const links = resolveLinks(written, cluster);
   const problems: Problem[] = typeof links === "string" ? [{ path: [word], message: links }] : [];
   for (const option of ["direction", "clients"] as const) {
     if (item[option] === undefined) continue;
@@ -114,7 +114,7 @@ export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word
 
 export function drawLinks(value: Target, item: LinkItem, cluster: Cluster): fc.Arbitrary<Links> {
   const written = writtenLinks(value);
-  if (written !== undefined) return fc.constant({ links: requireValid(meantLinks(written, cluster)) });
+  if (written !== undefined) return fc.constant({ links: requireValid(resolveLinks(written, cluster)) });
   const rest = { direction: item.direction ?? "both", clients: item.clients !== "keep" };
   return drawTarget(value, cluster).map((chosen) => ({ ...chosen, ...rest }));
 }

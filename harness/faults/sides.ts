@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import type { NodeId } from "../protocol.ts";
 import type { Link } from "../sim/model/world.ts";
 import type { Cluster } from "./fault.ts";
-import { type Direction, formatLink, meantLinks, writtenLinks } from "./links.ts";
+import { type Direction, formatLink, resolveLinks, writtenLinks } from "./links.ts";
 import { drawChoice, findNameProblem, parseTarget, type Target } from "./target.ts";
 
 export type Groups = readonly (readonly NodeId[])[];
@@ -23,7 +23,7 @@ export function parseSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> 
   if (isGroups(value)) return sidesFromGroups(value, cluster);
   const links = writtenLinks(value);
   if (links !== undefined) {
-    const all = meantLinks(links, cluster);
+    const all = resolveLinks(links, cluster);
     return typeof all === "string" ? all : fc.constant({ links: all });
   }
 

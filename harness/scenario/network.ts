@@ -1,6 +1,6 @@
 /** The conditions on the links (latency, loss, duplicates): reading and writing them. */
 
-import { meantLinks, parseLink } from "../faults/links.ts";
+import { parseLink, resolveLinks } from "../faults/links.ts";
 import type { Protocol } from "../protocol.ts";
 import type { Latency, Weather } from "../sim/model/world.ts";
 import { formatShare, formatUs, parseDuration, parseShare } from "../text/units.ts";
@@ -70,7 +70,7 @@ function compileLinks(
       report(path, "links", `expected a link such as n1 -> n2, found "${name}"`, "key");
       return [];
     }
-    const meant = meantLinks([{ from, to }], nodes);
+    const meant = resolveLinks([{ from, to }], nodes);
     if (typeof meant === "string") {
       report(path, "links", meant, "key");
       return [];

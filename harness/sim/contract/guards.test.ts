@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, it } from "vitest";
 import { boot, build, buildWith, type Handlers, listener, ms } from "../testing/world.ts";
-import { enterHandler, leaving, setGuards } from "./guards.ts";
+import { enterHandler, leaveHandler, setGuards } from "./guards.ts";
 
 const places: readonly (readonly [object, string])[] = [
   [globalThis, "Date"],
@@ -163,13 +163,13 @@ describe("when the guards are taken away", () => {
     inner();
     enterHandler();
     expect(() => Math.random()).toThrow("Math.random was used inside a handler");
-    leaving();
+    leaveHandler();
     outer();
     expect(look()).toEqual(pristine);
     const again = setGuards();
     enterHandler();
     expect(() => Math.random()).toThrow("Math.random was used inside a handler");
-    leaving();
+    leaveHandler();
     again();
     expect(look()).toEqual(pristine);
   });

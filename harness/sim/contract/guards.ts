@@ -128,7 +128,7 @@ let depth = 0;
 export function enterHandler(): void {
   inside = true;
 }
-export function leaving(): void {
+export function leaveHandler(): void {
   inside = false;
 }
 

@@ -108,7 +108,7 @@ export const actOfOperator: Readonly<Record<Operator, ActWord | undefined>> = {
 };
 
 /** Whether the mutation applies to an effect that this path of calls led to. */
-export function isMeant({ name, site, via }: Mutation, act: Act, path: () => readonly string[]): boolean {
+export function matchesAct({ name, site, via }: Mutation, act: Act, path: () => readonly string[]): boolean {
   if (name !== "*" && name !== act.name) return false;
   const [first, ...callers] = path();
   return first === site && (via === undefined || callers.includes(via));

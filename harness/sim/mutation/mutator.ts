@@ -9,7 +9,7 @@ import type { MutationHooks } from "../node/hooks.ts";
 import type { SimNode } from "../node/node.ts";
 import { typeOf } from "../observe/moments.ts";
 import type { Recorder } from "../observe/recorder.ts";
-import { type ActWord, actOf, actOfOperator, isMeant, type Mutation } from "./mutation.ts";
+import { type ActWord, actOf, actOfOperator, type Mutation, matchesAct } from "./mutation.ts";
 
 /** What a mutation changed in one run. */
 export interface MutationSeen {
@@ -83,7 +83,7 @@ export class Mutator implements MutationHooks {
     }
     if (word === undefined) return undefined;
     const act = actOf(kind, subject, detail, number);
-    if (act === undefined || act.word !== word || !isMeant(mutation, act, callPath)) return undefined;
+    if (act === undefined || act.word !== word || !matchesAct(mutation, act, callPath)) return undefined;
     const changes = kind !== effectKind.disk || this.changes(subject as DiskWrite, hash);
     if (this.isLate) {
       if (changes) this.late.push(this.effects.count);

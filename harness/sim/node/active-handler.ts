@@ -3,7 +3,7 @@
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
 import { type Breach, breachFromError, ContractError, recordLateBreach } from "../contract/breach.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
-import { enterHandler, leaving } from "../contract/guards.ts";
+import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { Recorder } from "../observe/recorder.ts";
@@ -61,7 +61,7 @@ export class ActiveHandler {
 
   /** The handler threw. A disk error makes the process die once its effects so far are applied; anything else ends the run. */
   threw(node: SimNode, error: unknown): void {
-    leaving();
+    leaveHandler();
     // It ended the run where it was thrown.
     if (error instanceof ContractError) return;
     if (error instanceof DiskError) {

@@ -1,7 +1,7 @@
 /** What every method of ctx checks: that its handler is running, and that what it is given is plain data. */
 
 import type { NodeId, ViolationData } from "../../protocol.ts";
-import { leaving } from "../contract/guards.ts";
+import { leaveHandler } from "../contract/guards.ts";
 import { freezeAndHash, NotPlain } from "../contract/plain.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { SimNode } from "./node.ts";
@@ -28,7 +28,7 @@ export class ContextChecks {
           : handler.context === undefined
             ? "outside a handler (in the constructor, in a promise or in a callback)"
             : `inside a handler of ${handler.context.id}`;
-      leaving();
+      leaveHandler();
       throw handler.breakContract(
         `${this.id} used ctx.${method} ${why}; ctx may only be used inside the handler it was given to, before it returns`,
         "async",

@@ -3,7 +3,7 @@
 import type { Request } from "../../protocol.ts";
 import { breachFromResult } from "../contract/breach.ts";
 import type { Driver } from "../contract/driver.ts";
-import { leaving } from "../contract/guards.ts";
+import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import type { Scout } from "../contract/scout.ts";
 import { hashText, mix } from "../core/chance.ts";
@@ -236,7 +236,7 @@ export class HandlerCalls {
 
   /** The call has returned: its effects are applied, unless the node's code continues by itself. */
   private end(node: SimNode, result: unknown, cause: number): void {
-    leaving();
+    leaveHandler();
     if (node.isAsync && this.deps.loop.stop === undefined && result === undefined) {
       this.requireSettled();
       this.unsettled = { node, cause };

@@ -1,6 +1,6 @@
 /** Reads the state that a node reports through `inspect()`, under the same guards as a handler and without ctx. */
 
-import { enterHandler, leaving } from "../contract/guards.ts";
+import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import type { SimNode } from "./node.ts";
 
 /** Returns what `read` makes of the node's `inspect()`, and throws what they throw. `read` may run getters of the node's objects. */
@@ -10,7 +10,7 @@ export function inspect<T>(node: SimNode, read: (state: unknown) => T): T {
   try {
     return read(node.driver!.inspect());
   } finally {
-    leaving();
+    leaveHandler();
     node.inspecting = false;
   }
 }

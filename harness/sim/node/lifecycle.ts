@@ -1,7 +1,7 @@
 /** Starts, crashes, pauses and restarts nodes. */
 
 import type { Driver } from "../contract/driver.ts";
-import { enterHandler, leaving } from "../contract/guards.ts";
+import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import { hashText } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -87,7 +87,7 @@ export class Lifecycle {
     } catch (error) {
       handler.threw(node, error);
     }
-    leaving();
+    leaveHandler();
     if (node.driver === undefined || loop.stop !== undefined) return;
     calls.start(node, cause);
     if (!node.isClient) transport.nodeStarted(node);
