@@ -255,7 +255,7 @@ export class DiskError extends Error {
   }
 }
 
-/** Stands in a log for an append that a crash interrupted. */
+/** Replaces, in a log, an append that a crash interrupted. */
 export interface Torn {
   readonly torn: true;
 }
@@ -517,7 +517,7 @@ export interface Protocol {
   tolerates(servers: number): Tolerance;
   /**
    * Receives the number of servers of each role. Returns how many of each may stay down or cut off for good while the others still answer every
-   * client and catch up. Some runs leave so many away after the heal. Default: none.
+   * client and catch up. Some runs leave that many away after the heal. Default: none.
    */
   survivesWithout?(servers: Readonly<Record<string, number>>): Readonly<Record<string, number>>;
   /**

@@ -22,7 +22,7 @@ const scenariosFolder = join(import.meta.dirname, "..", "scenarios");
 /** Runs in which a mutant must show at all; `seedquake mutants` counts further. */
 const within = 4_000;
 
-/** A mutant's own bound: what finds it takes no more than some times the runs that it took when it was looked at last. */
+/** A mutant's own bound: a multiple of the runs that it last took to find it. */
 function boundOf(last: number | undefined): number {
   return update ? within : Math.min(within, Math.max(100, 4 * (last ?? 0)));
 }

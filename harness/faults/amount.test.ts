@@ -19,7 +19,7 @@ describe("ranges", () => {
     expect([...drawn].sort()).toEqual([-1, 0, 1]);
   });
 
-  test("upside down they are refused, with the right one", () => {
+  test("are rejected when reversed, with a suggestion", () => {
     expect(checkUs("3s..1s", "extra")[0]?.message).toBe("the range 3s..1s is reversed; did you mean 1s..3s?");
     expect(checkPpm("50%..5%", "share", [0, 1_000_000])[0]?.message).toBe("the range 50%..5% is reversed; did you mean 5%..50%?");
     expect(checkUs("1s..3s", "extra")).toEqual([]);
@@ -33,7 +33,7 @@ describe("ranges", () => {
 });
 
 describe("smaller amounts for the shrinker", () => {
-  test("are round, about half, and end at the least", () => {
+  test("are round, about half the size, and stop at the minimum", () => {
     const steps: number[] = [];
     for (let now = 812_345; ; ) {
       const [next] = shrinkAmount(now, 1_000);
@@ -51,14 +51,14 @@ describe("smaller amounts for the shrinker", () => {
 });
 
 describe("clocks", () => {
-  test("each node draws an amount of its own: clocks that are all wrong by the same agree", () => {
+  test("each node draws its own amount, because clocks with equal errors would agree", () => {
     const [skew] = fc.sample(clockOffset.draw({ "clock-offset": "all" }, cluster), { numRuns: 1, seed: 1, unbiased: true });
     const amounts = Object.values((skew as { each: Record<string, number> }).each);
     expect(amounts).toHaveLength(3);
     expect(new Set(amounts).size).toBe(3);
   });
 
-  test("are off by milliseconds as often as by minutes when nothing is said, ahead as often as behind", () => {
+  test("are off by milliseconds as often as by minutes by default, ahead as often as behind", () => {
     const drawn = fc.sample(drawUsualShift(), { numRuns: 4_000, seed: 1, unbiased: true });
     const share = (holds: (us: number) => boolean): number => drawn.filter(holds).length / drawn.length;
     expect(share((us) => us > 0)).toBeCloseTo(0.5, 1);
@@ -90,7 +90,7 @@ describe("links of a target", () => {
     });
   });
 
-  test("what goes with a target does not go with written links", () => {
+  test("options for a target are rejected with explicit links", () => {
     expect(loss.check({ loss: "n1 -> n2", direction: "in" }, cluster)).toEqual([
       { path: ["direction"], message: '"direction" goes with a target, not with written links; remove it' },
     ]);

@@ -25,7 +25,7 @@ function itemsOf(fault: Fault): readonly unknown[] {
   return known;
 }
 
-/** What a plan may hold, drawn from a drawn item (which stands in a counterexample beside it). */
+/** What a plan may hold, drawn from a drawn item (which a counterexample shows beside it). */
 function drawn(fault: Fault): fc.Arbitrary<{ readonly item: unknown; readonly params: Params }> {
   return fc.constantFrom(...itemsOf(fault)).chain((item) => fault.draw(item, cluster).map((params) => ({ item, params })));
 }
@@ -65,7 +65,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
     expect(fault.effect).not.toBe("");
   });
 
-  test("has a strict schema, whose every field tells an editor what it is", () => {
+  test("has a strict schema with a description for every field", () => {
     const schema = jsonSchema(fault);
     expect(schema).toMatchObject({ type: "object", additionalProperties: false });
     expect(schema.required).toEqual([word]);
@@ -92,7 +92,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
     }
   });
 
-  test("draws plain JSON, the same for the same seed and another for another", () => {
+  test("draws plain JSON that depends on the seed and on nothing else", () => {
     check(fault, (params) => expect(JSON.parse(JSON.stringify(params))).toStrictEqual(params));
     const arbitrary = fault.draw({ [word]: "any" }, cluster);
     expect(sample(arbitrary, 40, 1)).toEqual(sample(arbitrary, 40, 1));
@@ -114,7 +114,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
     for (const us of sample(usual, 200, 1)) expect(Number.isSafeInteger(us) && us > 0).toBe(true);
   });
 
-  test("has simpler variants that are valid themselves, and an end to them", () => {
+  test("shrinks to valid variants in a finite number of steps", () => {
     fc.assert(
       fc.property(drawn(fault), fc.infiniteStream(fc.nat()), ({ params }, choices) => {
         let now: { readonly fault: string; readonly params: Params } = { fault: word, params };
@@ -135,7 +135,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
     );
   });
 
-  test("does without nodes that were taken away", () => {
+  test("adapts when nodes are removed", () => {
     const all = [...cluster.servers.map((server) => server.id), ...cluster.clients];
     fc.assert(
       fc.property(drawn(fault), fc.subarray(all.slice(1)), ({ params }, gone) => {
@@ -167,7 +167,7 @@ describe.each(faults.map((fault) => [fault.word, fault] as const))("%s", (word, 
     });
   });
 
-  test("waits for a selector that points at nobody, and does nothing when nobody comes", () => {
+  test("waits while its selector matches no node, and does nothing if none ever matches", () => {
     for (const stops of ["by its undo", "by itself"] as const) {
       const params = sample(fault.draw({ [word]: "leader" }, cluster), 1, 1)[0]!;
       const world = new FakeWorld(cluster);

@@ -58,7 +58,7 @@ describe("a crash at once", () => {
     expect(world.isUp("n1")).toBe(true);
   });
 
-  test("is not over when a later crash of the same node is not: each ends its own only", () => {
+  test("does not end a later crash of the same node", () => {
     const world = new FakeWorld(cluster);
     const first = crash.begin(world, "a", plan({ crash: "n1" }), 100_000);
     world.pass(200_000);
@@ -83,7 +83,7 @@ describe("a crash between effects", () => {
     expect(world.isUp("n1")).toBe(true);
   });
 
-  test("is called off after a second in which nothing fitted, or after the down time when that is longer", () => {
+  test("is cancelled if no handler matches within a second, or within the down time if that is longer", () => {
     for (const [forUs, patienceUs] of [
       [20_000, 1_000_000],
       [3_000_000, 3_000_000],
@@ -111,7 +111,7 @@ describe("a crash between effects", () => {
     expect(crash.schema.safeParse({ crash: "n1", cut: { handler: "timer ", after: 1 } }).success).toBe(true);
   });
 
-  test("is what half of all crashes are that do not say where they fall", () => {
+  test("is drawn for half of the crashes that name no place", () => {
     const drawn = fc.sample(crash.draw({ crash: "n1" }, cluster), { numRuns: 1_000, seed: 1, unbiased: true });
     const inside = drawn.filter(({ where }) => where === "any").length;
     expect(inside).toBeGreaterThan(400);
@@ -134,7 +134,7 @@ describe("a crash between effects", () => {
     expect(world.unfinished()).toEqual([]);
   });
 
-  test("cannot be placed twice, or in a handler that nobody has", () => {
+  test("rejects two places, and an unknown kind of handler", () => {
     const both = { crash: "n1", between: "sends", cut: { handler: "start", after: 1 } };
     expect(crash.check(both, cluster).map((problem) => problem.message)).toEqual([
       '"between" and "cut" both say where the crash falls; remove one of them',
@@ -145,7 +145,7 @@ describe("a crash between effects", () => {
 });
 
 describe("down times", () => {
-  test("are short as often as long when nothing is said", () => {
+  test("are short as often as long by default", () => {
     const drawn = fc.sample(crash.usualForUs!({ crash: "any" }), { numRuns: 3_000, seed: 1, unbiased: true });
     expect(Math.min(...drawn)).toBeGreaterThanOrEqual(5_000);
     expect(Math.max(...drawn)).toBeLessThanOrEqual(3_000_000);
@@ -155,7 +155,7 @@ describe("down times", () => {
     expect(share(500_000, 3_000_001)).toBeGreaterThan(0.25);
   });
 
-  test("are back-after's when that is given", () => {
+  test("come from back-after when it is given", () => {
     for (const us of fc.sample(crash.usualForUs!({ crash: "any", "back-after": "3s..6s" }), { numRuns: 50, seed: 1 })) {
       expect(us).toBeGreaterThanOrEqual(3_000_000);
       expect(us).toBeLessThanOrEqual(6_000_000);

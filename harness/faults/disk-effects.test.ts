@@ -1,4 +1,4 @@
-/** What the faults of disks, and a clock that stands still, really do to a node; and that they count for nothing where they do nothing. */
+/** What the faults of disks, and a clock that stands still, really do to a node; and that they count no effect when they change nothing. */
 
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -21,13 +21,13 @@ interface Happened {
   readonly effects: number;
   /** What n1 found on its disk at each start: the record, and the log. */
   readonly found: readonly string[];
-  /** What the last tick that was told showed of it: its number, the true time, and the stop-watch of n1. */
+  /** The last tick that was stated: its number, the true time, and the stopwatch of n1. */
   readonly last: { readonly count: number; readonly atMs: number; readonly elapsedMs: number };
   readonly destroyed: string | undefined;
 }
 
 /**
- * Each server counts its ticks of every 10 ms in a record and a log, syncs, and tells. The faults begin at 55 ms, for 30 ms; `others`
+ * Each server counts its ticks of every 10 ms in a record and a log, syncs, and states a fact. The faults begin at 55 ms, for 30 ms; `others`
  * at 75 ms, for 5 ms. The world goes on to 199 ms.
  */
 function happens(item: Item, others: Item = {}, { busy = true, bears }: { busy?: boolean; bears?: Tolerance } = {}): Happened {
@@ -104,30 +104,30 @@ describe("read-error", () => {
     expect(happens({ "read-error": "n1" }, crash)).toMatchObject({ effects: 1, found: ["0 0"], last: { atMs: 70 } });
   });
 
-  test("is nothing to a node that reads only when it starts", () => {
+  test("has no effect on a node that reads only when it starts", () => {
     expect(happens({ "read-error": "n1" })).toMatchObject({ effects: 0, last: { count: 19, atMs: 190 } });
   });
 });
 
 describe("full-disk", () => {
-  test("stops who must write", () => {
+  test("stops a node that must write", () => {
     expect(happens({ "full-disk": "n1" })).toMatchObject({ effects: 1, last: { count: 5, atMs: 50 } });
     expect(happens({ "full-disk": "n2" })).toMatchObject({ effects: 1, last: { count: 19, atMs: 190 } });
   });
 
-  test("is nothing to who does not write", () => {
+  test("has no effect on a node that does not write", () => {
     expect(happens({ "full-disk": "all" }, {}, { busy: false }).effects).toBe(0);
   });
 });
 
 describe("slow-sync", () => {
-  test("makes what comes behind a sync late", () => {
+  test("delays the effects after a sync", () => {
     // The ticks of 60, 70 and 80 ms take 4 ms longer.
     expect(happens({ "slow-sync": "n1", extra: "4ms" })).toMatchObject({ effects: 3, last: { count: 19, atMs: 190 } });
     expect(happens({ "slow-sync": "n1", extra: "15ms" })).toMatchObject({ effects: 2, last: { count: 18, atMs: 190 } });
   });
 
-  test("is nothing to who does not sync", () => {
+  test("has no effect on a node that does not sync", () => {
     expect(happens({ "slow-sync": "all" }, {}, { busy: false }).effects).toBe(0);
   });
 });
@@ -141,11 +141,11 @@ describe("lost-sync", () => {
     });
   });
 
-  test("is nothing without a crash", () => {
+  test("has no effect without a crash", () => {
     expect(happens({ "lost-sync": "n1", beyond: true })).toMatchObject({ effects: 0, destroyed: undefined });
   });
 
-  test("spares servers beyond what the protocol bears", () => {
+  test("spares servers beyond what the protocol tolerates", () => {
     const bears = { wiped: 0, forgets: 1 };
     expect(happens({ "lost-sync": "all" }, { crash: "all" }, { bears }).effects).toBe(1);
     expect(happens({ "lost-sync": "all", beyond: true }, { crash: "all" }, { bears }).effects).toBe(3);
@@ -153,13 +153,13 @@ describe("lost-sync", () => {
 });
 
 describe("torn-write", () => {
-  test("tears the append that a crash falls behind", () => {
+  test("tears the last append before a crash", () => {
     // After the record and the append of the eighth tick, before its sync: the log has a torn entry more.
     const { effects, found } = happens({ "torn-write": "n1" }, crashInBetween);
     expect([effects, found[0], found[1]?.slice(-2)]).toEqual([1, "0 0", " 8"]);
   });
 
-  test("tears a record only where the protocol bears a damaged disk, or the item goes beyond", () => {
+  test("tears a record only where the protocol tolerates a damaged disk, or the item goes beyond", () => {
     const cut = { crash: "n1", cut: { handler: "timer tick", after: 1 } };
     expect(happens({ "torn-write": "n1" }, cut, { bears: { wiped: 0 } })).toMatchObject({ effects: 0, destroyed: undefined });
     const torn = happens({ "torn-write": "n1", beyond: true }, cut, { bears: { wiped: 0 } });
@@ -171,7 +171,7 @@ describe("torn-write", () => {
     });
   });
 
-  test("is nothing in a crash that finds everything synced", () => {
+  test("has no effect in a crash that finds everything synced", () => {
     expect(happens({ "torn-write": "n1" }, crash)).toMatchObject({ effects: 0, found: ["0 0", "7 7"] });
   });
 });
@@ -183,7 +183,7 @@ describe("bit-rot", () => {
     expect([effects, found.length, destroyed]).toEqual([record === "log" ? 1 : 0, record === "log" ? 1 : 2, expect.anything()]);
   });
 
-  test("is nothing where nobody reads", () => {
+  test("has no effect when nothing is read", () => {
     expect(happens({ "bit-rot": "n1", record: "log", beyond: true }).effects).toBe(0);
   });
 });
@@ -198,23 +198,23 @@ describe("old-disk", () => {
     });
   });
 
-  test("is nothing to who has written nothing since", () => {
+  test("has no effect on a node that has written nothing since", () => {
     expect(happens({ "old-disk": "n1", age: "4ms", beyond: true })).toMatchObject({ effects: 0, found: ["0 0"] });
   });
 });
 
 describe("clock-freeze", () => {
-  test("of the stop-watch stops the timers for its time", () => {
+  test("of the stopwatch stops the timers for its time", () => {
     const { effects, last } = happens({ "clock-freeze": "n1", clock: "stop-watch" });
     expect([effects, last]).toEqual([1, { count: 16, atMs: 190, elapsedMs: 160 }]);
   });
 
-  test("of the wall clock is nothing to who never asks it, and of either to who has no timer", () => {
+  test("has no effect on a node that neither reads the frozen clock nor has a timer on it", () => {
     expect(happens({ "clock-freeze": "n1", clock: "wall" })).toMatchObject({ effects: 0, last: { count: 19, elapsedMs: 190 } });
     expect(happens({ "clock-freeze": "all" }, {}, { busy: false }).effects).toBe(0);
   });
 
-  test("is another one on each node, unless the item says which", () => {
+  test("draws a clock for each node, unless the item names one", () => {
     const fault = faults.find(({ word }) => word === "clock-freeze")!;
     const drawn = fc.sample(fault.draw({ "clock-freeze": "all" }, known), { numRuns: 30, seed: 1 });
     expect(new Set(drawn.map((params) => JSON.stringify(params))).size).toBeGreaterThan(12);
@@ -223,7 +223,7 @@ describe("clock-freeze", () => {
   });
 });
 
-test("what a protocol bears none of is refused, unless it goes beyond", () => {
+test("a fault that the protocol does not tolerate is rejected without beyond: true", () => {
   const problems = (item: Item, bears?: Tolerance): string[] => {
     const fault = faults.find(({ word }) => word in item)!;
     return fault

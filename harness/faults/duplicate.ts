@@ -1,4 +1,4 @@
-/** duplicate: messages arrive twice, or more often, or again when nobody expects them any more. */
+/** duplicate: messages arrive twice or more, possibly much later. */
 
 import * as fc from "fast-check";
 import { formatShare, formatUs } from "../text/units.ts";

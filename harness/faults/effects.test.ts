@@ -7,13 +7,13 @@ import { aheadMs, forget, happens, heard, known, notes, orders, starts, world } 
 
 beforeEach(forget);
 
-test("without a fault everybody hears everything, once and in time", () => {
+test("without a fault every message arrives once and on time", () => {
   world(true).runUntil(200_000);
   expect(heard("n2", "n1", 0, 200)).toEqual(Array.from({ length: 19 }, (_, i) => i + 1));
 });
 
 describe("partition", () => {
-  test("loses what is said across it, and nothing else", () => {
+  test("drops the messages that cross it, and no others", () => {
     expect(happens({ partition: "n1" })).toBe(20);
     expect(heard("n2", "n1", 105, 155)).toEqual([]);
     expect(heard("n1", "n2", 105, 155)).toEqual([]);
@@ -21,13 +21,13 @@ describe("partition", () => {
     expect(heard("n2", "n1", 155, 200)).toEqual([16, 17, 18, 19]);
   });
 
-  test("of the leader finds who said that it leads", () => {
+  test("of the leader isolates the node that has stated that it leads", () => {
     expect(happens({ partition: "leader", direction: "out" })).toBe(10);
     expect(heard("n2", "n1", 105, 155)).toEqual([]);
     expect(heard("n1", "n2", 105, 155)).toHaveLength(5);
   });
 
-  test("has no effect where nobody says anything", () => {
+  test("has no effect when no message is sent", () => {
     expect(happens({ partition: "n1" }, false)).toBe(0);
   });
 });
@@ -40,7 +40,7 @@ describe("hold", () => {
     expect(heard("n2", "n1", 154, 155)).toEqual([11, 12, 13, 14, 15]);
   });
 
-  test("has no effect where nobody says anything", () => {
+  test("has no effect when no message is sent", () => {
     expect(happens({ hold: "n1" }, false)).toBe(0);
   });
 });
@@ -52,7 +52,7 @@ describe("loss", () => {
     expect(heard("n2", "n1", 0, 200).length + heard("n3", "n1", 0, 200).length).toBe(38 - lost);
   });
 
-  test("has no effect where nobody says anything, or when the share is nothing", () => {
+  test("has no effect when no message is sent, or when the share is 0", () => {
     expect(happens({ loss: "all" }, false)).toBe(0);
     expect(happens({ loss: "all", share: "0%" })).toBe(0);
   });
@@ -67,7 +67,7 @@ describe("slow-link", () => {
     expect(heard("n2", "n1", 0, 200).toSorted((a, b) => a - b)).toEqual(Array.from({ length: 19 }, (_, i) => i + 1));
   });
 
-  test("has no effect where nobody says anything", () => {
+  test("has no effect when no message is sent", () => {
     expect(happens({ "slow-link": "all" }, false)).toBe(0);
   });
 });
@@ -79,7 +79,7 @@ describe("duplicate", () => {
     expect(new Set(heard("n2", "n1", 0, 200)).size).toBe(19);
   });
 
-  test("has no effect where nobody says anything", () => {
+  test("has no effect when no message is sent", () => {
     expect(happens({ duplicate: "all" }, false)).toBe(0);
   });
 });
@@ -90,13 +90,13 @@ describe("bias", () => {
     expect(heard("n2", "n1", 0, 200)).toEqual(Array.from({ length: 19 }, (_, i) => i + 1));
   });
 
-  test("has no effect where nobody says anything", () => {
+  test("has no effect when no message is sent", () => {
     expect(happens({ bias: "all" }, false)).toBe(0);
   });
 });
 
-describe("disconnect, of connections that stand since 101 ms", () => {
-  test("breaks a connection, and both ends know that nothing gets through until it stands again", () => {
+describe("disconnect, of connections opened at 101 ms", () => {
+  test("breaks a connection, and both ends know that nothing gets through until it reconnects", () => {
     expect(happens({ disconnect: "n1 <-> n2" }, true, "stream")).toBe(1);
     expect(heard("n2", "n1", 105, 200)).toEqual([]);
     expect(heard("n3", "n1", 105, 200)).toEqual([11, 12, 13, 14, 15, 16, 17, 18, 19]);
@@ -105,7 +105,7 @@ describe("disconnect, of connections that stand since 101 ms", () => {
   test.each([
     ["one", 1 + 4],
     ["none", 1 + 8],
-  ])("heard by %s, it swallows what the others send until their time-outs", (heard, effects) => {
+  ])("noticed by %s, it drops what the other ends send until they time out", (heard, effects) => {
     // Said at 110, 120, 130 and 140 ms; the keep-alive notices at 146 ms.
     expect(happens({ disconnect: "n1 <-> n2", heard }, true, "stream")).toBe(effects);
   });
@@ -155,7 +155,7 @@ describe("half-open", () => {
     expect(happens({ "half-open": "leader" }, true, "stream")).toBe(2 * (1 + 4));
   });
 
-  test("of a connection that does not stand has no effect", () => {
+  test("of a connection that is not open has no effect", () => {
     expect(happens({ "half-open": "n1 <-> n2" })).toBe(0);
   });
 });
@@ -274,12 +274,12 @@ describe("operate", () => {
     expect(orders).toEqual(["n2 at 105: hand-over"]);
   });
 
-  test("finds who said that it leads", () => {
+  test("reaches the node that has stated that it leads", () => {
     expect(happens({ operate: "leader", order: "hand-over" })).toBe(1);
     expect(orders).toEqual(["n1 at 105: hand-over"]);
   });
 
-  test("reaches a node that is paused when it goes on, and one that is down never", () => {
+  test("reaches a paused node when it resumes, and never one that is down", () => {
     const cluster = world(true);
     const fault = faults.find((one) => one.word === "operate")!;
     for (const [i, node] of ["n1", "n2", "n3"].entries()) {
@@ -331,7 +331,7 @@ describe("clocks", () => {
     { "clock-jump": "all" },
     { "clock-offset": "all" },
     { "clock-drift": "all" },
-  ])("%j has no effect when nobody looks at a clock", (item) => {
+  ])("%j has no effect when no clock is read", (item) => {
     expect(happens(item, false)).toBe(0);
   });
 });
@@ -355,6 +355,6 @@ test.each<Record<string, unknown>>([
   { "clock-offset": "all", by: "0s" },
   { loss: "all", share: "0%" },
   { duplicate: "all", share: "0%" },
-])("%j makes nothing otherwise, and counts as no effect", (item) => {
+])("%j changes nothing, and counts as no effect", (item) => {
   expect(happens(item)).toBe(0);
 });

@@ -1,4 +1,4 @@
-/** What the faults really do in which a server lies; and that a lie counts only when somebody has handled it. */
+/** The effects of Byzantine faults. A forged message counts only when a node has handled it. */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import { faults } from "./index.ts";
@@ -14,7 +14,7 @@ const crashReceivers = (cluster: World): void => {
 };
 
 describe("equivocate", () => {
-  test("tells one of two something else than the other, and counts when that is handled", () => {
+  test("sends two receivers different messages, and counts an effect when the changed one is handled", () => {
     expect(happens({ equivocate: "n1", to: "n2" })).toBe(5);
     // The lowest bit.
     expect(heard("n2", "n1", 105, 155)).toEqual([10, 13, 12, 15, 14]);
@@ -23,7 +23,7 @@ describe("equivocate", () => {
     expect(heard("n2", "n3", 105, 155)).toEqual(truth);
   });
 
-  test("is no lie when all are told the same", () => {
+  test("has no effect when all receivers get the same message", () => {
     expect(happens({ equivocate: "n1", to: ["n2", "n3"] })).toBe(0);
     expect(heard("n2", "n1", 105, 155)).toEqual(truth);
   });
@@ -71,7 +71,7 @@ describe.each([
   { corrupt: "n1", share: "100%" },
   { replay: "n1", share: "100%", later: "5ms" },
 ])("%j", (item) => {
-  test("counts for nothing when nobody says anything, or nobody is there to hear it", () => {
+  test("has no effect when no message is sent, or the receivers are down", () => {
     expect(happens(item, false)).toBe(0);
     expect(happens(item, true, "datagram", crashReceivers)).toBe(0);
   });

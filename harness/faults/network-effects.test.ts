@@ -1,4 +1,4 @@
-/** What the faults of links really do to messages; and that they count for nothing where they do nothing. */
+/** What the faults of links really do to messages; and that they count no effect when they change nothing. */
 
 import { beforeEach, describe, expect, test } from "vitest";
 import { faults } from "./index.ts";
@@ -51,7 +51,7 @@ describe("jam", () => {
     expect(heard("n2", "n1", 174, 175)).toEqual([13, 14, 15, 16, 17]);
   });
 
-  test("has no effect where nobody says anything, and is refused on streams", () => {
+  test("has no effect when no message is sent, and is refused on streams", () => {
     expect(happens({ jam: "all" }, false)).toBe(0);
     expect(refusal({ jam: "any" })).toBe(
       "this protocol uses streams, which lose nothing in a queue: jam does not apply; write hold, or bandwidth",
@@ -60,7 +60,7 @@ describe("jam", () => {
 });
 
 describe("bandwidth", () => {
-  test("lets one message after the other through: who comes too soon queues, the longer the more there are", () => {
+  test("passes one message at a time, so the delay grows with the queue", () => {
     expect(happens({ bandwidth: "n1 -> n2", rate: "50/s" })).toBe(4);
     expect(times().slice(0, 5)).toEqual([111, 131, 151, 161, 171]);
     expect(heard("n2", "n1", 0, 200).toSorted((a, b) => a - b)).toEqual(upTo19);
@@ -72,12 +72,12 @@ describe("bandwidth", () => {
     expect(heard("n2", "n1", 0, 200)).toHaveLength(18);
   });
 
-  test("has no effect where the link is wide enough, or nobody says anything", () => {
+  test("has no effect where the link is wide enough, or no message is sent", () => {
     expect(happens({ bandwidth: "all", rate: "100/s" })).toBe(0);
     expect(happens({ bandwidth: "all", rate: "1/s" }, false)).toBe(0);
   });
 
-  test("keeps the order of streams, which have no queue that loses", () => {
+  test("keeps the order of streams, whose queues lose nothing", () => {
     expect(happens({ bandwidth: "n1 -> n2", rate: "50/s" }, true, "stream")).toBe(4);
     expect(heard("n2", "n1", 105, 200)).toEqual([11, 12, 13, 14, 15, 16, 17, 18, 19]);
     expect(times().slice(0, 4)).toEqual([111, 131, 151, 171]);
@@ -108,7 +108,7 @@ describe("slow-lane", () => {
 });
 
 describe("reorder", () => {
-  test("delivers a burst in another order, and counts who was overtaken", () => {
+  test("delivers a burst in another order, and counts the overtaken messages", () => {
     const count = happens({ reorder: "n1 -> n2", burst: 5, within: "100ms" });
     const burst = heard("n2", "n1", 105, 155);
     expect(new Set(times().slice(0, 5))).toEqual(new Set([151]));
@@ -124,7 +124,7 @@ describe("reorder", () => {
     expect(happens({ reorder: "all" }, false)).toBe(0);
   });
 
-  test("leaves nobody waiting when it is over", () => {
+  test("leaves no message waiting when it is over", () => {
     happens({ reorder: "n1 -> n2", burst: 50, within: "5s" });
     expect(heard("n2", "n1", 105, 200)).toEqual([11, 12, 13, 14, 15, 16, 17, 18, 19]);
   });
@@ -147,7 +147,7 @@ describe("duplicate", () => {
     expect(heard("n2", "n1", 165, 200)).toEqual([11, 17, 12, 18, 13, 19]);
   });
 
-  test("late: to a receiver that was started anew since, or to none", () => {
+  test("late: a copy reaches a restarted receiver, but not one that is down", () => {
     const falls = (cluster: ReturnType<typeof world>): void => {
       cluster.at(157_000, () => void cluster.crash("c", "n2"));
       cluster.at(178_000, () => void cluster.restart("c", "n2"));
@@ -178,7 +178,7 @@ describe("swizzle", () => {
     expect(heard("n2", "n1", 0, 200)).toEqual(upTo19);
   });
 
-  test("has no effect where nobody says anything", () => {
+  test("has no effect when no message is sent", () => {
     expect(happens({ swizzle: "all" }, false)).toBe(0);
   });
 });

@@ -9,7 +9,7 @@ beforeEach(forget);
 const startsOf = (node: string): number[] => starts.filter((start) => start.node === node).map(({ atUs }) => atUs / 1_000);
 
 describe("crash-loop", () => {
-  test("falls again shortly after each start, and stays down ever longer", () => {
+  test("crashes again shortly after each start, and stays down ever longer", () => {
     expect(happens({ "crash-loop": "n1", times: 3, up: "2ms", "back-off": "5ms..8ms" })).toBe(3);
     // Down at 105, 112 and 122 ms.
     expect(startsOf("n1")).toEqual([0, 110, 120, 130]);
@@ -22,7 +22,7 @@ describe("crash-loop", () => {
     expect(heard("n2", "n1", 165, 200)).toEqual([11, 12, 13, 14]);
   });
 
-  test("leaves alone whom somebody else has taken down", () => {
+  test("skips a node that another fault has crashed", () => {
     const down = (cluster: ReturnType<typeof world>): void => {
       cluster.at(90_000, () => void cluster.crash("other", "n1"));
       cluster.at(190_000, () => void cluster.restart("other", "n1"));
@@ -45,7 +45,7 @@ describe("rolling-restart", () => {
     expect([startsOf("n3"), startsOf("n1"), startsOf("n2")]).toEqual([[0, 145], [0, 155], [0]]);
   });
 
-  test("passes over whom somebody else has taken down", () => {
+  test("skips a node that another fault has crashed", () => {
     const down = (cluster: ReturnType<typeof world>): void => {
       cluster.at(100_000, () => void cluster.crash("other", "n3"));
       cluster.at(190_000, () => void cluster.restart("other", "n3"));
@@ -59,14 +59,14 @@ describe("rolling-restart", () => {
 });
 
 describe("crash, spread over a time", () => {
-  test("lets several fall shortly one after the other", () => {
+  test("crashes several nodes in quick succession", () => {
     expect(happens({ crash: ["n1", "n2", "n3"], spread: "20ms" })).toBe(3);
     const downs = ["n1", "n2", "n3"].map((node) => startsOf(node)[1]! - 50);
     expect(new Set(downs).size).toBe(3);
     for (const ms of downs) expect(ms >= 105 && ms <= 125).toBe(true);
   });
 
-  test("drops who has not fallen when all heals", () => {
+  test("cancels the remaining crashes at the heal", () => {
     const cluster = world(true);
     const crash = faults.find(({ word }) => word === "crash")!;
     const params = { nodes: ["n1", "n2", "n3"], disk: "keep", spreadUs: 20_000 };

@@ -60,7 +60,7 @@ describe("shapes", () => {
     for (const groups of random) expect(groups.map((group) => group.length)).toEqual([2, 3]);
   });
 
-  test.each([3, 4, 5, 6, 7, 8])("ring of %i: everybody hears a majority, no two the same one", (count) => {
+  test.each([3, 4, 5, 6, 7, 8])("ring of %i: every node hears a majority, no two the same one", (count) => {
     for (const params of draws({ partition: "ring" }, cluster(count), 10)) {
       const heard = [...receives(params, cluster(count)).values()];
       for (const one of heard) expect(one.length).toBe(Math.floor(count / 2) + 1);
@@ -167,7 +167,7 @@ describe("the leader, whoever it is then", () => {
   });
 });
 
-describe("what cannot be cut is told in a sentence", () => {
+describe("an impossible partition is reported", () => {
   test.each([
     [{ partition: [["n1", "n2"]] }, ["partition"], "a single group is not a partition"],
     [{ partition: [["n1"], ["n2", "n1"]] }, ["partition"], 'the node "n1" stands here twice'],

@@ -55,7 +55,7 @@ export function checkPlacement(item: PlacementItem, cluster: Cluster): readonly 
   return problems;
 }
 
-/** Undefined when the item places nobody, so that nothing need be drawn. */
+/** Undefined when the item places no client, so that nothing need be drawn. */
 export function drawPlacement(item: PlacementItem, cluster: Cluster): fc.Arbitrary<Placement> | undefined {
   const { clients } = cluster;
   if (item.clients !== "split" && item.with === undefined && item.against === undefined) return undefined;

@@ -9,7 +9,7 @@ import { drawChoice, findNameProblem, parseTarget, type Target } from "./target.
 
 export type Groups = readonly (readonly NodeId[])[];
 
-/** Who is cut off from whom, before clients are placed. With a selector the other side is everybody else. */
+/** Who is cut off from whom, before clients are placed. With a selector the other side is all other servers. */
 export type Sides = { readonly groups: Groups } | { readonly links: readonly string[] } | { readonly select: string };
 
 export const shapes = ["halves", "random-halves", "ring", "bridge", "partial", "zones"] as const;

@@ -50,7 +50,7 @@ describe("what a target means", () => {
     expect(majority[0]! * 2).toBeGreaterThan(count);
   });
 
-  test("any never is a client, and everybody's turn comes", () => {
+  test("any picks every server eventually, and never a client", () => {
     const drawn = fc.sample(drawTarget("any", cluster(3)), { numRuns: 100, seed: 1 });
     expect(new Set(drawn.map((chosen) => JSON.stringify(chosen)))).toEqual(
       new Set(['{"nodes":["n1"]}', '{"nodes":["n2"]}', '{"nodes":["n3"]}']),
@@ -64,7 +64,7 @@ describe("what a target means", () => {
   });
 });
 
-describe("what cannot be a target is told in a sentence", () => {
+describe("an invalid target is reported", () => {
   test.each([
     ["leadr", '"leadr" is not a node, role or selector of this cluster; did you mean "leader"?'],
     ["n9", '"n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, leader, server, any'],

@@ -1,4 +1,4 @@
-/** Zones: nodes that stand in one place, and fail as a whole. */
+/** Zones: nodes that share a location, and fail as a whole. */
 
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -56,7 +56,7 @@ describe("partitions", () => {
     return world.calls.map((call) => call.replace("cut ", ""));
   }
 
-  test("into zones: each on a side of its own, with its clients; who is in none keeps all links", () => {
+  test("into zones: each on a side of its own, with its clients; a node in no zone keeps all links", () => {
     const all = cuts(drawn({ partition: "zones" })[0]!).toSorted();
     expect(all).toEqual(["c1 -> n3", "n1 -> n3", "n2 -> n3", "n3 -> c1", "n3 -> n1", "n3 -> n2"]);
   });

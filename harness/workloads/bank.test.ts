@@ -35,7 +35,7 @@ describe("the plan", () => {
     }
   });
 
-  test("stands in the order of time, spread over all clients", () => {
+  test("is sorted by time and spread over all clients", () => {
     const [plan] = plans({ transfers: 300 }, 1);
     expect(plan!.map(({ id }) => id)).toEqual(plan!.map((_, i) => `o${i + 1}`));
     expect(plan!.map(({ atUs }) => atUs)).toEqual(plan!.map(({ atUs }) => atUs).sort((a, b) => a - b));
@@ -97,20 +97,20 @@ describe("the model", () => {
     expect(bankModel.readOnly!(transfer(1, "a1", "a3"), true)).toBe(false);
   });
 
-  test("knows of a transfer that nobody heard of again that it went through, if it could", () => {
+  test("applies a transfer with an unknown outcome if the funds suffice", () => {
     expect(step(moved, transfer(70, "a1", "a3"), undefined)).toEqual({ a1: 0, a2: 130, a3: 170 });
     expect(step(moved, transfer(71, "a1", "a3"), undefined)).toBe(moved);
   });
 
-  test("takes nothing else for an answer", () => {
+  test("rejects any other answer", () => {
     expect(step(moved, transfer(1, "a1", "a3"), "ok")).toBeUndefined();
   });
 
-  test("takes a transfer to oneself for what it is", () => {
+  test("handles a transfer to the same account", () => {
     expect(bankModel.key!(step({}, transfer(40, "a1", "a1"), true)!)).toBe("");
   });
 
-  test("names two states alike exactly when all balances are", () => {
+  test("gives two states the same key exactly when all balances are equal", () => {
     const back = step(moved, transfer(30, "a2", "a1"), true)!;
     expect(bankModel.key!(back)).toBe(bankModel.key!({}));
     expect(bankModel.key!(moved)).toBe("a1=70 a2=130");
@@ -204,7 +204,7 @@ describe("words and fields", () => {
 });
 
 describe("settings", () => {
-  test("that cannot be are refused", () => {
+  test("that are invalid are rejected", () => {
     for (const wrong of [{ accounts: 1 }, { transfers: 0 }, { reads: -1 }, { operations: 20 }]) {
       expect(bank.schema.safeParse({ transfers: 1, within: "1s", ...wrong }).success).toBe(false);
     }

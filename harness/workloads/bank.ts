@@ -124,10 +124,7 @@ export const bank: Workload<Settings> = {
     );
   },
 
-  /**
-   * A transfer that is refused is an answer. A read is not answered before none of its accounts is kept locked, so it shows
-   * that nothing was left behind anywhere.
-   */
+  /** A refused transfer counts as an answer. A read succeeds only if no account is locked, which shows that no lock was left behind. */
   probes({ accounts: count }, client, round) {
     const accounts = accountNames(count);
     const first = Number(/\d+$/.exec(client)?.[0] ?? 0) + round;

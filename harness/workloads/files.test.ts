@@ -53,13 +53,13 @@ test("a plan mixes as the weights say; written values are the operations' own nu
   for (const { op } of of("use")) expect(op).toMatchObject({ write: "resource", hold: expect.any(Number) });
 });
 
-test("probes write a value that nobody else writes, use the lock, and read", () => {
+test("probes write a value that no other operation writes, use the lock, and read", () => {
   const ops = ["c1", "c2"].flatMap((client) => [0, 1].flatMap((round) => files.probes(settings(), client, round)));
   expect(ops.map(({ f }) => f)).toEqual(Array.from({ length: 4 }, () => ["write", "use", "read"]).flat());
   expect(new Set(ops.filter(({ f }) => f === "write").map(({ value }) => value)).size).toBe(4);
 });
 
-test("settings that cannot be are told in a sentence", () => {
+test("invalid settings are reported", () => {
   expect(files.check(settings({ mix: {}, hold: "9ms..5ms" })).map(({ message }) => message)).toEqual([
     "the range 9ms..5ms is reversed; did you mean 5ms..9ms?",
     "all weights are 0, so there is no operation to draw; expected one above 0",
@@ -72,7 +72,7 @@ test.each([
   [{ f: "write", file: "f1", value: 7 }, "ok", "write f1 = 7 -> ok"],
   [{ f: "use", file: "f1", hold: 5, value: 7 }, { generation: 2 }, "use the lock of f1 for 5ms -> ok, generation 2"],
   [{ f: "use", file: "f1", hold: 5, write: "resource", value: 7 }, undefined, "use the lock of f1 for 5ms, write 7"],
-])("%j with %j reads well", (op: Op, result, words) => {
+])("%j with %j is formatted readably", (op: Op, result, words) => {
   expect(files.history(op, result)).toMatchObject({ f: op.f, key: "f1", ok: true });
   expect(files.describe(op, result)).toBe(words);
 });

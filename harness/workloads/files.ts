@@ -14,7 +14,7 @@ export type FileOp =
   /** Takes the file's lock, holds it for this many ms, writes the value to what the lock protects (a role), and gives it back. */
   | { readonly f: "use"; readonly file: string; readonly hold: number; readonly write?: string; readonly value: number };
 
-/** What a use is answered with: the generation of the lock, which stands in its sequencer. */
+/** The result of a use: the generation of the lock, as in its sequencer. */
 export interface FileUsed {
   readonly generation: number;
 }

@@ -47,26 +47,26 @@ describe("lease: the model", () => {
     ).toBe("invalid");
   });
 
-  test("refuses a token twice, one that is skipped, and one that nobody was granted", () => {
+  test("refuses a token twice, one that is skipped, and one that was never granted", () => {
     expect(verdict(["acquire", { granted: 1 }], ["acquire", { granted: 1 }])).toBe("invalid");
     expect(verdict(["acquire", { granted: 2 }])).toBe("invalid");
     expect(verdict(["acquire", { taken: 1 }])).toBe("invalid");
     expect(verdict(["release", { token: 1, done: false }])).toBe("invalid");
   });
 
-  test("refuses a release by whom the lock has left", () => {
+  test("rejects a release by a client that has lost the lock", () => {
     expect(verdict(["acquire", { granted: 1 }], ["acquire", { granted: 2 }], ["release", { token: 1, done: true }])).toBe(
       "invalid",
     );
   });
 
-  test("takes an acquire of which nobody knows for granted, or not", () => {
+  test("allows an acquire with an unknown outcome to have happened or not", () => {
     expect(verdict(["acquire", undefined], ["acquire", { taken: 1 }])).toBe("valid");
     expect(verdict(["acquire", undefined], ["acquire", { granted: 1 }])).toBe("valid");
     expect(verdict(["acquire", undefined], ["acquire", { taken: 2 }])).toBe("invalid");
   });
 
-  test("takes a release of which nobody knows for done, or not", () => {
+  test("allows a release with an unknown outcome to have happened or not", () => {
     expect(verdict(["acquire", { granted: 1 }], ["release", undefined], ["holder", null])).toBe("valid");
     expect(verdict(["acquire", { granted: 1 }], ["release", undefined], ["holder", 1])).toBe("valid");
   });
@@ -100,7 +100,7 @@ test.each([
   [{ f: "extend" }, { token: 0, done: false }, false, "extend -> has none"],
   [{ f: "holder" }, null, true, "query the holder -> none"],
   [{ f: "holder" }, 3, true, "query the holder -> token 3"],
-])("%j with %j reads well", (op: Op, result, ok, words) => {
+])("%j with %j is formatted readably", (op: Op, result, ok, words) => {
   expect(lease.history(op, result)).toMatchObject({ f: op.f, ok });
   expect(lease.describe(op, result)).toBe(words);
 });

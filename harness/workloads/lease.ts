@@ -1,4 +1,4 @@
-/** lease: clients acquire, extend and release one lock that runs out by itself, and ask whose it is; every command is judged. */
+/** lease: clients acquire, extend and release one lock that expires, and query its holder; every command is judged. */
 
 import * as fc from "fast-check";
 import { z } from "zod";
@@ -15,7 +15,7 @@ export type LeaseOp =
   | { readonly f: "release" }
   | { readonly f: "holder" };
 
-/** Of an acquire: the fencing token, or that of whose the lock is. Of an extend or release: for which token, and whether it was its turn. */
+/** Acquire: the new fencing token, or the holder's. Extend and release: the token, and whether the command succeeded. */
 export type LeaseResult =
   | { readonly granted: number }
   | { readonly taken: number }
@@ -30,8 +30,8 @@ interface Lease {
 }
 
 /**
- * A lock whose grants are numbered from 1 and run out at any moment: when is not for this model to say. What has run out is
- * known when a client gets that answer, so the answer to an extension or a look may end a grant, as a release does.
+ * A lock whose grants are numbered from 1 and may expire at any moment. The model learns of an expiry only from an answer,
+ * so the answer to an extension or a query may end a grant, as a release does.
  */
 const model: Model<Lease, LeaseOp, LeaseResult> = {
   name: "lease",

@@ -65,7 +65,7 @@ describe("the judgement", () => {
       propose.model!,
     ).verdict;
 
-  test("is that all are told the same, and something that was proposed", () => {
+  test("requires that all clients get the same value, and that it was proposed", () => {
     expect(verdictOf([d1(1), 0], [d1(0), 0])).toBe("valid");
     expect(verdictOf([d1(1), 1], [d1(0), 0])).toBe("invalid");
     expect(verdictOf([d1(1), 0], [d1(1), 0])).toBe("invalid");
@@ -83,7 +83,7 @@ test("after the heal each client asks for all decisions of the plan, and for a f
   for (const { value } of probes) expect(value).toBeGreaterThan(4);
 });
 
-test("it is told in words, and in history.jsonl as the model consensus reads it", () => {
+test("an operation is formatted as text, and for history.jsonl as the consensus model reads it", () => {
   const op: Propose = { f: "propose", key: "d3", value: 1 };
   expect(propose.describe(op, undefined)).toBe("propose 1 for d3");
   expect(propose.describe(op, 0)).toBe("propose 1 for d3 -> 0 was decided");
@@ -101,7 +101,7 @@ describe("settings", () => {
   test.each([
     [{ decisions: 9 }, "decisions", "9 decisions need at least as many proposals, but there are only 4 operations"],
     [{ spread: "3s" }, "spread", "proposals that are spread over 3s do not fit within 2s; expected a shorter spread"],
-  ])("that cannot be are refused in a sentence: %o", (wrong, field, message) => {
+  ])("that are invalid are rejected: %o", (wrong, field, message) => {
     const settings = propose.schema.parse({ operations: 4, within: "2s", ...wrong });
     expect(propose.check(settings)).toEqual([{ path: [field], message }]);
   });

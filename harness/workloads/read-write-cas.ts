@@ -106,7 +106,7 @@ function fields(op: RegisterOp, result: unknown): HistoryFields {
   }
 }
 
-/** Drawn wide, for each operation apart; what it means is worked out in the order of time. */
+/** Raw random numbers for one operation. They are interpreted later, in time order. */
 interface Draft {
   readonly atUs: number;
   readonly client: number;

@@ -11,7 +11,7 @@ export interface Work {
   readonly f: "request";
   /** How long the work takes, in ms. */
   readonly cost: number;
-  /** What it is about: requests with one key want one worker. */
+  /** Requests with the same key should go to the same worker. */
   readonly key?: string;
 }
 

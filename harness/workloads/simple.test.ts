@@ -1,4 +1,4 @@
-/** Workloads of one's own in a few lines: what is asked, and how it stands in stories. */
+/** Simple workloads: their operations, and how these are formatted. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -24,7 +24,7 @@ describe("a simple workload", () => {
     }
   });
 
-  it("shows with each operation once that all works again, with fresh numbers every time", () => {
+  it("probes with each operation once, with fresh numbers every time", () => {
     const [one, other] = [queue.probes(settings, "c1", 0), queue.probes(settings, "c1", 1)];
     expect(one.map(({ f }) => f)).toEqual(["put", "take", "move"]);
     expect(one[0]!["value"]).not.toBe(other[0]!["value"]);
@@ -37,7 +37,7 @@ describe("a simple workload", () => {
     [{ f: "take" }, undefined, "take", { f: "take", value: null, ok: true }],
     [{ f: "take" }, 7, "take -> 7", { f: "take", value: 7, ok: true }],
     [{ f: "move", from: 1, to: 2 }, false, 'move {"from":1,"to":2} -> false', { f: "move", value: false, ok: true }],
-  ])("tells of %j, answered %j, as %s", (op, result, words, line) => {
+  ])("formats %j, answered %j, as %s", (op, result, words, line) => {
     expect(queue.describe(op, result)).toBe(words);
     expect(queue.history(op, result)).toEqual(line);
   });

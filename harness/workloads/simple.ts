@@ -9,7 +9,7 @@ import type { Op, Workload } from "./workload.ts";
 export interface SimpleWorkload<State, Input extends Op, Output> {
   readonly name: string;
   readonly doc: string;
-  /** What clients ask for, by a name. `n` is another number for each operation of a run, and grows: a value that is written once. */
+  /** The operations by name. `n` is unique and grows within a run, so it can serve as a value that is written once. */
   readonly operations: Readonly<Record<string, (n: number) => Input>>;
   /** Judges the answers; without a model only the protocol's invariants judge. */
   readonly model?: Model<State, Input, Output>;

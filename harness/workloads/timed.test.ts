@@ -48,7 +48,7 @@ describe.each([lock, requests].map((workload) => [workload.name, workload as Wor
     expect(workload.withinUs(settingsOf(workload, { within: "1.5s" }))).toBe(1_500_000);
   });
 
-  test("tells a time in which nothing can interleave in a sentence", () => {
+  test("reports a duration in which nothing can interleave", () => {
     expect(workload.check(settingsOf(workload, { within: "0s" }))).toEqual([
       { path: ["within"], message: "all operations within 0s leave nothing to interleave; expected more" },
     ]);
@@ -85,7 +85,7 @@ describe("lock", () => {
     expect(lock.probes(full, "c1", 0)).toMatchObject([{ lease: 50, hold: 100, extend: true }]);
   });
 
-  test("a probe holds the lock as briefly as any, and writes what nobody else writes", () => {
+  test("a probe holds the lock as briefly as any, and writes what no other operation writes", () => {
     const full = lock.schema.parse({ operations: 40, within: "10s", ...settings });
     const ops = clients.flatMap((client) => [0, 1, 2].flatMap((round) => lock.probes(full, client, round)));
     expect(ops.every(({ hold }) => hold === 100)).toBe(true);
@@ -116,7 +116,7 @@ describe("lock", () => {
       "use the lock for 350ms, write 7 -> ok, token 3",
     ],
     [{ f: "use", lease: 5_000, hold: 2, value: 7 }, {}, { f: "use", value: { hold: 2 }, ok: true }, "use the lock for 2ms -> ok"],
-  ])("%j with %j reads well", (op: Op, result, fields, words) => {
+  ])("%j with %j is formatted readably", (op: Op, result, fields, words) => {
     expect(lock.history(op, result)).toStrictEqual(fields);
     expect(lock.describe(op, result)).toBe(words);
   });
@@ -130,7 +130,7 @@ describe("requests", () => {
     }
   });
 
-  test("a range of costs that is upside down is told", () => {
+  test("a reversed range of costs is reported", () => {
     const full = requests.schema.parse({ operations: 40, within: "10s", cost: "30ms..20ms" });
     expect(requests.check(full)).toEqual([
       { path: ["cost"], message: "the range 30ms..20ms is reversed; did you mean 20ms..30ms?" },
@@ -141,7 +141,7 @@ describe("requests", () => {
     [undefined, 25, "request 25ms of work"],
     ["worker2", "worker2", "request 25ms of work -> worker2"],
     [{ deep: 1 }, { deep: 1 }, "request 25ms of work -> ok"],
-  ])("answered with %j it reads well", (result, value, words) => {
+  ])("answered with %j it is formatted readably", (result, value, words) => {
     const op = { f: "request", cost: 25 };
     expect(requests.history(op, result)).toStrictEqual({ f: "request", value, ok: true });
     expect(requests.describe(op, result)).toBe(words);

@@ -35,7 +35,7 @@ export function checkTimed(settings: Pick<Timed, "within">): readonly Problem[] 
   return [{ path: ["within"], message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more` }];
 }
 
-/** Sentences about a range of durations that is upside down. */
+/** Reports a reversed range of durations. */
 export function checkRange(text: string, field: string): readonly Problem[] {
   const { minUs, maxUs } = parseRange(text)!;
   if (minUs <= maxUs) return [];

@@ -21,7 +21,7 @@ export interface Op {
   readonly [field: string]: unknown;
 }
 
-/** How an operation stands in history.jsonl. */
+/** How an operation appears in history.jsonl. */
 export interface HistoryFields {
   readonly f: string;
   readonly key?: string;
@@ -29,7 +29,7 @@ export interface HistoryFields {
 }
 
 /**
- * `Settings` is what stands in the YAML under the workload's name, after defaults.
+ * `Settings` is the value in the YAML under the workload's name, after defaults.
  * The lengths are exactly what the scenario states, and values are drawn without bias.
  */
 export interface Workload<Settings = unknown> {

@@ -15,7 +15,7 @@ function plans(workload: Workload, settings: object, count = 20, of = clients): 
   return fc.sample(workload.draw(full, of), { numRuns: count, seed: 1, unbiased: true });
 }
 
-/** What clients would be told if all operations went one after the other. */
+/** What clients would receive if all operations went one after the other. */
 function oneAfterTheOther(plan: readonly PlannedOperation[]): readonly { readonly op: RegisterOp; readonly result: unknown }[] {
   const state = new Map<string | undefined, number | null>();
   return plan.map((planned) => {
@@ -88,7 +88,7 @@ describe.each([keyValue, register].map((workload) => [workload.name, workload as
       expect(plans(workload, {})).toEqual(plans(workload, {}));
     });
 
-    test("writes every value once, told from the operation's own number, so that it stays when others go", () => {
+    test("writes unique values, derived from the operation's number, so that they stay when others are removed", () => {
       for (const plan of plans(workload, {})) {
         for (const { id, op } of plan) {
           const value = written(op as RegisterOp);
@@ -146,7 +146,7 @@ describe.each([keyValue, register].map((workload) => [workload.name, workload as
   describe("probes", () => {
     const settings = workload.schema.parse({ operations: 60, within: "8s" });
 
-    test("write a value that nobody else writes, and read it back", () => {
+    test("write a value that no other operation writes, and read it back", () => {
       const seen = new Set<unknown>(Array.from({ length: 60 }, (_, i) => i + 1));
       for (const client of [...clients, "c10", "c21"]) {
         for (let round = 0; round < 5; round++) {
@@ -182,7 +182,7 @@ describe.each([keyValue, register].map((workload) => [workload.name, workload as
       expect(workload.withinUs(workload.schema.parse({ operations: 1, within: "1.5s" }))).toBe(1_500_000);
     });
 
-    test("that cannot be are told in a sentence", () => {
+    test("that are invalid are reported", () => {
       const settings = workload.schema.parse({ operations: 1, within: "0s", mix: {} });
       expect(workload.check(settings)).toEqual([
         { path: ["within"], message: "all operations within 0s leave nothing to interleave; expected more" },

@@ -40,7 +40,7 @@ describe("znodes", () => {
     expect(accepts([use, { token: 7 }], [use, { token: 3 }])).toBe(false);
   });
 
-  it("tells operations and answers in words", () => {
+  it("formats operations and answers", () => {
     expect(znodes.describe(swap(2), 1)).toBe("swap k1 for 2 -> 1");
     expect(znodes.describe({ ...use, write: "resource" }, { token: 3 })).toBe("use the lock for 1ms, write 1 -> ok, token 3");
     expect(znodes.describe({ f: "close", hold: 5 }, false)).toBe("close the barrier for 5ms -> it was closed");

@@ -99,7 +99,7 @@ describe("a replica", () => {
     ]);
   });
 
-  it("keeps a newer copy, and says so to who offers an older one", () => {
+  it("keeps a newer copy, and reports it to a coordinator that offers an older one", () => {
     const server = new Server();
     server.receivesStore(copy(3, "n2", 5));
     server.takeActions();

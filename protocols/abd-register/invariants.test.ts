@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { type Acknowledged, type Holds, invariants } from "./invariants.ts";
 
-/** Hears synthetic facts, and keeps what the invariant says against them. */
+/** Feeds synthetic facts to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
@@ -37,19 +37,19 @@ class MonitorFixture {
 describe("timestamps only grow", () => {
   const heard = (): MonitorFixture => new MonitorFixture("timestamps only grow");
 
-  it("refuses a replica that holds something older than before", () => {
+  it("rejects a replica that holds something older than before", () => {
     expect(heard().holds("n1", 4, "n2", 7).holds("n1", 3, "n3", 6).sentences).toEqual([
       "n1 held the copy 4.n2 and now holds 3.n3, which is older.",
     ]);
   });
 
-  it("refuses one that comes back with nothing", () => {
+  it("rejects one that comes back with nothing", () => {
     expect(heard().holds("n1", 4, "n2", 7, "x").holds("n1", 0, "", null, "x").sentences).toEqual([
       "n1 held the copy 4.n2 of x and now holds nothing, which is older.",
     ]);
   });
 
-  it("refuses the lesser writer of one counter", () => {
+  it("rejects the lesser writer of one counter", () => {
     expect(heard().holds("n1", 4, "n2", 7).holds("n1", 4, "n1", 6).sentences).toHaveLength(1);
   });
 
@@ -58,7 +58,7 @@ describe("timestamps only grow", () => {
     expect(all.holds("n2", 1, "n2", 7).holds("n1", 1, "n1", 5, "y").sentences).toEqual([]);
   });
 
-  it("lets an emptied disk begin anew", () => {
+  it("starts over after a disk wipe", () => {
     expect(heard().holds("n1", 4, "n2", 7).wiped("n1").holds("n1", 0, "", null).sentences).toEqual([]);
   });
 });
@@ -66,7 +66,7 @@ describe("timestamps only grow", () => {
 describe("acknowledged is held", () => {
   const heard = (): MonitorFixture => new MonitorFixture("acknowledged is held");
 
-  it("refuses a replica that comes back with less than it has acknowledged", () => {
+  it("rejects a replica that comes back with less than it has acknowledged", () => {
     expect(heard().acknowledged("n1", 4, "n2").holds("n1", 3, "n2", 6).sentences).toEqual([
       "n1 acknowledged the copy 4.n2, but holds 3.n2, which is older.",
     ]);
@@ -84,7 +84,7 @@ describe("acknowledged is held", () => {
     expect(heard().acknowledged("n1", 4, "n2").holds("n2", 3, "n2", 6).holds("n1", 3, "n2", 6, "y").sentences).toEqual([]);
   });
 
-  it("lets an emptied disk begin anew", () => {
+  it("starts over after a disk wipe", () => {
     expect(heard().acknowledged("n1", 4, "n2").wiped("n1").holds("n1", 0, "", null).sentences).toEqual([]);
   });
 });
@@ -92,13 +92,13 @@ describe("acknowledged is held", () => {
 describe("one value per timestamp", () => {
   const heard = (): MonitorFixture => new MonitorFixture("one value per timestamp");
 
-  it("refuses two values under one timestamp", () => {
+  it("rejects two values under one timestamp", () => {
     expect(heard().holds("n1", 4, "n2", 7, "x").holds("n3", 4, "n2", 8, "x").sentences).toEqual([
       "Under the timestamp 4.n2 of x n3 holds 8, but n1 has held 7.",
     ]);
   });
 
-  it("lets one value stand at many replicas, and one counter at two writers and two keys", () => {
+  it("accepts one value at many replicas, and one counter at two writers and two keys", () => {
     const all = heard().holds("n1", 4, "n2", 7).holds("n2", 4, "n2", 7).holds("n3", 4, "n3", 9);
     expect(all.holds("n1", 4, "n2", 1, "y").sentences).toEqual([]);
   });

@@ -1,4 +1,4 @@
-/** The lemmas of ABD on stories that they must accept and on those that they must refuse. */
+/** The lemmas of ABD on stories that they must accept and on those that they must reject. */
 
 import { describe, expect, it } from "vitest";
 import { named, Story } from "../testing/story.ts";
@@ -30,7 +30,7 @@ describe("writers hold their timestamps", () => {
   const story = (counter: number): Story =>
     holds(new Story(named(invariants, "writers hold their timestamps"), { nodes }), "n1", counter, 8);
 
-  it("refuses a copy that is sent before its writer holds it", () => {
+  it("rejects a copy that is sent before its writer holds it", () => {
     expect(story(2).send("n1", "n2", store).violations).toEqual([]);
     expect(story(1).send("n2", "n3", store).violations).toEqual([]);
     expect(story(1).send("n1", "n2", store).violations).toEqual(["n1 sent its copy 2.n1, but holds 1.n1."]);

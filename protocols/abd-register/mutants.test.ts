@@ -3,14 +3,14 @@ import type { Abd } from "./abd.ts";
 import { mutants } from "./mutants.ts";
 import { copy, type Make, Server } from "./testing/server.ts";
 
-/** The decision that a mutant gets wrong: a story, and what comes of it with the right node and with the wrong one. */
+/** The decision that a mutant gets wrong: some events, and their result with the correct node and with the mutant. */
 interface Difference {
   readonly mutant: string;
   readonly of: string;
   readonly servers?: number;
   story(server: Server): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 const replies = (server: Server): string[] => server.takeActions().filter((line) => line.startsWith("reply"));
@@ -24,8 +24,8 @@ const differences: readonly Difference[] = [
       server.acks(server.read(), ["n2"], copy(4, "n3", 1));
       return replies(server);
     },
-    right: [],
-    wrong: ["reply c1#1 1"],
+    correct: [],
+    mutated: ["reply c1#1 1"],
   },
   {
     mutant: "quorum-of-half",
@@ -35,8 +35,8 @@ const differences: readonly Difference[] = [
       server.acks(server.write(7), ["n2"]);
       return stores(server);
     },
-    right: [],
-    wrong: ["n2 <- store 1.n1=7"],
+    correct: [],
+    mutated: ["n2 <- store 1.n1=7"],
   },
   {
     mutant: "write-skips-query",
@@ -45,8 +45,8 @@ const differences: readonly Difference[] = [
       server.write(7);
       return stores(server);
     },
-    right: [],
-    wrong: ["n2 <- store 1.n1=7"],
+    correct: [],
+    mutated: ["n2 <- store 1.n1=7"],
   },
   {
     mutant: "no-tie-break",
@@ -55,8 +55,8 @@ const differences: readonly Difference[] = [
       server.acks(server.write(7), ["n2"]);
       return stores(server);
     },
-    right: ["n2 <- store 1.n1=7"],
-    wrong: ["n2 <- store 1.=7"],
+    correct: ["n2 <- store 1.n1=7"],
+    mutated: ["n2 <- store 1.=7"],
   },
   {
     mutant: "timestamp-given-twice",
@@ -67,8 +67,8 @@ const differences: readonly Difference[] = [
       server.acks(second, ["n2"]);
       return stores(server);
     },
-    right: ["n2 <- store 1.n1=7", "n2 <- store 2.n1=8"],
-    wrong: ["n2 <- store 1.n1=7", "n2 <- store 1.n1=8"],
+    correct: ["n2 <- store 1.n1=7", "n2 <- store 2.n1=8"],
+    mutated: ["n2 <- store 1.n1=7", "n2 <- store 1.n1=8"],
   },
   {
     mutant: "tells-before-it-holds",
@@ -77,8 +77,8 @@ const differences: readonly Difference[] = [
       server.acks(server.write(7), ["n2"]);
       return server.takeActions().slice(-4);
     },
-    right: ["write copy 1.n1=7", "sync", "n2 <- store 1.n1=7", "n3 <- store 1.n1=7"],
-    wrong: ["n2 <- store 1.n1=7", "n3 <- store 1.n1=7", "write copy 1.n1=7", "sync"],
+    correct: ["write copy 1.n1=7", "sync", "n2 <- store 1.n1=7", "n3 <- store 1.n1=7"],
+    mutated: ["n2 <- store 1.n1=7", "n3 <- store 1.n1=7", "write copy 1.n1=7", "sync"],
   },
   {
     mutant: "overwrites-newer",
@@ -88,8 +88,8 @@ const differences: readonly Difference[] = [
       server.receivesStore(copy(2, "n3", 4));
       return server.takeActions().at(-1);
     },
-    right: "n2 <- ack 3.n2=5",
-    wrong: "n2 <- ack 2.n3=4",
+    correct: "n2 <- ack 3.n2=5",
+    mutated: "n2 <- ack 2.n3=4",
   },
   {
     mutant: "acks-before-persisting",
@@ -98,8 +98,8 @@ const differences: readonly Difference[] = [
       server.receivesStore(copy(1, "n2", 5));
       return server.takeActions();
     },
-    right: ["write copy 1.n2=5", "sync", "n2 <- ack 1.n2=5"],
-    wrong: ["n2 <- ack 1.n2=5", "write copy 1.n2=5", "sync"],
+    correct: ["write copy 1.n2=5", "sync", "n2 <- ack 1.n2=5"],
+    mutated: ["n2 <- ack 1.n2=5", "write copy 1.n2=5", "sync"],
   },
   {
     mutant: "never-syncs",
@@ -108,8 +108,8 @@ const differences: readonly Difference[] = [
       server.receivesStore(copy(1, "n2", 5));
       return server.takeActions();
     },
-    right: ["write copy 1.n2=5", "sync", "n2 <- ack 1.n2=5"],
-    wrong: ["write copy 1.n2=5", "n2 <- ack 1.n2=5"],
+    correct: ["write copy 1.n2=5", "sync", "n2 <- ack 1.n2=5"],
+    mutated: ["write copy 1.n2=5", "n2 <- ack 1.n2=5"],
   },
   {
     mutant: "counts-messages",
@@ -119,8 +119,8 @@ const differences: readonly Difference[] = [
       server.acks(server.write(7), ["n2", "n2"]);
       return stores(server);
     },
-    right: [],
-    wrong: ["n2 <- store 1.n1=7"],
+    correct: [],
+    mutated: ["n2 <- store 1.n1=7"],
   },
   {
     mutant: "counts-late-acks",
@@ -132,20 +132,20 @@ const differences: readonly Difference[] = [
       server.acks(query, ["n4", "n5"]);
       return replies(server);
     },
-    right: [],
-    wrong: ["reply c1#1 null"],
+    correct: [],
+    mutated: ["reply c1#1 null"],
   },
 ];
 
-describe.each(differences)("$mutant", ({ mutant, of, servers = 3, story, right, wrong }) => {
+describe.each(differences)("$mutant", ({ mutant, of, servers = 3, story, correct, mutated }) => {
   it(`differs in ${of}`, () => {
     const { create } = mutants.find(({ name }) => name === mutant)!;
     const make: Make = (ctx, options) => create(ctx, options) as Abd;
-    expect(story(new Server(servers))).toEqual(right);
-    expect(story(new Server(servers, make))).toEqual(wrong);
+    expect(story(new Server(servers))).toEqual(correct);
+    expect(story(new Server(servers, make))).toEqual(mutated);
   });
 });
 
-it("no mutant is without its difference", () => {
+it("every mutant has a test", () => {
   expect(mutants.map(({ name }) => name)).toEqual(differences.map(({ mutant }) => mutant));
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Server } from "./testing/server.ts";
 
 describe("a server that is asked", () => {
-  it("says its value in the first round, on disk before anybody hears it", () => {
+  it("reports its value in the first round, and persists it before sending", () => {
     expect(new Server().isAsked(1).takeEffects()).toEqual([
       "timer repeat 50ms",
       "log report 1: 1",
@@ -24,7 +24,7 @@ describe("a server that is asked", () => {
     expect(server.isAsked(0, 8).sent()).toEqual(["reply c1#8 1"]);
   });
 
-  it("refuses what is neither 0 nor 1 in a sentence", () => {
+  it("refuses what is neither 0 nor 1 with a message", () => {
     expect(() => new Server().isAsked(7 as 0)).toThrow(
       `c1 proposes 7, and Ben-Or's protocol decides between 0 and 1: use "values: binary"`,
     );
@@ -66,7 +66,7 @@ describe("proposals", () => {
     return server;
   };
 
-  it("decide when more than t are for a value: logged, told to all, answered, measured", () => {
+  it("decide when more than t are for a value: logged, broadcast, answered, measured", () => {
     expect(proposing("1").receives("proposal", 1, "n2 1", "n3 1").takeEffects()).toEqual([
       "log decided 1",
       "sync",
@@ -83,7 +83,7 @@ describe("proposals", () => {
     expect(proposing("?").receives("proposal", 1, "n2 0", "n3 ?").sent()).toEqual(["all <- report 2: 0"]);
   });
 
-  it("leave it to a coin when nobody proposes, and the coin is on disk before it is told", () => {
+  it("lead to a coin flip when none has a value, and the result is persisted before it is sent", () => {
     const server = proposing("?");
     server.coins = [0];
     expect(server.receives("proposal", 1, "n2 ?", "n3 ?").takeEffects()).toEqual([
@@ -106,7 +106,7 @@ describe("proposals", () => {
   });
 });
 
-describe("those who are behind", () => {
+describe("servers that lag behind", () => {
   /** In round 2, with the report 0 by its coin. */
   const ahead = (): Server => {
     const server = new Server().isAsked(1).receives("report", 1, "n2 1", "n3 0");
@@ -115,12 +115,12 @@ describe("those who are behind", () => {
     return server;
   };
 
-  it("are told again what was said in their round", () => {
+  it("are sent the messages of their round again", () => {
     expect(ahead().receives("report", 1, "n5 1").sent()).toEqual(["n5 <- report 1: 1"]);
     expect(ahead().receives("proposal", 1, "n5 ?").sent()).toEqual(["n5 <- proposal 1: ?"]);
   });
 
-  it("hear both words of the round again and again", () => {
+  it("are sent both messages of the round repeatedly", () => {
     const server = new Server().isAsked(1).receives("report", 1, "n2 1", "n3 0");
     server.takeEffects();
     const again = ["all <- report 1: 1", "all <- proposal 1: ?", "timer repeat 50ms"];
@@ -128,7 +128,7 @@ describe("those who are behind", () => {
     expect(server.timerFires().takeEffects()).toEqual(again);
   });
 
-  it("are told the decision, whatever they say, and nobody repeats anything any more", () => {
+  it("get the decision in answer to any message, and the repetitions stop", () => {
     const server = ahead().receivesDecision(1);
     server.takeEffects();
     expect(server.receives("report", 1, "n5 0").receives("proposal", 9, "n4 ?").sent()).toEqual([
@@ -138,14 +138,14 @@ describe("those who are behind", () => {
     expect(server.timerFires().takeEffects()).toEqual([]);
   });
 
-  it("take the first value that they hear for their input, which no proposal of nothing is", () => {
+  it("adopt the first value that they receive as their input, but not an empty proposal", () => {
     expect(new Server().receives("proposal", 1, "n2 ?").takeEffects()).toEqual([]);
     expect(new Server().receives("report", 3, "n2 0").sent()).toEqual(["all <- report 1: 0"]);
   });
 });
 
 describe("a server that comes back", () => {
-  it("has forgotten nothing that it has said, states it, and repeats the words of its round", () => {
+  it("recovers and states everything that it has sent, and repeats the messages of its round", () => {
     const before = new Server().isAsked(1).receives("report", 1, "n2 1", "n3 0");
     expect(before.restarted().takeEffects()).toEqual([
       'fact report {"key":"d1","round":1,"value":1}',
@@ -169,7 +169,7 @@ describe("a server that comes back", () => {
     expect(back.isAsked(1).sent()).toEqual(["reply c1#1 0"]);
   });
 
-  it("has said nothing that a crash has torn", () => {
+  it("treats a torn entry as never sent", () => {
     const back = new Server().isAsked(1).receives("report", 1, "n2 1", "n3 0").restarted(true);
     back.takeEffects();
     expect(back.receives("report", 1, "n4 1", "n5 1").sent()).toEqual(["all <- proposal 1: 1"]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { invariants } from "./invariants.ts";
 
-/** Hears synthetic facts about "d1" of five servers, and keeps what the invariant says against them. */
+/** Feeds synthetic facts about "d1" of five servers to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
@@ -34,7 +34,7 @@ class MonitorFixture {
 }
 
 describe("agreement", () => {
-  it("refuses two decisions, also of one server, and not about two things", () => {
+  it("rejects two decisions for one key, even by one server, but not for different keys", () => {
     expect(new MonitorFixture("agreement").decides("n1", 0).decides("n2", 1).sentences).toEqual([
       "n2 has decided 1 for d1, but n1 has decided 0.",
     ]);
@@ -44,7 +44,7 @@ describe("agreement", () => {
 });
 
 describe("validity", () => {
-  it("refuses what nobody brought along", () => {
+  it("rejects a value that was no server's input", () => {
     expect(new MonitorFixture("validity").reports("n1", 1, 0).reports("n2", 2, 1).decides("n1", 1).sentences).toEqual([
       "n1 has decided 1 for d1, which was no server's input.",
     ]);
@@ -53,7 +53,7 @@ describe("validity", () => {
 });
 
 describe("one word a step", () => {
-  it("refuses a server that comes back and says something else", () => {
+  it("rejects a server that comes back and says something else", () => {
     expect(new MonitorFixture("one word a step").reports("n1", 2, 0).reports("n1", 2, 1).sentences).toEqual([
       "n1 had sent the report 0 in round 2 of d1, and now sends 1.",
     ]);
@@ -71,14 +71,14 @@ describe("one word a step", () => {
 });
 
 describe("majority behind a proposal", () => {
-  it("refuses a proposal with half of the servers behind it, or with reports of another round", () => {
+  it("rejects a proposal with half of the servers behind it, or with reports of another round", () => {
     const two = new MonitorFixture("majority behind a proposal").reports("n1", 1, 0).reports("n2", 1, 0);
     expect(two.reports("n3", 2, 0).reports("n4", 1, 1).proposes("n1", 1, 0).sentences).toEqual([
       "n1 proposes 0 in round 1 of d1, which 2 of 5 servers have reported.",
     ]);
   });
 
-  it("counts a server once, and asks nothing of who proposes nothing", () => {
+  it("counts a server once, and accepts any empty proposal", () => {
     const two = new MonitorFixture("majority behind a proposal").reports("n1", 1, 0).reports("n2", 1, 0);
     expect(two.reports("n2", 1, 0).proposes("n1", 1, "?").sentences).toEqual([]);
     expect(two.proposes("n1", 1, 0).sentences).toHaveLength(1);
@@ -87,7 +87,7 @@ describe("majority behind a proposal", () => {
 });
 
 describe("one proposal a round", () => {
-  it("refuses two, lets some propose nothing, and takes each round for itself", () => {
+  it("rejects two, lets some propose nothing, and takes each round for itself", () => {
     const received = new MonitorFixture("one proposal a round").proposes("n1", 1, 0).proposes("n2", 1, "?").proposes("n2", 2, 1);
     expect(received.sentences).toEqual([]);
     expect(received.proposes("n3", 1, 1).sentences).toEqual(["n3 proposes 1 in round 1 of d1, but n1 proposes 0."]);
@@ -97,12 +97,12 @@ describe("one proposal a round", () => {
 describe("decision binds", () => {
   const sentence = "n1 has decided 0 in round 2 of d1, but n2 reports 1 in round 3.";
 
-  it("refuses another value in a later round, whichever was heard first", () => {
+  it("rejects another value in a later round, whichever was heard first", () => {
     expect(new MonitorFixture("decision binds").decides("n1", 0, 2).reports("n2", 3, 1).sentences).toEqual([sentence]);
     expect(new MonitorFixture("decision binds").reports("n2", 3, 1).decides("n1", 0, 2).sentences).toEqual([sentence]);
   });
 
-  it("says nothing of earlier rounds, nor of who was told", () => {
+  it("ignores earlier rounds, and decisions learned from another server", () => {
     const received = new MonitorFixture("decision binds").reports("n2", 2, 1).decides("n1", 0, 2).reports("n3", 3, 0);
     expect(received.decides("n4", 0).sentences).toEqual([]);
   });

@@ -1,4 +1,4 @@
-/** The lemmas of Ben-Or's protocol on stories that they must accept and on those that they must refuse. */
+/** The lemmas of Ben-Or's protocol on stories that they must accept and on those that they must reject. */
 
 import { describe, expect, it } from "vitest";
 import { named, Story } from "../testing/story.ts";

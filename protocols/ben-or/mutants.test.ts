@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { mutants } from "./mutants.ts";
 import { type Make, Server } from "./testing/server.ts";
 
-/** The decision that a mutant gets wrong: a story, and what comes of it with the right server and with the wrong one. */
+/** The decision that a mutant gets wrong: some events, and their result with the correct server and with the mutant. */
 interface Difference {
   readonly mutant: string;
   story(make?: Make): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 /** A server that holds 1 and has said so. */
@@ -29,50 +29,50 @@ const differences: readonly Difference[] = [
   {
     mutant: "majority-of-those-heard",
     story: (make) => asked(make).receives("report", 1, "n2 1", "n3 0").sent(),
-    right: ["all <- proposal 1: ?"],
-    wrong: ["all <- proposal 1: 1"],
+    correct: ["all <- proposal 1: ?"],
+    mutated: ["all <- proposal 1: 1"],
   },
   {
     mutant: "half-is-a-majority",
     story: (make) => asked(make, 4).receives("report", 1, "n2 1", "n3 0").sent(),
-    right: ["all <- proposal 1: ?"],
-    wrong: ["all <- proposal 1: 1"],
+    correct: ["all <- proposal 1: ?"],
+    mutated: ["all <- proposal 1: 1"],
   },
   {
     mutant: "decides-on-t",
     story: (make) => proposing(make).receives("proposal", 1, "n2 1", "n3 1").sent(),
-    right: ["all <- report 2: 1"],
-    wrong: ["all <- decided 1", "reply c1#1 1"],
+    correct: ["all <- report 2: 1"],
+    mutated: ["all <- decided 1", "reply c1#1 1"],
   },
   {
     mutant: "decides-on-reports",
     story: (make) => asked(make).receives("report", 1, "n2 1", "n3 1").sent(),
-    right: ["all <- proposal 1: 1"],
-    wrong: ["all <- decided 1", "reply c1#1 1"],
+    correct: ["all <- proposal 1: 1"],
+    mutated: ["all <- decided 1", "reply c1#1 1"],
   },
   {
     mutant: "flips-always",
     story: (make) => proposing(make).receives("proposal", 1, "n2 1", "n3 ?").sent(),
-    right: ["all <- report 2: 1"],
-    wrong: ["all <- report 2: 0"],
+    correct: ["all <- report 2: 1"],
+    mutated: ["all <- report 2: 0"],
   },
   {
     mutant: "keeps-its-value",
     story: (make) => proposing(make).receives("proposal", 1, "n2 ?", "n3 ?").sent(),
-    right: ["all <- report 2: 0"],
-    wrong: ["all <- report 2: 1"],
+    correct: ["all <- report 2: 0"],
+    mutated: ["all <- report 2: 1"],
   },
   {
     mutant: "mixes-rounds",
     story: (make) => asked(make).receives("report", 3, "n2 1", "n3 1").sent(),
-    right: [],
-    wrong: ["all <- proposal 1: 1"],
+    correct: [],
+    mutated: ["all <- proposal 1: 1"],
   },
   {
     mutant: "counts-messages",
     story: (make) => asked(make).receives("report", 1, "n2 1", "n2 1").sent(),
-    right: [],
-    wrong: ["all <- proposal 1: 1"],
+    correct: [],
+    mutated: ["all <- proposal 1: 1"],
   },
   {
     mutant: "says-before-it-persists",
@@ -82,14 +82,14 @@ const differences: readonly Difference[] = [
         .takeEffects()
         .filter((line) => !line.startsWith("fact"))
         .slice(1),
-    right: ["log report 1: 1", "sync", "all <- report 1: 1"],
-    wrong: ["all <- report 1: 1", "log report 1: 1", "sync"],
+    correct: ["log report 1: 1", "sync", "all <- report 1: 1"],
+    mutated: ["all <- report 1: 1", "log report 1: 1", "sync"],
   },
   {
     mutant: "forgets-in-a-crash",
     story: (make) => asked(make).restarted().isAsked(0).sent().at(-1),
-    right: "all <- report 1: 1",
-    wrong: "all <- report 1: 0",
+    correct: "all <- report 1: 1",
+    mutated: "all <- report 1: 0",
   },
   {
     mutant: "silent-once-decided",
@@ -98,8 +98,8 @@ const differences: readonly Difference[] = [
       server.takeEffects();
       return server.receives("report", 1, "n5 0").sent();
     },
-    right: ["n5 <- decided 1"],
-    wrong: [],
+    correct: ["n5 <- decided 1"],
+    mutated: [],
   },
   {
     mutant: "leaves-those-behind",
@@ -108,21 +108,21 @@ const differences: readonly Difference[] = [
       server.takeEffects();
       return server.receives("report", 1, "n5 0").sent();
     },
-    right: ["n5 <- report 1: 1"],
-    wrong: [],
+    correct: ["n5 <- report 1: 1"],
+    mutated: [],
   },
-  { mutant: "says-it-once", story: (make) => asked(make).timerFires().sent(), right: ["all <- report 1: 1"], wrong: [] },
+  { mutant: "says-it-once", story: (make) => asked(make).timerFires().sent(), correct: ["all <- report 1: 1"], mutated: [] },
 ];
 
-describe.each(differences)("$mutant", ({ mutant, story, right, wrong }) => {
+describe.each(differences)("$mutant", ({ mutant, story, correct, mutated }) => {
   it("differs in the decision that it gets wrong", () => {
     const { create } = mutants.find(({ name }) => name === mutant)!;
     const make = ((ctx) => create(ctx as never, { repeat: 50 })) as Make;
-    expect(story()).toEqual(right);
-    expect(story(make)).toEqual(wrong);
+    expect(story()).toEqual(correct);
+    expect(story(make)).toEqual(mutated);
   });
 });
 
-it("no mutant is without its difference", () => {
+it("every mutant has a test", () => {
   expect(mutants.map(({ name }) => name)).toEqual(differences.map(({ mutant }) => mutant));
 });

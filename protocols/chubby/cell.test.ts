@@ -3,7 +3,7 @@ import { type Cell, type CellOp, cellMachine } from "./cell.ts";
 
 const machine = cellMachine();
 
-/** What comes of these commands, one after the other, to a cell in epoch 1 with the sessions a and b. */
+/** The results of these commands, one after the other, to a cell in epoch 1 with the sessions a and b. */
 function results(...ops: readonly CellOp[]): unknown[] {
   let cell: Cell = machine.init;
   const run = (op: CellOp): unknown => {
@@ -30,7 +30,7 @@ it("raises the generation of a lock with every holding", () => {
   ]);
 });
 
-it("lets nobody release what another holds, or held in another generation", () => {
+it("rejects a release by another session, or for another generation", () => {
   expect(results(acquire("a"), { f: "release", session: "b", file, generation: 1 })).toEqual([{ granted: 1 }, false]);
   expect(results(acquire("a"), { f: "release", session: "a", file, generation: 2 })).toEqual([{ granted: 1 }, false]);
 });

@@ -123,7 +123,7 @@ describe("the session", () => {
     ]);
   });
 
-  it("is opened anew for a read that it was lost under; what became of a write nobody knows", () => {
+  it("is reopened for a read that was in progress; the outcome of a write is unknown", () => {
     const reading = new Client().opened().receives({ type: "session-over", session: "c1#1.1" });
     expect(reading.takeEffects().at(-1)).toContain("op={f:open-session,session:c1#1.3,client:c1}");
     const writing = new Client().caching().asks({ f: "write", file: "f1", value: 7 }, 2);
@@ -140,13 +140,13 @@ describe("the session", () => {
 });
 
 describe("the cache", () => {
-  it("serves what it was told that it may", () => {
+  it("serves what the master has marked as cacheable", () => {
     expect(new Client().caching().reads(2)).toBe("reply c1#2 null");
     expect(new Client().opened().answered(2, { value: null, generation: 0 }, false).reads(2)).toContain("op={f:read");
   });
 
   it.each([
-    ["it is told to let go of it", (c1: Client) => c1.kept([{ kind: "invalidate", file: "f1", generation: 0 }])],
+    ["the master invalidates it", (c1: Client) => c1.kept([{ kind: "invalidate", file: "f1", generation: 0 }])],
     ["there is a new master", (c1: Client) => c1.kept([{ kind: "fail-over" }])],
     ["there is a new epoch", (c1: Client) => c1.receives({ type: "new-epoch", epoch: 2 })],
   ])("lets go of it when %s", (_when, happens) => {
@@ -164,7 +164,7 @@ describe("the cache", () => {
     expect(c1.answered(2, { value: null, generation: 0 }, true).reads(2)).toContain("op={f:read");
   });
 
-  it("tells with the next keep-alive what it has taken in", () => {
+  it("acknowledges events with the next keep-alive", () => {
     const c1 = new Client().caching().kept([{ kind: "fail-over" }, { kind: "modified", file: "f1", generation: 3 }]);
     expect(c1.takeEffects().at(-1)).toContain("n=2 taken=2");
   });

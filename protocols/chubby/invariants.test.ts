@@ -4,7 +4,7 @@ import { invariants } from "./invariants.ts";
 
 const cluster = { nodes: ["server1", "server2", "resource"], spares: [], role: () => "server" };
 
-/** Hears synthetic facts, and keeps what the invariant says against them. */
+/** Feeds synthetic facts to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
@@ -47,7 +47,7 @@ class MonitorFixture {
 describe("session is kept", () => {
   const heard = (): MonitorFixture => new MonitorFixture("session is kept").lease();
 
-  it("refuses the end of a session whose client counts on it, and a client who counts on one that has ended", () => {
+  it("rejects the end of a session whose client counts on it, and a client who counts on one that has ended", () => {
     expect(heard().at(400).ended().sentences).toEqual([
       "server1 ended the session s1, on which its client relies for another 590 ms.",
     ]);
@@ -66,7 +66,7 @@ describe("grace is given", () => {
     new MonitorFixture("grace is given").hear("jeopardy", { session: "s1", graceMs: 3_000 }, "c1");
   const expired = (hearing: MonitorFixture): string[] => hearing.hear("expired", { session: "s1" }, "c1").sentences;
 
-  it("refuses a session given up before its grace period is over, or out of the blue", () => {
+  it("rejects a session given up before its grace period is over, or out of the blue", () => {
     expect(expired(heard().at(1_000))).toEqual([
       "c1 gave up its session s1, which was valid, after 1000 ms of a grace period of 3000 ms.",
     ]);
@@ -82,17 +82,17 @@ describe("grace is given", () => {
 describe("mutual-exclusion", () => {
   const heard = (): MonitorFixture => new MonitorFixture("mutual-exclusion").lease().locked("s1", 1);
 
-  it("refuses a lock that goes to another session within the first one's lease", () => {
+  it("rejects a lock that goes to another session within the first one's lease", () => {
     expect(heard().at(400).locked("s2", 2).sentences).toEqual([
       "server1 gave the lock of f1 to s2, while s1 held it with 590 ms of its lease left.",
     ]);
   });
 
-  it("refuses one generation for two sessions", () => {
+  it("rejects one generation for two sessions", () => {
     expect(heard().at(2_000).locked("s2", 1, "server2").sentences).toHaveLength(1);
   });
 
-  it("lets a lock go on when it was released, or the lease is over; and all servers say so", () => {
+  it("lets a lock change hands when it was released, or the lease is over; and all servers say so", () => {
     expect(heard().hear("unlocked", { file: "f1", generation: 1 }).locked("s2", 2).sentences).toEqual([]);
     expect(heard().at(1_000).locked("s2", 2).locked("s1", 1, "server2").locked("s2", 2, "server2").sentences).toEqual([]);
   });
@@ -101,7 +101,7 @@ describe("mutual-exclusion", () => {
 describe("lock-delay", () => {
   const heard = (): MonitorFixture => new MonitorFixture("lock-delay").lease().locked("s1", 1).acquired("s1", 1);
 
-  it("refuses a lost holder's lock to others before its lease and the delay are over", () => {
+  it("rejects a lost holder's lock to others before its lease and the delay are over", () => {
     expect(heard().at(1_100).locked("s2", 2).sentences).toEqual([
       "server1 gave the lock of f1 to s2 110 ms after the lease of s1, which held it; its lock-delay is 500 ms.",
     ]);
@@ -118,7 +118,7 @@ describe("no-lost-write", () => {
     hearing.hear("accepted", { file: "f1", generation, session, value: generation }, "resource");
   const heard = (): MonitorFixture => new MonitorFixture("no-lost-write").locked("s1", 1).locked("s2", 2);
 
-  it("refuses a write of an older holding after one of a newer, and lets them come in order, twice", () => {
+  it("rejects a write of an older holding after one of a newer, and lets them come in order, twice", () => {
     expect(accepted(accepted(heard(), "s2", 2), "s1", 1).sentences).toHaveLength(1);
     expect(accepted(accepted(accepted(heard(), "s1", 1), "s1", 1), "s2", 2).sentences).toEqual([]);
   });
@@ -131,13 +131,13 @@ describe("cache coherence", () => {
       .hear("written", { file: "f1", generation: 1 }, "server2")
       .hear("read", { session: "s1", file: "f1", generation: 1, cached, told: 0 }, "c1").sentences;
 
-  it("refuses old content from a cache; an answer that was under way may be old", () => {
+  it("rejects old content from a cache; an answer that was under way may be old", () => {
     expect(read(true)).toEqual(["c1 served generation 1 of f1 from its cache, although generation 2 had been written."]);
     expect(read(false)).toEqual([]);
   });
 });
 
-it("events are true: who was told of a generation reads no older one", () => {
+it("events are true: a client that was notified of a generation reads no older one", () => {
   const read = (generation: number): string[] =>
     new MonitorFixture("events are true").hear("read", { session: "s1", file: "f1", generation, cached: false, told: 2 }, "c1")
       .sentences;
@@ -145,7 +145,7 @@ it("events are true: who was told of a generation reads no older one", () => {
   expect(read(2)).toEqual([]);
 });
 
-it("one master an epoch: nobody takes office in an epoch that has a master, not even that one again", () => {
+it("one master an epoch: rejects a second election in an epoch, even of the same server", () => {
   const master = (hearing: MonitorFixture, epoch: number, node: string): MonitorFixture =>
     hearing.hear("master", { epoch }, node);
   const heard = (): MonitorFixture => master(new MonitorFixture("one master an epoch"), 1, "server1");

@@ -4,12 +4,12 @@ import { mutants } from "./mutants.ts";
 import { server } from "./nodes.ts";
 import { Master, options } from "./testing/master.ts";
 
-/** The decision that a mutant of the cell gets wrong: a story, told with the right server and with the wrong one. */
+/** The decision that a mutant of the cell gets wrong: some events, and their result with the correct server and with the mutant. */
 interface Difference {
   readonly mutant: string;
   story(make: (ctx: Context) => ReturnType<typeof server>): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 type Make = Parameters<Difference["story"]>[0];
@@ -21,8 +21,8 @@ const differences: readonly Difference[] = [
   {
     mutant: "no-lock-delay",
     story: (make) => opened(make).acquire("c1").keptFor(1_100, "c2").acquire("c2").takeEffects().at(-1),
-    right: "c2 answer {taken:1}",
-    wrong: "c2 answer {granted:2}",
+    correct: "c2 answer {taken:1}",
+    mutated: "c2 answer {granted:2}",
   },
   {
     mutant: "generation-not-raised",
@@ -33,32 +33,32 @@ const differences: readonly Difference[] = [
         .acquire("c2")
         .takeEffects()
         .at(-1),
-    right: "c2 answer {granted:2}",
-    wrong: "c2 answer {granted:1}",
+    correct: "c2 answer {granted:2}",
+    mutated: "c2 answer {granted:1}",
   },
   {
     mutant: "inherits-no-leases",
     story: (make) => opened(make).restarted(make).call("c1", { f: "read", session: "c1", file: "f1" }, 2).takeEffects(),
-    right: [],
-    wrong: ["c1 answer gone"],
+    correct: [],
+    mutated: ["c1 answer gone"],
   },
   {
     mutant: "opens-at-once",
     story: (make) => opened(make).restarted(make).call("c1", { f: "read", session: "c1", file: "f1" }, 2).takeEffects(),
-    right: [],
-    wrong: ["c1 answer {value:null,generation:0}, cacheable"],
+    correct: [],
+    mutated: ["c1 answer {value:null,generation:0}, cacheable"],
   },
   {
     mutant: "takes-old-epochs",
     story: (make) => opened(make).restarted(make).keepAlive("c1", 5).takeEffects(),
-    right: ["c1 <- new-epoch epoch=2"],
-    wrong: [],
+    correct: ["c1 <- new-epoch epoch=2"],
+    mutated: [],
   },
   {
     mutant: "writes-at-once",
     story: (make) => wrote(opened(make).read("c1").write("c2", 7)),
-    right: false,
-    wrong: true,
+    correct: false,
+    mutated: true,
   },
   {
     mutant: "cachable-while-writing",
@@ -67,8 +67,8 @@ const differences: readonly Difference[] = [
       master.takeEffects();
       return master.read("c2").takeEffects();
     },
-    right: ["c2 answer {value:null,generation:0}"],
-    wrong: ["c2 answer {value:null,generation:0}, cacheable"],
+    correct: ["c2 answer {value:null,generation:0}"],
+    mutated: ["c2 answer {value:null,generation:0}, cacheable"],
   },
   {
     mutant: "takes-any-acknowledgement",
@@ -77,8 +77,8 @@ const differences: readonly Difference[] = [
       master.takeEffects();
       return wrote(master.write("c2", 9));
     },
-    right: false,
-    wrong: true,
+    correct: false,
+    mutated: true,
   },
   {
     mutant: "announces-too-early",
@@ -87,15 +87,15 @@ const differences: readonly Difference[] = [
       master.takeEffects();
       return master.write("c2", 7).takeEffects()[0];
     },
-    right: "c1 kept after 0, invalidate f1 0",
-    wrong: "c1 kept after 0, modified f1 1, invalidate f1 0",
+    correct: "c1 kept after 0, invalidate f1 0",
+    mutated: "c1 kept after 0, modified f1 1, invalidate f1 0",
   },
 ];
 
 it.each(
   differences.map((one) => [one.mutant, one] as const),
-)("%s differs from the right cell in one decision", (name, difference) => {
+)("%s differs from the correct cell in one decision", (name, difference) => {
   const mutant = mutants.find((one) => one.name === name)!;
-  expect(difference.story((ctx) => server(ctx, options))).toEqual(difference.right);
-  expect(difference.story((ctx) => mutant.create(ctx, options))).toEqual(difference.wrong);
+  expect(difference.story((ctx) => server(ctx, options))).toEqual(difference.correct);
+  expect(difference.story((ctx) => mutant.create(ctx, options))).toEqual(difference.mutated);
 });

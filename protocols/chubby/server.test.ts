@@ -29,7 +29,7 @@ describe("sessions", () => {
 });
 
 describe("caches", () => {
-  it("lets a write wait until everybody who may cache the file has let go of it", () => {
+  it("delays a write until every client that may cache the file has invalidated it", () => {
     const master = two().read("c1").read("c2");
     expect(master.takeEffects()).toEqual([
       "c1 answer {value:null,generation:0}, cacheable",
@@ -43,7 +43,7 @@ describe("caches", () => {
     expect(after.slice(2).sort()).toEqual(["c1 kept after 0, modified f1 1", "c2 kept after 0, modified f1 1"]);
   });
 
-  it("lets nobody begin to cache what a write is to change", () => {
+  it("forbids caching a file while a write to it is pending", () => {
     const master = two().read("c1").write("c2", 7);
     master.takeEffects();
     expect(master.read("c2").takeEffects()).toEqual(["c2 answer {value:null,generation:0}"]);
@@ -59,7 +59,7 @@ describe("caches", () => {
     expect(facts).toEqual(["fact session-ended session=c1", "fact written file=f1 generation=1"]);
   });
 
-  it("does not take an acknowledgement for a copy that was read after what it is about", () => {
+  it("does not apply an acknowledgement to a copy that was read after the invalidation", () => {
     const master = two().read("c1").write("c2", 7).write("c2", 8);
     // Two writes, two invalidations of generation 0. The first acknowledgement lets both writes go on.
     master.keepAlive("c1", 1).read("c1").takeEffects();

@@ -22,7 +22,7 @@ const members = (server: HeartbeatDetector, recording: Recording<Heartbeat>): re
 };
 
 describe("a server", () => {
-  it("stores the number of its life before its first heartbeat", () => {
+  it("stores the number of its incarnation before its first heartbeat", () => {
     const { recording } = started();
     const effects = recording.take();
     expect(effects.slice(0, 2)).toEqual(["write boot", "sync"]);
@@ -44,7 +44,7 @@ describe("a server", () => {
     expect(members(server, recording)).toEqual(['reply c1#1 ["n1","n2","n3"]']);
   });
 
-  it("ignores heartbeats that come twice, or from an earlier life", () => {
+  it("ignores heartbeats that come twice, or from an earlier incarnation", () => {
     const { recording, server } = started();
     server.onMessage("n2", { type: "heartbeat", boot: 2, number: 5 });
     server.onTimer("silence n2", "n2");

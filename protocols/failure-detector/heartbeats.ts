@@ -6,7 +6,7 @@
  * asynchronous network, since a slow server looks like a dead one. This one is complete (every crashed server is suspected within a bound)
  * and eventually accurate (once messages arrive in time, no live server is suspected). How long silence may last is decided in timeout.ts.
  *
- * A server that restarts counts as another life. Heartbeats carry the number of the life, which is on disk, and their own number, so that a
+ * A server that restarts counts as another incarnation. Heartbeats carry the number of the incarnation, which is on disk, and their own number, so that a
  * heartbeat that the network delivers late or twice does not make a dead server look alive.
  */
 
@@ -16,7 +16,7 @@ import { AccrualTimeout, type Bounds, FixedTimeout, type Timeout } from "./timeo
 
 /** What a server knows about another one. */
 export interface Watched {
-  /** The latest life heard of; 0 before the first heartbeat. */
+  /** The latest incarnation heard of; 0 before the first heartbeat. */
   boot: number;
   /** The number of its latest heartbeat. */
   number: number;
@@ -55,7 +55,7 @@ export class HeartbeatDetector implements Node<Heartbeat, Op> {
     this.sendHeartbeat();
   }
 
-  /** On disk before the first heartbeat: a life whose number was used before would not be believed. */
+  /** On disk before the first heartbeat: an incarnation whose number was used before would not be believed. */
   protected recordBoot(boot: number): void {
     this.ctx.disk.write(BOOT, boot);
     this.ctx.disk.sync();
@@ -127,7 +127,7 @@ export class HeartbeatDetector implements Node<Heartbeat, Op> {
     this.ctx.reply(request, trusted);
   }
 
-  /** Never the wall clock: it may jump, and then everybody would seem silent. */
+  /** Never the wall clock: it may jump, and then every peer would seem silent. */
   protected clock(): number {
     return this.ctx.elapsed();
   }

@@ -31,7 +31,7 @@ export const failureDetector: Protocol = {
     phi: { default: 8, min: 1, doc: "With `timeout: accrual`: suspect when the chance that the server is alive is 10^-phi." },
   },
   ignoresWallClock: true,
-  /** A server without its disk counts its lives from 1 again, and the others ignore it. */
+  /** A server without its disk counts its incarnations from 1 again, and the others ignore it. */
   tolerates: () => ({ wiped: 0 }),
   /** Each answers for itself. */
   survivesWithout: ({ server = 0 }) => ({ server: Math.floor((server - 1) / 2) }),

@@ -12,7 +12,7 @@ interface Watching {
   readonly elapsedMs: number;
 }
 
-/** The facts "heard", "suspect" and "trust" of a server about another one and its life. */
+/** The facts "heard", "suspect" and "trust" of a server about another one and its incarnation. */
 interface About {
   readonly peer: NodeId;
   readonly boot: number;

@@ -56,7 +56,7 @@ class LearnsFromOutages extends HeartbeatDetector {
   }
 }
 
-/** Without the longest timeout that the right detector keeps to. */
+/** Without the longest timeout that the correct detector enforces. */
 class Unbounded extends AccrualTimeout {
   override currentMs(): number {
     if (this.gapsMs.length < 5) return this.bounds.longestMs;

@@ -6,7 +6,7 @@ export interface Timeout {
   currentMs(): number;
   /** The next heartbeat came after this gap. */
   recordGap(gapMs: number): void;
-  /** A heartbeat of the same life came after the server had been suspected. */
+  /** A heartbeat of the same incarnation came after the server had been suspected. */
   recordFalseAlarm(): void;
 }
 
@@ -40,12 +40,12 @@ export class FixedTimeout implements Timeout {
   }
 }
 
-/** So many gaps are remembered. */
+/** How many gaps are remembered. */
 const windowSize = 50;
 
 /**
  * The phi accrual detector (Hayashibara, Défago, Yared, Katayama, SRDS 2004). Phi is -log10 of the probability that a heartbeat comes even
- * later, if the gaps are normally distributed. Phi reaches its threshold at the mean gap plus so many standard deviations, which is
+ * later, if the gaps are normally distributed. Phi reaches its threshold at the mean gap plus a fixed number of standard deviations, which is
  * computed directly: no logarithm, so the result is the same on every machine.
  */
 export class AccrualTimeout implements Timeout {

@@ -41,7 +41,7 @@ export class Views {
     this.trustAll(node);
   }
 
-  /** These stay down or cut off for good: nobody hears from them, and what they think does not matter. */
+  /** These stay down or cut off for good: no server hears from them, and their views do not matter. */
   giveUp(away: ReadonlySet<NodeId>): void {
     for (const node of away) this.down.add(node);
   }

@@ -9,7 +9,7 @@ const asked = (value = 5, f = 2): Server => {
 };
 
 describe("the rounds", () => {
-  it("begin when a client asks: with its value, told to all", () => {
+  it("begin when a client asks: with its value, broadcast", () => {
     const server = new Server();
     expect(server.takeEffects()).toEqual(["write started", "sync"]);
     expect(server.isAsked(5).takeEffects()).toEqual(['fact input {"key":"d1","value":5}', "timer round d1 20ms", "all <- 5"]);
@@ -19,7 +19,7 @@ describe("the rounds", () => {
     expect(new Server().receives("n2", 7, 3).takeSent()).toEqual(["all <- 7 3"]);
   });
 
-  it("are f + 1, and in each all that is known is told to all", () => {
+  it("are f + 1, and in each all that is known is broadcast", () => {
     const server = asked().receives("n2", 3);
     expect(server.roundEnds().takeSent()).toEqual(["all <- 5 3"]);
     expect(server.receives("n3", 9).roundEnds().takeSent()).toEqual(["all <- 5 3 9"]);
@@ -37,7 +37,7 @@ describe("the rounds", () => {
     expect(asked(5, 3).roundEnds(4).takeSent().slice(-2)).toEqual(["all <- 5", "reply c1#1 5"]);
   });
 
-  it("take no input once they have begun, but answer who brought it", () => {
+  it("take no input once they have begun, but answer the client that sent it", () => {
     const server = asked().receives("n2", 4).isAsked(1);
     expect(server.roundEnds(3).takeSent().slice(-2)).toEqual(["reply c1#1 4", "reply c1#2 4"]);
   });
@@ -51,7 +51,7 @@ describe("the rounds", () => {
 });
 
 describe("once decided", () => {
-  it("a client is answered at once, and a server that floods is told", () => {
+  it("a client is answered at once, and a server that floods is sent the decision", () => {
     const server = asked().roundEnds(3);
     server.takeEffects();
     expect(server.isAsked(1).receives("n4", 1).takeSent()).toEqual(["reply c1#2 5", "n4 <- decided 5"]);
@@ -63,7 +63,7 @@ describe("once decided", () => {
     expect(back.isAsked(1).takeSent()).toEqual(["reply c1#1 5"]);
   });
 
-  it("what a crash has torn was told to nobody", () => {
+  it("a torn decision counts as never sent", () => {
     const server = asked().roundEnds(3);
     server.disk.entries[0] = TORN;
     const back = server.restarted().waits();
@@ -89,7 +89,7 @@ describe("a server that comes back", () => {
     expect(back().waits().receives("n2", 3).takeSent()).toEqual(["all <- 3"]);
   });
 
-  it("floods in vain for what it has missed, and is told", () => {
+  it("floods for a decision that it has missed, and is sent the result", () => {
     const server = back().waits().isAsked(1);
     expect(server.takeSent()).toEqual(["all <- 1"]);
     expect(server.receivesDecision(5).takeSent()).toEqual(["reply c1#1 5"]);

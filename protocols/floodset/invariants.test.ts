@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { invariants } from "./invariants.ts";
 
-/** Hears synthetic facts, and keeps what the invariant says against them. */
+/** Feeds synthetic facts to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
@@ -19,14 +19,14 @@ class MonitorFixture {
   }
 }
 
-it("agreement refuses two decisions, also of one server, and not about two things", () => {
+it("agreement rejects two decisions for one key, even by one server, but not for different keys", () => {
   const one = (): MonitorFixture => new MonitorFixture("agreement").hear("n1", "decided", { value: 5 });
   expect(one().hear("n2", "decided", { value: 4 }).sentences).toEqual(["n2 has decided 4 for d1, but n1 has decided 5."]);
   expect(one().hear("n1", "decided", { value: 4 }).sentences).toHaveLength(1);
   expect(one().hear("n2", "decided", { value: 5 }).hear("n2", "decided", { value: 4 }, "d2").sentences).toEqual([]);
 });
 
-it("validity refuses what nobody brought along", () => {
+it("validity rejects a value that was no server's input", () => {
   const input = (): MonitorFixture => new MonitorFixture("validity").hear("n1", "input", { value: 5 });
   expect(input().hear("n2", "decided", { value: 5 }).sentences).toEqual([]);
   expect(input().hear("n2", "decided", { value: 5 }, "d2").sentences).toEqual([
@@ -35,7 +35,7 @@ it("validity refuses what nobody brought along", () => {
 });
 
 describe("equal sets", () => {
-  it("refuses two ends of which one knows more, although both decide the same", () => {
+  it("rejects two ends of which one knows more, although both decide the same", () => {
     const one = new MonitorFixture("equal sets").hear("n1", "flooded", { values: [3, 5] });
     expect(one.hear("n2", "flooded", { values: [3, 5] }).sentences).toEqual([]);
     expect(one.hear("n3", "flooded", { values: [3] }).sentences).toEqual([

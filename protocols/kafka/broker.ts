@@ -15,7 +15,7 @@ export class Broker implements Node<Message> {
   protected readonly ctx: Context<Message>;
   protected readonly settings: Settings;
   private brokerEpoch = 0;
-  /** How many producer ids this life has given. */
+  /** How many producer ids this incarnation has given. */
   private producers = 0;
   private partitions: Partitions = {};
   private readonly replicas = new Map<Partition, Replica>();
@@ -123,7 +123,7 @@ export class Broker implements Node<Message> {
 
   // Roles
 
-  /** What was meant for an earlier life is ignored: the controller does not know yet that its leader has started again. */
+  /** What was meant for an earlier incarnation is ignored: the controller does not know yet that its leader has started again. */
   private onLeaderAndIsr({ brokerEpoch, partitions }: LeaderAndIsr): void {
     if (brokerEpoch !== this.brokerEpoch) return;
     const changed = Object.entries(partitions).filter(

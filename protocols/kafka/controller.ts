@@ -26,7 +26,7 @@ interface Metadata {
 }
 
 interface Broker {
-  /** The latest life that has registered; 0: none. */
+  /** The latest incarnation that has registered; 0: none. */
   readonly epoch: number;
   /** A fenced broker neither leads nor joins the in-sync replicas. */
   readonly fenced: boolean;
@@ -67,7 +67,7 @@ export class Controller implements Node<Message> {
 
   // Brokers
 
-  /** A new life of a broker has lost what its former one knew in memory, so it cannot go on as the same leader. */
+  /** A new incarnation of a broker has lost what its former one knew in memory, so it cannot go on as the same leader. */
   private onHeartbeat(from: NodeId, { brokerEpoch }: BrokerHeartbeat): void {
     const broker = this.brokers.get(from)!;
     if (brokerEpoch < broker.epoch) return;

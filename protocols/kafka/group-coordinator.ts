@@ -3,7 +3,7 @@
  * that are gone, and records how far each partition is processed.
  *
  * When a member comes or goes, the group rebalances: each member stops, commits, and joins again; then the next generation begins. Offsets
- * are accepted only from members of the current generation, so a consumer that was taken for dead cannot overwrite those of its successor.
+ * are accepted only from members of the current generation, so a consumer that was considered dead cannot overwrite those of its successor.
  *
  * Kafka's members get their assignment by SyncGroup from one of them, and their offsets by OffsetFetch. Here the coordinator assigns (as since
  * KIP-848), and one answer has it all.
@@ -37,9 +37,9 @@ export class GroupCoordinator {
   private readonly leader: Leader;
   protected readonly replica: Replica;
   protected readonly settings: Settings;
-  /** With everything that this coordinator has appended. It tells nobody before that is committed. */
+  /** With everything that this coordinator has appended. Members learn of it only once it is committed. */
   protected state: GroupState = noGroup;
-  /** The newest generation that members may be told of. */
+  /** The newest generation that may be announced to members. */
   private begun = 0;
   private readonly members = new Map<MemberId, Member>();
   private rebalanceSinceMs: Ms | undefined;

@@ -16,7 +16,7 @@ interface Processed {
   readonly records: readonly Position[];
 }
 
-/** The coordinator's fact "offsets-committed": what the group has committed, stated before the consumer is told. */
+/** The coordinator's fact "offsets-committed": what the group has committed, stated before the consumer is answered. */
 interface OffsetsCommitted {
   readonly generation: number;
   readonly offsets: Offsets;

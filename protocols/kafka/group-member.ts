@@ -6,7 +6,7 @@ import { OFFSETS } from "./group-state.ts";
 import type { HeartbeatResponse, JoinGroupResponse, MemberId, Message, Partition } from "./messages.ts";
 import type { Settings } from "./settings.ts";
 
-/** What the consumer is told. */
+/** Callbacks to the consumer. */
 export interface GroupEvents {
   /** There are new partitions to read. */
   joined(): void;

@@ -1,4 +1,4 @@
-/** The invariants on stories that they must accept and on those that they must refuse. */
+/** The invariants on stories that they must accept and on those that they must reject. */
 
 import { describe, expect, it } from "vitest";
 import { named, Story } from "../testing/story.ts";
@@ -13,7 +13,7 @@ const appends = (story: Story, node: string, ...records: object[]): Story => sto
 const send = { f: "send", key: "k1", value: 7 };
 
 describe("acknowledged records are kept", () => {
-  it("refuses a later leader without one", () => {
+  it("rejects a later leader without one", () => {
     const story = appends(about("acknowledged records are kept"), "broker1", record(0, 1, 7));
     story.fact("broker1", "leads", { partition, epoch: 1 }).answer("c1", send, { partition, offset: 0 });
     expect(story.violations).toEqual([]);
@@ -33,7 +33,7 @@ describe("only committed records are read", () => {
       value: 7,
     });
 
-  it("refuses what may still be lost, and what nobody has sent", () => {
+  it("rejects what may still be lost, and what was never sent", () => {
     expect(poll(sent().fact("broker1", "committed", { partition, epoch: 1, end: 1 }), 7).violations).toEqual([]);
     expect(poll(sent(), 7).violations).toEqual([
       "c2 read record 7 at offset 0 of orders-0, which is not committed and may still be lost.",
@@ -50,14 +50,14 @@ describe("committed records", () => {
     return story.fact("broker1", "committed", { partition, epoch: 1, end: values.length });
   };
 
-  it("stand there once", () => {
+  it("appear once", () => {
     expect(commits("no record twice", 7, 8).violations).toEqual([]);
     expect(commits("no record twice", 7, 8, 7).violations).toEqual([
       "Record 7 is committed twice in orders-0: at offset 0 and at offset 2.",
     ]);
   });
 
-  it("stand in the order of sending", () => {
+  it("appear in the order of sending", () => {
     expect(commits("order in a partition", 7, 8).violations).toEqual([]);
     expect(commits("order in a partition", 8, 7).violations).toEqual([
       "c1 sent record 7 before record 8, but in orders-0 the order is reversed: the first one is, at offset 1.",
@@ -66,19 +66,19 @@ describe("committed records", () => {
 });
 
 describe("the lemmas", () => {
-  it("refuse two leaders in one epoch", () => {
+  it("reject two leaders in one epoch", () => {
     const story = about("one leader per epoch").fact("broker1", "leads", { partition, epoch: 3 });
     expect(story.fact("broker1", "leads", { partition, epoch: 3 }).violations).toEqual([]);
     expect(story.fact("broker2", "leads", { partition, epoch: 3 }).violations).toHaveLength(1);
   });
 
-  it("refuse two records of one epoch at one offset", () => {
+  it("reject two records of one epoch at one offset", () => {
     const story = appends(about("log matching"), "broker1", record(0, 1, 7));
     expect(appends(story, "broker2", record(0, 1, 7)).violations).toEqual([]);
     expect(appends(story, "broker3", record(0, 1, 8)).violations).toHaveLength(1);
   });
 
-  it("refuse an in-sync replica without a committed record", () => {
+  it("reject an in-sync replica without a committed record", () => {
     const story = appends(about("in-sync replicas have every committed record"), "broker1", record(0, 1, 7));
     story.fact("controller", "partition", { partition, isr: ["broker1"] });
     expect(story.fact("broker1", "committed", { partition, epoch: 1, end: 1 }).violations).toEqual([]);
@@ -87,7 +87,7 @@ describe("the lemmas", () => {
     ]);
   });
 
-  it("refuse an acknowledgement with too few copies", () => {
+  it("reject an acknowledgement with too few copies", () => {
     const story = appends(about("acknowledged on enough disks"), "broker1", record(0, 1, 7));
     expect(story.answer("c1", send, { partition, offset: 0 }).violations).toEqual([
       "The record 7 at offset 0 of orders-0 was acknowledged while 1 of the brokers had it on disk; min.insync.replicas is 2.",

@@ -46,7 +46,7 @@ describe("a leader", () => {
     expect(fixture.fetches("broker3", 2, 1).sent()).toEqual(["controller <- in sync: broker1 broker2 broker3"]);
   });
 
-  it("tells a follower where their logs part", () => {
+  it("tells a follower where their logs diverge", () => {
     const fixture = leading("broker2").produce(7).receivesLeaderAndIsr("broker1", 4, "broker1", "broker2").produce(8);
     fixture.takeEffects();
     expect(fixture.fetches("broker2", 3, 2).sent()).toEqual(["broker2 <- diverging: epoch 1 ends at 1"]);

@@ -77,7 +77,7 @@ export class Leader {
     this.advance();
   }
 
-  /** Also at the start: the former life may have crashed between its checkpoint and this fact. */
+  /** Also at the start: the former incarnation may have crashed between its checkpoint and this fact. */
   private stateCommitted(): void {
     const { partition, highWatermark } = this.replica;
     this.ctx.fact("committed", { partition, epoch: this.epoch, end: highWatermark });
@@ -189,7 +189,7 @@ export class Leader {
     this.answerFollower(from, follower);
   }
 
-  /** Whether a log that ends so is a beginning of the leader's. */
+  /** Whether a log with this end is a prefix of the leader's. */
   protected isShared(end: LogEnd): boolean {
     return this.replica.log.startsWith(end);
   }

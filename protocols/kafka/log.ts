@@ -55,7 +55,7 @@ export class PartitionLog {
     return this.records;
   }
 
-  /** Whether a log that ends so is a beginning of this one: a leader gives an offset of its epoch to one record only. */
+  /** Whether a log with this end is a prefix of this one: a leader gives an offset of its epoch to one record only. */
   startsWith({ offset, lastEpoch }: LogEnd): boolean {
     return offset === 0 || this.records[offset - 1]?.epoch === lastEpoch;
   }

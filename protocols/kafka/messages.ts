@@ -55,7 +55,7 @@ export type Partitions = Readonly<Record<Partition, PartitionState>>;
 
 // Brokers and the controller
 
-/** Also registers the broker: a greater broker epoch is a new life. */
+/** Also registers the broker: a greater broker epoch is a new incarnation. */
 export interface BrokerHeartbeat {
   readonly type: "BrokerHeartbeat";
   /** Counts the starts of the broker. */
@@ -65,7 +65,7 @@ export interface BrokerHeartbeat {
 /** Sent after every change, and as the answer to every heartbeat. */
 export interface LeaderAndIsr {
   readonly type: "LeaderAndIsr";
-  /** The life of the broker that this is meant for. */
+  /** The incarnation of the broker that this is meant for. */
   readonly brokerEpoch: number;
   readonly partitions: Partitions;
 }

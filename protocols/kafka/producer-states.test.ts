@@ -16,7 +16,7 @@ describe("the state of a producer", () => {
     ["the first of a new epoch", stamp(2, 0), { next: true }],
     ["a later one of a new epoch", stamp(2, 1), { error: "OUT_OF_ORDER_SEQUENCE_NUMBER" }],
     ["the first of another producer", { ...stamp(0, 0), producerId: "q" }, { next: true }],
-  ])("tells %s", (_what, record, standing) => {
+  ])("classifies %s", (_what, record, standing) => {
     expect(states.check(record)).toEqual(standing);
   });
 });

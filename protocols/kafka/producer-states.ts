@@ -6,7 +6,7 @@ interface Last extends Stamp {
   readonly offset: number;
 }
 
-/** A duplicate stands in the log at `offset` already. */
+/** A duplicate is already in the log at `offset`. */
 export type SequenceStatus = { readonly next: true } | { readonly offset: number } | { readonly error: ProduceError };
 
 export class ProducerStates {
@@ -23,7 +23,7 @@ export class ProducerStates {
   }
 
   /**
-   * The standing of a record that has arrived. Kafka remembers the last five batches, as many as a producer may have on their way; here a
+   * Classifies a record that has arrived. Kafka remembers the last five batches, as many as a producer may have on their way; here a
    * producer waits for one record before it sends the next, so the last one is enough.
    */
   check({ producerId, producerEpoch, sequence }: Stamp): SequenceStatus {

@@ -1,4 +1,4 @@
-/** The protocol's options, as brokers and clients use them. Kafka's names stand beside those that it calls otherwise. */
+/** The protocol's options, as brokers and clients use them. Kafka's names are noted where they differ. */
 
 import type { Ms, OptionSpec, Options } from "../../harness/protocol.ts";
 import { OFFSETS } from "./group-state.ts";

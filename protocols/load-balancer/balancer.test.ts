@@ -49,7 +49,7 @@ describe("the balancer", () => {
     expect(story.checksAt(1_600).takeActions()).toEqual([]);
   });
 
-  it("holds a worker for dead that says nothing, gives its load back, and tries its requests elsewhere", () => {
+  it("marks a silent worker dead, clears its load, and retries its requests elsewhere", () => {
     const story = new Story().asked();
     story.takeEffects();
     const effects = story.markDead("worker1").takeEffects();
@@ -67,7 +67,7 @@ describe("the balancer", () => {
     expect(story.asked().asked().takeActions()).toEqual(["worker3 <- work c1#2/1 20", "worker2 <- work c1#3/1 20"]);
   });
 
-  it("tries nothing at a worker that it is about to hold for dead as well", () => {
+  it("does not retry at a worker that it is about to mark dead too", () => {
     const story = new Story().asked();
     story.checksAt(200).alive("worker3").takeEffects();
     expect(story.checksAt(400).takeActions()).toEqual(["worker3 <- work c1#1/2 20"]);
@@ -87,11 +87,11 @@ describe("the balancer", () => {
     expect(story.alive("worker1", 2).takeActions()).toEqual(["worker2 <- work c1#1/2 20"]);
   });
 
-  it("holds nobody for dead when it has slept itself", () => {
+  it("marks no worker dead after its own pause", () => {
     expect(new Story().sleepsUntil(2_000).asked().takeActions()).toEqual(["worker1 <- work c1#1/1 20"]);
   });
 
-  it("takes no answer for a sign of life that was long under way, or that its former self has asked for", () => {
+  it("ignores health answers that are very late, or meant for its earlier incarnation", () => {
     const story = new Story().markDead("worker1");
     expect(story.alive("worker1", 1, { atMs: 0 }).asked().takeActions()).toEqual(["worker2 <- work c1#1/1 20"]);
     expect(story.alive("worker1", 1, { boot: 9 }).asked().takeActions()).toEqual(["worker3 <- work c1#2/1 20"]);
@@ -120,7 +120,7 @@ describe("the balancer", () => {
     expect(story.done("worker1", "c1#1/1").takeActions()).toEqual(["reply c1#1 worker1"]);
   });
 
-  it("goes on with those that drain when nobody else lives", () => {
+  it("uses draining workers when no other is alive", () => {
     const story = new Story().drains("worker1").drains("worker2").drains("worker3");
     story.takeEffects();
     expect(story.asked().takeActions()).toEqual(["worker1 <- work c1#1/1 20"]);
@@ -160,7 +160,7 @@ describe("a worker", () => {
     expect(ctx.effects.slice(1)).toEqual(["balancer <- done c1#1/1", "timer done 30ms", "balancer <- done c2#1/1"]);
   });
 
-  it("does not queue a message that was doubled", () => {
+  it("does not queue a message that was duplicated", () => {
     const { ctx, worker } = working();
     for (let i = 0; i < 2; i++) worker.onMessage("balancer", { type: "work", assignment: "c1#1/1", cost: 20 });
     worker.onTimer();

@@ -4,7 +4,7 @@ import { invariants } from "./invariants.ts";
 import type { AssignedFact } from "./messages.ts";
 import type { PolicyName } from "./policies.ts";
 
-/** Hears synthetic facts of a balancer with three workers, and keeps what the invariant says against them. */
+/** Feeds synthetic facts of a balancer with three workers to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private requests = 0;
@@ -84,32 +84,32 @@ class MonitorFixture {
 describe("load is given back", () => {
   const heard = (): MonitorFixture => new MonitorFixture("load is given back");
 
-  it("refuses a count that stays when what it counts is over", () => {
+  it("rejects a count that stays when what it counts is over", () => {
     expect(heard().assigned("a/1", "w1").loads(1, 0, 0).over("a/1", "w1").loads(1, 0, 0).sentences).toEqual([
       "balancer counts 1 request at w1, but waits for 0.",
     ]);
   });
 
-  it("refuses one that was counted down too often", () => {
+  it("rejects one that was counted down too often", () => {
     expect(heard().assigned("a/1", "w2").over("a/1", "w2").loads(0, -1, 0).sentences).toEqual([
       "balancer counts -1 request at w2, but waits for 0.",
     ]);
   });
 
-  it("refuses load of a worker that is held for dead", () => {
+  it("rejects load of a worker that is considered dead", () => {
     expect(heard().assigned("a/1", "w1").dead("w1").loads(1, 0, 0).sentences).toEqual([
       "balancer considers w1 dead, but still counts 1 request there.",
     ]);
   });
 
-  it("refuses to wait for ever", () => {
+  it("rejects to wait for ever", () => {
     expect(heard().assigned("a/1", "w1").loads(1, 0, 0, 800).sentences).toEqual([]);
     expect(heard().assigned("a/1", "w1").loads(1, 0, 0, 900).sentences).toEqual([
       "balancer still waits for a/1 at w1, 100 ms after its timeout.",
     ]);
   });
 
-  it("lets counts follow what is open, and begin anew after a crash of the balancer, but of nobody else", () => {
+  it("lets counts follow what is open, and begin again after a crash of the balancer, but of nobody else", () => {
     const open = heard().assigned("a/1", "w1").assigned("b/1", "w2").loads(1, 1, 0).over("a/1", "w1").loads(0, 1, 0);
     expect(open.crashed("w2").loads(0, 1, 0).crashed("balancer").loads(0, 0, 0).sentences).toEqual([]);
   });
@@ -118,7 +118,7 @@ describe("load is given back", () => {
 describe("no request to the dead", () => {
   const heard = (): MonitorFixture => new MonitorFixture("no request to the dead");
 
-  it("refuses a request to a worker that is held for dead", () => {
+  it("rejects a request to a worker that is considered dead", () => {
     expect(heard().dead("w1").assigned("a/1", "w1").sentences).toEqual(["balancer sent a/1 to w1, which it considers dead."]);
   });
 
@@ -131,20 +131,20 @@ describe("no request to the dead", () => {
 describe("fewest open requests", () => {
   const heard = (): MonitorFixture => new MonitorFixture("fewest open requests");
 
-  it("refuses a choice while another worker has fewer", () => {
+  it("rejects a choice while another worker has fewer", () => {
     expect(heard().assigned("a/1", "w1").assigned("b/1", "w1").sentences).toEqual([
       "balancer sent b/1 to w1, which had 1 request open, while w2 had 0.",
     ]);
   });
 
-  it("lets ties go anywhere, and leaves out the dead and where it has just come to nothing", () => {
+  it("accepts any choice in a tie, and ignores dead workers and the one at which the request has just failed", () => {
     expect(heard().assigned("a/1", "w3").assigned("b/1", "w1").assigned("c/1", "w2").assigned("d/1", "w2").sentences).toEqual([]);
     expect(heard().assigned("a/1", "w1").dead("w2").assigned("b/2", "w1", "w3").sentences).toEqual([]);
   });
 });
 
 describe("answered once", () => {
-  it("refuses a second answer to one request, and no other", () => {
+  it("rejects a second answer to one request, and no other", () => {
     expect(new MonitorFixture("answered once").answered("c1#1").answered("c1#2").sentences).toEqual([]);
     expect(new MonitorFixture("answered once").answered("c1#1").answered("c1#1").sentences).toEqual([
       "balancer answered c1#1 a second time.",
@@ -155,14 +155,14 @@ describe("answered once", () => {
 describe("the dead are noticed", () => {
   const heard = (): MonitorFixture => new MonitorFixture("the dead are noticed").checked().crashed("w1").checked().checked();
 
-  it("refuses a request to a worker that has been down for three checks, whatever the balancer holds it for", () => {
+  it("rejects a request to a worker that has been down for three checks, whatever the balancer believes", () => {
     expect(heard().assigned("a/1", "w1").sentences).toEqual([]);
     expect(heard().checked().assigned("a/1", "w1").sentences).toEqual([
       "balancer sent a/1 to w1, which has been down for 3 health checks.",
     ]);
   });
 
-  it("begins to count anew when the worker is back, or the balancer has slept or crashed", () => {
+  it("begins to count again when the worker is back, or the balancer has slept or crashed", () => {
     expect(heard().restarted("w1").checked().assigned("a/1", "w1").sentences).toEqual([]);
     expect(heard().checked(true).checked().assigned("a/1", "w1").sentences).toEqual([]);
     expect(heard().crashed("balancer").checked().assigned("a/1", "w1").sentences).toEqual([]);
@@ -170,7 +170,7 @@ describe("the dead are noticed", () => {
 });
 
 describe("no request to the draining", () => {
-  it("refuses a request to a worker that drains, until it serves again", () => {
+  it("rejects a request to a worker that drains, until it serves again", () => {
     const heard = new MonitorFixture("no request to the draining").draining("w1").assigned("a/1", "w2").assigned("b/1", "w1");
     expect(heard.sentences).toEqual(["balancer sent b/1 to w1, which is draining."]);
     expect(heard.serving("w1").assigned("c/1", "w1").sentences).toHaveLength(1);
@@ -181,14 +181,14 @@ describe("no request to the draining", () => {
 describe("the better of two", () => {
   const heard = (): MonitorFixture => new MonitorFixture("the better of two").chose("two-choices", "w1", { among: ["w1", "w2"] });
 
-  it("refuses the busier of the two, and lets a third be freer still", () => {
+  it("rejects the busier of the two, and lets a third be freer still", () => {
     expect(heard().chose("two-choices", "w1", { among: ["w1", "w2"] }).sentences).toEqual([
       "balancer sent r2/1 to w1, which had 1 request open, while w2, drawn with it, had 0.",
     ]);
     expect(heard().chose("two-choices", "w2", { among: ["w1", "w2"] }).sentences).toEqual([]);
   });
 
-  it("refuses to look at one only, where there are two", () => {
+  it("rejects to look at one only, where there are two", () => {
     expect(heard().chose("two-choices", "w2", { among: ["w2"] }).sentences).toEqual([
       "balancer sent r2/1 to w2, having looked at 1 of 3 workers.",
     ]);
@@ -204,7 +204,7 @@ describe("the better of two", () => {
 describe("in turn", () => {
   const heard = (): MonitorFixture => new MonitorFixture("in turn").chose("round-robin", "w1");
 
-  it("refuses to pass over somebody in service", () => {
+  it("rejects skipping a worker that is in service", () => {
     expect(heard().chose("round-robin", "w3").sentences).toEqual(["balancer sent r2/1 to w3, but it was the turn of w2."]);
     expect(heard().chose("round-robin", "w1").sentences).toEqual(["balancer sent r2/1 to w1, but it was the turn of w2."]);
   });
@@ -219,7 +219,7 @@ describe("shares by weight", () => {
   const turns = (...workers: NodeId[]): readonly string[] =>
     workers.reduce((heard, worker) => heard.chose("weighted", worker), new MonitorFixture("shares by weight")).sentences;
 
-  it("refuses a round in which a worker got more or less than its weight", () => {
+  it("rejects a round in which a worker got more or less than its weight", () => {
     expect(turns("w3", "w2", "w3", "w1", "w2", "w3")).toEqual([]);
     expect(turns("w3", "w2", "w3", "w3", "w2", "w3")).toEqual([
       "balancer sent r6/1 to w3, and so w1 got 0 of 6 requests, where its weight is 1.",
@@ -230,7 +230,7 @@ describe("shares by weight", () => {
 describe("a key moves only with cause", () => {
   const heard = (): MonitorFixture => new MonitorFixture("a key moves only with cause").chose("hash", "w1", { key: "k1" });
 
-  it("refuses to move a key between two workers that were there all the time", () => {
+  it("rejects to move a key between two workers that were there all the time", () => {
     expect(heard().chose("hash", "w2", { key: "k2" }).chose("hash", "w2", { key: "k1" }).sentences).toEqual([
       "balancer sent r3/1 to w2, but k1 was with w1, which is in service, as w2 was before.",
     ]);
@@ -245,7 +245,7 @@ describe("a key moves only with cause", () => {
 describe("bounded load", () => {
   const heard = (): MonitorFixture => new MonitorFixture("bounded load").chose("hash", "w1");
 
-  it("refuses more than the bound, and an overflow while there is room", () => {
+  it("rejects more than the bound, and an overflow while there is room", () => {
     expect(heard().chose("hash", "w1").sentences).toEqual([
       "balancer sent r2/1 to w1, which had 1 request open, where 1 are its bound.",
     ]);
@@ -254,7 +254,7 @@ describe("bounded load", () => {
     ]);
   });
 
-  it("lets who is full pass on to the next", () => {
+  it("lets a full worker overflow to the next", () => {
     expect(heard().chose("hash", "w2", { overflow: true }).sentences).toEqual([]);
   });
 });

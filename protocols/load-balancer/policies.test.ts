@@ -23,7 +23,7 @@ describe("the ring", () => {
     expect(new Set(moved.map((key) => fewer.from(key)[0])).size).toBe(9);
   });
 
-  it("goes on where it would go if the first were not there: so the ring need not be built anew", () => {
+  it("falls back to the worker that a ring without the first would choose, so it need not be rebuilt", () => {
     const all = new Ring(names(5), 20);
     for (const gone of names(5)) {
       const fewer = new Ring(
@@ -104,7 +104,7 @@ describe("the policies", () => {
       given("weighted", 4, n).forEach((had, i) => void expect(Math.abs(had - (n * (i + 1)) / 10)).toBeLessThan(1));
   });
 
-  it("a bounded ring puts nobody above its bound, at any moment", () => {
+  it("a bounded ring puts no worker above its bound, at any moment", () => {
     for (const requests of [1, 7, 50, 333]) {
       expect(Math.max(...given("hash", 10, requests))).toBeLessThanOrEqual(Math.ceil((1.25 * requests) / 10));
     }

@@ -61,7 +61,7 @@ describe("a client that uses the lock", () => {
     expect(sent(fixture)).toEqual(["fail c1#1: the lock was lost before anything was written"]);
   });
 
-  it("gives up when the lock is not to be had, and gives back what it may have got", () => {
+  it("gives up when the lock stays unavailable, and releases what it may have got", () => {
     const fixture = client().asked(use).after(2_300);
     expect(sent(fixture).at(-1)).toBe("server1 <- 2 {f:release,owner:c1#1.1}");
     fixture.receives("server1", answer(2, false));
@@ -70,7 +70,7 @@ describe("a client that uses the lock", () => {
 });
 
 describe("a client that is asked for single commands", () => {
-  it("extends and releases what it acquired last, and tells which that was", () => {
+  it("extends and releases what it acquired last, and reports which that was", () => {
     const fixture = client()
       .asked({ f: "acquire", lease: 500 })
       .receives("server1", answer(1, { granted: 4 }));
@@ -81,7 +81,7 @@ describe("a client that is asked for single commands", () => {
     expect(fixture.takeActions()).toEqual(['reply c1#2 {"token":4,"done":false}']);
   });
 
-  it("does not know what came of a command that nobody has answered", () => {
+  it("reports an unknown outcome for an unanswered command", () => {
     expect(client().asked({ f: "holder" }).after(2_000).takeActions().at(-1)).toBe(
       "info c1#1: no answer before patience was at an end",
     );

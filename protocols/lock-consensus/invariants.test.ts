@@ -5,7 +5,7 @@ import { invariants } from "./invariants.ts";
 
 const cluster = { nodes: ["server1", "server2", "resource"], spares: [], role: () => "server" };
 
-/** Hears synthetic facts, and keeps what the invariant says against them. */
+/** Feeds synthetic facts to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
@@ -40,7 +40,7 @@ class MonitorFixture {
 describe("one grant a token", () => {
   const heard = (): MonitorFixture => new MonitorFixture("one grant a token").granted("c1#1.1", 4);
 
-  it("refuses one token for two owners, and two for one", () => {
+  it("rejects one token for two owners, and two for one", () => {
     expect(heard().granted("c2#1.1", 4, "server2").sentences).toEqual([
       "server2 granted the lock to c2#1.1 with the token 4, with which server1 had granted it to c1#1.1.",
     ]);
@@ -55,18 +55,18 @@ describe("one grant a token", () => {
 describe("lease is kept", () => {
   const heard = (): MonitorFixture => new MonitorFixture("lease is kept").granted("c1#1.1", 4).acquired("c1#1.1");
 
-  it("refuses a grant while another client counts on its lease", () => {
+  it("rejects a grant while another client counts on its lease", () => {
     expect(heard().at(400).granted("c2#1.1", 5).sentences).toEqual([
       "server1 granted the lock to c2#1.1, while c1#1.1 held it with 590 ms of its lease left.",
     ]);
   });
 
-  it("lets the lock go on when the lease is over, or its holder has left it", () => {
+  it("lets the lock change hands when the lease is over, or its holder has left it", () => {
     expect(heard().at(1_000).granted("c2#1.1", 5).sentences).toEqual([]);
     expect(heard().handleAnswer("c1", "left", {}).granted("c2#1.1", 5).sentences).toEqual([]);
   });
 
-  it("does not mind who lags behind", () => {
+  it("accepts a server that lags behind", () => {
     expect(heard().at(2_000).granted("c2#1.1", 5).acquired("c2#1.1").granted("c1#1.1", 4, "server2").sentences).toEqual([]);
   });
 });
@@ -76,7 +76,7 @@ describe("refuses only the stale", () => {
   const write = (hearing: MonitorFixture, what: "accepted" | "refused", owner: string): MonitorFixture =>
     hearing.handleAnswer("resource", what, { owner });
 
-  it("refuses a refusal of the newest, and one before anything was accepted", () => {
+  it("rejects a refusal of the newest, and one before anything was accepted", () => {
     expect(write(write(heard(), "accepted", "c2#1.1"), "refused", "c2#1.1").sentences).toHaveLength(1);
     expect(write(heard(), "refused", "c1#1.1").sentences).toHaveLength(1);
   });
@@ -102,11 +102,11 @@ describe("granted by the log", () => {
     story.fact("server1", "applied", { index, term: 1, request });
   const granted = (story: Story): Story => applied(story, 4, "c2.1").fact("server1", "granted", { owner: "c2", token: 2 });
 
-  it("lets the lock go on after an expiry that knows the latest extension", () => {
+  it("lets the lock change hands after an expiry that knows the latest extension", () => {
     expect(granted(applied(held(), 3, "expiry#1.1")).violations).toEqual([]);
   });
 
-  it("refuses a grant after an expiry that does not", () => {
+  it("rejects a grant after an expiry that does not", () => {
     expect(granted(applied(held(), 3, "expiry#1.0")).violations).toEqual([
       "server1 granted the lock to c2, but according to the log c1 still has it, with 1 extensions.",
     ]);

@@ -5,7 +5,7 @@ import type { LockOp } from "./messages.ts";
 const machine = lockMachine();
 const acquire = (owner: string): LockOp => ({ f: "acquire", owner, client: "c1", leaseMs: 500 });
 
-/** What comes of these commands, one after the other. */
+/** The results of these commands, one after the other. */
 function results(...ops: readonly LockOp[]): unknown[] {
   let state: LockState = machine.init;
   return ops.map((op) => {
@@ -21,7 +21,7 @@ it("counts its grants through releases and expiries", () => {
   ).toEqual([{ granted: 1 }, true, { granted: 2 }, true, { granted: 3 }]);
 });
 
-it("tells whose the lock is", () => {
+it("returns the holder", () => {
   expect(results({ f: "holder" }, acquire("a"), acquire("b"), { f: "holder" })).toEqual([null, { granted: 1 }, { taken: 1 }, 1]);
 });
 

@@ -15,19 +15,19 @@ const options = {
   patience: 2_000,
 };
 
-/** The decision that a mutant gets wrong: a story, told with the right nodes and with the wrong ones. */
+/** The decision that a mutant gets wrong: some events, and their result with the correct nodes and with the mutant. */
 interface Difference {
   readonly mutant: string;
   story(make: Make): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 type Make = (id: string, more?: object) => Fixture;
 
-const right = making(lockConsensus);
+const correct = making(lockConsensus);
 
-function wrong(name: string): Make {
+function mutated(name: string): Make {
   return making(mutants.find((one) => one.name === name)!);
 }
 
@@ -65,25 +65,25 @@ function write(fixture: Fixture, token: number): string | undefined {
 const differences: readonly Difference[] = [
   {
     mutant: "replicas-expire-by-their-clocks",
-    // Its own timer has not rung yet: nothing about the lease stands in the log.
+    // Its own timer has not rung yet: nothing about the lease is in the log.
     story(make) {
       const fixture = make("server1");
       ask(fixture, "c1", 1, acquire("c1"));
       return ask(fixture.asleep(1_500), "c2", 1, acquire("c2"));
     },
-    right: "c2 <- answer id=c2.1 result={taken:1}",
-    wrong: "c2 <- answer id=c2.1 result={granted:2}",
+    correct: "c2 <- answer id=c2.1 result={taken:1}",
+    mutated: "c2 <- answer id=c2.1 result={granted:2}",
   },
   {
     mutant: "compares-two-clocks",
-    // The lease was taken from a server whose stop-watch had gone on for longer than the next one's.
+    // The lease was taken from a server whose stopwatch had gone on for longer than the next one's.
     story(make) {
       const before = make("server1").after(60_000);
       ask(before, "c1", 1, acquire("c1"));
       return ask(before.restarted().after(2_500), "c2", 1, acquire("c2"));
     },
-    right: "c2 <- answer id=c2.1 result={granted:2}",
-    wrong: "c2 <- answer id=c2.1 result={taken:1}",
+    correct: "c2 <- answer id=c2.1 result={granted:2}",
+    mutated: "c2 <- answer id=c2.1 result={taken:1}",
   },
   {
     mutant: "expires-whoever-holds",
@@ -93,8 +93,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c2", 1, { f: "expire", token: 0, extensions: 0 });
       return ask(fixture, "c2", 2, { f: "holder" });
     },
-    right: "c2 <- answer id=c2.2 result=1",
-    wrong: "c2 <- answer id=c2.2 result=null",
+    correct: "c2 <- answer id=c2.2 result=1",
+    mutated: "c2 <- answer id=c2.2 result=null",
   },
   {
     mutant: "expires-extended-leases",
@@ -105,8 +105,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c2", 1, { f: "expire", token: 1, extensions: 0 });
       return ask(fixture, "c2", 2, { f: "holder" });
     },
-    right: "c2 <- answer id=c2.2 result=1",
-    wrong: "c2 <- answer id=c2.2 result=null",
+    correct: "c2 <- answer id=c2.2 result=1",
+    mutated: "c2 <- answer id=c2.2 result=null",
   },
   {
     mutant: "tokens-in-memory",
@@ -116,8 +116,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c1", 2, { f: "release", owner: "c1!" });
       return ask(fixture.restarted().after(700), "c2", 1, acquire("c2"));
     },
-    right: "c2 <- answer id=c2.1 result={granted:2}",
-    wrong: "c2 <- answer id=c2.1 result={granted:1}",
+    correct: "c2 <- answer id=c2.1 result={granted:2}",
+    mutated: "c2 <- answer id=c2.1 result={granted:1}",
   },
   {
     mutant: "token-dies-with-the-lock",
@@ -127,8 +127,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c1", 2, { f: "release", owner: "c1!" });
       return ask(fixture, "c2", 1, acquire("c2"));
     },
-    right: "c2 <- answer id=c2.1 result={granted:2}",
-    wrong: "c2 <- answer id=c2.1 result={granted:1}",
+    correct: "c2 <- answer id=c2.1 result={granted:2}",
+    mutated: "c2 <- answer id=c2.1 result={granted:1}",
   },
   {
     mutant: "snapshot-without-the-count",
@@ -138,8 +138,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c1", 2, { f: "release", owner: "c1!" });
       return ask(fixture.restarted().after(700), "c2", 1, acquire("c2"));
     },
-    right: "c2 <- answer id=c2.1 result={granted:2}",
-    wrong: "c2 <- answer id=c2.1 result={granted:1}",
+    correct: "c2 <- answer id=c2.1 result={granted:2}",
+    mutated: "c2 <- answer id=c2.1 result={granted:1}",
   },
   {
     mutant: "release-by-anybody",
@@ -148,8 +148,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c1", 1, acquire("c1"));
       return ask(fixture, "c2", 1, { f: "release", owner: "c2!" });
     },
-    right: "c2 <- answer id=c2.1 result=false",
-    wrong: "c2 <- answer id=c2.1 result=true",
+    correct: "c2 <- answer id=c2.1 result=false",
+    mutated: "c2 <- answer id=c2.1 result=true",
   },
   {
     mutant: "no-sessions",
@@ -158,8 +158,8 @@ const differences: readonly Difference[] = [
       ask(fixture, "c1", 1, acquire("c1"));
       return ask(fixture, "c1", 1, acquire("c1"));
     },
-    right: "c1 <- answer id=c1.1 result={granted:1}",
-    wrong: "c1 <- answer id=c1.1 result={taken:1}",
+    correct: "c1 <- answer id=c1.1 result={granted:1}",
+    mutated: "c1 <- answer id=c1.1 result={taken:1}",
   },
   {
     mutant: "lease-from-the-answer",
@@ -168,8 +168,8 @@ const differences: readonly Difference[] = [
       fixture.takeActions();
       return fixture.receives("server1", { type: "answer", id: "c1#1.1", result: { granted: 1 } }).takeEffects()[0];
     },
-    right: "server1 <- ask id=c1#1.2 serial=1048578 op={f:release,owner:c1#1.1}",
-    wrong: "fact acquired owner=c1#1.1 leaseMs=1000 leftMs=990 token=1",
+    correct: "server1 <- ask id=c1#1.2 serial=1048578 op={f:release,owner:c1#1.1}",
+    mutated: "fact acquired owner=c1#1.1 leaseMs=1000 leftMs=990 token=1",
   },
   {
     mutant: "tokens-compared-as-text",
@@ -178,8 +178,8 @@ const differences: readonly Difference[] = [
       write(fixture, 9);
       return write(fixture, 10);
     },
-    right: "c1 <- accepted owner=10",
-    wrong: "c1 <- refused owner=10 newest=9",
+    correct: "c1 <- accepted owner=10",
+    mutated: "c1 <- refused owner=10 newest=9",
   },
   {
     mutant: "refuses-its-equal",
@@ -188,8 +188,8 @@ const differences: readonly Difference[] = [
       write(fixture, 9);
       return write(fixture, 9);
     },
-    right: "c1 <- accepted owner=9",
-    wrong: "c1 <- refused owner=9 newest=9",
+    correct: "c1 <- accepted owner=9",
+    mutated: "c1 <- refused owner=9 newest=9",
   },
   {
     mutant: "token-forgotten",
@@ -198,16 +198,16 @@ const differences: readonly Difference[] = [
       write(fixture, 9);
       return write(fixture.restarted(), 8);
     },
-    right: "c1 <- refused owner=8 newest=9",
-    wrong: "c1 <- accepted owner=8",
+    correct: "c1 <- refused owner=8 newest=9",
+    mutated: "c1 <- accepted owner=8",
   },
 ];
 
 it.each(
   differences.map((one) => [one.mutant, one] as const),
-)("%s differs from the right lock in one decision", (name, difference) => {
-  expect(difference.story(right)).toEqual(difference.right);
-  expect(difference.story(wrong(name))).toEqual(difference.wrong);
+)("%s differs from the correct lock in one decision", (name, difference) => {
+  expect(difference.story(correct)).toEqual(difference.correct);
+  expect(difference.story(mutated(name))).toEqual(difference.mutated);
 });
 
 it("answers-before-commit and looks-at-its-own-copy answer where no majority is asked", () => {

@@ -22,7 +22,7 @@ function ask(server: Fixture, client: string, serial: number, op: LockOp): strin
 const acquire = (client: string, leaseMs = 1_000): LockOp => ({ f: "acquire", owner: `${client}!`, client, leaseMs });
 
 describe("a server of the lock", () => {
-  it("grants the lock with a token when that stands in the log, and says so before it tells the client", () => {
+  it("grants the lock with a token once the command is in the log, and states the fact before it answers", () => {
     expect(ask(alone(), "c1", 1, acquire("c1"))).toEqual([
       "fact granted owner=c1! client=c1 token=1",
       "c1 <- answer id=c1.1 result={granted:1}",
@@ -56,7 +56,7 @@ describe("a server of the lock", () => {
     expect(ask(server, "c2", 2, acquire("c2")).at(-1)).toBe("c2 <- answer id=c2.2 result={granted:2}");
   });
 
-  it("frees the lock for its owner, for nobody else", () => {
+  it("frees the lock only for its owner", () => {
     const server = alone();
     ask(server, "c1", 1, acquire("c1"));
     expect(ask(server, "c2", 1, { f: "release", owner: "c2!" })).toEqual(["c2 <- answer id=c2.1 result=false"]);
@@ -66,7 +66,7 @@ describe("a server of the lock", () => {
 
   it.each([
     0, 1,
-  ])("finds the lock after a restart, from the log or a snapshot, and counts the whole lease anew (snapshot-every %i)", (every) => {
+  ])("finds the lock after a restart, from the log or a snapshot, and counts the whole lease again (snapshot-every %i)", (every) => {
     const before = alone({ "snapshot-every": every });
     ask(before, "c1", 1, acquire("c1"));
     before.after(900);
@@ -78,7 +78,7 @@ describe("a server of the lock", () => {
     expect(ask(server, "c2", 2, acquire("c2")).at(-1)).toBe("c2 <- answer id=c2.2 result={granted:2}");
   });
 
-  it("keeps silent while it does not know who leads, and points to who does", () => {
+  it("stays silent until it knows the leader, and then redirects to it", () => {
     const server = new Fixture("server1", ["server1", "server2", "server3"], (ctx) => new LockServer(ctx as Context, options));
     expect(ask(server, "c1", 1, acquire("c1"))).toEqual([]);
     server.receives("server2", {

@@ -9,7 +9,7 @@ const cluster = {
   role: (node: NodeId) => (node.startsWith("c") ? "client" : node),
 };
 
-/** Hears synthetic facts, and keeps what the invariant says against them. The server's stop-watch shows the true time until it restarts. */
+/** Feeds synthetic facts to an invariant, and collects its violations. The server's stopwatch shows the true time until it restarts. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private readonly monitor: Monitor;
@@ -62,17 +62,17 @@ class MonitorFixture {
 describe("mutual-exclusion", () => {
   const heard = (): MonitorFixture => new MonitorFixture("mutual-exclusion");
 
-  it("refuses a grant while another client's lease runs", () => {
+  it("rejects a grant while another client's lease runs", () => {
     expect(heard().granted("c1#1").at(400).granted("c2#1").sentences).toEqual([
       "The lock was granted to c2 (c2#1), when c1 (c1#1) had 600 ms of its lease left and had not released it.",
     ]);
   });
 
-  it("refuses one after a release by somebody else", () => {
+  it("rejects one after a release by another client", () => {
     expect(heard().granted("c1#1").released("c1#1", "c3#1").granted("c2#1").sentences).toHaveLength(1);
   });
 
-  it("lets the lock go on when it was released by its owner, or has run out", () => {
+  it("lets the lock change hands when it was released by its owner, or has run out", () => {
     expect(heard().granted("c1#1").released("c1#1").granted("c2#1").at(1_000).granted("c3#1").sentences).toEqual([]);
   });
 
@@ -80,7 +80,7 @@ describe("mutual-exclusion", () => {
     expect(heard().granted("c1#1").granted("c1#2").sentences).toEqual([]);
   });
 
-  it("counts a lease that was begun anew from there", () => {
+  it("counts a lease that was begun again from there", () => {
     const again = heard().granted("c1#1").at(900).granted("c1#1", 1);
     expect(again.at(1_500).granted("c2#1").sentences).toHaveLength(1);
   });
@@ -95,14 +95,14 @@ describe("mutual-exclusion", () => {
 describe("tokens-grow", () => {
   const heard = (): MonitorFixture => new MonitorFixture("tokens-grow");
 
-  it("refuses a token that was given out before", () => {
+  it("rejects a token that was given out before", () => {
     expect(heard().granted("c1#1", 3).granted("c2#1", 3).sentences).toEqual([
       "c2#1 was granted the lock with the token 3, after c1#1 with 3.",
     ]);
     expect(heard().granted("c1#1", 3).granted("c2#1", 1).sentences).toHaveLength(1);
   });
 
-  it("lets a grant be stated again, and an emptied disk begin anew", () => {
+  it("lets a grant be stated again, and an emptied disk begin again", () => {
     expect(heard().granted("c1#1", 3).granted("c1#1", 3).granted("c2#1", 4).sentences).toEqual([]);
     expect(heard().granted("c1#1", 3).wiped("redis").granted("c2#1", 1).sentences).toEqual([]);
     expect(heard().granted("c1#1", 3).wiped("resource").granted("c2#1", 1).sentences).toHaveLength(1);
@@ -112,19 +112,19 @@ describe("tokens-grow", () => {
 describe("holder-is-granted", () => {
   const heard = (): MonitorFixture => new MonitorFixture("holder-is-granted");
 
-  it("refuses a client that takes a lock that is another's by now", () => {
+  it("rejects a client that takes a lock that is another's by now", () => {
     expect(heard().granted("c1#1").at(500).granted("c2#1").acquired("c1#1").sentences).toEqual([
       "c1 took the lock as c1#1, although it had been granted to c2#1.",
     ]);
   });
 
-  it("refuses one whose lease was over before it began", () => {
+  it("rejects one whose lease was over before it began", () => {
     expect(heard().granted("c1#1").at(1_200).acquired("c1#1").sentences).toEqual([
       "c1 took the lock as c1#1, 1200 ms after it had been granted for 1000 ms.",
     ]);
   });
 
-  it("refuses one that nobody has granted anything", () => {
+  it("rejects a client that was never granted the lock", () => {
     expect(heard().acquired("c1#1").sentences).toEqual(["c1 took the lock as c1#1, but the lock was never granted."]);
   });
 
@@ -141,7 +141,7 @@ describe("only holders extend", () => {
     expect(held().send("c1", "redis", extend).violations).toEqual([]);
   });
 
-  it("refuses a client that has left the lock, or never had it", () => {
+  it("rejects a client that has left the lock, or never had it", () => {
     const late = "c1 extends the lease of c1#1, under which it does not hold the lock.";
     expect(held().fact("c1", "left").send("c1", "redis", extend).violations).toEqual([late]);
     expect(held().send("c1", "redis", { ...extend, owner: "c1#2" }).violations).toHaveLength(1);

@@ -4,7 +4,7 @@ import { single } from "./nodes.ts";
 import { Client, RedisServer, ResourceServer } from "./testing/nodes.ts";
 
 describe("the server", () => {
-  it("grants the lock to who comes first, durably, before it says so", () => {
+  it("grants the lock to the first client, and persists that before it answers", () => {
     const server = new RedisServer().set("c1#1.1");
     expect(server.takeEffects()).toEqual([
       "write lock c1#1.1 c1 1 5000",
@@ -29,14 +29,14 @@ describe("the server", () => {
     expect(server.set("c2#1.1").takeEffects().at(-1)).toBe("c2 <- granted c2#1.1 2");
   });
 
-  it("lets nobody else free it", () => {
+  it("lets no other client free it", () => {
     const server = new RedisServer().set("c1#1.1");
     server.takeEffects();
     expect(server.delete("c2#1.1").takeEffects()).toEqual(["c2 <- released c2#1.1"]);
     expect(server.set("c2#1.2").takeActions()).toEqual(["c2 <- taken c2#1.2"]);
   });
 
-  it("lets it run out by its stop-watch, not a moment early", () => {
+  it("lets it run out by its stopwatch, not a moment early", () => {
     const server = new RedisServer().set("c1#1.1");
     expect(server.at(4_999).set("c2#1.1").takeEffects().at(-1)).toBe("c2 <- taken c2#1.1");
     const [goal, ...rest] = server.at(5_000).set("c2#1.2").takeEffects();
@@ -44,7 +44,7 @@ describe("the server", () => {
     expect(rest.at(-1)).toBe("c2 <- granted c2#1.2 2");
   });
 
-  it("lends it for a whole lease again when its owner says so in time, durably, and to nobody else", () => {
+  it("extends the lease durably, only for its owner and only before it expires", () => {
     const server = new RedisServer().set("c1#1.1");
     server.takeEffects();
     expect(server.at(4_000).extend("c1#1.1").takeEffects()).toEqual([
@@ -58,7 +58,7 @@ describe("the server", () => {
     expect(server.at(9_000).extend("c1#1.1", 2).takeActions()).toEqual(["c1 <- not-yours c1#1.1"]);
   });
 
-  it("finds the lock after a restart, with the whole lease anew, and states it again", () => {
+  it("finds the lock after a restart, with the whole lease again, and states it again", () => {
     const server = new RedisServer().at(4_000).set("c1#1.1").restarted();
     expect(server.takeEffects()).toEqual(["sometimes lock found at a restart", "fact granted c1#1.1 c1 1 5000 0"]);
     expect(server.at(4_999).set("c2#1.1").takeActions()).toEqual(["c2 <- taken c2#1.1"]);
@@ -73,7 +73,7 @@ describe("the server", () => {
 });
 
 describe("the resource", () => {
-  it("accepts a write durably, the token with the value, before it says so", () => {
+  it("accepts a write durably, the token with the value, before it answers", () => {
     const resource = new ResourceServer().write("c1#1.1", 7, 3);
     expect(resource.takeEffects()).toEqual([
       "write stored c1#1.1 7 3",
@@ -126,7 +126,7 @@ describe("the client", () => {
     expect(client.timerFires().takeActions()).toEqual(["redis <- set-nx c1#1.2 5000", "timer next 100ms"]);
   });
 
-  it("gives back what it may have been granted without hearing of it, before it asks again", () => {
+  it("releases what it may have been granted without hearing of it, before it asks again", () => {
     const client = new Client().asked();
     client.takeEffects();
     expect(client.at(100).timerFires().takeEffects()).toEqual(["redis <- delete-if-mine c1#1.1", "timer next 100ms"]);
@@ -134,7 +134,7 @@ describe("the client", () => {
     expect(client.receives({ type: "released", owner: "c1#1.1" }).takeEffects()).toEqual(["timer next 20ms"]);
   });
 
-  it("gives back a grant that it no longer waits for at all", () => {
+  it("releases a grant that it no longer waits for at all", () => {
     expect(new Client().granted(1, "c1#0.9").takeEffects()).toEqual(["redis <- delete-if-mine c1#0.9"]);
   });
 
@@ -178,7 +178,7 @@ describe("the client", () => {
     expect(twice.takeActions().at(-1)).toMatch(/^info c1#1: .*; an earlier try may have been accepted$/);
   });
 
-  it("gives back again and again, until there is nothing left to give back", () => {
+  it("repeats its release until there is nothing left to release", () => {
     const client = new Client()
       .asked({ hold: 0, write: "resource" })
       .granted()
@@ -202,7 +202,7 @@ describe("the client", () => {
     ]);
   });
 
-  it("does not take an extension for one that it hears when that is over again", () => {
+  it("ignores an extension that has expired when the answer arrives", () => {
     const client = new Client().asked({ extend: true, hold: 9_000 }).granted().at(1_600).timerFires("extend");
     client.takeEffects();
     expect(client.at(6_600).receives({ type: "extended", owner: "c1#1.1", nth: 1 }).takeEffects()).toEqual([]);
@@ -220,7 +220,7 @@ describe("the client", () => {
     expect(client.timerFires().takeActions()).toEqual(["redis <- delete-if-mine c1#1.1", "timer next 100ms"]);
   });
 
-  it("loses its patience in the end, and has nothing then", () => {
+  it("eventually gives up, without holding the lock", () => {
     const client = new Client().asked().receives({ type: "taken", owner: "c1#1.1" });
     client.takeEffects();
     expect(client.at(10_001).timerFires().takeEffects()).toEqual(["fail c1#1: the lock was not to be had"]);

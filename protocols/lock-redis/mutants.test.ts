@@ -5,13 +5,13 @@ import { mutants } from "./mutants.ts";
 import { single } from "./nodes.ts";
 import { Client, options, type Parts, RedisServer, ResourceServer } from "./testing/nodes.ts";
 
-/** The decision that a mutant gets wrong: a story, and what comes of it with the right nodes and with the wrong ones. */
+/** The decision that a mutant gets wrong: some events, and their result with the correct nodes and with the mutant. */
 interface Difference {
   readonly mutant: string;
   readonly of: string;
   story(parts: Parts): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 const answer = (server: RedisServer | ResourceServer): string | undefined => server.takeActions().at(-1);
@@ -21,15 +21,15 @@ const differences: readonly Difference[] = [
     mutant: "setnx-expire-del",
     of: "whether who asks in vain renews the lease of who has it",
     story: (parts) => answer(new RedisServer(parts).set("c1#1.1").at(4_000).set("c2#1.1").at(6_000).set("c3#1.1")),
-    right: "c3 <- granted c3#1.1 2",
-    wrong: "c3 <- taken c3#1.1",
+    correct: "c3 <- granted c3#1.1 2",
+    mutated: "c3 <- taken c3#1.1",
   },
   {
     mutant: "setnx-expire-del",
     of: "whether a release frees the lock of another",
     story: (parts) => answer(new RedisServer(parts).set("c1#1.1").delete("c2#1.1").set("c3#1.1")),
-    right: "c3 <- taken c3#1.1",
-    wrong: "c3 <- granted c3#1.1 2",
+    correct: "c3 <- taken c3#1.1",
+    mutated: "c3 <- granted c3#1.1 2",
   },
   {
     mutant: "setnx-expire-del",
@@ -38,50 +38,50 @@ const differences: readonly Difference[] = [
       const client = new Client(parts).asked().receives({ type: "taken", owner: "c1#1.1" });
       return [client.takeActions().at(-1), client.at(5_001).timerFires().takeActions().at(-1)];
     },
-    right: ["timer next 20ms", "timer next 100ms"],
-    wrong: ["timer next 0ms", "fail c1#1: the lock was not to be had"],
+    correct: ["timer next 20ms", "timer next 100ms"],
+    mutated: ["timer next 0ms", "fail c1#1: the lock was not to be had"],
   },
   {
     mutant: "release-without-owner-check",
     of: "whether a release frees the lock of another",
     story: (parts) => answer(new RedisServer(parts).set("c1#1.1").delete("c2#1.1").set("c3#1.1")),
-    right: "c3 <- taken c3#1.1",
-    wrong: "c3 <- granted c3#1.1 2",
+    correct: "c3 <- taken c3#1.1",
+    mutated: "c3 <- granted c3#1.1 2",
   },
   {
     mutant: "extension-without-owner-check",
     of: "whether an extension asks whose lock it is",
     story: (parts) => answer(new RedisServer(parts).set("c2#1.1").extend("c1#1.1")),
-    right: "c1 <- not-yours c1#1.1",
-    wrong: "c1 <- extended c1#1.1 1",
+    correct: "c1 <- not-yours c1#1.1",
+    mutated: "c1 <- extended c1#1.1 1",
   },
   {
     mutant: "extends-what-it-gave-up",
     of: "what it does with a lock that is granted when it has given up",
     story: (parts) => new Client(parts).asked({ lease: 6_000 }).timerFires().granted().takeActions().at(-1),
-    right: "redis <- delete-if-mine c1#1.1",
-    wrong: "timer renew c1#1.1 2000ms",
+    correct: "redis <- delete-if-mine c1#1.1",
+    mutated: "timer renew c1#1.1 2000ms",
   },
   {
     mutant: "lease-taken-whole",
     of: "whether it begins when most of its lease has passed",
     story: (parts) => new Client(parts).asked().at(4_900).granted().takeActions().at(-1),
-    right: "timer next 100ms",
-    wrong: "timer next 300ms",
+    correct: "timer next 100ms",
+    mutated: "timer next 300ms",
   },
   {
     mutant: "lock-only-in-memory",
     of: "whether the lock outlives a crash of the server",
     story: (parts) => answer(new RedisServer(parts).set("c1#1.1").restarted().set("c2#1.1")),
-    right: "c2 <- taken c2#1.1",
-    wrong: "c2 <- granted c2#1.1 1",
+    correct: "c2 <- taken c2#1.1",
+    mutated: "c2 <- granted c2#1.1 1",
   },
   {
     mutant: "answers-before-it-syncs",
-    of: "whether a grant is durable before it is told",
+    of: "whether a grant is durable before it is sent",
     story: (parts) => new RedisServer(parts).set("c1#1.1").takeActions(),
-    right: ["write lock c1#1.1 c1 1 5000", "sync", "c1 <- granted c1#1.1 1"],
-    wrong: ["write lock c1#1.1 c1 1 5000", "c1 <- granted c1#1.1 1"],
+    correct: ["write lock c1#1.1 c1 1 5000", "sync", "c1 <- granted c1#1.1 1"],
+    mutated: ["write lock c1#1.1 c1 1 5000", "c1 <- granted c1#1.1 1"],
   },
   {
     mutant: "expires-by-the-wall-clock",
@@ -91,22 +91,22 @@ const differences: readonly Difference[] = [
       server.ctx.aheadMs += 10_000;
       return answer(server.set("c2#1.1"));
     },
-    right: "c2 <- taken c2#1.1",
-    wrong: "c2 <- granted c2#1.1 2",
+    correct: "c2 <- taken c2#1.1",
+    mutated: "c2 <- granted c2#1.1 2",
   },
   {
     mutant: "token-of-each-client",
     of: "whether the token of another client counts",
     story: (parts) => answer(new ResourceServer(parts).write("c2#1.1", 8, 4).write("c1#1.1", 7, 3)),
-    right: "c1 <- refused c1#1.1 4",
-    wrong: "c1 <- accepted c1#1.1",
+    correct: "c1 <- refused c1#1.1 4",
+    mutated: "c1 <- accepted c1#1.1",
   },
   {
     mutant: "token-forgotten",
     of: "whether a token outlives a crash of the resource",
     story: (parts) => answer(new ResourceServer(parts).write("c2#1.1", 8, 4).restarted().write("c1#1.1", 7, 3)),
-    right: "c1 <- refused c1#1.1 4",
-    wrong: "c1 <- accepted c1#1.1",
+    correct: "c1 <- refused c1#1.1 4",
+    mutated: "c1 <- accepted c1#1.1",
   },
   {
     mutant: "watchdog-never-restarts",
@@ -143,7 +143,7 @@ const differences: readonly Difference[] = [
   },
 ];
 
-/** The classes that a mutant puts in the place of the right ones. */
+/** The classes with which a mutant replaces the correct ones. */
 function partsOf(name: string): Parts {
   const { create, createClient } = mutants.find((mutant) => mutant.name === name)!;
   const classOf = <Part>(node: object): Part => node.constructor as Part;
@@ -154,11 +154,11 @@ function partsOf(name: string): Parts {
   };
 }
 
-it.each(differences)("$mutant differs in $of", ({ mutant, story, right, wrong }) => {
-  expect(story(single)).toEqual(right);
-  expect(story(partsOf(mutant))).toEqual(wrong);
+it.each(differences)("$mutant differs in $of", ({ mutant, story, correct, mutated }) => {
+  expect(story(single)).toEqual(correct);
+  expect(story(partsOf(mutant))).toEqual(mutated);
 });
 
-it("no mutant is without its difference", () => {
+it("every mutant has a test", () => {
   expect(mutants.map(({ name }) => name)).toEqual([...new Set(differences.map(({ mutant }) => mutant))]);
 });

@@ -23,13 +23,13 @@ function found(disk: FakeDisk): object {
   };
 }
 
-describe("the book", () => {
-  it("tells after a restart what is out, what is served and what comes next", () => {
+describe("the ticket log", () => {
+  it("recovers the open tickets, the current one and the next number", () => {
     const disk = written(taken(1), taken(2), taken(3), { kind: "closed", ticket: 1 }, { kind: "called", ticket: 2, nth: 4 });
     expect(found(disk)).toEqual({ open: [2, 3], next: 4, serving: 2 });
   });
 
-  it("remembers the count when nothing is out", () => {
+  it("remembers the count when no ticket is open", () => {
     expect(found(written(taken(1), taken(2), { kind: "closed", ticket: 1 }, { kind: "closed", ticket: 2 }))).toEqual({
       open: [],
       next: 3,
@@ -46,7 +46,7 @@ describe("the book", () => {
     expect(found(hole)).toEqual({ open: [1], next: 2 });
   });
 
-  it("is copied out fair when it gets long: the copy is safe before the lines are struck out", () => {
+  it("is checkpointed when it gets long: the checkpoint is durable before the log is truncated", () => {
     const disk = new FakeDisk();
     const ticketLog = new TicketLog(disk);
     for (let ticket = 1; ticket <= 24; ticket++) ticketLog.write(taken(ticket));
@@ -58,7 +58,7 @@ describe("the book", () => {
     expect(found(disk)).toEqual({ open: [23, 24], next: 25 });
   });
 
-  it("reads no line twice when the crash fell between the copy and the striking out", () => {
+  it("applies no entry twice after a crash between the checkpoint and the truncation", () => {
     const disk = new FakeDisk();
     const ticketLog = new TicketLog(disk);
     for (let ticket = 1; ticket <= 24; ticket++) ticketLog.write(taken(ticket));

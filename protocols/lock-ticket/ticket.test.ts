@@ -43,7 +43,7 @@ class Server {
     return this;
   }
 
-  /** What it has sent since the last look. */
+  /** What it has sent since the last call. */
   takeSent(): string[] {
     return this.takeActions().filter((line) => line.includes("<-"));
   }
@@ -56,7 +56,7 @@ class Server {
 }
 
 describe("the server", () => {
-  it("hands out numbers, each in the book before it is told, and calls the first at once", () => {
+  it("logs each ticket before it issues it, and calls the first at once", () => {
     const server = new Server();
     server.takeActions();
     expect(server.takes("c1#1.1").takeActions()).toEqual([
@@ -73,7 +73,7 @@ describe("the server", () => {
     expect(server.takes("c2#1.1", 1).takeSent()).toEqual(["c2 <- wait c2#1.1 2"]);
   });
 
-  it("calls the next when a number comes back, and tells which ask it has heard last", () => {
+  it("calls the next when a number comes back, and names the latest request that it has received", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").takes("c3#1.1").takes("c2#1.1", 1);
     server.takeActions();
     expect(server.receives({ type: "return", owner: "c1#1.1" }).takeSent()).toEqual([
@@ -83,19 +83,19 @@ describe("the server", () => {
     expect(server.receives({ type: "return", owner: "c1#1.1" }).takeSent()).toEqual(["c1 <- returned c1#1.1"]);
   });
 
-  it("times out who stays too long, and passes over who does not ask any more", () => {
+  it("expires a holder's lease, and skips a client that has stopped asking", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").takes("c3#1.1");
     server.at(600).takes("c3#1.1", 6).takeActions();
     expect(server.at(1_000).timeIsUp().takeSent()).toEqual(["c3 <- called c3#1.1 3 6 1000"]);
   });
 
-  it("gives who was passed over another number", () => {
+  it("gives a skipped client a new number", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").at(1_000).timeIsUp();
     server.takeActions();
     expect(server.takes("c2#1.1", 9).takeSent()).toEqual(["c2 <- called c2#1.1 3 9 1000"]);
   });
 
-  it("lets who was called go on for a whole lease after a restart, and then goes on in order", () => {
+  it("gives the called client a full lease after a restart, and then continues in order", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1").restarted();
     expect(server.takeActions()).toEqual([
       "fact recovered 1,2 3",
@@ -113,7 +113,7 @@ describe("the server", () => {
     expect(late.at(500).timeIsUp().takeSent()).toEqual([]);
   });
 
-  it("lends the lock for longer to nobody but whom it has called", () => {
+  it("extends the lease only for the client that it has called", () => {
     const server = new Server().takes("c1#1.1").takes("c2#1.1");
     server.takeActions();
     expect(server.receives({ type: "extend", owner: "c1#1.1", ticket: 1, nth: 3 }).takeActions()).toEqual([
@@ -128,7 +128,7 @@ describe("the server", () => {
     ]);
   });
 
-  it("lends nothing for longer on a ticket that is closed, though its owner has a new one by a take that came late", () => {
+  it("does not extend a closed ticket, even if a late request gave its owner a new one", () => {
     const server = new Server().takes("c1#1.1");
     server.at(1_000).timeIsUp().takes("c1#1.1");
     server.takeActions();
@@ -142,7 +142,7 @@ describe("the server", () => {
 });
 
 describe("the client", () => {
-  it("asks until its number is called, writes with the number, and gives back numbers that nobody waits for", () => {
+  it("asks until its number is called, writes with the number, and returns tickets that it no longer needs", () => {
     const ctx = new FakeContext("c1", new FakeDisk(), names);
     const node = new TicketClient(ctx, options);
     node.onRequest({
@@ -191,7 +191,7 @@ describe("the invariants", () => {
     expect(say(say(lastRequests("order-of-tickets"), "called", 2), "called", 4).sentences).toEqual([]);
   });
 
-  it("nobody-is-forgotten refuses a number while a smaller one is out", () => {
+  it("nobody-is-forgotten refuses a number while a smaller one is open", () => {
     const out = (): MonitorFixture => say(say(lastRequests("nobody-is-forgotten"), "taken", 1), "taken", 2);
     expect(say(out(), "called", 2).sentences).toEqual([
       "Ticket 2 of c2#1 was called, while c1#1 was still waiting with ticket 1.",

@@ -44,7 +44,7 @@ describe("a candidate", () => {
 });
 
 describe("a vote", () => {
-  it("is on the disk before it is told, and given to one only, not even a crash excepted", () => {
+  it("is persisted before it is sent, and goes to one candidate only, even across a crash", () => {
     const disk = new FakeDisk();
     const server = new Server("server1", disk).at(300).receives("server2", { type: "candidate", epoch: 4, nth: 7 });
     expect(server.takeActions()).toEqual(["write promise 4 server2", "sync", "server2 <- vote 4 7"]);
@@ -53,12 +53,12 @@ describe("a vote", () => {
     expect(again.receives("server2", { type: "candidate", epoch: 4, nth: 8 }).takeActions()).toEqual(["server2 <- vote 4 8"]);
   });
 
-  it("is not to be had for the time of a reign after a start: it may have been promised", () => {
+  it("is refused for one term after a start: it may have been promised", () => {
     const server = new Server("server1").at(299).receives("server2", { type: "candidate", epoch: 1, nth: 7 });
     expect(server.takeActions()).toEqual([]);
   });
 
-  it("is not to be had for the time of a reign after the coordinator was heard", () => {
+  it("is refused for one term after the coordinator was heard", () => {
     const server = new Server("server1").at(1_000).receives("server2", { type: "alive", epoch: 1, nth: 7 });
     expect(server.takeActions()).toEqual(["write promise 1 server2", "sync", "server2 <- heard 1 7"]);
     expect(server.at(1_299).receives("server3", { type: "candidate", epoch: 2, nth: 9 }).takeActions()).toEqual([]);
@@ -68,8 +68,8 @@ describe("a vote", () => {
   });
 });
 
-describe("a reign", () => {
-  it("is over, less the drift, so long after the round that a majority has heard", () => {
+describe("a term", () => {
+  it("lasts its length minus the drift, from the last round that a majority has acknowledged", () => {
     const server = new Server("server1").reigning();
     const asksAt = (ms: number): string => server.at(ms).wants("c1#1.1").takeActions().at(-1)!;
     expect(asksAt(696)).toBe("c1 <- queued c1#1.1");
@@ -80,13 +80,13 @@ describe("a reign", () => {
     expect(asksAt(996)).toBe("c1 <- queued c1#1.1");
   });
 
-  it("ends when somebody has promised himself to a later epoch", () => {
+  it("ends when a server has promised a later epoch", () => {
     const server = new Server("server1").reigning().receives("server3", { type: "promised", epoch: 3 });
     expect(server.takeActions()).toEqual(["write promise 3 ", "sync"]);
     expect(server.wants("c1#1.1").takeActions()).toEqual(["c1 <- elsewhere c1#1.1"]);
   });
 
-  it("of an epoch that is past is told so", () => {
+  it("of a past epoch is rejected with a reply", () => {
     const server = new Server("server1").at(300).receives("server2", { type: "candidate", epoch: 4, nth: 7 });
     server.takeActions();
     expect(server.receives("server3", { type: "alive", epoch: 3, nth: 8 }).takeActions()).toEqual(["server3 <- promised 4"]);

@@ -12,7 +12,7 @@ describe("the coordinator", () => {
     expect(server.at(1_410).fires("serve").takeActions()).toEqual(["c1 <- granted c1#1.1 1000001 0 1000"]);
   });
 
-  it("lends the token to one at a time, in the order of asking, and tells which ask it has heard last", () => {
+  it("lends the token to one at a time, in the order of asking, and names the latest request that it has received", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1").wants("c2#1.1").wants("c3#1.1").wants("c2#1.1", 1);
     expect(server.takeActions()).toEqual([
       "c1 <- granted c1#1.1 1000001 0 1000",
@@ -26,13 +26,13 @@ describe("the coordinator", () => {
     ]);
   });
 
-  it("tells a grant that was lost again as it was: the lease has run since then", () => {
+  it("repeats a lost grant unchanged: the lease has been running since then", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1");
     server.takeActions();
     expect(server.at(1_500).wants("c1#1.1", 3).takeActions()).toEqual(["c1 <- granted c1#1.1 1000001 0 1000"]);
   });
 
-  it("has another token when one is lost with its holder, and passes over who asks no longer", () => {
+  it("issues a new token when one is lost with its holder, and skips clients that have stopped asking", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1").wants("c2#1.1").wants("c3#1.1");
     server.reignsOn(2_380, (ms) => server.wants("c3#1.1", ms)).reignsOn(2_440);
     expect(server.takeActions().filter((line) => line.includes("granted"))).toEqual([
@@ -41,7 +41,7 @@ describe("the coordinator", () => {
     ]);
   });
 
-  it("takes a token back from nobody but its holder, and lends it for longer to nobody else", () => {
+  it("accepts a return or an extension only from the holder", () => {
     const server = new Server("server1").reigning(1_420).wants("c1#1.1").wants("c2#1.1");
     server.takeActions();
     expect(server.receives("c2", { type: "extend", owner: "c2#1.1", nth: 5 }).takeActions()).toEqual(["c2 <- not-yours c2#1.1"]);
@@ -63,7 +63,7 @@ describe("the client", () => {
     return { ctx, node, did: takeActions };
   };
 
-  it("goes on asking where it is sent, and counts its lease from the ask that the grant names", () => {
+  it("goes on asking where it is sent, and counts its lease from the request that the grant names", () => {
     const { ctx, node, did } = asking();
     node.onMessage("server1", { type: "elsewhere", owner: "c1#1.1", coordinator: "server2" });
     ctx.elapsedMs = 100;
@@ -113,7 +113,7 @@ describe("the invariants", () => {
     expect(promised().wiped("server1").hear("server1", "promised", { epoch: 2, votedFor: "" }).sentences).toEqual([]);
   });
 
-  it("no-starvation refuses who is served out of turn, but not who has left, nor in a new epoch", () => {
+  it("no-starvation rejects a client served out of turn, unless the earlier one has left or the epoch is new", () => {
     const queue = (...owners: string[]): MonitorFixture =>
       owners.reduce((all, owner) => all.hear("server1", "queued", { epoch: 1, owner }), heard("no-starvation"));
     expect(queue("c1#1", "c2#1").hear("server1", "served", { epoch: 1, owner: "c2#1" }).sentences).toEqual([

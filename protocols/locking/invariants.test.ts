@@ -6,23 +6,23 @@ import { MonitorFixture } from "./testing/monitor-fixture.ts";
 const heard = (name: string): MonitorFixture => new MonitorFixture([mutualExclusion, noLostWrite, tokensGrow], name);
 
 describe("mutual-exclusion", () => {
-  it("refuses a second holder in the first one's time", () => {
+  it("rejects a second holder in the first one's time", () => {
     expect(heard("mutual-exclusion").acquired("c1#1").at(400).acquired("c2#1").sentences).toEqual([
       "c2 took the lock (c2#1), while c1 (c1#1) held it with 590 ms of its lease left.",
     ]);
   });
 
-  it("lets the lock go on when the first has left, or its time is up", () => {
+  it("lets the lock change hands when the first has left, or its time is up", () => {
     expect(heard("mutual-exclusion").acquired("c1#1").left("c1#1").acquired("c2#1").sentences).toEqual([]);
     expect(heard("mutual-exclusion").acquired("c1#1").at(990).acquired("c2#1").sentences).toEqual([]);
   });
 
-  it("counts the time anew when the lease was extended", () => {
+  it("counts the time again when the lease was extended", () => {
     const extended = heard("mutual-exclusion").acquired("c1#1").at(900).acquired("c1#1");
     expect(extended.at(1_500).acquired("c2#1").sentences).toHaveLength(1);
   });
 
-  it("refuses a slow watch when its owner leaves and thinks that it is in time", () => {
+  it("rejects a holder with a slow clock that was overtaken within what it considers its lease", () => {
     const overtaken = (): MonitorFixture => heard("mutual-exclusion").acquired("c1#1").at(1_000).acquired("c2#1").at(1_200);
     expect(overtaken().left("c1#1", 50).sentences).toEqual([
       "c1 (c1#1) held the lock within its lease, but c2 (c2#1) took it in the meantime.",
@@ -32,7 +32,7 @@ describe("mutual-exclusion", () => {
 });
 
 describe("no-lost-write", () => {
-  it("refuses a write of an older grant after one of a newer", () => {
+  it("rejects a write of an older grant after one of a newer", () => {
     const both = heard("no-lost-write").acquired("c1#1").acquired("c2#1");
     expect(both.accepted("c2#1", 8).accepted("c1#1", 7).sentences).toEqual([
       "resource accepted the write of 7 under c1#1, the 1st to take the lock, after that of 8 under c2#1, the 2nd to take the lock: the newer write is lost.",
@@ -58,7 +58,7 @@ describe("no-lost-write", () => {
 });
 
 describe("tokens-grow", () => {
-  it("refuses a token that is not greater than the last", () => {
+  it("rejects a token that is not greater than the last", () => {
     const same = heard("tokens-grow").acquired("c1#1", { token: 3 }).acquired("c2#1", { token: 3 });
     expect(same.sentences).toEqual(["c2#1 took the lock with the token 3, after c1#1 with 3."]);
   });
@@ -70,7 +70,7 @@ describe("tokens-grow", () => {
 });
 
 describe("the selector holder", () => {
-  it("points at the client that takes itself for the holder, until that one has left", () => {
+  it("points at the client that considers itself the holder, until that one has left", () => {
     const tracked = holder.track({ nodes: [], spares: [], role: (node: NodeId) => node });
     const hear = (name: "acquired" | "left", node: NodeId): NodeId | undefined => {
       const facts = tracked.facts as Record<string, (data: object, source: FactSource) => void>;

@@ -1,4 +1,4 @@
-/** The invariants on stories that they must accept and on those that they must refuse. */
+/** The invariants on stories that they must accept and on those that they must reject. */
 
 import { describe, expect, it } from "vitest";
 import { named, Story } from "../testing/story.ts";
@@ -12,8 +12,8 @@ describe("output of a sequential run", () => {
     const story = about("output of a sequential run").answer("c1", asked, { a: 1, b: 2 });
     expect(story.violations).toEqual([]);
     expect(story.answer("c1", asked, { a: 1, b: 4 }).answer("c1", asked, { a: 1 }).violations).toEqual([
-      'c1 was told that "b" occurs 4 times; a sequential run counts 2.',
-      'c1 was told that "b" occurs 0 times; a sequential run counts 2.',
+      'c1 received a count of 4 for "b"; a sequential run counts 2.',
+      'c1 received a count of 0 for "b"; a sequential run counts 2.',
     ]);
   });
 });

@@ -149,7 +149,7 @@ export class Master implements Node<Message, CountWords> {
       this.end(assigned.attempt);
       worker.assigned = undefined;
     }
-    // What an earlier master gave, or this one before it took the worker for dead, makes way for another task.
+    // A task from an earlier master, or from before this one considered the worker dead, may be replaced by another.
     worker.idle = running === null || running !== worker.assigned?.attempt;
     this.schedule();
   }

@@ -29,7 +29,7 @@ export class Storage implements Node<Message> {
     this.settings = settings;
   }
 
-  /** The master may have been told just before the crash, so it keeps its role for a whole lease. */
+  /** The master may have been confirmed just before the crash, so it keeps its role for a whole lease. */
   onStart(): void {
     const master = this.ctx.disk.read<Master>("master");
     if (master === undefined) return;

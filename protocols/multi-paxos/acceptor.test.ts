@@ -20,7 +20,7 @@ describe("phase 1", () => {
     ]);
   });
 
-  it("tells a lower ballot what it has promised", () => {
+  it("answers a lower ballot with its promise", () => {
     const fixture = acceptor().scouted("n3", b3);
     fixture.takeEffects();
     expect(fixture.scouted("n2", b2).takeActions()).toEqual(["n2 <- preempted 3.n3"]);
@@ -68,7 +68,7 @@ describe("phase 2", () => {
     expect(fixture.commanded("n3", pvalue(1, b3, write(8))).takeActions()).toEqual(["n3 <- preempted 5.n2"]);
   });
 
-  it("says again what comes twice, and writes nothing", () => {
+  it("acknowledges a duplicate again, and writes nothing", () => {
     const fixture = acceptor().commanded("n2", pvalue(1, b2, write(7)));
     fixture.takeEffects();
     expect(fixture.commanded("n2", pvalue(1, b2, write(7))).takeEffects()).toEqual(["n2 <- P2b 2.n2 1"]);
@@ -90,7 +90,7 @@ describe("a checkpoint", () => {
     expect(fixture.disk.records.get("checkpoint")).toMatchObject({ state: { slot: 2 }, accepted: [{ slot: 3 }] });
   });
 
-  it("stands for what was collected: who asks for that gets the state", () => {
+  it("replaces the collected slots: a request for them gets the state", () => {
     const fixture = full().decided(2, write(2, 2));
     fixture.takeEffects();
     expect(fixture.scouted("n3", b3, 2).takeActions().at(-1)).toBe("n3 <- P1b 3.n3 behind 2 [3 2.n2 c1#3]");
@@ -127,7 +127,7 @@ describe("after a restart", () => {
     expect(again.scouted("n2", b5).takeActions()).toEqual(["n2 <- P1b 5.n2 [1 3.n3 c2#1]"]);
   });
 
-  it("passes over what a crash has torn: nobody was told", () => {
+  it("skips a torn entry, which was never acknowledged", () => {
     const fixture = acceptor().commanded("n2", pvalue(1, b2, write(1)));
     fixture.disk.logs.get("accepted")!.push(TORN);
     expect(fixture.restarted().later(200).scouted("n2", b5).takeActions().at(-1)).toBe("n2 <- P1b 5.n2 [1 2.n2 c1#1]");

@@ -1,4 +1,4 @@
-/** Each monitor on stories that it must accept and stories that it must refuse. */
+/** Each monitor on stories that it must accept and stories that it must reject. */
 
 import { describe, expect, it } from "vitest";
 import type { Invariant, Monitor } from "../../harness/protocol.ts";
@@ -28,7 +28,7 @@ function feedSteps(monitor: Monitor, steps: readonly Step[]): void {
   }
 }
 
-/** What the invariant says against this story; empty when it accepts it. */
+/** The violations in this story; empty when it accepts it. */
 function judged(invariant: Invariant, ...steps: Step[]): string[] {
   const sentences: string[] = [];
   feedSteps(
@@ -68,14 +68,14 @@ describe("promises bind", () => {
     expect(judged(promisesBind, promises("n1", 1), accepts("n1", 1, 1), recovers("n1", 3), accepts("n1", 1, 3))).toEqual([]);
   });
 
-  it("refuses an acceptance below the promise, or below an earlier acceptance in another slot", () => {
+  it("rejects an acceptance below the promise, or below an earlier acceptance in another slot", () => {
     expect(judged(promisesBind, promises("n1", 3), accepts("n1", 2, 1))).toEqual([
       "n1 accepted a command for slot 2 under ballot 1.n1, but had promised 3.n1.",
     ]);
     expect(judged(promisesBind, accepts("n1", 1, 3), accepts("n1", 2, 1))).toHaveLength(1);
   });
 
-  it("refuses a restart that has forgotten, unless the disk was emptied", () => {
+  it("rejects a restart that has forgotten, unless the disk was emptied", () => {
     expect(judged(promisesBind, promises("n1", 3), recovers("n1", 1))).toEqual([
       "n1 had promised ballot 3.n1, but its disk has only 1.n1 after a restart.",
     ]);
@@ -93,7 +93,7 @@ describe("nothing forgotten", () => {
       expect(judged(nothingForgotten, accepts("n1", 4, 2), recovered)).toEqual([]);
   });
 
-  it("refuses one without it, unless the disk was emptied", () => {
+  it("rejects one without it, unless the disk was emptied", () => {
     expect(judged(nothingForgotten, accepts("n1", 4, 2), recovers("n1", 2, 3))).toEqual([
       "n1 had accepted a command for slot 4 under ballot 2.n1, but its disk has no record of it after a restart.",
     ]);
@@ -108,7 +108,7 @@ describe("one command per ballot and slot", () => {
     expect(judged(oneCommandPerBallot, ...steps)).toEqual([]);
   });
 
-  it("refuses another one", () => {
+  it("rejects another one", () => {
     expect(judged(oneCommandPerBallot, proposes(1, 1, "a"), proposes(1, 1, null, "n2"))).toEqual([
       "for slot 1 under ballot 1.n1, request a was proposed, and then a no-op by n2.",
     ]);
@@ -121,14 +121,14 @@ describe("chosen is final", () => {
     expect(judged(chosenIsFinal, accepts("n1", 1, 1), accepts("n1", 1, 1), proposes(1, 2, "b"))).toEqual([]);
   });
 
-  it("refuses a higher ballot with another, whenever it is heard of", () => {
+  it("rejects a higher ballot with another, whenever it is heard of", () => {
     const sentence = "for slot 1, a majority has accepted request a under ballot 2.n1, but ballot 3.n1 proposed a no-op.";
     expect(judged(chosenIsFinal, ...chosen(1, 2), proposes(1, 3, null))).toEqual([sentence]);
     expect(judged(chosenIsFinal, proposes(1, 3, null), ...chosen(1, 2))).toEqual([sentence]);
     expect(judged(chosenIsFinal, ...chosen(1, 5), proposes(1, 3, null), ...chosen(1, 2))).toEqual([sentence]);
   });
 
-  it("hears also of an acceptance whose fact a crash had swallowed", () => {
+  it("also counts an acceptance whose fact was lost in a crash", () => {
     const steps = [accepts("n1", 1, 2), recovers("n2", 2, 0, about(1, 2, "a")), proposes(1, 3, null)];
     expect(judged(chosenIsFinal, ...steps)).toHaveLength(1);
   });
@@ -139,13 +139,13 @@ describe("one value per slot", () => {
     expect(judged(oneValuePerSlot, ...chosen(1, 1), decides(1, 1, "a"), performs("n1", 1), performs("n3", 1))).toEqual([]);
   });
 
-  it("refuses a decision without a majority", () => {
+  it("rejects a decision without a majority", () => {
     expect(judged(oneValuePerSlot, accepts("n1", 1, 1), decides(1, 1, "a"))).toEqual([
       "n1 considered request a decided in slot 1 under ballot 1.n1, but no majority has accepted it.",
     ]);
   });
 
-  it("refuses two values", () => {
+  it("rejects two values", () => {
     expect(judged(oneValuePerSlot, performs("n1", 1, "a"), performs("n2", 1, null))).toEqual([
       "for slot 1, n1 decided request a and n2 decided a no-op.",
     ]);
@@ -163,7 +163,7 @@ describe("in the order of slots", () => {
     expect(judged(inOrder, ...steps)).toEqual([]);
   });
 
-  it("refuses a slot left out, one again, and a state that goes back", () => {
+  it("rejects a slot left out, one again, and a state that goes back", () => {
     expect(judged(inOrder, performs("n1", 1), performs("n1", 3))).toEqual(["n1 executed slot 3 after slot 1."]);
     expect(judged(inOrder, performs("n1", 1), performs("n1", 1))).toHaveLength(1);
     expect(judged(inOrder, installs("n1", 5), installs("n1", 4))).toEqual(["n1 went back from slot 5 to a state of slot 4."]);
@@ -171,7 +171,7 @@ describe("in the order of slots", () => {
 });
 
 describe("same state", () => {
-  it("accepts equal states of a slot, and refuses others", () => {
+  it("accepts equal states of a slot, and rejects others", () => {
     const at = (node: string, x: number): Step => [node, "checkpoint", { state: state(4, x) }];
     expect(judged(sameState, at("n1", 1), at("n2", 1), recovers("n3", 0, 4))).toEqual([]);
     expect(judged(sameState, at("n1", 1), at("n2", 2))).toEqual([

@@ -26,7 +26,7 @@ describe("the scout", () => {
     expect(fixture.restarted().timesOut().takeActions().at(-1)).toBe("n3 <- P1a 13.n1 from 1");
   });
 
-  it("waits for a majority, counts a doubled promise once, and none of another ballot", () => {
+  it("waits for a majority, counts a duplicated promise once, and none of another ballot", () => {
     const fixture = Fixture.make().timesOut();
     fixture.takeEffects();
     expect(fixture.promised("n2", ballot(1)).promised("n2", ballot(1)).promised("n3", ballot(0)).takeEffects()).toEqual([]);
@@ -114,7 +114,7 @@ describe("a commander", () => {
     ]);
   });
 
-  it("is gone when somebody has a higher ballot", () => {
+  it("is gone when another server has a higher ballot", () => {
     const fixture = Fixture.leading().asks(w);
     fixture.takeEffects();
     expect(fixture.receives("n3", { type: "preempted", ballot: ballot(2, "n3") }).takeEffects()).toEqual([
@@ -129,7 +129,7 @@ describe("a commander", () => {
 });
 
 describe("a request that comes twice", () => {
-  it("is proposed once while nobody knows, and answered from the session afterwards", () => {
+  it("is proposed once while it is undecided, and answered from the session afterwards", () => {
     const fixture = Fixture.leading().asks(w);
     fixture.takeEffects();
     expect(fixture.asks(w).takeEffects()).toEqual([]);
@@ -138,7 +138,7 @@ describe("a request that comes twice", () => {
     expect(fixture.asks(w).takeEffects()).toEqual(["sometimes retried request answered from the session", "reply c1#1 null"]);
   });
 
-  it("is proposed again by a server that leads again, as nobody knows what became of it", () => {
+  it("is proposed again by a server that leads again, as its outcome is unknown", () => {
     const fixture = Fixture.leading()
       .asks(w)
       .receives("n3", { type: "preempted", ballot: ballot(2, "n3") })
@@ -148,7 +148,7 @@ describe("a request that comes twice", () => {
     expect(fixture.asks(w).takeActions()).toEqual(all("P2a 3.n1 1 c1#1"));
   });
 
-  it("is not heard when its client has asked something else since", () => {
+  it("is ignored when its client has sent a later request", () => {
     const fixture = Fixture.leading().knows(write(1, 2));
     fixture.takeEffects();
     expect(fixture.asks(w, 1).takeEffects()).toEqual([]);

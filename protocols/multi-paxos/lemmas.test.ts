@@ -1,4 +1,4 @@
-/** Each lemma on a story that it must accept and on one that it must refuse. */
+/** Each lemma on a story that it must accept and on one that it must reject. */
 
 import { describe, expect, it } from "vitest";
 import { Story } from "../testing/story.ts";

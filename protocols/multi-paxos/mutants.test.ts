@@ -1,4 +1,4 @@
-/** The decision that each mutant gets wrong: a story, and what comes of it with the right server and with the wrong one. */
+/** The decision that each mutant gets wrong: some events, and their result with the correct server and with the mutant. */
 
 import { describe, expect, it } from "vitest";
 import { mutants } from "./mutants.ts";
@@ -8,8 +8,8 @@ interface Difference {
   readonly mutant: string;
   readonly of: string;
   story(make?: Make): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 const [b0, b1, b2, b3, b5] = [ballot(0, "n3"), ballot(1), ballot(2, "n2"), ballot(3, "n3"), ballot(5, "n2")];
@@ -38,20 +38,20 @@ const differences: readonly Difference[] = [
           .restarted()
           .commanded("n3", pvalue(1, b3, write(1))),
       ),
-    right: "n3 <- preempted 5.n2",
-    wrong: "n3 <- P2b 3.n3 1",
+    correct: "n3 <- preempted 5.n2",
+    mutated: "n3 <- P2b 3.n3 1",
   },
   {
     mutant: "tells-before-it-syncs",
-    of: "whether an acceptance is durable before it is told",
+    of: "whether an acceptance is durable before it is sent",
     story: (make) =>
       acceptor(make)
         .scouted("n2", b2)
         .commanded("n2", pvalue(1, b2, write(1)))
         .takeActions()
         .slice(-3),
-    right: ["append accepted", "sync", "n2 <- P2b 2.n2 1"],
-    wrong: ["n2 <- P1b 2.n2 []", "append accepted", "n2 <- P2b 2.n2 1"],
+    correct: ["append accepted", "sync", "n2 <- P2b 2.n2 1"],
+    mutated: ["n2 <- P1b 2.n2 []", "append accepted", "n2 <- P2b 2.n2 1"],
   },
   {
     mutant: "acceptance-is-no-promise",
@@ -63,8 +63,8 @@ const differences: readonly Difference[] = [
           .restarted()
           .commanded("n3", pvalue(2, b3, null)),
       ),
-    right: "n3 <- preempted 5.n2",
-    wrong: "n3 <- P2b 3.n3 2",
+    correct: "n3 <- preempted 5.n2",
+    mutated: "n3 <- P2b 3.n3 2",
   },
   {
     mutant: "accepts-below-its-promise",
@@ -75,8 +75,8 @@ const differences: readonly Difference[] = [
           .scouted("n2", b5)
           .commanded("n3", pvalue(1, b3, write(1))),
       ),
-    right: "n3 <- preempted 5.n2",
-    wrong: "n3 <- P2b 3.n3 1",
+    correct: "n3 <- preempted 5.n2",
+    mutated: "n3 <- P2b 3.n3 1",
   },
   {
     mutant: "starts-afresh",
@@ -88,8 +88,8 @@ const differences: readonly Difference[] = [
           .promised("n1", b1)
           .promised("n2", b1, [pvalue(1, b0, write(1))]),
       ),
-    right: ["n2 <- P2a 1.n1 1 c1#1"],
-    wrong: ["n2 <- P2a 1.n1 1 no-op"],
+    correct: ["n2 <- P2a 1.n1 1 c1#1"],
+    mutated: ["n2 <- P2a 1.n1 1 no-op"],
   },
   {
     mutant: "takes-the-lowest",
@@ -98,8 +98,8 @@ const differences: readonly Difference[] = [
       const [low, high] = [pvalue(1, b0, write(1)), pvalue(1, ballot(0, "n4"), write(1, 1, "c4"))];
       return proposed(Fixture.make(make).timesOut().promised("n1", b1, [low]).promised("n2", b1, [high]));
     },
-    right: ["n2 <- P2a 1.n1 1 c4#1"],
-    wrong: ["n2 <- P2a 1.n1 1 c1#1"],
+    correct: ["n2 <- P2a 1.n1 1 c4#1"],
+    mutated: ["n2 <- P2a 1.n1 1 c1#1"],
   },
   {
     mutant: "leaves-holes",
@@ -111,29 +111,29 @@ const differences: readonly Difference[] = [
         .promised("n2", b1, [pvalue(2, b0, write(1))]);
       return fixture.takeActions().filter((line) => line.startsWith("n2 <- P2a"));
     },
-    right: ["n2 <- P2a 1.n1 1 no-op", "n2 <- P2a 1.n1 2 c1#1"],
-    wrong: ["n2 <- P2a 1.n1 2 c1#1"],
+    correct: ["n2 <- P2a 1.n1 1 no-op", "n2 <- P2a 1.n1 2 c1#1"],
+    mutated: ["n2 <- P2a 1.n1 2 c1#1"],
   },
   {
     mutant: "skips-holes",
     of: "whether it waits for an earlier slot",
     story: (make) => Fixture.make(make).decided(2, write(1)).takeEffects(),
-    right: [],
-    wrong: ['fact performed {"slot":1,"request":null}', 'fact performed {"slot":2,"request":"c1#1"}'],
+    correct: [],
+    mutated: ['fact performed {"slot":1,"request":null}', 'fact performed {"slot":2,"request":"c1#1"}'],
   },
   {
     mutant: "half-is-a-quorum",
     of: "how many promises it waits for",
     story: (make) => toN2(Fixture.make(make).timesOut().promised("n1", b1)),
-    right: "P1a 1.n1 from 1",
-    wrong: "heartbeat 1.n1 decided 0",
+    correct: "P1a 1.n1 from 1",
+    mutated: "heartbeat 1.n1 decided 0",
   },
   {
     mutant: "counts-messages",
     of: "how often it counts a doubled answer",
     story: (make) => toN2(Fixture.leading(make).asks({ f: "write", key: "x", value: 1 }).accepted(1, "n3", "n3")),
-    right: "P2a 1.n1 1 c1#1",
-    wrong: "decision 1 c1#1",
+    correct: "P2a 1.n1 1 c1#1",
+    mutated: "decision 1 c1#1",
   },
   {
     mutant: "executes-retries",
@@ -143,8 +143,8 @@ const differences: readonly Difference[] = [
       const fixture = Fixture.leading(make, { checkpoint: 2 }).knows(cas, cas);
       return (fixture.disk.records.get("checkpoint") as { state: { sessions: unknown } }).state.sessions;
     },
-    right: { c1: { serial: 1, result: true } },
-    wrong: { c1: { serial: 1, result: false } },
+    correct: { c1: { serial: 1, result: true } },
+    mutated: { c1: { serial: 1, result: false } },
   },
   {
     mutant: "checkpoint-without-sessions",
@@ -154,8 +154,8 @@ const differences: readonly Difference[] = [
       fixture.promised("n1", b1).promised("n2", b1);
       return last(fixture.asks({ f: "write", key: "x", value: 1 }));
     },
-    right: "reply c1#1 null",
-    wrong: "n3 <- P2a 1.n1 2 c1#1",
+    correct: "reply c1#1 null",
+    mutated: "n3 <- P2a 1.n1 2 c1#1",
   },
   {
     mutant: "collects-everything",
@@ -166,8 +166,8 @@ const differences: readonly Difference[] = [
         .decided(1, write(1));
       return last(fixture.scouted("n3", b3, 2));
     },
-    right: "n3 <- P1b 3.n3 [2 2.n2 c1#2]",
-    wrong: "n3 <- P1b 3.n3 []",
+    correct: "n3 <- P1b 3.n3 [2 2.n2 c1#2]",
+    mutated: "n3 <- P1b 3.n3 []",
   },
   {
     mutant: "installs-whatever-comes",
@@ -177,15 +177,15 @@ const differences: readonly Difference[] = [
       const fixture = Fixture.make(make).knows(null, null).receives("n3", { type: "caught-up", state: late, decisions: [] });
       return fixture.heartbeat("n2", b2, 9).heartbeat("n2", b2, 9).takeActions().at(-1);
     },
-    right: "n2 <- catch-up from 3",
-    wrong: "n2 <- catch-up from 2",
+    correct: "n2 <- catch-up from 3",
+    mutated: "n2 <- catch-up from 2",
   },
   {
     mutant: "reads-alone",
     of: "whether it reads alone without a lease",
     story: (make) => last(Fixture.leading(make, lease).asks(read)),
-    right: "n3 <- P2a 1.n1 1 c1#1",
-    wrong: "reply c1#1 null",
+    correct: "n3 <- P2a 1.n1 1 c1#1",
+    mutated: "reply c1#1 null",
   },
   {
     mutant: "reads-before-it-is-settled",
@@ -194,8 +194,8 @@ const differences: readonly Difference[] = [
       const fixture = Fixture.leading(make, lease, pvalue(1, b0, write(5, 1, "c2")));
       return last(fixture.acknowledged("n3", fixture.elapsed).asks(read));
     },
-    right: "n3 <- P2a 1.n1 2 c1#1",
-    wrong: "reply c1#1 null",
+    correct: "n3 <- P2a 1.n1 2 c1#1",
+    mutated: "reply c1#1 null",
   },
   {
     mutant: "disloyal-after-restart",
@@ -205,8 +205,8 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.scouted("n3", b3).takeActions();
     },
-    right: [],
-    wrong: ["write promised", "sync", "n3 <- P1b 3.n3 []"],
+    correct: [],
+    mutated: ["write promised", "sync", "n3 <- P1b 3.n3 []"],
   },
   {
     mutant: "lease-without-clock-bound",
@@ -215,25 +215,25 @@ const differences: readonly Difference[] = [
       const fixture = Fixture.leading(make, lease);
       return last(fixture.acknowledged("n3", fixture.elapsed).later(190).asks(read));
     },
-    right: "n3 <- P2a 1.n1 1 c1#1",
-    wrong: "reply c1#1 null",
+    correct: "n3 <- P2a 1.n1 1 c1#1",
+    mutated: "reply c1#1 null",
   },
 ];
 
 describe.each(differences.map((difference) => [difference.mutant, difference] as const))("%s", (name, {
   of,
   story,
-  right,
-  wrong,
+  correct,
+  mutated,
 }) => {
   const { create } = mutants.find((mutant) => mutant.name === name)!;
 
-  it(`differs from the right one in ${of}`, () => {
-    expect(story()).toEqual(right);
-    expect(story(create)).toEqual(wrong);
+  it(`differs from the correct protocol in ${of}`, () => {
+    expect(story()).toEqual(correct);
+    expect(story(create)).toEqual(mutated);
   });
 });
 
-it("every mutant has its story", () => {
+it("every mutant has a test", () => {
   expect(differences.map(({ mutant }) => mutant)).toEqual(mutants.map(({ name }) => name));
 });

@@ -39,7 +39,7 @@ describe("a server that has missed something", () => {
     ]);
   });
 
-  it("is told the decisions from there on, as far as they are known without a hole", () => {
+  it("is sent the decisions from there on, as far as they are known without a hole", () => {
     const fixture = Fixture.make().knows(write(1, 1), write(2, 2), null).decided(5, write(5, 5));
     fixture.takeEffects();
     expect(fixture.receives("n3", { type: "catch-up", from: 2 }).takeActions()).toEqual(["n3 <- caught-up [2 c1#2, 3 no-op]"]);
@@ -52,7 +52,7 @@ describe("a server that has missed something", () => {
     expect(fixture.receives("n3", { type: "catch-up", from: 3 }).takeActions()).toEqual(["n3 <- caught-up [3 c1#3]"]);
   });
 
-  it("executes what it is told", () => {
+  it("executes the decisions that it receives", () => {
     const fixture = Fixture.make().receives("n2", {
       type: "caught-up",
       state: null,
@@ -86,7 +86,7 @@ describe("a server that has missed something", () => {
 });
 
 describe("after a restart", () => {
-  it("starts from the last checkpoint, and has to be told the rest", () => {
+  it("starts from the last checkpoint, and must fetch the rest", () => {
     const fixture = Fixture.make(undefined, { checkpoint: 2 }).knows(write(1, 1), write(2, 2), write(3, 3)).restarted();
     fixture.takeEffects();
     expect(performed(fixture.decided(3, write(3, 3)))).toEqual(['{"slot":3,"request":"c1#3"}']);

@@ -13,7 +13,7 @@ describe("a server that follows", () => {
     expect(fixture.later(1).fires("election").takeActions().at(-1)).toBe("n3 <- P1a 1.n1 from 1");
   });
 
-  it("waits anew after each heartbeat", () => {
+  it("waits again after each heartbeat", () => {
     const fixture = Fixture.make().later(200).heartbeat("n2", ballot(1, "n2")).later(200);
     fixture.takeEffects();
     expect(fixture.fires("election").takeEffects()).toEqual(["timer election 100ms"]);
@@ -30,7 +30,7 @@ describe("a server that follows", () => {
     expect(fixture.asks(w, 3).takeActions()).toEqual(["redirect c1#3 to n2"]);
   });
 
-  it("tells a leader of a lower ballot that it is none", () => {
+  it("preempts a leader with a lower ballot", () => {
     const fixture = Fixture.make().heartbeat("n2", ballot(4, "n2"));
     fixture.takeEffects();
     expect(fixture.heartbeat("n3", ballot(3, "n3")).takeEffects()).toEqual(["n3 <- preempted 4.n2"]);

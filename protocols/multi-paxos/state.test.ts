@@ -29,7 +29,7 @@ it("counts a slot for every command, and changes nothing else for a no-op, a ret
   for (const command of [null, write(7, 2), write(9, 1)]) expect(perform(state, command)).toEqual({ ...state, slot: 2 });
 });
 
-it("tells a new request from the latest one and from older ones, for each client apart", () => {
+it("distinguishes a new request from the latest one and from older ones, per client", () => {
   const state = after(write(7, 2));
   expect([1, 2, 3].map((serial) => classifyRequest(state, write(0, serial)))).toEqual(["superseded", "answered", "new"]);
   expect(classifyRequest(state, write(0, 1, "c2"))).toBe("new");

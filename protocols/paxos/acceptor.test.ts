@@ -7,7 +7,7 @@ import { Fixture } from "./testing/fixture.ts";
 const acceptor = (): Fixture => Fixture.of("acceptor1");
 
 describe("phase 1(b)", () => {
-  it("promises what is higher than all before, and has it on its disk before it says so", () => {
+  it("promises what is higher than all before, and has it on its disk before it answers", () => {
     expect(acceptor().prepared(1).takeEffects()).toEqual([
       "append ledger",
       "sync",
@@ -37,7 +37,7 @@ describe("phase 1(b)", () => {
 });
 
 describe("phase 2(b)", () => {
-  it("accepts unless it has promised a higher one; every learner is told after the sync", () => {
+  it("accepts unless it has promised a higher one; every learner is notified after the sync", () => {
     const fixture = acceptor().prepared(1);
     fixture.takeEffects();
     expect(fixture.accepts(1, 7).takeEffects()).toEqual([
@@ -81,7 +81,7 @@ describe("after a restart", () => {
     expect(fixture.prepared(4).takeActions().at(-1)).toBe("proposer1 <- promise 4.proposer1, accepted 1.proposer1 7");
   });
 
-  it("passes over a line that a crash has torn, of which nobody was told; what was written behind it later counts", () => {
+  it("skips a torn entry, which was never acknowledged, and keeps later entries", () => {
     const fixture = acceptor().prepared(1);
     fixture.disk.logs.get("ledger")!.push(TORN);
     expect(fixture.restarted().prepared(1).takeActions()).toEqual(["proposer1 <- promise 1.proposer1"]);

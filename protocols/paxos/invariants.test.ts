@@ -1,4 +1,4 @@
-/** Each monitor on stories that it must accept and stories that it must refuse. */
+/** Each monitor on stories that it must accept and stories that it must reject. */
 
 import { describe, expect, it } from "vitest";
 import type { Invariant, Monitor } from "../../harness/protocol.ts";
@@ -29,7 +29,7 @@ function feedSteps(monitor: Monitor, steps: readonly Step[]): void {
   }
 }
 
-/** What the invariant says against this story; empty when it accepts it. */
+/** The violations in this story; empty when it accepts it. */
 function judged(invariant: Invariant, ...steps: Step[]): string[] {
   const sentences: string[] = [];
   feedSteps(
@@ -72,7 +72,7 @@ const chosen = (round: number, value: number, decree = "d1"): Step[] => [
 ];
 
 describe("validity", () => {
-  it("accepts what some client had asked for, and refuses what nobody had", () => {
+  it("accepts only a value that a client has proposed", () => {
     expect(judged(validity, requested(7), requested(8), ...chosen(1, 8))).toEqual([]);
     expect(judged(validity, requested(7), ...chosen(1, 8))).toEqual([
       "proposal 1.proposer1 for 8 was chosen on d1, but no client had proposed 8.",
@@ -95,19 +95,19 @@ describe("agreement", () => {
     expect(judged(agreement, accepted(a1, 1, 8), accepted(a2, 2, 8), ...chosen(3, 7))).toEqual([]);
   });
 
-  it("refuses a second value", () => {
+  it("rejects a second value", () => {
     expect(judged(agreement, ...chosen(1, 7), accepted(a2, 2, 8), accepted(a3, 2, 8))).toEqual([
       "on d1 proposal 1.proposer1 for 7 was chosen, and then proposal 2.proposer1 for 8.",
     ]);
   });
 
-  it("hears also of an acceptance whose fact a crash had swallowed", () => {
+  it("also counts an acceptance whose fact was lost in a crash", () => {
     expect(judged(agreement, ...chosen(1, 7), accepted(a3, 2, 8), recovered(a2, 2, [2, 8]))).toHaveLength(1);
   });
 });
 
 describe("learned is chosen", () => {
-  it("accepts what a majority has accepted, and refuses what one acceptor has", () => {
+  it("accepts what a majority has accepted, and rejects what one acceptor has", () => {
     expect(judged(learnedIsChosen, ...chosen(1, 7), learned(7))).toEqual([]);
     expect(judged(learnedIsChosen, accepted(a1, 1, 7), learned(7))).toEqual([
       "learner1 learned 7 on d1, from proposal 1.proposer1, but no majority has accepted 7.",
@@ -125,13 +125,13 @@ describe("promises bind", () => {
     expect(judged(promisesBind, promised(a1, 1), recovered(a1, 5), accepted(a1, 5, 7))).toEqual([]);
   });
 
-  it("refuses an acceptance below the promise", () => {
+  it("rejects an acceptance below the promise", () => {
     expect(judged(promisesBind, promised(a1, 4), accepted(a1, 1, 7))).toEqual([
       "acceptor1 accepted proposal 1.proposer1 on d1, but had promised 4.proposer1.",
     ]);
   });
 
-  it("refuses a restart that has forgotten, unless the disk was emptied", () => {
+  it("rejects a restart that has forgotten, unless the disk was emptied", () => {
     const nothing: Step = [a1, "recovered", { votes: [] }];
     expect(judged(promisesBind, promised(a1, 4), recovered(a1, 1))).toEqual([
       "acceptor1 had promised 4.proposer1 on d1, but only 1.proposer1 is on its disk after a restart.",
@@ -144,7 +144,7 @@ describe("promises bind", () => {
 });
 
 describe("numbers are unique", () => {
-  it("accepts a proposal that is issued again, and refuses another one under its number", () => {
+  it("accepts a proposal that is issued again, and rejects another one under its number", () => {
     expect(judged(numbersAreUnique, issued(1, 7), issued(1, 7), issued(2, 8))).toEqual([]);
     expect(judged(numbersAreUnique, issued(1, 7), issued(1, 8, "proposer2"))).toEqual([
       "on d1 proposal 1.proposer1 was for 7 when proposer1 issued it, and for 8 when proposer2 did.",
@@ -157,7 +157,7 @@ describe("chosen binds", () => {
     expect(judged(chosenBinds, issued(1, 8), issued(3, 7), ...chosen(3, 7), issued(5, 7))).toEqual([]);
   });
 
-  it("refuses a higher one for another value, also when it was issued before the lower one was chosen", () => {
+  it("rejects a higher one for another value, also when it was issued before the lower one was chosen", () => {
     const sentence = "on d1 proposal 3.proposer1 for 7 was chosen, but the higher-numbered 5.proposer1 was issued for 8.";
     expect(judged(chosenBinds, ...chosen(3, 7), issued(5, 8))).toEqual([sentence]);
     expect(judged(chosenBinds, issued(5, 8), ...chosen(3, 7))).toEqual([sentence]);

@@ -7,7 +7,7 @@ const learner = (): Fixture => Fixture.of("learner1");
 const [a1, a2, a3] = ["acceptor1", "acceptor2", "acceptor3"] as const;
 
 describe("a learner", () => {
-  it("takes a proposal for chosen when a majority has accepted it, and tells proposers and other learners", () => {
+  it("considers a proposal chosen when a majority has accepted it, and notifies proposers and other learners", () => {
     const fixture = learner().accepted(a1, 1, 7);
     expect(fixture.takeEffects()).toEqual([]);
     expect(fixture.accepted(a3, 1, 7).takeEffects()).toEqual([
@@ -27,7 +27,7 @@ describe("a learner", () => {
     expect(learner().accepted(a1, 1, 7).accepted(a2, 1, 7, "proposer2").takeEffects()).toEqual([]);
   });
 
-  it("tells it again when a proposal of later shows that somebody has not heard, and else only once", () => {
+  it("announces the value once, and again when a later proposal shows that a proposer has missed it", () => {
     const fixture = learner().accepted(a1, 1, 7).accepted(a2, 1, 7);
     fixture.takeEffects();
     expect(fixture.accepted(a3, 1, 7).takeEffects()).toEqual([]);

@@ -1,4 +1,4 @@
-/** P2c on proposals that it must accept and on those that it must refuse. */
+/** P2c on proposals that it must accept and on those that it must reject. */
 
 import { describe, expect, it } from "vitest";
 import { named, Story } from "../testing/story.ts";

@@ -31,7 +31,7 @@ describe("phase 1(a)", () => {
 });
 
 describe("phase 2(a)", () => {
-  it("waits for a majority of acceptors, and counts a doubled promise once", () => {
+  it("waits for a majority of acceptors, and counts a duplicated promise once", () => {
     const fixture = proposer().asks(7).promised(a1, 1).promised(a1, 1);
     expect(fixture.takeActions().slice(-3)).toEqual(toAll("prepare 1.proposer2"));
     expect(fixture.promised(a3, 1).takeEffects()).toEqual([
@@ -86,7 +86,7 @@ describe("a refusal", () => {
     expect(waits.map((line) => line.split(" ").at(-1))).toEqual(["20ms", "40ms", "80ms", "160ms", "320ms", "320ms", "320ms"]);
   });
 
-  it("that comes late, to an attempt of before, ends nothing", () => {
+  it("that belongs to an earlier attempt is ignored", () => {
     const fixture = proposer().asks(7).timerFires("retry d1", "d1");
     fixture.takeEffects();
     expect(fixture.rejected(1, other).takeEffects()).toEqual([]);
@@ -107,7 +107,7 @@ describe("silence", () => {
 });
 
 describe("a decision", () => {
-  it("is told to whoever waits, and to whoever asks later, without another proposal", () => {
+  it("is sent to waiting and later clients without another proposal", () => {
     const fixture = proposer().asks(7);
     fixture.takeEffects();
     expect(fixture.learned(5).takeEffects()).toEqual([
@@ -131,7 +131,7 @@ describe("the president", () => {
     expect(fixture.asks(7).takeActions()).toEqual(["redirect c1#1 to proposer2"]);
   });
 
-  it("hands over what it was at when a later name is heard again", () => {
+  it("hands its open requests over when a proposer with a later name returns", () => {
     const fixture = Fixture.of("proposer1").later(151).asks(7).receives("proposer2", { type: "present" });
     fixture.takeEffects();
     expect(fixture.timerFires("retry d1", "d1").takeActions()).toEqual(["redirect c1#1 to proposer2"]);

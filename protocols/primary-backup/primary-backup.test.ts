@@ -52,7 +52,7 @@ describe("the selector primary", () => {
     expect(story.primary).toBe("n1");
   });
 
-  it("points at nobody between a crash and the take-over", () => {
+  it("points at no server between a crash and the take-over", () => {
     const story = new Story().wait(100).crash("n1").wait(50);
     expect(story.primary).toBeUndefined();
   });

@@ -2,7 +2,7 @@
  * A client that chooses for itself: it watches the catalogue of one registry, and sends each request straight to an instance.
  *
  * It asks an instance only within its lease. It prefers those whose health checks pass, but if too few do, it asks the others as well: when
- * most of a service seems ill, the checks are more likely to be wrong than all instances (the panic threshold of Envoy, the self-
+ * most of a service seems unhealthy, the checks are more likely to be wrong than all instances (the panic threshold of Envoy, the self-
  * preservation of Eureka).
  */
 
@@ -31,7 +31,7 @@ export class Client implements Node<ToClient, Work> {
   private registry: NodeId | undefined;
   private number = 0;
   private askedMs: Ms = 0;
-  /** The catalogue that this client has: its version, and the life of the registry that counted it. */
+  /** The catalogue that this client has: its version, and the incarnation of the registry that counted it. */
   private seen = { version: 0, boot: 0 };
   private known: readonly Known[] = [];
   private stated = "";

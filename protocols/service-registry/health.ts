@@ -1,9 +1,9 @@
 /** The health of an instance: it changes only after several equal results in a row, so that a lost message changes nothing. */
 
 export interface Thresholds {
-  /** So many passed checks in a row make a failing instance pass. */
+  /** How many passed checks in a row make a failing instance pass. */
   readonly rise: number;
-  /** So many failed checks in a row make a passing instance fail. */
+  /** How many failed checks in a row make a passing instance fail. */
   readonly fall: number;
 }
 

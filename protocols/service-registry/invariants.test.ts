@@ -39,7 +39,7 @@ it("waits at the end until everybody knows who serves", () => {
   ]);
 });
 
-it("refuses a client that asks nobody although it knows somebody", () => {
+it("rejects a client that sends no request although it knows an instance", () => {
   const story = checking("no outage by health checks").fact("c1", "nobody", { known: 0 });
   expect(story.violations).toEqual([]);
   expect(story.fact("c1", "nobody", { known: 2 }).violations).toHaveLength(1);
@@ -69,7 +69,7 @@ it("allows an offer for a lease from the question that was answered", () => {
   ]);
 });
 
-it("refuses a catalogue from a registry that has just started", () => {
+it("rejects a catalogue from a registry that has just started", () => {
   const story = (ms: number): Story =>
     checking("answers are complete")
       .fact("registry1", "started", { startedMs: 500 })

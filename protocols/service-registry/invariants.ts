@@ -181,7 +181,7 @@ const offersAreLeases: Invariant = {
   states: "A registry offers an instance for no longer than a lease after a health check that the instance has answered.",
   monitor(cluster, fail) {
     const leaseMs = leaseOf(cluster);
-    /** The newest answered question, by the clock of the registry's life. */
+    /** The newest answered question, by the clock of the registry's incarnation. */
     const answered = new Map<string, Ms>();
     return {
       messages: {

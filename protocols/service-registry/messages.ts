@@ -58,7 +58,7 @@ export interface CheckedFact {
   readonly passed: boolean;
 }
 
-/** "passing" and "failing": what the registry tells of the instance from now on. */
+/** "passing" and "failing": what the registry reports about the instance from now on. */
 export interface HealthFact {
   readonly instance: NodeId;
 }

@@ -18,7 +18,7 @@ import type { Catalogue, FromRegistry, Offer, StartedFact, ToRegistry, Watch } f
 
 interface Registration {
   health: Health;
-  /** When the newest question was asked that the instance has answered. */
+  /** When the latest health check that the instance has answered was sent. */
   answeredMs: Ms;
   draining: boolean;
 }
@@ -94,7 +94,7 @@ export class Registry implements Node<ToRegistry> {
     this.update();
   }
 
-  /** An answer to a question from before a restart: the clock was another one. */
+  /** An answer to a check from before a restart carries a time of the old stopwatch. */
   protected isOwn({ asked }: Alive): boolean {
     return asked.boot === this.boot;
   }
@@ -170,7 +170,7 @@ export class Registry implements Node<ToRegistry> {
   }
 
   /**
-   * Until every instance has had the time to register, the catalogue would lack some that are well. The client does not get an answer, and
+   * Until every instance has had the time to register, the catalogue would lack some that are healthy. The client does not get an answer, and
    * asks another registry.
    */
   protected isReady(): boolean {

@@ -1,4 +1,4 @@
-/** A ctx for tests of single handlers: tells every effect in a short line, in order, and keeps a disk in memory. */
+/** A ctx for tests of single handlers: records every effect as a short line, in order, and keeps a disk in memory. */
 
 import type { Context, Disk, Log, Ms, NodeId, Random, Request } from "../../harness/protocol.ts";
 
@@ -77,7 +77,7 @@ export class FakeContext<Message> implements Context<Message> {
   observe(): void {}
 }
 
-/** What stands on it may be changed by a test, as by a crash. */
+/** A test may change its contents to simulate a crash. */
 export class FakeDisk implements Disk {
   readonly records = new Map<string, unknown>();
   readonly logs = new Map<string, unknown[]>();

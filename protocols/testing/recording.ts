@@ -1,4 +1,4 @@
-/** The fake ctx of protocols with one role, whose messages are told as JSON. */
+/** The fake ctx of protocols with one role, whose messages are recorded as JSON. */
 
 import type { NodeId, Random } from "../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "./fake-context.ts";

@@ -1,4 +1,4 @@
-/** What happens in a cluster, told to one invariant step by step. */
+/** Feeds the events of a cluster to one invariant, step by step. */
 
 import type { ClusterView, Invariant, Monitor } from "../../harness/protocol.ts";
 

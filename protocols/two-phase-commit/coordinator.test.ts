@@ -23,7 +23,7 @@ describe("the first phase", () => {
     expect(effects.slice(2)).toEqual([`${one} <- prepare t1 a1-5 a4+5`]);
   });
 
-  it("waits for every vote, and counts a doubled one once", () => {
+  it("waits for every vote, and counts a duplicated one once", () => {
     const fixture = CoordinatorFixture.make().asks(transfer);
     fixture.takeEffects();
     expect(fixture.votes("t1", true, one, one).takeEffects()).toEqual([]);
@@ -31,7 +31,7 @@ describe("the first phase", () => {
 });
 
 describe("the second phase", () => {
-  it("logs the commit, then tells it", () => {
+  it("logs the commit, then sends it", () => {
     const fixture = CoordinatorFixture.make().asks(transfer);
     fixture.takeEffects();
     expect(fixture.votes("t1", true, one, two).takeEffects()).toEqual([
@@ -71,7 +71,7 @@ describe("the second phase", () => {
     expect(fixture.timerFires("votes t1", "t1").takeActions().at(-1)).toBe("fail c1#1: not everybody voted in time");
   });
 
-  it("tells a commit again until everybody has acknowledged it, and then forgets it", () => {
+  it("repeats a commit until every participant has acknowledged it, and then forgets it", () => {
     const fixture = CoordinatorFixture.make().asks(transfer).votes("t1", true, one, two);
     fixture.receives(one, { type: "ack", txn: "t1" });
     fixture.takeEffects();
@@ -102,14 +102,14 @@ describe("a request that is sent again", () => {
     expect(fixture.asks(transfer, 1, "c2").takeActions()).toEqual(["reply c2#1 false"]);
   });
 
-  it("is not heard when its client has asked something else since", () => {
+  it("is ignored when its client has sent a later request", () => {
     const fixture = CoordinatorFixture.make().asks(transfer, 2);
     fixture.takeEffects();
     expect(fixture.asks(transfer, 1).takeEffects()).toEqual([]);
   });
 });
 
-describe("one in doubt is told", () => {
+describe("a participant in doubt is sent", () => {
   const fixture = CoordinatorFixture.make().asks(transfer);
   const inquire = (): string[] => {
     fixture.takeEffects();
@@ -131,7 +131,7 @@ describe("one in doubt is told", () => {
 });
 
 describe("after a restart", () => {
-  it("what was started is aborted, what was committed is told again, what was acknowledged is over", () => {
+  it("what was started is aborted, what was committed is sent again, what was acknowledged is over", () => {
     const fixture = CoordinatorFixture.make().asks(transfer).votes("t1", true, one, two);
     for (const participant of [one, two]) fixture.receives(participant, { type: "ack", txn: "t1" });
     fixture.asks(transfer, 2).votes("t2", true, one, two).asks(transfer, 3);
@@ -154,7 +154,7 @@ describe("after a restart", () => {
     expect(fixture.takeEffects()).toContain("append started t2");
   });
 
-  it("what a crash has torn goes, and what stands behind it", () => {
+  it("a torn entry is dropped, with all entries after it", () => {
     const fixture = CoordinatorFixture.make().asks(transfer).asks(transfer, 1, "c2").asks(transfer, 1, "c3");
     fixture.disk.entries[1] = TORN;
     expect(fixture.restarted().takeEffects().slice(0, 3)).toEqual([

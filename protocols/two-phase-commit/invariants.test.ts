@@ -3,7 +3,7 @@ import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { invariants, type Recovered } from "./invariants.ts";
 import type { Txn } from "./messages.ts";
 
-/** Hears synthetic facts, and keeps what the invariant says against them. */
+/** Feeds synthetic facts to an invariant, and collects its violations. */
 class MonitorFixture {
   readonly sentences: string[] = [];
   private nowMs = 0;
@@ -66,13 +66,13 @@ const [p1, p2] = ["participant1", "participant2"] as const;
 describe("atomicity", () => {
   const heard = (): MonitorFixture => new MonitorFixture("atomicity");
 
-  it("refuses a participant that aborts what another has committed", () => {
+  it("rejects a participant that aborts what another has committed", () => {
     expect(heard().committed(p1, "t1").aborted(p2, "t1").sentences).toEqual([
       "participant2 has aborted transaction t1, which participant1 has committed.",
     ]);
   });
 
-  it("refuses one that does not do as the coordinator has decided", () => {
+  it("rejects one that does not do as the coordinator has decided", () => {
     expect(heard().decided("t1", "abort").committed(p1, "t1").sentences).toEqual([
       "participant1 has committed transaction t1, which coordinator has aborted.",
     ]);
@@ -104,13 +104,13 @@ describe("atomicity", () => {
 describe("stable decision", () => {
   const heard = (): MonitorFixture => new MonitorFixture("stable decision");
 
-  it("refuses a change of mind", () => {
+  it("rejects a change of mind", () => {
     expect(heard().aborted(p1, "t1").committed(p1, "t1").sentences).toEqual([
       "participant1 had aborted transaction t1 and has committed it now.",
     ]);
   });
 
-  it("refuses a node that comes back without what it had committed", () => {
+  it("rejects a node that comes back without what it had committed", () => {
     expect(
       heard()
         .committed(p1, "t1")
@@ -136,7 +136,7 @@ describe("stable decision", () => {
 describe("unanimity", () => {
   const heard = (): MonitorFixture => new MonitorFixture("unanimity");
 
-  it("refuses a commit without everybody's vote", () => {
+  it("rejects a commit without everybody's vote", () => {
     expect(heard().prepared(p1, "t1").prepared(p2, "t2").decided("t1", "commit").sentences).toEqual([
       "coordinator decided to commit transaction t1, but participant2 had not voted yes on it.",
     ]);
@@ -159,7 +159,7 @@ describe("unanimity", () => {
 describe("votes bind", () => {
   const heard = (): MonitorFixture => new MonitorFixture("votes bind");
 
-  it("refuses a participant that comes back without what it was ready for", () => {
+  it("rejects a participant that comes back without what it was ready for", () => {
     expect(
       heard()
         .prepared(p1, "t1")
@@ -178,7 +178,7 @@ describe("votes bind", () => {
 describe("decided", () => {
   const heard = (): MonitorFixture => new MonitorFixture("decided");
 
-  it("refuses a participant that is in doubt to the end", () => {
+  it("rejects a participant that is in doubt to the end", () => {
     expect(heard().prepared(p1, "t1").prepared(p2, "t1").committed(p2, "t1").healed().ended().sentences).toEqual([
       "participant1 was ready to commit transaction t1 before the heal, but has not learned its outcome.",
     ]);
@@ -209,7 +209,7 @@ describe("bounded blocking", () => {
   const heard = (): MonitorFixture => new MonitorFixture("bounded blocking");
   const sentence = "participant1 was in doubt about transaction t1 for 901 ms, and the limit is 900 ms.";
 
-  it("refuses a participant that learns the outcome too late, before a crash or after it, or never", () => {
+  it("rejects a participant that learns the outcome too late, before a crash or after it, or never", () => {
     const inDoubt = (): MonitorFixture => heard().at(100).preparedFor(900, p1, "t1").at(1_001);
     expect(inDoubt().aborted(p1, "t1").sentences).toEqual([sentence]);
     expect(inDoubt().recovered(p1, { committed: ["t1"] }).sentences).toEqual([sentence]);
@@ -230,7 +230,7 @@ describe("bounded blocking", () => {
 describe("votes lock", () => {
   const heard = (): MonitorFixture => new MonitorFixture("votes lock");
 
-  it("refuses a yes to a transaction that uses what another one holds in doubt", () => {
+  it("rejects a yes to a transaction that uses what another one holds in doubt", () => {
     expect(heard().prepared(p1, "t1").prepared(p1, "t2", {}, ["a1"]).sentences).toEqual([
       "participant1 voted yes on transaction t2, which uses a1, while t1 held it and was in doubt.",
     ]);

@@ -12,7 +12,7 @@ const cluster = {
 describe("logged before it is sent", () => {
   const story = (): Story => new Story(named(invariants, "logged before it is sent"), cluster);
 
-  it("refuses a commit that is sent or acknowledged before it is in the sender's log", () => {
+  it("rejects a commit that is sent or acknowledged before it is in the sender's log", () => {
     expect(
       story().fact("p1", "committed", { txn: "t1" }).send("p1", "coordinator", { type: "ack", txn: "t1" }).violations,
     ).toEqual([]);
@@ -27,7 +27,7 @@ describe("refusals bind", () => {
   const story = (): Story => new Story(named(invariants, "refusals bind"), cluster);
   const vote = (yes: boolean) => ({ type: "vote", txn: "t1", yes });
 
-  it("refuses a yes by a participant that has told another one to abort", () => {
+  it("rejects a yes by a participant that has told another one to abort", () => {
     const refused = (): Story => story().send("p1", "p2", { type: "abort", txn: "t1" });
     expect(refused().send("p1", "coordinator", vote(false)).violations).toEqual([]);
     expect(refused().crash("p1").restart("p1").send("p1", "coordinator", vote(true)).violations).toEqual([

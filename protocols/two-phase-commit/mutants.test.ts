@@ -3,13 +3,13 @@ import type { Op } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import { CoordinatorFixture, type Make, ParticipantFixture } from "./testing/fixture.ts";
 
-/** The decision that a mutant gets wrong: a story, and what comes of it with the right node and with the wrong one. */
+/** The decision that a mutant gets wrong: some events, and their result with the correct node and with the mutant. */
 interface Difference {
   readonly mutant: string;
   readonly of: string;
   story(make?: Make): unknown;
-  readonly right: unknown;
-  readonly wrong: unknown;
+  readonly correct: unknown;
+  readonly mutated: unknown;
 }
 
 const transfer: Op = { f: "transfer", from: "a1", to: "a2", amount: 30 };
@@ -21,10 +21,10 @@ const inquire = { type: "inquire", txn: "t1" } as const;
 const differences: readonly Difference[] = [
   {
     mutant: "tells-before-it-logs",
-    of: "whether a commit is on the log before it is told",
+    of: "whether a commit is on the log before it is sent",
     story: (make) => CoordinatorFixture.make(make).asks(transfer).votes("t1", true, one, two).takeActions().slice(4),
-    right: ["append committed t1", "sync", `${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true"],
-    wrong: [`${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true", "append committed t1", "sync"],
+    correct: ["append committed t1", "sync", `${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true"],
+    mutated: [`${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true", "append committed t1", "sync"],
   },
   {
     mutant: "aborts-in-doubt",
@@ -34,15 +34,15 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.timerFires("in doubt t1", "t1").takeActions();
     },
-    right: ["coordinator <- inquire t1", "participant2 <- inquire t1"],
-    wrong: ["append aborted t1", "sync"],
+    correct: ["coordinator <- inquire t1", "participant2 <- inquire t1"],
+    mutated: ["append aborted t1", "sync"],
   },
   {
     mutant: "prepared-in-memory",
     of: "whether a yes is on the log",
     story: (make) => ParticipantFixture.make(make).isAsked("t1", debit).takeActions(),
-    right: ["append prepared t1", "sync", "coordinator <- vote t1 yes"],
-    wrong: ["coordinator <- vote t1 yes"],
+    correct: ["append prepared t1", "sync", "coordinator <- vote t1 yes"],
+    mutated: ["coordinator <- vote t1 yes"],
   },
   {
     mutant: "never-inquires",
@@ -52,8 +52,8 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.timerFires("in doubt t1", "t1").takeActions();
     },
-    right: ["coordinator <- inquire t1", "participant2 <- inquire t1"],
-    wrong: [],
+    correct: ["coordinator <- inquire t1", "participant2 <- inquire t1"],
+    mutated: [],
   },
   {
     mutant: "asks-only-who-pays",
@@ -63,8 +63,8 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.votes("t1", true, one).takeActions().at(-1);
     },
-    right: undefined,
-    wrong: "reply c1#1 true",
+    correct: undefined,
+    mutated: "reply c1#1 true",
   },
   {
     mutant: "executes-retries",
@@ -74,15 +74,15 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.asks(transfer).takeActions();
     },
-    right: [],
-    wrong: ["append started t2", "sync", `${one} <- prepare t2 a1-30`, `${two} <- prepare t2 a2+30`],
+    correct: [],
+    mutated: ["append started t2", "sync", `${one} <- prepare t2 a1-30`, `${two} <- prepare t2 a2+30`],
   },
   {
     mutant: "counts-messages",
     of: "whether a doubled yes is two",
     story: (make) => CoordinatorFixture.make(make).asks(transfer).votes("t1", true, one, one).takeActions().slice(4),
-    right: [],
-    wrong: ["append committed t1", "sync", `${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true"],
+    correct: [],
+    mutated: ["append committed t1", "sync", `${one} <- commit t1`, `${two} <- commit t1`, "reply c1#1 true"],
   },
   {
     mutant: "forgets-once-told",
@@ -95,8 +95,8 @@ const differences: readonly Difference[] = [
         .receives(one, inquire)
         .takeActions()
         .at(-1),
-    right: `${one} <- commit t1`,
-    wrong: `${one} <- abort t1`,
+    correct: `${one} <- commit t1`,
+    mutated: `${one} <- abort t1`,
   },
   {
     mutant: "presumes-too-early",
@@ -106,15 +106,15 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.receives(one, inquire).takeActions();
     },
-    right: [],
-    wrong: [`${one} <- abort t1`],
+    correct: [],
+    mutated: [`${one} <- abort t1`],
   },
   {
     mutant: "starts-unforced",
     of: "whether the start is durable before votes are asked for",
     story: (make) => CoordinatorFixture.make(make).asks(transfer).takeActions().slice(0, 2),
-    right: ["append started t1", "sync"],
-    wrong: ["append started t1", `${one} <- prepare t1 a1-30`],
+    correct: ["append started t1", "sync"],
+    mutated: ["append started t1", `${one} <- prepare t1 a1-30`],
   },
   {
     mutant: "unlocks-when-voted",
@@ -125,8 +125,8 @@ const differences: readonly Difference[] = [
         .isAsked("t2", { changes: { a2: -60 } })
         .takeActions()
         .at(-1),
-    right: "coordinator <- vote t2 no",
-    wrong: "coordinator <- vote t2 yes",
+    correct: "coordinator <- vote t2 no",
+    mutated: "coordinator <- vote t2 yes",
   },
   {
     mutant: "reads-unlock-when-voted",
@@ -137,22 +137,22 @@ const differences: readonly Difference[] = [
         .isAsked("t2", debit)
         .takeActions()
         .at(-1),
-    right: "coordinator <- vote t2 no",
-    wrong: "coordinator <- vote t2 yes",
+    correct: "coordinator <- vote t2 no",
+    mutated: "coordinator <- vote t2 yes",
   },
   {
     mutant: "acknowledges-before-it-logs",
     of: "whether a commit is on the log before it is acknowledged",
     story: (make) => ParticipantFixture.make(make).isAsked("t1", debit).receivesDecision("commit", "t1").takeActions().slice(3),
-    right: ["append committed t1", "sync", "coordinator <- ack t1"],
-    wrong: ["coordinator <- ack t1", "append committed t1", "sync"],
+    correct: ["append committed t1", "sync", "coordinator <- ack t1"],
+    mutated: ["coordinator <- ack t1", "append committed t1", "sync"],
   },
   {
     mutant: "says-abort-without-aborting",
     of: "how it votes on what it has told another to abort",
     story: (make) => ParticipantFixture.make(make).receives("participant2", inquire).isAsked("t1", debit).takeActions().at(-1),
-    right: "coordinator <- vote t1 no",
-    wrong: "coordinator <- vote t1 yes",
+    correct: "coordinator <- vote t1 no",
+    mutated: "coordinator <- vote t1 yes",
   },
   {
     mutant: "collapses-its-aborts",
@@ -164,15 +164,15 @@ const differences: readonly Difference[] = [
         .isAsked("t1", debit)
         .takeActions()
         .at(-1),
-    right: "coordinator <- vote t1 no",
-    wrong: "coordinator <- vote t1 yes",
+    correct: "coordinator <- vote t1 no",
+    mutated: "coordinator <- vote t1 yes",
   },
   {
     mutant: "tells-abort-unforced",
-    of: "whether an abort is on disk before another participant is told",
+    of: "whether an abort is on disk before another participant learns of it",
     story: (make) => ParticipantFixture.make(make).receives("participant2", inquire).takeActions(),
-    right: ["append aborted t1", "sync", "participant2 <- abort t1"],
-    wrong: ["append aborted t1", "participant2 <- abort t1"],
+    correct: ["append aborted t1", "sync", "participant2 <- abort t1"],
+    mutated: ["append aborted t1", "participant2 <- abort t1"],
   },
   {
     mutant: "takes-promises-for-decisions",
@@ -182,19 +182,19 @@ const differences: readonly Difference[] = [
       fixture.takeEffects();
       return fixture.receives("participant2", inquire).takeActions();
     },
-    right: [],
-    wrong: ["participant2 <- commit t1"],
+    correct: [],
+    mutated: ["participant2 <- commit t1"],
   },
 ];
 
-describe.each(differences)("$mutant", ({ mutant, of, story, right, wrong }) => {
+describe.each(differences)("$mutant", ({ mutant, of, story, correct, mutated }) => {
   it(`differs in ${of}`, () => {
     const { create } = mutants.find(({ name }) => name === mutant)!;
-    expect(story()).toEqual(right);
-    expect(story(create)).toEqual(wrong);
+    expect(story()).toEqual(correct);
+    expect(story(create)).toEqual(mutated);
   });
 });
 
-it("no mutant is without its difference", () => {
+it("every mutant has a test", () => {
   expect(mutants.map(({ name }) => name)).toEqual(differences.map(({ mutant }) => mutant));
 });

@@ -5,7 +5,7 @@ const createParticipant = (): ParticipantFixture => ParticipantFixture.make();
 const debit = (amount: number): { changes: { a2: number } } => ({ changes: { a2: -amount } });
 
 describe("the vote", () => {
-  it("is on the log before it is told", () => {
+  it("is on the log before it is sent", () => {
     expect(createParticipant().isAsked("t1", debit(30)).takeEffects()).toEqual([
       "append prepared t1",
       "sync",
@@ -116,7 +116,7 @@ describe("one in doubt", () => {
     }
   });
 
-  it("asks the coordinator alone when it is told not to ask the others", () => {
+  it("asks only the coordinator when cooperative termination is off", () => {
     const one = ParticipantFixture.make(undefined, { cooperative: false }).isAsked("t1", debit(30));
     one.takeEffects();
     expect(one.timerFires("in doubt t1", "t1").takeActions()).toEqual(["coordinator <- inquire t1"]);
@@ -154,13 +154,13 @@ describe("asked by one in doubt", () => {
     return one.receives("participant2", { type: "inquire", txn: "t1" }).takeActions();
   };
 
-  it("tells the outcome that it knows", () => {
+  it("sends the outcome that it knows", () => {
     expect(asked(createParticipant().isAsked("t1", debit(30)).receivesDecision("commit", "t1"))).toEqual([
       "participant2 <- commit t1",
     ]);
   });
 
-  it("forces an abort before it tells it, whether it has voted no, was told, or was not asked yet", () => {
+  it("forces an abort to disk before it sends it, whether it has voted no, received the abort, or has not voted", () => {
     expect(asked(createParticipant().isAsked("t1", debit(101)))).toEqual(["sync", "participant2 <- abort t1"]);
     expect(asked(createParticipant().isAsked("t1", debit(30)).receivesDecision("abort", "t1"))).toEqual([
       "sync",

@@ -62,7 +62,7 @@ export class Handle {
     else if (this.server === undefined) this.connect();
   }
 
-  /** Numbers grow with the client's requests, also across its crashes: a late answer to an earlier life is recognised. */
+  /** Numbers grow with the client's requests, also across its crashes: a late answer to an earlier incarnation is recognised. */
   begin(serial: number): void {
     this.attempt = Math.max(this.attempt, serial * 1_000);
   }
@@ -178,7 +178,7 @@ export class Handle {
     return this.watches.has(path);
   }
 
-  /** Repeats the call, shows that the client lives, or gives the server up. */
+  /** Repeats the call, sends a ping, or gives up on the server. */
   onBeat(): void {
     const now = this.ctx.elapsed();
     const sinceMs = this.connection === undefined ? this.attemptMs : (this.current?.sentMs ?? this.heardMs);

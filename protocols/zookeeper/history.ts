@@ -70,7 +70,7 @@ export class History {
   }
 
   /**
-   * Keeps the first `length` entries. Synced before anything is appended: otherwise, after a crash, a new entry could stand behind an old
+   * Keeps the first `length` entries. Synced before anything is appended: otherwise, after a crash, a new entry could follow an old
    * one that should be gone.
    */
   truncate(length: number): void {

@@ -57,7 +57,7 @@ export function* create(
   return (result as { path: Path }).path;
 }
 
-/** Repeats what may happen twice until the connection holds. */
+/** Retries an idempotent call until it is answered without a ConnectionLoss. */
 export function* untilAnswered<Result>(attempt: () => Recipe<Result>): Recipe<Result> {
   for (;;) {
     try {

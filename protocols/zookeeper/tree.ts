@@ -33,7 +33,7 @@ export interface Tree {
   readonly sessions: Readonly<Record<SessionId, NodeId>>;
 }
 
-/** What a client asks to change. `sync` changes nothing: who hears its answer has seen everything that was committed before. */
+/** What a client asks to change. `sync` changes nothing: a client that gets its answer has seen everything that was committed before. */
 export type Change =
   | { readonly f: "sync" }
   | {

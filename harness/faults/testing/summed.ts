@@ -1,4 +1,4 @@
-/** A register on one server, to which the others carry the requests; every message carries a checksum, so that it bears corrupt ones. */
+/** A register on one server, to which the others carry the requests; every message carries a checksum, so that it tolerates corrupt ones. */
 
 import { type Context, type Node, type NodeId, never, type Protocol, type Request } from "../../protocol.ts";
 

@@ -8,8 +8,8 @@ import type { Cluster as Known } from "../fault.ts";
 import { faults } from "../index.ts";
 
 /**
- * Three servers that tell each other a number every 10 ms, over links that take 1 ms and lose nothing. Each writes its number to
- * its disk before it tells it, and notes everything that it hears and what its clocks show.
+ * Three servers that send each other a number every 10 ms, over links that take 1 ms and lose nothing. Each writes its number to
+ * its disk before it sends it, and notes everything that it hears and what its clocks show.
  */
 export interface Note {
   readonly atUs: number;

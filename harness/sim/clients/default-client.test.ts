@@ -7,7 +7,7 @@ import { at, boot, type Handlers, type Message, ms, records, type Setup } from "
 
 const waitMost = 80;
 
-/** A server that answers as told; every request that it gets is noted as "n1 c1#1". */
+/** A server that answers as scripted; every request that it gets is noted as "n1 c1#1". */
 type Answering = (ctx: Context, request: Request) => void;
 
 interface Story {
@@ -66,7 +66,7 @@ const first = (...answers: Answering[]): Answering => {
   let asked = 0;
   return (ctx, request) => answers[Math.min(asked++, answers.length - 1)]!(ctx, request);
 };
-/** As n1 when it is asked first, whoever it is; so that chance need not be told whom to pick. */
+/** The first server that is asked behaves like n1, so the test does not depend on the client's random choice. */
 function everywhere(answer: Answering): Record<NodeId, Answering> {
   return { n1: answer, n2: answer, n3: answer };
 }
@@ -137,11 +137,11 @@ describe("without an answer", () => {
     ]);
   });
 
-  it("it does not ask again unless it is told to", () => {
+  it("it does not retry by default", () => {
     expect(run(everywhere(silent), { tryMs: 50, timeoutMs: 400 }).asked).toHaveLength(1);
   });
 
-  it("it asks another server, with the same request, when told to retry", () => {
+  it("it asks another server, with the same request, when retries are on", () => {
     const { asked, outcomes } = run(everywhere(silent), { tryMs: 100, timeoutMs: 350, retry: true });
     expect(asked).toHaveLength(4);
     expect(new Set(asked.map((line) => line.slice(3)))).toEqual(new Set(["c1#1"]));
@@ -200,7 +200,7 @@ describe("a refusal", () => {
     expect(run(everywhere(redirectThenRefuse), {}).outcomes).toEqual(["o1 fail by 0: no"]);
   });
 
-  it("is not made sure by a server that says no twice while another may still do it", () => {
+  it("stays uncertain when one server refuses twice while another may still execute the request", () => {
     // n1 redirects to n2, twice; n2 is silent; n3, which was never asked before, would refuse.
     const twice: Answering = (ctx, request) => void [ctx.redirect(request, "n2"), ctx.redirect(request, "n3")];
     const { asked, outcomes } = run(
@@ -222,7 +222,7 @@ describe("a redirect", () => {
     expect(asked.length).toBeLessThanOrEqual(4);
   });
 
-  it("without one makes it wait a moment, then ask somebody else", () => {
+  it("without one makes it wait a moment, then ask another server", () => {
     const { asked, outcomes, cluster } = run(everywhere(first(to(), to())), { timeoutMs: 400 });
     expect(outcomes).toEqual(["o1 info by 0: no answer within 400 ms"]);
     asked.slice(1).forEach((line, i) => void expect(line).not.toBe(asked[i]));
@@ -233,7 +233,7 @@ describe("a redirect", () => {
     });
   });
 
-  it("to nobody that clients talk to, or back to itself, is as one without a hint", () => {
+  it("to a node that serves no clients, or to the sender, counts as one without a hint", () => {
     for (const answer of [to("c1"), (ctx: Context, request: Request) => ctx.redirect(request, ctx.id)]) {
       const { asked } = run(everywhere(answer), { timeoutMs: 400 });
       expect(asked.length).toBeGreaterThan(3);
@@ -320,7 +320,7 @@ describe("a client is a node", () => {
     expect(outcomes(cluster)).toEqual(["o1 ok by 0"]);
   });
 
-  it("that crashes in its sleep before it has begun begins after the restart, as if nothing had been", () => {
+  it("that crashes while paused begins its pending operation after the restart", () => {
     const { cluster } = story({ n1: ok }, {}, 2);
     cluster.pause("f", "c1");
     at(cluster, 10, () => cluster.crash("g", "c1"));
@@ -339,7 +339,7 @@ describe("a client is a node", () => {
     expect(cluster.operations.map(({ invokedAtUs, outcome }) => [invokedAtUs, outcome])).toEqual([[ms(30), "ok"]]);
   });
 
-  it("forgets what it has not begun when it is told to", () => {
+  it("drops its backlog on request", () => {
     const { cluster } = story({ n1: silent }, { timeoutMs: 50 }, 3);
     cluster.runUntil(ms(10));
     cluster.dropBacklog();
@@ -347,14 +347,14 @@ describe("a client is a node", () => {
     expect(outcomes(cluster)).toEqual(["o1 info by 0: no answer within 50 ms"]);
   });
 
-  it("waits by its own stop-watch", () => {
+  it("waits by its own stopwatch", () => {
     const { cluster } = story({ n1: silent }, { timeoutMs: 100 });
     cluster.drift("f", "c1", 1_000_000);
     cluster.runUntil(ms(1_000));
     expect(cluster.operations[0]!.returnedAtUs).toBe(ms(51));
   });
 
-  it("tells who asked, in order, whatever they do: the run hears each return once", () => {
+  it("reports each completed operation once, in order", () => {
     const { cluster } = story({ n1: first(ok, refuse, silent) }, { timeoutMs: 20 }, 3);
     const heard: string[] = [];
     cluster.onReturn = ({ id, outcome }) => void heard.push(`${id} ${outcome}`);

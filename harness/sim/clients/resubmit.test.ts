@@ -72,7 +72,7 @@ describe("a request that is sent again", () => {
     }
   });
 
-  it("has no effect where there is none such", () => {
+  it("has no effect when no request matches", () => {
     for (const [order, atMs] of [
       [resubmits.open, 50],
       [resubmits.answered, 3],

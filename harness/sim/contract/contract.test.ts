@@ -1,4 +1,4 @@
-/** The contract of protocol.ts: whoever breaks it is told where, and what to do. */
+/** The contract of protocol.ts: each violation says where it happened and what to do. */
 
 import { describe, expect, it } from "vitest";
 import type { Context, Node, Request } from "../../protocol.ts";
@@ -38,7 +38,7 @@ describe("a handler that returns something", () => {
     );
   });
 
-  it("applies none of its effects, and its rejection is nobody's", async () => {
+  it("applies none of its effects, and causes no unhandled rejection", async () => {
     const rejections: unknown[] = [];
     const note = (error: unknown): void => void rejections.push(error);
     process.on("unhandledRejection", note);
@@ -91,7 +91,7 @@ describe("ctx outside its handler", () => {
     );
   });
 
-  it("in a promise that nobody waits for", async () => {
+  it("in a promise that is not awaited", async () => {
     let output = "nothing";
     const cluster = boot({
       n1: {
@@ -368,7 +368,7 @@ describe("data that was handed over cannot be changed", () => {
 });
 
 describe("names", () => {
-  it("of nodes must be there", () => {
+  it("of nodes must exist", () => {
     const there = "but there is no such node; there are n1, n2, c1";
     expect(sentenceOf({ onStart: (ctx) => ctx.send("n3", { type: "x" }) }, { clients: 1 })).toBe(
       `n1 named "n3" in ctx.send, ${there}`,
@@ -413,7 +413,7 @@ describe("names", () => {
     expect(seen).toEqual(["coordinator", ["w2", "w1"], ["k", "w2", "w1"], ["w2", "w1"], []]);
   });
 
-  it("a length to truncate to must be one", () => {
+  it("truncate rejects an invalid length", () => {
     expect(sentenceOf({ onStart: (ctx) => ctx.disk.log("l").truncate(-1) })).toBe(
       'n1 called ctx.disk.log("l").truncate(-1); expected how many entries to keep, 0 or more, in start',
     );
@@ -433,7 +433,7 @@ describe("a protocol that never ends", () => {
     expect(sentence).toBe("n1 recorded more than 100 effects in one handler (start); it seems to loop");
   });
 
-  it("may use up its effects to the last", () => {
+  it("may record exactly the maximum number of effects", () => {
     const setup: Setup = { budgets: { effects: 3 } };
     const logs = (count: number): Handlers => ({
       onStart: (ctx) => {
@@ -459,7 +459,7 @@ describe("a protocol that never ends", () => {
     });
   });
 
-  it("in what is under way", () => {
+  it("in its pending messages and timers", () => {
     const twice: Handlers = {
       onStart: (ctx) => ctx.send("n1", { type: "x" }),
       onMessage: (ctx) => void [ctx.send("n1", { type: "x" }), ctx.send("n2", { type: "x" })],
@@ -474,7 +474,7 @@ describe("a protocol that never ends", () => {
 });
 
 describe("the cluster's faults", () => {
-  it("name nodes that there are", () => {
+  it("must name existing nodes", () => {
     const cluster = boot({ n1: {} });
     expect(() => cluster.crash("f", "n9")).toThrow('somebody named "n9" in a fault, but there is no such node; there are n1');
   });

@@ -154,7 +154,7 @@ describe("an asynchronous node", () => {
     expect(facts.every(({ data }) => (data as { inside: number }).inside === 1)).toBe(true);
   });
 
-  it("that throws after an await breaks its contract, in a sentence", async () => {
+  it("that throws after an await breaks its contract, with a message", async () => {
     const cluster = hosted(
       async ({ sleep }) => {
         await sleep(3);
@@ -168,7 +168,7 @@ describe("an asynchronous node", () => {
     expect(cluster.stop!.sentence).toContain("n1 threw in timer sleep 1: Error: no room left");
   });
 
-  it("that waits for the real world is found out when it comes back", async () => {
+  it("that awaits something outside the simulation is detected when it continues", async () => {
     let back = (): void => {};
     const cluster = hosted(
       async ({ ctx }) => {

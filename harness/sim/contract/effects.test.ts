@@ -110,7 +110,7 @@ describe("effects of a handler", () => {
 });
 
 describe("a crash between two effects", () => {
-  // setTimer is an effect that leaves no record; so effect i + 1 stands in the trace at i + 1, less one after the timer.
+  // setTimer is an effect that leaves no record; so effect i + 1 is in the trace at i + 1, less one after the timer.
   it.each([0, 1, 2, 3, 4, 5, 6, 7, 8])("at an explicit place applies exactly the first %i", (after) => {
     const { cluster, cut } = runCut({ handler: "message go", after });
     expect(cut).toBe(true);
@@ -137,7 +137,7 @@ describe("a crash between two effects", () => {
     "persists",
     "sends",
     "two-effects",
-  ] as const)("armed for a handler that %s falls strictly inside, everywhere in the end", (where) => {
+  ] as const)("armed for a handler that %s falls strictly inside, and eventually at every place", (where) => {
     const places = new Set<number>();
     for (let seed = 1; seed <= 150; seed++) {
       const { cluster } = runCut(where, { seed });
@@ -279,7 +279,7 @@ describe("a broadcast", () => {
   });
 });
 
-describe("persist before you tell", () => {
+describe("persist before replying", () => {
   /** What the client knows and what the disk holds when the handler was cut after `after` effects. */
   function runWithCrash(order: "tells first" | "writes first", after: number, seed: number): { knows: boolean; holds: boolean } {
     let holds = false;
@@ -307,7 +307,7 @@ describe("persist before you tell", () => {
     return { knows: cluster.operations[0]!.outcome === "ok", holds };
   }
 
-  it("told first and cut: the client knows, and the disk does not", () => {
+  it("reply first, then a crash: the client has an answer that is not on disk", () => {
     expect(runWithCrash("tells first", 1, 1)).toEqual({ knows: true, holds: false });
     const outcomes = new Set<string>();
     for (let seed = 1; seed <= 20; seed++) outcomes.add(JSON.stringify(runWithCrash("tells first", 2, seed)));
@@ -315,7 +315,7 @@ describe("persist before you tell", () => {
     expect([...outcomes].sort()).toEqual(['{"knows":true,"holds":false}', '{"knows":true,"holds":true}']);
   });
 
-  it("written first: whoever is told can rely on it, wherever the crash falls", () => {
+  it("write first: every answer is durable, wherever the crash falls", () => {
     for (let seed = 1; seed <= 20; seed++) {
       for (const after of [0, 1, 2]) expect(runWithCrash("writes first", after, seed).knows).toBe(false);
       expect(runWithCrash("writes first", 3, seed)).toEqual({ knows: true, holds: true });

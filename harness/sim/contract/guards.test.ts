@@ -174,7 +174,7 @@ describe("when the guards are taken away", () => {
     expect(look()).toEqual(pristine);
   });
 
-  it("what somebody had put in place between two runs stays in place", () => {
+  it("a global that was replaced between two runs stays replaced", () => {
     setGuards()();
     const real = Math.random;
     const fake = (): number => 0.25;

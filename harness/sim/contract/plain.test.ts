@@ -55,7 +55,7 @@ describe("the hash of plain data", () => {
     );
   });
 
-  it("takes -0 for 0, an absent field for an undefined one, and a bare object for a plain one", () => {
+  it("treats -0 as 0, an absent field as undefined, and an object without a prototype as plain", () => {
     expect(freezeAndHash({ a: -0 })).toBe(freezeAndHash({ a: 0 }));
     expect(freezeAndHash([-0])).toBe(freezeAndHash([0]));
     expect(freezeAndHash(-0)).toBe(freezeAndHash(0));
@@ -116,7 +116,7 @@ describe("the hash of plain data", () => {
     ["x", "y"],
     ["n1", "n2"],
     ["term", "index"],
-  ])("tells apart the values of %s and %s changed over, as a good hash would", (one, other) => {
+  ])("changes when the values of %s and %s are swapped", (one, other) => {
     const hashes = new Set<number>();
     const side = 200;
     for (let i = 0; i < side; i++) for (let j = 0; j < side; j++) hashes.add(freezeAndHash({ [one]: i, [other]: j }));

@@ -8,7 +8,7 @@ import { at, boot, ms, records } from "../testing/world.ts";
 import { siteOf } from "./sites.ts";
 
 const lines = readFileSync(import.meta.filename, "utf8").split("\n");
-/** Where this file says so, in a comment at the line's end. */
+/** The line of this file that ends in the given comment. */
 const line = (mark: string): string =>
   `harness/sim/contract/sites.test.ts:${lines.findIndex((text) => text.endsWith(`// ${mark}`)) + 1}`;
 
@@ -83,7 +83,7 @@ describe("a call site", () => {
     expect(JSON.stringify(stormy(3, true).trace.map(({ site }) => site))).not.toContain(process.cwd());
   });
 
-  it("leaves the making of stacks as it was", () => {
+  it("restores the stack trace settings", () => {
     const { prepareStackTrace, stackTraceLimit } = Error;
     stormy(3, true);
     expect(Error.prepareStackTrace).toBe(prepareStackTrace);
@@ -98,7 +98,7 @@ describe("the line of an error", () => {
     return siteOf(error);
   };
 
-  it("is the first that is not the world's own, without what only this machine knows", () => {
+  it("is the first frame outside the simulator, without machine-specific paths", () => {
     expect(of("NodeContext.send (/a/harness/sim/node/context.ts:1:2)", "Raft.vote (/home/me/protocols/raft/raft.ts:214:9)")).toBe(
       "protocols/raft/raft.ts:214",
     );
@@ -107,7 +107,7 @@ describe("the line of an error", () => {
       of("Map.forEach (<anonymous>)", "node:internal/timers:5:1", "async go (file:///home/me/own files/queue.ts?v=3:7:1)"),
     ).toBe("own files/queue.ts:7");
     expect(of("Foo.bar (C:\\work\\mine\\queue.ts:7:1)")).toBe("mine/queue.ts:7");
-    // What refuses a call is not where the call stands.
+    // The site is the caller's line, not the line that rejects the call.
     expect(
       of("refused (/a/dist/harness/app/builtins/refused.js:39:13)", "Object.<anonymous> (/home/me/shop/src/server.ts:7:1)"),
     ).toBe("src/server.ts:7");

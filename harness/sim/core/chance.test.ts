@@ -75,7 +75,7 @@ describe("streams", () => {
 });
 
 describe("keyed draws", () => {
-  it("flip half of the bits when one bit of the key is another", () => {
+  it("flip half of the bits when one bit of the key changes", () => {
     let flipped = 0;
     let pairs = 0;
     for (let key = 0; key < 400; key++) {

@@ -132,7 +132,7 @@ describe("two runs that differ", () => {
     }
   });
 
-  it("in what a client is told have other digests", () => {
+  it("in a client's answer have different digests", () => {
     const answering = (onRequest: NonNullable<Handlers["onRequest"]>): string =>
       digestOf({ n1: { onRequest } }, { clients: 1 }, (cluster) => cluster.offer(0, "c1", "o1", { f: "read" }));
     const digests = [

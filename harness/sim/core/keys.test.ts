@@ -1,4 +1,4 @@
-/** The keys of chance: what is taken out of a run moves nothing else. */
+/** The keys of randomness: removing something from a run changes no other draw. */
 
 import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";
@@ -52,7 +52,7 @@ describe("a message keeps its fate", () => {
   const whole = run({ n1: talker(["n2", "n3"], 1), n2: talker(["n1", "n3"], 1), n3: talker(["n1", "n2"], 1) });
   const fates = fatesOn(whole, "n1", "n2");
 
-  it("(which is a lively one, or this would show nothing)", () => {
+  it("(the fates vary, or these tests would prove nothing)", () => {
     expect(fates.length).toBe(500);
     expect(new Set(records(whole, "send").map(({ fate }) => fate))).toEqual(new Set(["sent", "lost", "doubled"]));
     expect(fates).not.toEqual(fatesOn(whole, "n2", "n1"));
@@ -155,7 +155,7 @@ describe("ctx.random", () => {
     return seen;
   }
 
-  it("depends on the seed, the node, the millisecond and how-manieth draw in it, and on nothing else", () => {
+  it("depends on the seed, the node, the millisecond and the draw's index in it, and on nothing else", () => {
     const all = drawn({ 10: 3, 20: 2, 30: 4 });
     expect(drawn({ 20: 2 })).toEqual({ 20: all[20] });
     expect(drawn({ 10: 1, 30: 2 })).toEqual({ 10: all[10]!.slice(0, 1), 30: all[30]!.slice(0, 2) });

@@ -1,4 +1,4 @@
-/** The event queue against the dumbest one there is: a sorted array. */
+/** The event queue against the simplest one there is: a sorted array. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -97,7 +97,7 @@ describe("a trace", () => {
     expect([...open.keys()].length).toBeLessThanOrEqual(2);
   });
 
-  it("tells what happens in one line each, as in a story", () => {
+  it("has one readable line for each event", () => {
     const cluster = boot(
       {
         n1: {
@@ -126,7 +126,7 @@ describe("a trace", () => {
     });
   });
 
-  it("is empty when nobody asked for it", () => {
+  it("is empty when tracing is off", () => {
     expect(stormy(1, false).trace).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import { at, boot, ms, traceLines } from "../testing/world.ts";
 import { parseMutation } from "./mutation.ts";
 
 const lines = readFileSync(import.meta.filename, "utf8").split("\n");
-/** Where this file says so, in a comment at the line's end. */
+/** The line of this file that ends in the given comment. */
 const line = (mark: string): string =>
   `harness/sim/mutation/mutator.test.ts:${lines.findIndex((text) => text.endsWith(`// ${mark}`)) + 1}`;
 
@@ -91,7 +91,7 @@ describe("a mutation", () => {
     ]);
   });
 
-  it("moves a sync behind what is told before the next one", () => {
+  it("delays a sync until after the sends that precede the next sync", () => {
     expect(doings(`late-sync@${line("sync")}`).slice(1, 8)).toEqual([
       "write vote",
       "append log",
@@ -103,7 +103,7 @@ describe("a mutation", () => {
     ]);
   });
 
-  it("moves a write behind its sync and what is told next, with later ones to the same record", () => {
+  it("delays a write until after its sync and the next sends, with later writes to the same record", () => {
     expect(doings(`late-write:log@${line("append")}`).slice(1, 7)).toEqual([
       "write vote",
       "sync",
@@ -177,7 +177,7 @@ describe("what is known of a mutation after a run", () => {
     expect(seen(`no-sync@${line("nowhere")}`)).toEqual({ executed: 0, mattered: 0, tested: 0 });
   });
 
-  it("is whether a crash fell between what was told and what came late", () => {
+  it("is whether a crash fell between the send and the delayed effect", () => {
     const cut = (after: number) => (cluster: Cluster) => cluster.armCrash("f", "n1", { handler: "timer go", after }, () => {});
     const id = `late-sync@${line("sync")}`;
     expect(seen(id)).toMatchObject({ mattered: 1, exposed: 0 });

@@ -1,4 +1,4 @@
-/** Falsified messages: one field is another, nothing else, and the same draw makes the same of the same contents. */
+/** Falsified messages: exactly one field changes, and the same draw changes equal messages in the same way. */
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
@@ -33,7 +33,7 @@ test("a name means all fields of it, the type as well; where there is none, noth
   expect(falsifyMessage(3, 5, 1)?.message).toBe(2);
 });
 
-test("is frozen, hashed as if a node had sent it, and does not hang on the order of fields; the message stays as it was", () => {
+test("is frozen, hashed as if a node had sent it, and does not depend on the order of fields; the message stays as it was", () => {
   fc.assert(
     fc.property(fc.nat(), fc.dictionary(fc.string(), fc.oneof(fc.integer(), fc.boolean(), fc.string())), (draw, fields) => {
       const before = freezeAndHash(fields);

@@ -65,7 +65,7 @@ describe("the weather", () => {
 
   it.each([
     1, 10, 1_000,
-  ])("loses and doubles as many as it says, one independent of the other, with %i messages a millisecond", (perMs) => {
+  ])("loses and duplicates as many as it says, one independent of the other, with %i messages a millisecond", (perMs) => {
     const { lost, doubled, lostTwice } = shares({ lossPpm: 200_000, duplicatePpm: 100_000 }, perMs);
     expect(lost).toBeCloseTo(0.2, 1.9);
     expect(doubled).toBeCloseTo(0.08, 1.9);
@@ -91,7 +91,7 @@ describe("the weather", () => {
     expect(arrived).not.toEqual([...arrived].sort((a, b) => a - b));
   });
 
-  it("doubles a message so that it arrives twice, each copy with a delay of its own", () => {
+  it("duplicates a message so that it arrives twice, each copy with a delay of its own", () => {
     const cluster = chatter({ weather: { duplicatePpm: 1_000_000, latency: { kind: "uniform", minUs: 1_000, maxUs: 900_000 } } });
     cluster.runUntil(ms(1));
     cluster.runUntil(ms(950));
@@ -114,7 +114,7 @@ describe("the weather", () => {
     expect(cluster.effectCounts.size).toBe(0);
   });
 
-  it("never doubles on a client's link, in the weather or in a worse one", () => {
+  it("never duplicates on a client's link, in the weather or in a worse one", () => {
     const cluster = boot(
       { n1: { onRequest: (ctx, request) => ctx.reply(request, "done") } },
       { clients: 1, weather: { duplicatePpm: 1_000_000 } },
@@ -131,7 +131,7 @@ describe("the weather", () => {
     expect(records(cluster, "deliver")).toHaveLength(10);
   });
 
-  it("is as before after the heal, but loses and doubles nothing", () => {
+  it("is as before after the heal, but loses and duplicates nothing", () => {
     const cluster = chatter({ weather: { lossPpm: 500_000, duplicatePpm: 500_000 } });
     cluster.runUntil(ms(100));
     expect(Object.keys(fates(cluster)).sort()).toEqual(["doubled", "lost", "sent"]);
@@ -266,7 +266,7 @@ describe("a worsened link", () => {
     expect([cluster.effectCounts.get("f"), cluster.effectCounts.get("g")]).toEqual([1, 2]);
   });
 
-  it("doubles, and has no effect on what it leaves alone", () => {
+  it("duplicates, and has no effect on what it leaves alone", () => {
     const cluster = chatter();
     cluster.worsen("f", link12, { duplicatePpm: 250_000 });
     cluster.runUntil(ms(4_000));
@@ -275,7 +275,7 @@ describe("a worsened link", () => {
     expect(cluster.effectCounts.get("f")).toBe(doubled);
   });
 
-  it.each(["weather", "another fault"])("delays both copies of a message that is doubled by %s", (by) => {
+  it.each(["weather", "another fault"])("delays both copies of a message that is duplicated by %s", (by) => {
     const cluster = chatter(by === "weather" ? { weather: { duplicatePpm: 1_000_000 } } : {});
     if (by !== "weather") cluster.worsen("before", link12, { duplicatePpm: 1_000_000 });
     cluster.worsen("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
@@ -286,7 +286,7 @@ describe("a worsened link", () => {
 });
 
 describe("a node that is down", () => {
-  it("misses what arrives, also after a quick restart what is still on its way arrives", () => {
+  it("misses what arrives, but after a quick restart receives what was still in transit", () => {
     const cluster = chatter();
     at(cluster, 2.5, () => cluster.crash("f", "n2"));
     at(cluster, 4.5, () => cluster.restart("f", "n2"));

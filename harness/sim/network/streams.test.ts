@@ -1,4 +1,4 @@
-/** Streams: in order, each once, nothing lost until the connection breaks; who hears of the break, and how it stands again. */
+/** Streams: in order, each once, nothing lost until the connection breaks; which end notices, and how they reconnect. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import type { Cluster } from "../cluster.ts";
 import type { Latency } from "../model/world.ts";
 import { at, boot, type Handlers, ms, records, type Setup, traceLines } from "../testing/world.ts";
 
-/** Tells every peer a number every so often, connected or not, and none after `untilMs`. */
+/** Sends every peer a number every so often, connected or not, and none after `untilMs`. */
 function sender(untilMs: number, everyMs = 10): () => Handlers {
   return () => {
     let n = 0;
@@ -71,7 +71,7 @@ interface Road {
   readonly arrived: unknown[];
 }
 
-/** Told from the trace alone: what an end sends belongs to the connection that it last heard of. */
+/** Derived from the trace alone: what an end sends belongs to the connection that it last heard of. */
 function roads(cluster: Cluster): Map<string, Road> {
   const heard = new Map<string, number | undefined>();
   const found = new Map<string, Road>();
@@ -117,7 +117,7 @@ describe("a connection", () => {
     expect(numbers(cluster, "n2", "n1")).toEqual(range(11, 200));
   });
 
-  it("stands between servers alone: clients ask as they always do", () => {
+  it("exists only between servers: client requests are unaffected", () => {
     const cluster = boot({ n1: { onRequest: (ctx, request) => ctx.reply(request, "yes") } }, { transport: "stream", clients: 1 });
     cluster.offer(ms(1), "c1", "o1", "anything");
     cluster.runUntil(ms(50));
@@ -150,7 +150,7 @@ describe("a connection", () => {
     }),
   );
 
-  it("delivers everything once and in order, whatever the latency, the losses and the doubles", () => {
+  it("delivers everything once and in order, whatever the latency, the losses and the duplicates", () => {
     fc.assert(
       fc.property(latencies, fc.integer({ min: 0, max: 300_000 }), fc.nat(), (latency, lossPpm, seed) => {
         const cluster = pair({ seed, weather: { latency, lossPpm, duplicatePpm: 200_000 } }, 1_500);
@@ -204,7 +204,7 @@ describe("a cut link", () => {
     expect(cluster.effectCounts.get("cut")).toBeGreaterThanOrEqual(2 * held.length);
   });
 
-  it("for longer than the time-out breaks it, both ends hear so, and it stands again afterwards", () => {
+  it("for longer than the time-out breaks the connection, notifies both ends, and reconnects afterwards", () => {
     const cluster = pair({}, 6_000);
     at(cluster, 505, () => cutBoth(cluster, true));
     at(cluster, 5_005, () => cutBoth(cluster, false));
@@ -219,12 +219,12 @@ describe("a cut link", () => {
     ]);
     expect(records(cluster, "disconnect", "n1")[0]).toMatchObject({ peer: "n2", connection: 1, by: ["cut"] });
     expect(numbers(cluster, "n2", "n1")).toEqual([...range(11, 50), ...range(511, 600)]);
-    // What the broken connection held is told as dropped, once.
+    // What the broken connection held is recorded as dropped, once.
     const dropped = records(cluster, "drop", "n2").map(({ message, why }) => [(message as { n: number }).n, why]);
     expect(dropped).toEqual(range(51, 350).map((n) => [n, "broken"]));
   });
 
-  it("that was mended in time is forgotten by the time-out", () => {
+  it("that is restored in time does not trigger the time-out", () => {
     const cluster = pair({}, 8_000);
     for (const fromMs of [500, 3_000, 5_500]) {
       at(cluster, fromMs, () => cutBoth(cluster, true));
@@ -257,7 +257,7 @@ describe("other trouble on a link", () => {
     expect(cluster.effectCounts.get("hold")).toBeGreaterThanOrEqual(449);
   });
 
-  it("a fault that loses everything is a silence: the connection breaks by its time-out, and stands again", () => {
+  it("a fault that loses everything is a silence: the connection breaks by its time-out, and reconnects", () => {
     const cluster = pair({}, 6_000);
     at(cluster, 505, () => cluster.worsen("loss", { from: "n1", to: "n2" }, { lossPpm: 1_000_000 }));
     at(cluster, 4_005, () => cluster.mend("loss", { from: "n1", to: "n2" }));
@@ -286,7 +286,7 @@ describe("the heal", () => {
     expect(records(cluster, "deliver", "n2").map(({ atUs }) => atUs)).toEqual([ms(490)]);
   });
 
-  it("tells at once who is half-open, and connects", () => {
+  it("notifies half-open ends at once, and reconnects", () => {
     const cluster = pair({}, 2_000);
     at(cluster, 505, () => cluster.disconnect("gone", "n1", "n2", "none"));
     cluster.runUntil(ms(600));
@@ -330,7 +330,7 @@ describe("a crash", () => {
       "n2 connect n1 at 3602",
       "n2 disconnect n1 time-out at 3501",
     ]);
-    // Nobody is there any more for what it sends until then.
+    // Until then, what it sends has no receiver.
     const lost = records(cluster, "send", "n2").filter(({ why }) => why === "half-open");
     expect(lost.map(({ message }) => (message as { n: number }).n)).toEqual(range(100, 350));
   });
@@ -395,7 +395,7 @@ describe("a fault on a connection", () => {
     expect(records(cluster, "disconnect", "n1")[0]).toMatchObject({ by: ["gone"] });
   });
 
-  it("is heard by one: the other sends in vain until its keep-alive tells it", () => {
+  it("is heard by one: the other sends in vain until its keep-alive fails", () => {
     const cluster = broken("one");
     expect(news(cluster)).toEqual([
       "n1 connect n2 at 101",
@@ -425,7 +425,7 @@ describe("a fault on a connection", () => {
     expect(numbers(cluster, "n2", "n1")).toEqual([...range(11, 50), ...range(361, 599)]);
   });
 
-  it("does nothing where no connection stands", () => {
+  it("does nothing where no connection is open", () => {
     const cluster = pair({}, 150);
     at(cluster, 50, () => cluster.disconnect("gone", "n1", "n2", "both"));
     at(cluster, 200, () => cluster.disconnect("there", "n1", "n2", "both"));
@@ -512,7 +512,7 @@ describe("a node that is paused or busy", () => {
     expect(records(cluster, "send", "n2")).toEqual([expect.objectContaining({ fate: "lost", why: "unconnected" })]);
   });
 
-  it("is not told what was on its way to an incarnation that crashed at this very moment", () => {
+  it("does not receive what was in transit to an incarnation that crashed at the same moment", () => {
     const cluster = boot({ n1: { onDisconnect: (ctx) => ctx.fact("alone") }, n2: {} }, { transport: "stream" });
     at(cluster, 505, () => cluster.disconnect("gone", "n1", "n2", "both"));
     cluster.watch(
@@ -528,7 +528,7 @@ describe("a node that is paused or busy", () => {
     expect(traceLines(cluster, "n2")).toEqual(["start", "connect n1", "crash", "restart"]);
   });
 
-  it("is not told what an earlier incarnation would have heard", () => {
+  it("does not receive the events of an earlier incarnation", () => {
     const cluster = pair();
     at(cluster, 485, () => cluster.pause("nap", "n2"));
     at(cluster, 505, () => cluster.disconnect("gone", "n1", "n2", "both"));
@@ -619,7 +619,7 @@ describe("whatever happens", () => {
     return cluster;
   }
 
-  it("what comes out of a connection is a beginning of what went in, and after the heal all are connected", () => {
+  it("what comes out of a connection is a prefix of what went in, and after the heal all are connected", () => {
     let connections = 0;
     fc.assert(
       fc.property(fc.array(trouble, { minLength: 1, maxLength: 8, size: "max" }), fc.nat(), (troubles, seed) => {

@@ -1,4 +1,4 @@
-/** The two clocks: the wall clock has an offset, drifts and jumps; the stop-watch drifts but never jumps. */
+/** The two clocks: the wall clock has an offset, drifts and jumps; the stopwatch drifts but never jumps. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -6,14 +6,14 @@ import { at, boot, type Handlers, ms } from "../testing/world.ts";
 import { NodeClock } from "./clock.ts";
 
 describe("a clock", () => {
-  it("runs with the truth until somebody meddles", () => {
+  it("shows the true time without faults", () => {
     const clock = new NodeClock();
     expect([clock.elapsedUs(0), clock.elapsedUs(12_345), clock.offsetUs(12_345), clock.skewed]).toEqual([0, 12_345, 0, false]);
     expect(clock.wallUs(7) - clock.wallUs(0)).toBe(7);
     expect(clock.wallUs(0)).toBeGreaterThan(1e9);
   });
 
-  it("drifts on both faces alike", () => {
+  it("drifts equally on the wall clock and the stopwatch", () => {
     const clock = new NodeClock();
     clock.setRate(1_000, 500_000);
     expect([clock.elapsedUs(1_000), clock.elapsedUs(3_000), clock.offsetUs(3_000)]).toEqual([1_000, 4_000, 1_000]);
@@ -21,7 +21,7 @@ describe("a clock", () => {
     expect([clock.elapsedUs(5_000), clock.offsetUs(5_000), clock.skewed]).toEqual([5_000, 0, true]);
   });
 
-  it("jumps on the wall and never on the stop-watch", () => {
+  it("jumps on the wall and never on the stopwatch", () => {
     const clock = new NodeClock();
     const before = clock.elapsedUs(500);
     clock.jump(-90_000_000);
@@ -29,7 +29,7 @@ describe("a clock", () => {
     expect(clock.offsetUs(500)).toBe(-90_000_000);
   });
 
-  it("starts its stop-watch again at boot, and leaves the wall clock where it is", () => {
+  it("starts its stopwatch again at boot, and leaves the wall clock where it is", () => {
     const clock = new NodeClock();
     clock.setRate(0, 250_000);
     clock.jump(77);
@@ -45,7 +45,7 @@ describe("a clock", () => {
     jump: fc.integer({ min: -1e9, max: 1e9 }),
   });
 
-  it("never runs backwards on the stop-watch, whatever the rates and jumps, and loses less than a microsecond a change", () => {
+  it("never runs backwards on the stopwatch, whatever the rates and jumps, and loses less than a microsecond a change", () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
         const clock = new NodeClock();
@@ -70,7 +70,7 @@ describe("a clock", () => {
     );
   });
 
-  it("says when it will show a moment: then it does, and a microsecond before it does not", () => {
+  it("computes to the microsecond when it will show a given time", () => {
     fc.assert(
       fc.property(change, fc.integer({ min: 1, max: 100_000_000 }), ({ afterUs, ppm }, ahead) => {
         const clock = new NodeClock();
@@ -107,7 +107,7 @@ describe("a node's clocks", () => {
     return seen;
   }
 
-  it("agree when nobody meddles", () => {
+  it("agree without faults", () => {
     expect(reading(() => undefined, 30)).toEqual([
       [10, 10, 10],
       [20, 20, 20],
@@ -153,7 +153,7 @@ describe("a node's clocks", () => {
     expect(seen.map(([at]) => at)).toEqual([10, 15, 20, 30, 40]);
   });
 
-  it("go on through a restart: the stop-watch from 0, the wall clock from where it was", () => {
+  it("go on through a restart: the stopwatch from 0, the wall clock from where it was", () => {
     const seen: [number, number][] = [];
     let first: number | undefined;
     const cluster = boot({

@@ -87,14 +87,14 @@ export class Crashes {
 
   /** Ends the process on a machine that stays up: what it has written is still there. */
   endProcess(node: SimNode, { by, cause = 0, place, site }: CrashReason): void {
-    const { recorder, monitors, deliverOrder: tell } = this.deps;
+    const { recorder, monitors, deliverOrder } = this.deps;
     node.killed = true;
     node.disk.withdraw();
     recorder.addToDigest(digestKind.crash, node.key, 0);
     const cut = place === undefined ? {} : { cut: place };
     const record = recorder.tracing ? recorder.record(node.id, cause, { kind: "crash", lost: 0, torn: 0, by, ...cut }, site) : 0;
     monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
-    tell(node, "kill", record);
+    deliverOrder(node, "kill", record);
   }
 
   /** The node's code did not catch a disk error: its process dies, and is started again after a while. */

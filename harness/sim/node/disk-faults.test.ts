@@ -5,7 +5,7 @@ import { type Context, DiskError } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
 import { at, boot, type Handlers, listener, ms, records, traceLines } from "../testing/world.ts";
 
-/** Counts on its disk, every 10 ms: one record and one log, synced, and then tells. */
+/** Counts on its disk, every 10 ms: one record and one log, synced, and then reports the count. */
 const counter: Handlers = {
   onStart: (ctx) => {
     ctx.fact("started", { at: ctx.disk.read("count") ?? 0, log: ctx.disk.log("log").length });
@@ -35,7 +35,7 @@ function starts(cluster: Cluster): string[] {
 
 const effects = (cluster: Cluster, id = "f"): number => cluster.effectCounts.get(id) ?? 0;
 
-describe("an error of the disk that nobody catches", () => {
+describe("an uncaught disk error", () => {
   it("kills the process where it was thrown: what it recorded before happens, the rest does not", () => {
     const cluster = counting();
     cluster.ail("f", "n1", { kind: "full" });
@@ -46,7 +46,7 @@ describe("an error of the disk that nobody catches", () => {
     expect([cluster.stop, cluster.isUp("n1"), effects(cluster)]).toEqual([undefined, false, 1]);
   });
 
-  it("brings it back after 500ms to 1s, again and again while the error lasts, each time after another while", () => {
+  it("brings it back after 500ms to 1s, again and again while the error lasts, each time after a different delay", () => {
     const cluster = counting();
     at(cluster, 5, () => cluster.ail("f", "n1", { kind: "unreadable" }));
     cluster.runUntil(ms(6_000));
@@ -72,7 +72,7 @@ describe("an error of the disk that nobody catches", () => {
     expect([cluster.isUp("n1"), records(cluster, "write", "n1").length]).toEqual([true, 10]);
   });
 
-  it("leaves a node alone that somebody else has brought back meanwhile", () => {
+  it("leaves a node alone that another fault has restarted meanwhile", () => {
     const cluster = counting();
     cluster.ail("f", "n1", { kind: "full" });
     at(cluster, 100, () => [cluster.cure("f", "n1"), cluster.restart("g", "n1")]);
@@ -80,7 +80,7 @@ describe("an error of the disk that nobody catches", () => {
     expect(records(cluster, "restart", "n1")).toHaveLength(1);
   });
 
-  it("counts for nothing where nobody touches the disk", () => {
+  it("has no effect when the disk is not used", () => {
     const cluster = boot({ n1: { onStart: (ctx) => ctx.setTimer("t", 5), onTimer: () => undefined } });
     for (const kind of ["unreadable", "full"] as const) cluster.ail(kind, "n1", { kind });
     cluster.ail("slow", "n1", { kind: "slow", extraUs: 9 });
@@ -127,7 +127,7 @@ describe("a protocol that catches it", () => {
     expect(records(cluster, "crash")).toEqual([]);
   });
 
-  it("writes anew what is damaged", () => {
+  it("writes again what is damaged", () => {
     const cluster = boot({ n1: careful, n2: peer }, { clients: 1 });
     cluster.offer(ms(1), "c1", "o1", 1);
     at(cluster, 20, () => cluster.rot("f", "n1", true));
@@ -270,7 +270,7 @@ describe("a crash that tears the last write", () => {
     expect(cluster.destroyedBeyond({ wiped: 0 })).toBe("1 server with a damaged disk (n1), where it tolerates 0");
   });
 
-  it("leaves a named record whole, the old or the new one, where that is more than is borne", () => {
+  it("leaves a named record whole, the old or the new one, where the protocol does not tolerate the damage", () => {
     const cluster = torn("record", false, { wiped: 0 });
     expect(records(cluster, "crash")).toHaveLength(1);
     expect(effects(cluster)).toBe(0);
@@ -281,7 +281,7 @@ describe("a crash that tears the last write", () => {
 });
 
 describe("damage", () => {
-  it("is found by who reads it: an entry by its index, whatever else is read goes on", () => {
+  it("is reported to the reader with the entry's index, and other reads still work", () => {
     const cluster = boot({
       n1: {
         onStart: (ctx) => {
@@ -314,7 +314,7 @@ describe("damage", () => {
     expect([cluster.stop, effects(cluster)]).toEqual([undefined, 2]);
   });
 
-  it("has no effect where it is written over before anybody reads it, nor on a disk with nothing on it", () => {
+  it("has no effect where it is overwritten before it is read, nor on a disk with nothing on it", () => {
     const cluster = boot({
       n1: { onStart: (ctx) => [ctx.disk.write("a", 1), ctx.disk.sync(), ctx.setTimer("t", 10)], onTimer: again },
       n2: {},
@@ -355,7 +355,7 @@ describe("an older copy of a disk", () => {
     expect(effects(cluster)).toBe(1);
   });
 
-  it("is not put back where nothing would be forgotten, or where nobody remembers", () => {
+  it("is not restored when no write would be lost, or no old copies are kept", () => {
     const cluster = counting();
     at(cluster, 15, () => expect(cluster.rollBack("f", "n1", ms(10), true)).toBe(false));
     at(cluster, 16, () => cluster.rememberDisks());
@@ -365,12 +365,12 @@ describe("an older copy of a disk", () => {
   });
 });
 
-describe("what a protocol bears", () => {
+describe("what a protocol tolerates", () => {
   const nodes = { n1: counter, n2: counter, n3: counter };
   const spared = (cluster: Cluster): string[] =>
     records(cluster, "disk").flatMap(({ node, says }) => (says.startsWith("is spared") ? [node] : []));
 
-  it("is kept to: the servers that are more are spared, and count for nothing", () => {
+  it("is respected: further servers are spared, and no effect is counted", () => {
     const cluster = boot(nodes, { bears: { wiped: 0, damaged: 1 } });
     at(cluster, 15, () => ["n2", "n1", "n3"].forEach((node) => void cluster.rot("f", node, false, "count")));
     cluster.runUntil(ms(50));
@@ -388,7 +388,7 @@ describe("what a protocol bears", () => {
     expect([records(cluster, "wipe").map(({ node }) => node), spared(cluster)]).toEqual([["n2"], ["n1"]]);
   });
 
-  it("is no matter to a fault that goes beyond it", () => {
+  it("does not limit a fault with beyond: true", () => {
     const cluster = boot(nodes, { bears: { wiped: 0 } });
     at(cluster, 15, () => ["n1", "n2"].forEach((node) => void cluster.rot("f", node, true, "count")));
     cluster.runUntil(ms(50));
@@ -429,7 +429,7 @@ describe("a clock that stands still", () => {
     expect([fired(cluster), effects(cluster)]).toEqual([[10, 20, 30, 40], 2]);
   });
 
-  it("is the stop-watch alone, and timers wait", () => {
+  it("is the stopwatch alone, and timers wait", () => {
     const cluster = frozen("stop-watch");
     expect(shown(cluster)).toEqual([
       [11, 11],
@@ -457,7 +457,7 @@ describe("a clock that stands still", () => {
     expect([shown(cluster).at(-1), fired(cluster)]).toEqual([[7, 6], [35]]);
   });
 
-  it("counts for nothing where nobody looks, nor is any timer set", () => {
+  it("has no effect when no clock is read and no timer is set", () => {
     const cluster = boot({ n1: {}, n2: other });
     cluster.freeze("f", "n1", "both");
     cluster.runUntil(ms(25));
@@ -466,7 +466,7 @@ describe("a clock that stands still", () => {
   });
 });
 
-it("monitors hear of a wipe, and of nothing that a disk does without a word", () => {
+it("monitors are notified of a wipe, but not of silent disk faults", () => {
   const lines: string[] = [];
   const cluster = boot({ n1: counter, n2: {} }, { invariants: [listener([], lines)] });
   cluster.rememberDisks();

@@ -206,6 +206,7 @@ export class DiskFaults {
   private recordDestruction(id: FaultId, node: SimNode, how: Destruction, says: string): void {
     const { recorder } = this.deps;
     if (!node.isClient) this.destroyed[how].add(node.id);
+    // The length of the sentence is part of the digest, so rewording one changes the digests of saved runs.
     recorder.addToDigest(digestKind.destroyed, node.key, says.length);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by: id });
   }

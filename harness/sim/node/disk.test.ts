@@ -75,7 +75,7 @@ describe("a disk", () => {
     expect([disk.log("log"), disk.unsynced]).toEqual([["a"], 1]);
   });
 
-  it("forgets what was seen but whose turn never came", () => {
+  it("forgets writes that a handler recorded but that were never applied", () => {
     const disk = new SimDisk();
     put(disk, write("a", 1));
     disk.applyToView(write("a", 2));
@@ -126,7 +126,7 @@ describe("a disk", () => {
 });
 
 describe("what survives a crash", () => {
-  /** The dumb twin: replays a subset of the writes, in order, with a torn last append or without. */
+  /** The reference implementation: replays a subset of the writes, in order, with a torn last append or without. */
   function replay(durable: readonly DiskWrite[], pending: readonly DiskWrite[], kept: number, torn: ReadonlySet<number>): string {
     const records = new Map<string, unknown>();
     const logs = new Map<string, unknown[]>([

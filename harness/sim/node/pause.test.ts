@@ -77,7 +77,7 @@ describe("a paused node", () => {
     expect(handled).toEqual(["early at 25", "late at 25"]);
   });
 
-  it("does not fire a timer that a message at resume has cancelled or set anew", () => {
+  it("does not fire a timer that a message at resume has cancelled or set again", () => {
     const { cluster, handled } = story([12], {
       onStart: (ctx) => {
         ctx.setTimer("cancelled", 11);
@@ -94,7 +94,7 @@ describe("a paused node", () => {
     expect(handled).toEqual(["m0 at 20", "kept at 20", "put off at 25"]);
   });
 
-  it("knows at resume how long it slept: its stop-watch ran on", () => {
+  it("knows at resume how long it slept: its stopwatch ran on", () => {
     const seen: number[] = [];
     const { cluster } = story([12], { onMessage: (ctx) => void seen.push(ctx.elapsed()) });
     during(cluster, 10, 20);
@@ -112,7 +112,7 @@ describe("a paused node", () => {
     expect([records(cluster, "pause").length, records(cluster, "resume").length]).toEqual([1, 1]);
   });
 
-  it("that crashes forgets what waited; after the restart it is awake, and the end of the pause wakes nobody twice", () => {
+  it("that crashes forgets what waited; after the restart it is awake, and the end of the pause does not resume it again", () => {
     const { cluster, handled } = story([12, 40], { onStart: (ctx) => ctx.setTimer("tick", 11) });
     during(cluster, 10, 50);
     at(cluster, 20, () => cluster.crash("f", "n1"));
@@ -193,7 +193,7 @@ describe("a slow node", () => {
     expect(handled.filter((line) => line.startsWith("tick")).length).toBeGreaterThan(2);
   });
 
-  it("does not fire a waiting timer that was cancelled or set anew before its turn", () => {
+  it("does not fire a waiting timer that was cancelled or set again before its turn", () => {
     const { cluster, handled } = story([5, 6], {
       onStart: (ctx) => {
         ctx.setTimer("cancelled", 7);
@@ -207,7 +207,7 @@ describe("a slow node", () => {
       },
     });
     at(cluster, 1, () => cluster.slow("mud", "n1", ms(10)));
-    // Pending timers are counted anew, waiting ones must not be queued twice by it.
+    // Pending timers are counted again, waiting ones must not be queued twice by it.
     at(cluster, 12, () => cluster.drift("skew", "n1", 1));
     cluster.runUntil(ms(100));
     expect(handled).toEqual(["m0 at 5", "m1 at 15", "kept at 25", "put off at 55"]);
@@ -258,7 +258,7 @@ describe("a node that is paused while it is busy", () => {
     expect(handled).toEqual(["m0 at 5", "m1 at 30"]);
   });
 
-  it("is not made faster by a short nap", () => {
+  it("is not made faster by a short pause", () => {
     const { cluster } = story([5], answering);
     cluster.slow("mud", "n1", ms(10));
     during(cluster, 8, 9);
@@ -297,7 +297,7 @@ describe("a node that is paused while it is busy", () => {
     expect([handled, answers(cluster)]).toEqual([["m0 at 5", "m1 at 30"], ["re: m1 at 30"]]);
   });
 
-  it("is busy anew after a restart, whatever was planned for the incarnation before", () => {
+  it("is busy again after a restart, whatever was planned for the incarnation before", () => {
     const { cluster } = story([5, 12], answering);
     cluster.slow("mud", "n1", ms(10));
     at(cluster, 6, () => {

@@ -1,4 +1,4 @@
-/** Spares: servers that run from the start, and belong to nobody's peers until the protocol makes something of them. */
+/** Spares: servers that run from the start, but are not among any node's peers. */
 
 import { expect, it } from "vitest";
 import type { ClusterView, Context, Invariant } from "../../protocol.ts";

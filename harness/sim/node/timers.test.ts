@@ -1,4 +1,4 @@
-/** Timers: one a name, on the node's own stop-watch, in the order set; and equal to the dumbest queue there is. */
+/** Timers: one a name, on the node's own stopwatch, in the order set; and equal to the simplest queue there is. */
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -195,8 +195,8 @@ describe("a change of rate re-queues pending timers exactly", () => {
       ]),
     ).toEqual(["x at 1000"]);
   });
-  it("while the timer stands lazily at an older place", () => {
-    // At 300 it is set to 1300, but still stands in the queue at 1000.
+  it("while the timer is still queued at its old time", () => {
+    // At 300 it is set to 1300, but still is in the queue at 1000.
     const again: Parameters<typeof timers>[1] = [[300, start]];
     expect(changed([[400, half]], again)).toEqual(["x at 2200"]);
     expect(changed([[400, double]], again)).toEqual(["x at 850"]);
@@ -242,7 +242,7 @@ describe("the lazy queue of timers", () => {
   const change = fc.record({ atMs: fc.nat(50), ppm: fc.constantFrom(0, -500_000, 1_000_000, 3_000_000, 123_456) });
 
   /**
-   * The dumb twin: nothing is ever queued. Each round looks through everything that is to come (the driver's timers, its messages, the
+   * The reference implementation: nothing is ever queued. Each round looks through everything that is to come (the driver's timers, its messages, the
    * changes of rate, the timers as they stand now) for the first one, by time and then by when it was asked for.
    */
   function dumb(steps: readonly Step[], changes: readonly { readonly atMs: number; readonly ppm: number }[]): string[] {

@@ -141,7 +141,7 @@ describe("a monitor", () => {
     expect(cluster.stop).toMatchObject({ check: "hears", sentence: "n1 did it again" });
   });
 
-  it("hears what clients were told, with what they had asked: an answer outlives the crash of its server, a fact need not", () => {
+  it("hears what clients received, with what they had asked: an answer outlives the crash of its server, a fact need not", () => {
     const heard: Returned[] = [];
     const hears = invariant("hears", (fail) => ({
       onReturn: (returned) => {
@@ -199,7 +199,7 @@ describe("a monitor", () => {
       atUs: ms(3),
     });
     expect(cluster.nowUs).toBe(ms(3));
-    // The log line that stood after the fact never came.
+    // The log line after the fact was never applied.
     expect(traceLines(cluster, "n1").slice(-2)).toEqual(["timer tick", "fact tick"]);
     expect(cluster.trace.at(-1)).toMatchObject({ kind: "violation", check: "no third tick", node: "" });
   });
@@ -234,7 +234,7 @@ describe("a monitor", () => {
     expect(early.stop?.sentence).toBe("at once");
   });
 
-  it("that throws is told as what it is, not as a violation of what it states", () => {
+  it("that throws is reported as a broken monitor, not as a violation of its invariant", () => {
     const thrown = (monitor: Monitor, setup: Setup = {}): unknown => {
       const cluster = boot({ n1: ticking }, { invariants: [invariant("election safety", () => monitor)], ...setup });
       cluster.runUntil(ms(1));
@@ -313,7 +313,7 @@ describe("a goal", () => {
 });
 
 describe("what inspect shows", () => {
-  it("is the node's own word, or nothing while it is down", () => {
+  it("is what the node returns, or nothing while it is down", () => {
     const cluster = boot({ n1: {}, n2: {} }, { clients: 1 });
     cluster.crash("f", "n2");
     expect(Object.keys(cluster.inspect())).toEqual(["n1", "n2"]);

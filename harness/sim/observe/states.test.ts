@@ -73,7 +73,7 @@ describe("the states in a trace", () => {
     ]);
   });
 
-  it("begin anew with each incarnation, and say which fields are gone", () => {
+  it("begin again with each incarnation, and say which fields are gone", () => {
     const cluster = counting(({ ticks }) => (ticks === 0 ? { ticks, young: true } : { ticks }));
     cluster.runUntil(15_000);
     cluster.crash("f", "n1");
@@ -85,7 +85,7 @@ describe("the states in a trace", () => {
     ]);
   });
 
-  it("are not asked for where nobody looks", () => {
+  it("are not collected unless requested", () => {
     let asked = 0;
     for (const options of [{ trace: false }, { states: false }]) {
       const cluster = counting(() => ({ asked: ++asked }), options);
@@ -138,7 +138,7 @@ describe("a scout", () => {
     ]);
   });
 
-  it("is told why a state cannot be seen, and the run goes on: in inspect() itself, and in what it returns", () => {
+  it("receives the error when inspect() or its result throws, and the run continues", () => {
     const lazy = (node: Counter): unknown => ({
       get late(): number {
         return node.context.elapsed();
@@ -177,7 +177,7 @@ describe("what is shown of a value", () => {
     ).toEqual({ map: { a: 1 }, set: [1n], nan: "NaN", circle: { name: "c", self: "(again)" }, list: ["(function)"] });
   });
 
-  it("ends somewhere", () => {
+  it("is truncated", () => {
     let deep: unknown = 0;
     for (let i = 0; i < 50; i++) deep = [deep];
     expect(JSON.stringify(toDisplayValue(deep)).length).toBeLessThan(40);
@@ -186,7 +186,7 @@ describe("what is shown of a value", () => {
 });
 
 describe("a clock that a fault moves", () => {
-  it("stands in the trace, with how wrong it is", () => {
+  it("appears in the trace with its error", () => {
     const cluster = counting(({ ticks }) => ({ ticks }));
     cluster.jumpClock("jump", "n1", 250_000);
     cluster.drift("drift", "n1", 5_000);

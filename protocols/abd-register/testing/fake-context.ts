@@ -1,4 +1,4 @@
-/** A ctx for tests of single handlers: tells every effect in a short line, in order, and keeps a disk in memory. */
+/** A ctx for tests of single handlers: records every effect as a short line, in order, and keeps a disk in memory. */
 
 import type { Context, Disk, Log, Ms, NodeId, Random, Request } from "../../../harness/protocol.ts";
 import type { Copy, Message, Result } from "../messages.ts";
@@ -57,7 +57,7 @@ export class FakeContext implements Context<Message, Result> {
   readonly random: Random = { integer: unused, real: unused, pick: unused, shuffle: unused };
 }
 
-/** Everything written survives: what an unsynced write may become is the simulator's to show. */
+/** Everything written survives: only the simulator loses unsynced writes. */
 export class FakeDisk implements Disk {
   readonly records = new Map<string, unknown>();
   recordEffect: (line: string) => void = () => undefined;

@@ -1,4 +1,4 @@
-/** One server of an ABD register with its fake ctx, and what may happen to it. */
+/** One server of an ABD register with its fake ctx, and methods that send it events. */
 
 import type { NodeId, Options, Request } from "../../../harness/protocol.ts";
 import { Abd } from "../abd.ts";
@@ -14,7 +14,7 @@ export class Server {
   private readonly node: Abd;
   private requests = 0;
 
-  /** n1 of so many. */
+  /** n1 in a cluster of the given size. */
   constructor(servers = 3, make = createCorrect, disk = new FakeDisk()) {
     const names = Array.from({ length: servers }, (_, i) => `n${i + 1}`);
     this.make = make;
@@ -64,7 +64,7 @@ export class Server {
     this.node.onTimer();
   }
 
-  /** All effects since the last look. */
+  /** All effects since the last call. */
   takeEffects(): string[] {
     const { effects } = this.ctx;
     this.ctx.effects = [];

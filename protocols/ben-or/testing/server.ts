@@ -1,4 +1,4 @@
-/** One server of Ben-Or's protocol with a fake ctx: tells every effect in a short line, in order, and keeps a disk in memory. */
+/** One server of Ben-Or's protocol with a fake ctx: records every effect as a short line, in order, and keeps a disk in memory. */
 
 import {
   type Context,
@@ -16,7 +16,7 @@ import type { Message, Result, Step, Value } from "../messages.ts";
 export type Make = (ctx: Context<Message, Result>) => BenOr;
 const createCorrect: Make = (ctx) => new BenOr(ctx as Context, { repeat: 50 });
 
-/** n1 of so many; what is decided is always "d1". */
+/** n1 in a cluster of the given size; what is decided is always "d1". */
 export class Server {
   private readonly node: BenOr;
   private readonly make: Make;
@@ -68,7 +68,7 @@ export class Server {
     return this;
   }
 
-  /** All effects since the last look: "log report 1: 0", "sync", "all <- report 1: 0", "reply c1#1 0". */
+  /** All effects since the last call: "log report 1: 0", "sync", "all <- report 1: 0", "reply c1#1 0". */
   takeEffects(): string[] {
     const { lines } = this;
     this.lines = [];

@@ -1,4 +1,4 @@
-/** A cell of one server, which is its master, and what clients may tell it. */
+/** A cell of one server, which is its master, and methods that send it client calls. */
 
 import type { Context, Node } from "../../../harness/protocol.ts";
 import { Fixture } from "../../lock-consensus/testing/fixture.ts";
@@ -35,7 +35,7 @@ export class Master {
     this.takeEffects();
   }
 
-  /** The next incarnation, in the next epoch. Clients know of that only when told. */
+  /** The next incarnation, in the next epoch. Clients do not know of it yet. */
   restarted(make: Make = createCorrect): Master {
     const next = new Master(make, this.fixture.restarted());
     next.calls = this.calls;

@@ -3,7 +3,7 @@
 import type { NodeId } from "../../../harness/protocol.ts";
 import type { Update } from "./messages.ts";
 
-/** So many updates fit into one message. */
+/** How many updates fit into one message. */
 const perMessage = 6;
 
 export class Gossip {

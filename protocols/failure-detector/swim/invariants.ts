@@ -24,7 +24,7 @@ type Ping = Extract<Message, { readonly type: "ping" }>;
 interface Observer extends Joined {
   runningSinceMs: number;
   lastPingMs: number;
-  /** When it last had a reason to take another member for alive or suspected. */
+  /** When it last had a reason to consider another member alive or suspected. */
   readonly reasonMs: Map<NodeId, number>;
   readonly dead: Set<NodeId>;
 }
@@ -120,7 +120,7 @@ const indirectPings: Invariant = {
     /** By member: whom it has asked others to ping since its latest own ping. */
     const asked = new Map<NodeId, NodeId>();
     const dead = new Map<NodeId, Set<NodeId>>(cluster.nodes.map((node) => [node, new Set()]));
-    /** By member: whom it has held to be dead at some time since its latest own ping, so that they may not have been asked. */
+    /** By member: whom it has considered dead at some time since its latest own ping, so that they may not have been asked. */
     const deadSincePing = new Map<NodeId, Set<NodeId>>(cluster.nodes.map((node) => [node, new Set()]));
     const hasHelper = (node: NodeId, target: NodeId): boolean =>
       cluster.nodes.some((other) => other !== node && other !== target && !deadSincePing.get(node)!.has(other));

@@ -5,7 +5,7 @@ import type { NodeId } from "../../../harness/protocol.ts";
 /** "suspect": silent, and asked to refute it. "dead": did not do so in time. */
 export type State = "alive" | "suspect" | "dead";
 
-/** A statement about a member, which spreads on the back of other messages. */
+/** A statement about a member, which is piggybacked on other messages. */
 export type Update = {
   readonly member: NodeId;
   readonly state: State;

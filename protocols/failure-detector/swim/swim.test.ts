@@ -60,7 +60,7 @@ describe("a suspicion", () => {
     expect(recording.take("n2")).toEqual([expect.stringContaining('{"member":"n1","state":"alive","incarnation":4}')]);
   });
 
-  it("ends with death after its time, and no late word of the same incarnation changes that", () => {
+  it("ends with death after its time, and no late update of the same incarnation changes that", () => {
     const { member } = started();
     member.onMessage("n2", { type: "ping", asker: "n2", probe: 1, updates: [update("n3", "suspect")] });
     member.onTimer("suspicion n3", "n3");

@@ -1,13 +1,13 @@
 /**
  * SWIM: in each period a member pings one other. If no answer comes in time, it asks some others to ping it too. If no answer reaches it
- * by the end of the period, it suspects that member, and tells the others on the back of its messages. A suspected member that is alive
+ * by the end of the period, it suspects that member, and piggybacks that on its messages. A suspected member that is alive
  * hears of it, and refutes it with a higher incarnation. One that does not do so in time is declared dead.
  *
  * Das, Gupta, Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol" (DSN 2002). The load on each
  * member does not depend on their number, unlike that of heartbeats to all.
  *
  * The paper lets the dead stay dead for good. As in practice, they are still pinged here, so that a restarted member returns, and the two
- * sides of a partition find each other again. A message to a member that is not held to be alive always says so (as in Dadgar, Phillips,
+ * sides of a partition find each other again. A message to a member that is not considered alive always says so (as in Dadgar, Phillips,
  * Currey, "Lifeguard: Local Health Awareness for More Accurate Failure Detection", 2018), since it is the one that can refute it.
  */
 
@@ -39,7 +39,7 @@ export class Swim implements Node<Message, Op> {
 
   onStart(): void {
     this.gossip = new Gossip(this.ctx.nodes().length);
-    // Drawn, as an answer to a ping of an earlier life must not count.
+    // Drawn, as an answer to a ping of an earlier incarnation must not count.
     this.probe = { number: this.ctx.random.integer(0, 1_000_000_000) };
     for (const member of this.ctx.peers) this.members.set(member, { member, state: "alive", incarnation: 0 });
     this.ctx.fact("joined", { periodMs: this.periodMs, suspicionMs: this.suspicionMs });
@@ -161,7 +161,7 @@ export class Swim implements Node<Message, Op> {
     this.ctx.setTimer(`suspicion ${member}`, this.suspicionMs, member);
   }
 
-  /** What the next message carries. A member that is not held to be alive must hear of it. */
+  /** What the next message carries. A member that is not considered alive must hear of it. */
   protected updatesFor(receiver: NodeId): readonly Update[] {
     const known = this.members.get(receiver);
     return this.gossip.next(known?.state === "alive" ? undefined : known);

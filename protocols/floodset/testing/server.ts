@@ -1,4 +1,4 @@
-/** One server of FloodSet with a fake ctx: tells every effect in a short line, in order, and keeps a disk in memory. */
+/** One server of FloodSet with a fake ctx: records every effect as a short line, in order, and keeps a disk in memory. */
 
 import type { Context, Disk, NodeId, Request } from "../../../harness/protocol.ts";
 import { FloodSet } from "../floodset.ts";
@@ -58,7 +58,7 @@ export class Server {
     return this;
   }
 
-  /** All effects since the last look: "timer round d1 20ms", "all <- 3 5", "reply c1#1 3". */
+  /** All effects since the last call: "timer round d1 20ms", "all <- 3 5", "reply c1#1 3". */
   takeEffects(): string[] {
     const { lines } = this;
     this.lines = [];

@@ -1,4 +1,4 @@
-/** broker1 of three with its fake ctx, and what may happen to it. */
+/** broker1 of three with its fake ctx, and methods that send it events. */
 
 import type { Context, NodeId } from "../../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../../testing/fake-context.ts";
@@ -33,7 +33,7 @@ export class Fixture {
     this.broker.onStart();
   }
 
-  /** The next life, on the same disk. */
+  /** The next incarnation, on the same disk. */
   restarted(): Fixture {
     return new Fixture(this.disk, this.partition);
   }
@@ -87,7 +87,7 @@ export class Fixture {
     return this;
   }
 
-  /** What it has sent since the last look. */
+  /** What it has sent since the last call. */
   sent(): string[] {
     return this.takeEffects().filter((line) => line.includes("<-"));
   }

@@ -1,4 +1,4 @@
-/** A ctx for tests of single handlers: tells every effect in a short line, in order, and keeps a stop-watch. */
+/** A ctx for tests of single handlers: records every effect as a short line, in order, and keeps a stopwatch. */
 
 import type { Context, Disk, Ms, NodeId, Random, Request } from "../../../harness/protocol.ts";
 import type { AssignedFact, LoadsFact } from "../messages.ts";
@@ -10,7 +10,7 @@ export class FakeContext implements Context {
   readonly role: string;
   readonly peers = workers;
   readonly spares: readonly string[] = [];
-  /** The stop-watch, in ms; set by the test. */
+  /** The stopwatch, in ms; set by the test. */
   elapsedMs: Ms = 0;
   /** Effects since the test last looked: "worker1 <- work c1#1/1 20", "reply c1#1 worker1", "loads 1 0 0". */
   effects: string[] = [];

@@ -1,4 +1,4 @@
-/** A balancer with three workers and its fake ctx, and what may happen to it. */
+/** A balancer with three workers and its fake ctx, and methods that send it events. */
 
 import type { NodeId, Options, Request } from "../../../harness/protocol.ts";
 import type { Work } from "../../../harness/workloads/requests.ts";

@@ -1,8 +1,8 @@
-/** A ctx for stories of one node, with a Raft inside or not: tells effects in short lines, rings timers as time goes by, keeps a disk. */
+/** A ctx for stories of one node, with a Raft inside or not: records effects as short lines, fires timers as time goes by, keeps a disk. */
 
 import type { ClientContext, Disk, Log, Ms, Node, NodeId, Random, Request, Torn } from "../../../harness/protocol.ts";
 
-/** What Raft itself states and does is the affair of its own tests. */
+/** Raft's own facts and effects are covered by its own tests. */
 const ofRaft = /^fact (term|leader|appended|committed|applied|recovered|truncated|compacted|changed|stepped-down)/;
 
 export class Fixture implements ClientContext {
@@ -28,12 +28,12 @@ export class Fixture implements ClientContext {
     this.node.onStart?.();
   }
 
-  /** The next incarnation, on the same disk. Its stop-watch shows 0. */
+  /** The next incarnation, on the same disk. Its stopwatch shows 0. */
   restarted(): Fixture {
     return new Fixture(this.id, this.servers, this.make, this.disk);
   }
 
-  /** Lets time go by, and rings what is due on the way. */
+  /** Advances time, and fires the timers that become due. */
   after(ms: Ms): this {
     const untilMs = this.nowMs + ms;
     for (;;) {
@@ -63,7 +63,7 @@ export class Fixture implements ClientContext {
     return this;
   }
 
-  /** What it has told others, answered and stated since the last look. */
+  /** What it has sent, answered and stated since the last call. */
   takeEffects(): string[] {
     const { lines } = this;
     this.lines = [];
@@ -132,7 +132,7 @@ export class Fixture implements ClientContext {
   observe(): void {}
 }
 
-/** Everything written survives: what an unsynced write may become is the simulator's to show. */
+/** Everything written survives: only the simulator loses unsynced writes. */
 class FakeDisk implements Disk {
   private readonly records = new Map<string, unknown>();
   private readonly logs = new Map<string, unknown[]>();

@@ -17,7 +17,7 @@ const options: Options = {
 };
 const names = ["redis1", "redis2", "redis3", "redis4", "redis5", "resource"];
 
-/** c1#1 wants the lock for 300 ms of a lease of 5 s. `hears` tells what each of these servers says. */
+/** c1#1 wants the lock for 300 ms of a lease of 5 s. `receives` delivers an answer from each of the given servers. */
 class Client {
   readonly ctx = new FakeContext("c1", new FakeDisk(), names);
   private readonly node = new RedlockClient(this.ctx, options);
@@ -78,7 +78,7 @@ describe("the client", () => {
     expect(client.granted([3]).takeActions()).toEqual([]);
   });
 
-  it("gives back everywhere, also what it may not have got, when a majority is out of reach", () => {
+  it("releases everywhere, also what it may not have got, when a majority is out of reach", () => {
     const client = new Client().granted([1]);
     client.takeActions();
     expect(client.taken([2, 3]).takeActions()).toEqual([]);
@@ -90,7 +90,7 @@ describe("the client", () => {
     ]);
   });
 
-  it("gives back everywhere when too few have answered in time", () => {
+  it("releases everywhere when too few have answered in time", () => {
     const client = new Client().granted([1, 2]);
     client.takeActions();
     expect(client.at(100).fires().takeActions()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
@@ -102,7 +102,7 @@ describe("the client", () => {
     expect(client.at(4_649).granted([1, 2, 3]).takeActions()).toEqual(["delete-if-mine to 1 2 3 4 5"]);
   });
 
-  it("takes the next token at a majority before it holds the lock, and gives up when somebody has a newer one", () => {
+  it("takes the next token at a majority before it holds the lock, and gives up when another client has a newer one", () => {
     const client = new Client().granted([1], 4).granted([2], 7);
     client.takeActions();
     expect(client.granted([3], 2).takeActions()).toEqual(["take-token to 1 2 3 4 5"]);
@@ -127,7 +127,7 @@ describe("a server", () => {
   const sent = ({ ctx }: { ctx: FakeContext }): string[] => ctx.effects.filter((line) => line.includes("<-"));
   const set = (owner: string) => ({ type: "set-nx", owner, leaseMs: 5_000 }) as const;
 
-  it("tells with a grant the greatest token that it knows, also after a restart", () => {
+  it("includes its greatest token in a grant, also after a restart", () => {
     const one = boot();
     one.node.onMessage("c1", { type: "take-token", owner: "c1#1.1", token: 4 });
     const again = boot({}, one.ctx.disk);
@@ -135,7 +135,7 @@ describe("a server", () => {
     expect(sent(again)).toEqual(["c2 <- granted c2#1.1 4"]);
   });
 
-  it("gives a token to one owner, on its disk before it says so, and says it again when asked again", () => {
+  it("gives a token to one owner, on its disk before it answers, and says it again when asked again", () => {
     const one = boot();
     for (const owner of ["c1#1.1", "c1#1.1", "c2#1.1"]) one.node.onMessage("c1", { type: "take-token", owner, token: 4 });
     one.node.onMessage("c2", { type: "take-token", owner: "c2#1.1", token: 3 });
@@ -173,7 +173,7 @@ describe("the invariants", () => {
     expect(granted(heard("majority-grants"), "c1#1", [1, 2, 5]).acquired("c1#1").sentences).toEqual([]);
   });
 
-  it("tokens-grow refuses the same token twice, and a smaller one of somebody who has asked since", () => {
+  it("tokens-grow refuses the same token twice, and a smaller one of a client that asked later", () => {
     const asked = (owner: string): MonitorFixture => heard("tokens-grow").hear("c1", "asked", { owner });
     expect(asked("c2#1").acquired("c1#1", { token: 5 }).acquired("c2#1", { token: 4 }).sentences).toEqual([]);
     expect(asked("c2#1").acquired("c1#1", { token: 5 }).acquired("c2#1", { token: 5 }).sentences).toHaveLength(1);

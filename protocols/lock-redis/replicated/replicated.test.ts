@@ -19,7 +19,7 @@ const options: Options = {
 };
 const names = ["redis1", "redis2", "sentinel", "resource"];
 
-/** A node with its fake ctx: `did` tells what it sent and wrote since the last look. */
+/** A node with its fake ctx: `takeActions` returns what it sent and wrote since the last call. */
 function started<Message>(
   id: string,
   make: (ctx: FakeContext) => { onStart(): void; onMessage(from: string, message: Message): void; onTimer(name: string): void },
@@ -81,7 +81,7 @@ describe("the primary", () => {
     expect(primary.hears("c1", setFor("c1#1.2"))).toEqual(["c1 <- read-only c1#1.2"]);
   });
 
-  it("does not take up again what it held back in an earlier reign", () => {
+  it("does not send answers that it held back in an earlier epoch", () => {
     const primary = redis("redis1", 1);
     primary.hears("c1", setFor("c1#1.1"));
     primary.hears("sentinel", newPrimary);
@@ -101,7 +101,7 @@ describe("the primary", () => {
 });
 
 describe("a replica", () => {
-  it("has a copy on its disk before it says so, and takes it over with the lock", () => {
+  it("has a copy on its disk before it answers, and takes it over with the lock", () => {
     const replica = redis("redis2", 0);
     expect(replica.hears("redis1", copyOf("c1#1.1"))).toEqual([
       "write lock c1#1.1 c1 1000001 5000 1 1",
@@ -127,7 +127,7 @@ describe("a replica", () => {
     expect(redis("redis1", 0).hears("redis2", copyOf("c1#1.1", 1))).toEqual([]);
   });
 
-  it("takes a later primary's copy for its own, however far its own had come", () => {
+  it("adopts the copy of a later primary, even if its own is further ahead", () => {
     const old = redis("redis1", 0);
     for (const serial of [1, 2, 3]) old.hears("c1", { type: "delete-if-mine", owner: `c1#${serial - 1}.1` });
     old.hears("c1", setFor("c1#1.1"));
@@ -141,7 +141,7 @@ describe("a replica", () => {
 describe("the sentinel", () => {
   const sentinel = (disk?: FakeDisk) => started<ToSentinel>("sentinel", (ctx) => new Sentinel(ctx, options), disk);
 
-  it("makes another server primary when the primary is silent, in an epoch that is on its disk before anybody hears of it", () => {
+  it("makes another server primary when the primary is silent, in an epoch that is on its disk before it is announced", () => {
     const disk = new FakeDisk();
     const one = sentinel(disk);
     one.ctx.elapsedMs = 200;
@@ -153,7 +153,7 @@ describe("the sentinel", () => {
     expect(sentinel(disk).hears("c1", { type: "who-is-primary" })).toEqual(["c1 <- primary-is 2 redis2"]);
   });
 
-  it("makes nobody primary when it hears nobody", () => {
+  it("promotes no server when none answers", () => {
     const one = sentinel();
     one.ctx.elapsedMs = 1_000;
     expect(one.rings("ping")).toEqual(["redis1 <- ping 1 redis1", "redis2 <- ping 1 redis1"]);
@@ -161,7 +161,7 @@ describe("the sentinel", () => {
 });
 
 describe("the client", () => {
-  it("asks the sentinel when the one it asked is silent or a replica, and goes where it is told", () => {
+  it("asks the sentinel when the one it asked is silent or a replica, and follows its answer", () => {
     const ctx = new FakeContext("c1", new FakeDisk(), names);
     const client = new ReplicatedClient(ctx, options);
     const receives = (from: string, message: FromRedis | FromResource | PrimaryIs | ReadOnly): void =>

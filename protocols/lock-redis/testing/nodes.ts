@@ -1,4 +1,4 @@
-/** A server, a resource and a client of a Redis lock, each with its fake ctx, and what may happen to it. */
+/** A server, a resource and a client of a Redis lock, each with its fake ctx, and methods that send it events. */
 
 import type { Options, Request } from "../../../harness/protocol.ts";
 import type { Use } from "../../../harness/workloads/lock.ts";
@@ -11,10 +11,10 @@ import type { Redis } from "../redis.ts";
 
 export const options: Options = { fencing: true, try: 100, "back-off": { min: 20, max: 80 }, patience: 10_000 };
 
-/** What plays the roles, right or wrong. */
+/** The class for each role, correct or mutated. */
 export type Parts = typeof single;
 
-/** What has been told since the last look; `did` leaves facts and goals away. */
+/** Returns the effects since the last call; `takeActions` omits facts and goals. */
 class Watched {
   readonly ctx: FakeContext;
 
@@ -49,7 +49,7 @@ export class RedisServer extends Watched {
     this.node.onStart();
   }
 
-  /** The next incarnation, on the same disk. Its stop-watch shows 0. */
+  /** The next incarnation, on the same disk. Its stopwatch shows 0. */
   restarted(): RedisServer {
     return new RedisServer(this.parts, this.ctx.disk);
   }

@@ -1,4 +1,4 @@
-/** A server of the token lock with its fake ctx, one of three, and what may happen to it. */
+/** A server of the token lock with its fake ctx, one of three, and methods that send it events. */
 
 import type { Options } from "../../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../../locking/testing/fake-context.ts";
@@ -71,7 +71,7 @@ export class Server {
     return this;
   }
 
-  /** What it has sent and written since the last look; facts and timers are left out. */
+  /** What it has sent and written since the last call; facts and timers are left out. */
   takeActions(): string[] {
     const lines = this.ctx.effects.filter((line) => !/^(fact|sometimes|timer|no timer)/.test(line));
     this.ctx.effects = [];

@@ -1,4 +1,4 @@
-/** A ctx for tests of single handlers: tells every effect in a short line, in order, and keeps a disk and a stop-watch. */
+/** A ctx for tests of single handlers: records every effect as a short line, in order, and keeps a disk and a stopwatch. */
 
 import type { ClientContext, Disk, Log, Ms, NodeId, Random, Request, Torn } from "../../../harness/protocol.ts";
 
@@ -9,7 +9,7 @@ export class FakeContext implements ClientContext {
   readonly spares: readonly string[] = [];
   private readonly servers: readonly NodeId[];
   readonly disk: FakeDisk;
-  /** The stop-watch, in ms; set by the test. */
+  /** The stopwatch, in ms; set by the test. */
   elapsedMs: Ms = 0;
   /** By how much the wall clock is ahead of it. */
   aheadMs: Ms = 1_000_000;
@@ -71,7 +71,7 @@ export class FakeContext implements ClientContext {
   observe(): void {}
 }
 
-/** Everything written survives: what an unsynced write may become is the simulator's to show. */
+/** Everything written survives: only the simulator loses unsynced writes. */
 export class FakeDisk implements Disk {
   private readonly records = new Map<string, unknown>();
   /** By name: what a test may take entries out of, or tear. */

@@ -1,4 +1,4 @@
-/** Hears synthetic facts of clients and servers, and keeps what an invariant says against them. */
+/** Feeds synthetic facts of clients and servers to an invariant, and collects its violations. */
 
 import type { FactSource, Invariant, Monitor, NodeId } from "../../../harness/protocol.ts";
 

@@ -1,4 +1,4 @@
-/** One node of MapReduce with its fake ctx, and what may happen to it. Two workers, and one reduce task a job. */
+/** One node of MapReduce with its fake ctx, and methods that send it events. Two workers, and one reduce task a job. */
 
 import type { Context, NodeId } from "../../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../../testing/fake-context.ts";
@@ -29,7 +29,7 @@ export class Fixture {
     return this.ctx as unknown as Context<Message, never>;
   }
 
-  /** Messages and answers since the last look, but not what is sent all the time. */
+  /** Messages and answers since the last call, but not what is sent all the time. */
   takeActions(): string[] {
     const { effects } = this.ctx;
     this.ctx.effects = [];

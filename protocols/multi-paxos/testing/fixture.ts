@@ -1,4 +1,4 @@
-/** n1 of three servers of Multi-Paxos with its fake ctx, and what may happen to it. */
+/** n1 of three servers of Multi-Paxos with its fake ctx, and methods that send it events. */
 
 import type { Context, Node, NodeId, Options } from "../../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../../testing/fake-context.ts";
@@ -43,7 +43,7 @@ export class Fixture {
     return fixture;
   }
 
-  /** The next incarnation, on the same disk; what it does at its start is to be seen. */
+  /** The next incarnation, on the same disk; the effects of its start are kept for the test. */
   restarted(): Fixture {
     return new Fixture(this.make, this.options, this.disk, this.ctx.elapsedMs);
   }
@@ -105,7 +105,7 @@ export class Fixture {
     return this.ctx.elapsedMs;
   }
 
-  /** All effects since the last look. */
+  /** All effects since the last call. */
   takeEffects(): string[] {
     const { effects } = this.ctx;
     this.ctx.effects = [];

@@ -1,4 +1,4 @@
-/** One node of Paxos with its fake ctx, and what may happen to it: two proposers, three acceptors, two learners. */
+/** One node of Paxos with its fake ctx, and methods that send it events: two proposers, three acceptors, two learners. */
 
 import type { Context, Node, NodeId, Options } from "../../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../../testing/fake-context.ts";
@@ -38,7 +38,7 @@ export class Fixture {
     return fixture;
   }
 
-  /** The next incarnation, on the same disk; what it does at its start is to be seen. */
+  /** The next incarnation, on the same disk; the effects of its start are kept for the test. */
   restarted(): Fixture {
     return new Fixture(this.id, this.make, this.disk);
   }
@@ -88,7 +88,7 @@ export class Fixture {
     return this;
   }
 
-  /** All effects since the last look. */
+  /** All effects since the last call. */
   takeEffects(): string[] {
     const { effects } = this.ctx;
     this.ctx.effects = [];

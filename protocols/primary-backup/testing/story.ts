@@ -1,4 +1,4 @@
-/** A told story: three servers in the simulator, what clients ask and when, which links are cut and who crashes. */
+/** A scripted run: three servers in the simulator, what clients ask and when, which links are cut and who crashes. */
 
 import { checkLinearizable, type KeyValueInput, keyValue } from "../../../harness/check/index.ts";
 import type { NodeId } from "../../../harness/protocol.ts";

@@ -1,4 +1,4 @@
-/** A ctx for tests of single handlers: tells every effect in a short line, in order, and keeps a log in memory. */
+/** A ctx for tests of single handlers: records every effect as a short line, in order, and keeps a log in memory. */
 
 import type { Context, Disk, Log, Ms, NodeId, Random, Request } from "../../../harness/protocol.ts";
 import type { Message, Result, Work } from "../messages.ts";

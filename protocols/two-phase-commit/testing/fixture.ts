@@ -1,4 +1,4 @@
-/** One node of two-phase commit with its fake ctx, and what may happen to it. Accounts a1, a2, a3 live at the participants in turn. */
+/** One node of two-phase commit with its fake ctx, and methods that send it events. Accounts a1, a2, a3 live at the participants in turn. */
 
 import type { Node, NodeId, Options } from "../../../harness/protocol.ts";
 import { twoPhaseCommit } from "../index.ts";
@@ -44,13 +44,13 @@ class Fixture {
     return this;
   }
 
-  /** The next incarnation, on the same disk; what it does at its start is to be seen. */
+  /** The next incarnation, on the same disk; the effects of its start are kept for the test. */
   restarted(): this {
     const Same = this.constructor as new (...given: ConstructorParameters<typeof Fixture>) => this;
     return new Same(this.id, this.make, this.more, this.disk, true);
   }
 
-  /** All effects since the last look. */
+  /** All effects since the last call. */
   takeEffects(): string[] {
     const { effects } = this.ctx;
     this.ctx.effects = [];
