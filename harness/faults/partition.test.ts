@@ -170,7 +170,7 @@ describe("the leader, whoever it is then", () => {
 describe("an impossible partition is reported", () => {
   test.each([
     [{ partition: [["n1", "n2"]] }, ["partition"], "a single group is not a partition"],
-    [{ partition: [["n1"], ["n2", "n1"]] }, ["partition"], 'the node "n1" stands here twice'],
+    [{ partition: [["n1"], ["n2", "n1"]] }, ["partition"], 'the node "n1" is listed twice'],
     [{ partition: [["n1"], ["n8"]] }, ["partition"], 'there is no node "n8" in this cluster'],
     [{ partition: "all" }, ["partition"], "this puts every server on one side"],
     [{ partition: 3 }, ["partition"], "this puts every server on one side"],

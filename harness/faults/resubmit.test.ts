@@ -40,7 +40,7 @@ test("the requests of clients, in every way to name them", () => {
     3 clients cannot be chosen: this cluster has only 2; write 2 or less
     the node "c1" is listed twice; list it once
     there is no client in this cluster
-    the clients of this protocol are its own, and what they send are messages: a second one is up to them, so resubmit does not apply; remove the item
+    this protocol has its own clients, which decide when to retry, so resubmit does not apply; remove the item
     this protocol does not claim to deduplicate requests; remove the item, or write clients: { retry: true } if it does
     "
   `);

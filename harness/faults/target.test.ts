@@ -76,8 +76,8 @@ describe("an invalid target is reported", () => {
   });
 
   test("a minority of one or two servers", () => {
-    expect(parseTarget("minority", cluster(1))).toContain("a minority of 1 server is nobody");
-    expect(parseTarget("minority", cluster(2))).toContain("a minority of 2 servers is nobody");
+    expect(parseTarget("minority", cluster(1))).toContain("a cluster of 1 server has no minority");
+    expect(parseTarget("minority", cluster(2))).toContain("a cluster of 2 servers has no minority");
   });
 
   test("a client where there is none", () => {

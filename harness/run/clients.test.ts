@@ -145,7 +145,7 @@ describe("a request that is sent twice", () => {
       }
       return "loaded";
     };
-    expect(complaint("own", twice)).toContain("x.yaml:3:22: faults[0].resubmit: the clients of this protocol are its own");
+    expect(complaint("own", twice)).toContain("x.yaml:3:22: faults[0].resubmit: this protocol has its own clients");
     expect(complaint("handover", twice, "clients: { retry: false }")).toBe("loaded");
   });
 });

@@ -49,7 +49,7 @@ describe("a protocol whose messages carry checksums", () => {
   test("does not claim to tolerate other lies: they are refused, or told to be beyond it", () => {
     expect(() => scenario("replay: any")).toThrow(ScenarioError);
     expect(() => scenario("replay: any")).toThrow(
-      'this protocol does not claim to tolerate replay (it tolerates only corrupt); take the item out, or write "beyond: true" to inject it anyway.',
+      'this protocol does not claim to tolerate replay (it tolerates only corrupt); remove the item, or write "beyond: true" to inject it anyway.',
     );
     const campaign = play("replay: all, share: 50%, later: 10ms, beyond: true");
     expect(campaign).toMatchObject({

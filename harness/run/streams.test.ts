@@ -94,7 +94,7 @@ describe("what a transport does not promise", () => {
     ).toMatchInlineSnapshot(`
       "
       x.yaml:3:23: network.duplicate: this protocol uses streams, where no message arrives twice; remove the key.
-      x.yaml:3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out.
+      x.yaml:3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it.
       x.yaml:3:28: network.stream-timeout: expected a duration above 0, found 0s.
       x.yaml:3:28: network.stream-timeout: expected a duration such as 500ms or 2s, found the number 3; write 3s or 3ms.
       x.yaml:3:12: network.stream-timeout: this protocol uses datagrams, which have no connections; remove the key.

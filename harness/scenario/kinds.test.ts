@@ -249,7 +249,7 @@ test("every key of a file", () => {
       3:10: zones.leader: "leader" is already a node, a role or a target of faults; give the zone another name.
       3:13: zones.a: expected a list, found the text "n1".
       3:19: faults[0].crash: this cluster has no zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }".
-      4:23: faults[0].partition: this cluster has no two zones to cut apart; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }".
+      4:23: faults[0].partition: this cluster has fewer than two zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }".
     workload
       2:11: workload: the workload key-value has no settings; write { key-value: { operations: 60, within: 10s } }.
       2:13: workload.key-valu: unknown key; did you mean "key-value"?
@@ -533,41 +533,41 @@ test("every fault", () => {
     bandwidth
       3:34: faults[0].rate: expected messages a second such as 50/s, or a range such as 20/s..200/s, found the number 20.
       3:34: faults[0].rate: at 0/s nothing would ever get through; expected 1/s or more, or the fault hold.
-      3:35: faults[0].queue: this protocol uses streams, which lose nothing in a queue; take "queue" out, and what is sent waits as long as it must.
+      3:35: faults[0].queue: this protocol uses streams, which lose nothing in a queue; remove "queue" to let messages wait without a limit.
     bias
       3:18: faults[0].bias: a link from "n1" to itself is never cut; name two nodes.
       3:31: faults[0].toward: expected late, early or either, found the text "slow".
-      3:41: faults[0].direction: "direction" goes with a target, not with written links; take it away.
+      3:41: faults[0].direction: "direction" goes with a target, not with written links; remove it.
     bit-rot
-      3:21: faults[0].bit-rot: this protocol states that it tolerates no server whose disk is damaged, so this would never happen; write "beyond: true" beside it, or take it out.
+      3:21: faults[0].bit-rot: this protocol states that it tolerates no server whose disk is damaged, so this would never happen; write "beyond: true" beside it, or remove it.
       3:34: faults[0].record: expected the name of a record or log, such as ballot, found the number 5.
       3:25: faults[0].for: bit-rot happens at a single moment and has no duration; remove the key.
     clock-drift
-      3:25: faults[0].clock-drift: "nobody" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:25: faults[0].clock-drift: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:34: faults[0].by: expected a percentage or parts per million such as 2% or -300ppm, or a range such as -5%..5%, found the text "5ms".
-      3:41: faults[0].by: "by" goes with a target; here every node has its own amount, take one of the two away.
+      3:41: faults[0].by: "by" goes with a target; here every node has its own amount, remove one of the two.
     clock-freeze
       3:32: faults[0].clock-freeze.n1: unknown value "wal"; did you mean "wall"?
-      3:47: faults[0].clock: "clock" goes with a target; here every node has its own, take one of the two away.
+      3:47: faults[0].clock: "clock" goes with a target; here every node has its own, remove one of the two.
       3:37: faults[0].clock: expected wall, stop-watch or both, found the text "elapsed".
     clock-jump
       3:28: faults[0].for: clock-jump happens at a single moment and has no duration; remove the key.
       3:32: faults[0].by: expected a duration such as -1.5s, or a range such as -200ms..200ms, found the text "5%".
       3:24: faults[0].clock-jump: no node is named; write one, as in { n1: ... }.
     clock-offset
-      3:34: faults[0].by: the range 2s..1s is upside down; did you mean 1s..2s?
+      3:34: faults[0].by: the range 2s..1s is reversed; did you mean 1s..2s?
       3:26: faults[0].clock-offset: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3.
       3:30: faults[0].to: unknown key; clock-offset has the option "by" instead.
     corrupt
-      3:21: faults[0].corrupt: this protocol does not claim to tolerate corrupt (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway.
-      3:21: faults[0].corrupt: c1 is a client, and what clients ask is the workload's; name a server.
+      3:21: faults[0].corrupt: this protocol does not claim to tolerate corrupt (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway.
+      3:21: faults[0].corrupt: c1 is a client, and the requests of clients are never forged; name a server.
       3:33: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
     crash
       3:40: faults[0].for: "back-after" already sets the duration; remove one of the two.
       3:33: faults[0].between: expected handlers, any, effects, persists or sends, found the text "lines".
-      3:33: faults[0].between: "between" and "cut" both say where the crash falls; take one of them away.
+      3:33: faults[0].between: "between" and "cut" both say where the crash falls; remove one of them.
     crash-loop
-      3:36: faults[0].times: the range 5..2 is upside down; did you mean 2..5?
+      3:36: faults[0].times: the range 5..2 is reversed; did you mean 2..5?
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
       3:39: faults[0].back-off: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
     disconnect
@@ -575,20 +575,20 @@ test("every fault", () => {
       3:24: faults[0].disconnect: "n1" has no connection to itself; name two servers.
       3:36: faults[0].heard: expected both, one or none, found the text "all".
     duplicate
-      3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; take it out.
+      3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it.
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
-      3:44: faults[0].direction: "direction" goes with a target, not with written links; take it away.
+      3:44: faults[0].direction: "direction" goes with a target, not with written links; remove it.
     equivocate
-      3:24: faults[0].equivocate: this protocol does not claim to tolerate equivocate (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway.
+      3:24: faults[0].equivocate: this protocol does not claim to tolerate equivocate (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway.
       3:32: faults[0].to: c1 is a client, and only servers receive changed messages; name a server.
       3:32: faults[0].to: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3.
     full-disk
-      3:23: faults[0].full-disk: "ledaer" is no node, role or selector of this cluster; did you mean "leader"?
+      3:23: faults[0].full-disk: "ledaer" is not a node, role or selector of this cluster; did you mean "leader"?
       3:27: faults[0].beyond: unknown key; full-disk has no such option; remove it.
       3:23: faults[0].full-disk: 4 servers cannot be chosen: this cluster has only 3; write 3 or less.
     gone
-      3:18: faults[0].gone: up to 2 of these servers would stay away for good, and this protocol states that it goes on without 1; aim at fewer.
-      3:18: faults[0].gone: c1 is a client, and servers are meant; name a server.
+      3:18: faults[0].gone: up to 2 of these servers would be lost permanently, but this protocol claims to survive the loss of only 1; target fewer.
+      3:18: faults[0].gone: c1 is a client, and this fault applies only to servers; name a server.
       3:23: faults[0].for: gone happens at a single moment and has no duration; remove the key.
     half-open
       3:23: faults[0].half-open: this protocol uses datagrams, which have no connections: half-open does not apply; cut or hold links instead, with partition or hold.
@@ -604,78 +604,78 @@ test("every fault", () => {
       3:29: faults[0].drops: expected oldest, newest or any, found the text "all".
     kill
       3:12: faults[0].kill: kill is for apps, whose processes run on machines; write crash.
-      3:18: faults[0].kill: "nobody" is no node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:18: faults[0].kill: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:35: faults[0].back-after: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
     loss
       3:30: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the text "120%".
       3:18: faults[0].loss: there is no node "sever" in this cluster; did you mean "server"?
       3:23: faults[0].shar: unknown key; did you mean "share"?
     lost-sync
-      3:23: faults[0].lost-sync: this protocol states that it tolerates no server that forgets what was durable, so this would never happen; write "beyond: true" beside it, or take it out.
+      3:23: faults[0].lost-sync: this protocol states that it tolerates no server that loses durable writes, so this would never happen; write "beyond: true" beside it, or remove it.
       3:36: faults[0].beyond: expected true or false, found the text "yes".
-      3:23: faults[0].lost-sync: "n9" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:23: faults[0].lost-sync: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
     old-disk
-      3:22: faults[0].old-disk: this protocol states that it tolerates no server that forgets what was durable, so this would never happen; write "beyond: true" beside it, or take it out.
-      3:35: faults[0].age: the range 2s..1s is upside down; did you mean 1s..2s?
+      3:22: faults[0].old-disk: this protocol states that it tolerates no server that loses durable writes, so this would never happen; write "beyond: true" beside it, or remove it.
+      3:35: faults[0].age: the range 2s..1s is reversed; did you mean 1s..2s?
       3:46: faults[0].for: "back-after" already sets the duration; remove one of the two.
     operate
       3:21: faults[0].operate: there are several orders; say which under "order": any, or one of add-server, hand-over.
       3:36: faults[0].order: this protocol has no order "add-sever"; did you mean "add-server"?
       3:21: faults[0].operate: c1 is a client, and orders are for servers; name a server.
     partition
-      3:23: faults[0].partition: a single group is cut off from nobody; write two or more, as in [[n1, n2], [n3]].
-      3:23: faults[0].partition: this puts every server on one side, so nobody would be cut off; choose fewer.
+      3:23: faults[0].partition: a single group is not a partition; write two or more, as in [[n1, n2], [n3]].
+      3:23: faults[0].partition: this puts every server on one side, so no server would be cut off; choose fewer.
       3:37: faults[0].with: n2 is a server, and "with" places clients; write the sides as groups instead, as in [[n1, n2], [n3]].
     pause
       3:19: faults[0].pause: 4 servers cannot be chosen: this cluster has only 3; write 3 or less.
-      3:19: faults[0].pause: the node "n1" stands here twice; name it once.
+      3:19: faults[0].pause: the node "n1" is listed twice; list it once.
       3:29: faults[0].for: expected a duration above 0, found 0s.
     power-cut
       3:12: faults[0].power-cut: power-cut is for apps, whose processes run on machines; write crash.
-      3:23: faults[0].power-cut: "nobody" is no node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
-      3:12: faults[0].crash: a process of an app is killed, or its machine loses its power; write kill or power-cut.
+      3:23: faults[0].power-cut: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:12: faults[0].crash: an app crashes in one of two ways: its process is killed, or its machine loses power; write kill or power-cut.
     read-error
-      3:24: faults[0].read-error: "nobody" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
-      3:24: faults[0].read-error: the node "n1" stands here twice; name it once.
+      3:24: faults[0].read-error: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:24: faults[0].read-error: the node "n1" is listed twice; list it once.
       3:28: faults[0].record: unknown key; read-error has no such option; remove it.
     reorder
-      3:21: faults[0].reorder: this protocol uses streams, which keep their order: reorder does not apply; take it out.
-      3:33: faults[0].burst: the range 6..2 is upside down; did you mean 2..6?
+      3:21: faults[0].reorder: this protocol uses streams, which keep their order: reorder does not apply; remove it.
+      3:33: faults[0].burst: the range 6..2 is reversed; did you mean 2..6?
       3:21: faults[0].reorder: a link from "n1" to itself is never cut; name two nodes.
     replay
-      3:20: faults[0].replay: this protocol does not claim to tolerate replay (it tolerates no lies at all); take the item out, or write "beyond: true" to inject it anyway.
-      3:35: faults[0].later: the range 2s..1s is upside down; did you mean 1s..2s?
+      3:20: faults[0].replay: this protocol does not claim to tolerate replay (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway.
+      3:35: faults[0].later: the range 2s..1s is reversed; did you mean 1s..2s?
       3:36: faults[0].beyond: expected true or false, found the text "maybe".
     resubmit
       3:22: faults[0].resubmit: n1 is a server, and requests are sent by clients; name a client.
       3:34: faults[0].which: expected open, answered or any, found the text "both".
       3:27: faults[0].for: resubmit happens at a single moment and has no duration; remove the key.
     rolling-restart
-      3:29: faults[0].rolling-restart: the node "n1" stands here twice; name it once.
+      3:29: faults[0].rolling-restart: the node "n1" is listed twice; list it once.
       3:40: faults[0].down: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
       3:45: faults[0].at: a fault has only one of the keys at, every, when, before, after, found every and at; remove one of them.
     slow
       3:30: faults[0].extra: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
-      3:18: faults[0].slow: "minoriti" is no node, role or selector of this cluster; did you mean "minority"?
-      3:30: faults[0].extra: the range 9ms..5ms is upside down; did you mean 5ms..9ms?
+      3:18: faults[0].slow: "minoriti" is not a node, role or selector of this cluster; did you mean "minority"?
+      3:30: faults[0].extra: the range 9ms..5ms is reversed; did you mean 5ms..9ms?
     slow-lane
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the text "120%".
-      3:35: faults[0].extra: the range 2s..1s is upside down; did you mean 1s..2s?
+      3:35: faults[0].extra: the range 2s..1s is reversed; did you mean 1s..2s?
       3:28: faults[0].by: unknown key; slow-lane has the options share, extra, direction, clients.
     slow-link
-      3:23: faults[0].slow-link: "n1 - n2" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:23: faults[0].slow-link: "n1 - n2" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:35: faults[0].extra: expected a duration such as 500ms, or a range such as 1s..3s, found the text "5%".
-      3:23: faults[0].slow-link: the link "n1 -> n2" stands here twice; write it once.
+      3:23: faults[0].slow-link: the link "n1 -> n2" is listed twice; list it once.
     slow-sync
       3:35: faults[0].extra: expected a duration such as 500ms, or a range such as 1s..3s, found the number 5; write 5s or 5ms.
-      3:35: faults[0].extra: the range 9ms..5ms is upside down; did you mean 5ms..9ms?
-      3:23: faults[0].slow-sync: "sever" is no node, role or selector of this cluster; did you mean "server"?
+      3:35: faults[0].extra: the range 9ms..5ms is reversed; did you mean 5ms..9ms?
+      3:23: faults[0].slow-sync: "sever" is not a node, role or selector of this cluster; did you mean "server"?
     swizzle
       3:40: faults[0].release: expected the same nodes as under swizzle in another order, found n2, n3; write all of n1, n2.
-      3:35: faults[0].release: "release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or take it out.
-      3:21: faults[0].swizzle: "minoriti" is no node, role or selector of this cluster; did you mean "minority"?
+      3:35: faults[0].release: "release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or remove it.
+      3:21: faults[0].swizzle: "minoriti" is not a node, role or selector of this cluster; did you mean "minority"?
     torn-write
-      3:24: faults[0].torn-write: "nobody" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:24: faults[0].torn-write: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:37: faults[0].beyond: expected true or false, found the number 1.
       3:29: faults[0].between: unknown key; torn-write has the option "beyond" instead.
     "
@@ -811,11 +811,11 @@ test("every kind of user module", () => {
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
       3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, duplicate, equivocate, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, reorder, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, torn-write, ./my/fault.ts.
-      3:28: faults[0][../my/fault.ts]: "n9" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
+      3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector
-      3:19: faults[0].pause: "./my/check.ts" is no node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
-      3:19: faults[0].pause: "../my/selectr.ts" is no node, role or selector of this cluster; did you mean "./my/selector.ts"?
+      3:19: faults[0].pause: "./my/check.ts" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
+      3:19: faults[0].pause: "../my/selectr.ts" is not a node, role or selector of this cluster; did you mean "./my/selector.ts"?
       3:18: faults[0].hold: there is no node "../my/selector.ts" in this cluster; expected one of n1, n2, n3, c1, c2, c3, server.
     check
       3:9: check[0]: there is no check "./my/selector.ts"; expected one of linearizable, invariants, election safety, ./my/check.ts.

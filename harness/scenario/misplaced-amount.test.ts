@@ -44,5 +44,5 @@ test.each([
 
 test("a count of servers is a target, and what no option takes stays an unknown name", () => {
   expect(problem("crash: 2")).toBe("read");
-  expect(problem("crash: 50%")).toContain('"50%" is no node');
+  expect(problem("crash: 50%")).toContain('"50%" is not a node');
 });

@@ -89,7 +89,7 @@ describe("SWIM", () => {
         .send("n2", "n1", { type: "ack", asker: "n1", probe })
         .fact("n1", "answered", { member: "n2" }).violations;
     expect(answered(2)).toEqual([]);
-    expect(answered(1)).toEqual(["n1 takes its ping to n2 for answered, and n2 has not answered it."]);
+    expect(answered(1)).toEqual(["n1 considers its ping to n2 answered, but n2 has not answered it."]);
   });
 
   it("opinions change only forwards, and only a member begins its incarnations", () => {
@@ -99,7 +99,7 @@ describe("SWIM", () => {
     const update = (incarnation: number): object => ({ member: "n2", state: "alive", incarnation });
     expect(own.send("n1", "n3", { type: "ping", updates: [update(1)] }).violations).toEqual([]);
     expect(own.send("n1", "n3", { type: "ping", updates: [update(2)] }).violations).toEqual([
-      "n1 speaks of incarnation 2 of n2, which has begun only 1.",
+      "n1 reports incarnation 2 of n2, which has only reached incarnation 1.",
     ]);
   });
 });

@@ -60,7 +60,7 @@ describe("committed records", () => {
   it("appear in the order of sending", () => {
     expect(commits("order in a partition", 7, 8).violations).toEqual([]);
     expect(commits("order in a partition", 8, 7).violations).toEqual([
-      "c1 sent record 7 before record 8, but in orders-0 the order is reversed: the first one is, at offset 1.",
+      "c1 sent record 7 before record 8, but record 7 comes later in orders-0, at offset 1.",
     ]);
   });
 });

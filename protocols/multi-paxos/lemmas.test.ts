@@ -24,7 +24,7 @@ describe("proposals follow promises", () => {
   it("needs the promises of a majority", () => {
     expect(story().promise("n1").promise("n2").fact("n1", "leader", { ballot }).violations).toEqual([]);
     expect(story().promise("n1").fact("n1", "leader", { ballot }).violations).toEqual([
-      "n1 leads under ballot 5.n1 with the promises of 1 acceptors, and a majority is 2.",
+      "n1 leads under ballot 5.n1 with the promises of 1 acceptors, but a majority is 2.",
     ]);
   });
 

@@ -42,7 +42,7 @@ describe("proposals follow promises", () => {
   it("needs the promises of a majority of the acceptors", () => {
     expect(new Synod().promise("a1").promise("a2").issue(7)).toEqual([]);
     expect(new Synod().promise("a1").promise("a1").issue(7)).toEqual([
-      "p1 issued proposal 5.p1 on d with the promises of 1 acceptors, and a majority is 2.",
+      "p1 issued proposal 5.p1 on d with the promises of 1 acceptors, but a majority is 2.",
     ]);
   });
 

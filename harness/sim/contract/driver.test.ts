@@ -190,7 +190,9 @@ describe("an asynchronous node", () => {
   it("is not run by a loop that cannot wait for it", () => {
     const cluster = hosted(register, ["n1", "n2"]);
     cluster.boot();
-    expect(() => cluster.runUntil(ms(100))).toThrow("n1 goes on after its handlers have returned; run its world with step()");
+    expect(() => cluster.runUntil(ms(100))).toThrow(
+      "n1 keeps running after its handlers have returned; run its world with step()",
+    );
   });
 });
 
