@@ -44,7 +44,7 @@ describe("as a target", () => {
     const { zones: _zones, ...bare } = cluster;
     expect(problemsOf({ crash: "zone" }, bare)).toContain("this cluster has no zones; write them beside its nodes");
     expect(problemsOf({ crash: "east" }, bare)).toContain('"east" is not a node');
-    expect(problemsOf({ partition: "zones" }, { ...cluster, zones: { east: ["n1"] } })).toContain("no two zones to cut apart");
+    expect(problemsOf({ partition: "zones" }, { ...cluster, zones: { east: ["n1"] } })).toContain("fewer than two zones");
   });
 });
 

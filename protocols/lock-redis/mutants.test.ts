@@ -112,34 +112,34 @@ const differences: readonly Difference[] = [
     mutant: "watchdog-never-restarts",
     of: "whether it extends the next lease after it has lost one",
     story(parts) {
-      const client = new Client(parts).asked({ extend: true }).granted().timerRings("extend");
-      client.hears({ type: "not-yours", owner: "c1#1.1" }).hears({ type: "released", owner: "c1#1.1" });
-      client.asked({ extend: true }).granted(2).did();
+      const client = new Client(parts).asked({ extend: true }).granted().timerFires("extend");
+      client.receives({ type: "not-yours", owner: "c1#1.1" }).receives({ type: "released", owner: "c1#1.1" });
+      client.asked({ extend: true }).granted(2).takeActions();
       return client
-        .timerRings("extend")
-        .did()
+        .timerFires("extend")
+        .takeActions()
         .some((line) => line.includes("extend-if-mine"));
     },
-    right: true,
-    wrong: false,
+    correct: true,
+    mutated: false,
   },
   {
     mutant: "retry-enters-twice",
     of: "whether one release frees a lock that was asked for twice",
     story: (parts) => answer(new RedisServer(parts).set("c1#1.1").set("c1#1.1").delete("c1#1.1").set("c2#1.1")),
-    right: "c2 <- granted c2#1.1 2",
-    wrong: "c2 <- taken c2#1.1",
+    correct: "c2 <- granted c2#1.1 2",
+    mutated: "c2 <- taken c2#1.1",
   },
   {
     mutant: "retry-enters-twice",
     of: "whether it asks twice, and extends what its release has left",
     story(parts) {
       const left = { type: "released", owner: "c1#1.1", stillHeld: true } as const;
-      const did = new Client(parts).asked({}).timerRings().granted().timerRings().hears(left).did();
+      const did = new Client(parts).asked({}).timerFires().granted().timerFires().receives(left).takeActions();
       return ["set-nx", "extend-if-mine"].map((type) => did.filter((line) => line.includes(type)).length);
     },
-    right: [1, 0],
-    wrong: [2, 1],
+    correct: [1, 0],
+    mutated: [2, 1],
   },
 ];
 

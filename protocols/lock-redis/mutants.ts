@@ -145,13 +145,13 @@ class WatchdogNeverRestarts extends RedisClient {
     this.unanswered = current.owner;
     if (!this.stopped) super.sendExtend(current);
   }
-  protected override extended(current: CurrentOperation, nth: number): void {
+  protected override handleExtended(current: CurrentOperation, nth: number): void {
     this.unanswered = undefined;
-    super.extended(current, nth);
+    super.handleExtended(current, nth);
   }
-  protected override lost(current: CurrentOperation): void {
+  protected override handleLost(current: CurrentOperation): void {
     if (current.phase === "holding") this.stopped = true;
-    super.lost(current);
+    super.handleLost(current);
   }
 }
 
@@ -166,7 +166,7 @@ class ReentrantRedis extends Redis {
   protected override onTaken(from: NodeId, owner: Owner, leaseMs: Ms): void {
     if (this.held?.owner === owner) {
       this.reentries += 1;
-      this.tell(this.held);
+      this.sendGranted(this.held);
     } else super.onTaken(from, owner, leaseMs);
   }
   override onMessage(from: NodeId, message: ToRedis): void {

@@ -55,7 +55,7 @@ const differences: readonly Difference[] = [
       node.onMessage("server3", { type: "NEWLEADER", epoch: 1 });
       node.onMessage("server3", { type: "UPTODATE", committed: zxid });
       node.onMessage("c1", { type: "connect", attempt: 2, session: zxid, seen: zxid, watches: [] });
-      return ctx.told.at(-1);
+      return ctx.effects.at(-1);
     },
     right: expect.stringContaining("server3 <- REVALIDATE"),
     wrong: expect.stringContaining("server3 <- REQUEST 0"),
@@ -83,7 +83,7 @@ const differences: readonly Difference[] = [
           lastEvent: 0,
           events: [],
         });
-      return ctx.told.at(-1);
+      return ctx.effects.at(-1);
     },
     right: "timer next 300ms",
     wrong: "reply c1#1 false",
@@ -122,7 +122,7 @@ const differences: readonly Difference[] = [
       meetEnsemble(node);
       node.onMessage("server3", { type: "LEADERINFO", epoch: 2, attempt: 2 });
       node.onMessage("server3", { type: "NEWLEADER", epoch: 2 });
-      expect(ctx.told.at(-1)).toBe(`server3 <- ACK ${zxid}`);
+      expect(ctx.effects.at(-1)).toBe(`server3 <- ACK ${zxid}`);
       return started(variant, ctx.disk).node.inspect();
     },
     right: expect.objectContaining({ lastZxid: zxid }),
