@@ -276,6 +276,8 @@ export interface ClusterView {
   role(node: NodeId): string;
   /** The protocol's options, as the nodes get them. */
   readonly options?: Options;
+  /** For values that several monitors of one run share, under keys of their choice. Absent where a monitor is created alone. */
+  readonly shared?: Map<object, unknown>;
 }
 
 /** Where and when a fact was stated. */

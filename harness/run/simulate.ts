@@ -132,7 +132,7 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
     invariants: prepared.invariants.map((invariant) => ({
       ...invariant,
       monitor: (view, fail) => {
-        sharedView ??= { ...view, options: protocolOptions };
+        sharedView ??= { ...view, options: protocolOptions, shared: new Map() };
         return invariant.monitor(sharedView, fail);
       },
     })),

@@ -212,4 +212,11 @@ describe("a lock", () => {
     const c1 = holding().receives({ type: "session-over", session: "c1#1.1" });
     expect(c1.takeEffects().at(-1)).toBe("fail c1#2: the session expired before anything was written");
   });
+
+  it("is asked for only once by a new session that begins during the back-off", () => {
+    const c1 = new Client().caching().asks(use, 2).answered(1, { taken: 3 }, false, 2);
+    c1.takeEffects();
+    c1.receives({ type: "session-over", session: "c1#1.1" }).answered(2, "c1#2.2", false, 2).after(50);
+    expect(c1.takeEffects().filter((line) => line.includes("f:acquire"))).toHaveLength(1);
+  });
 });

@@ -232,3 +232,8 @@ describe("the client", () => {
     );
   });
 });
+
+it("a holder keeps the lock when its grant arrives twice", () => {
+  const actions = new Client().asked({}).granted().granted().takeActions();
+  expect(actions.filter((line) => line.includes("delete-if-mine"))).toEqual([]);
+});

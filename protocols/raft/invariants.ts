@@ -118,7 +118,9 @@ export const logMatching: Invariant = {
       return {
         facts: {
           appended(entry: Fact, { node }: FactSource) {
-            check(node, entry, logs.of(node).at(entry.index - 1));
+            const before = logs.of(node).at(entry.index - 1);
+            // After a gap, the entry itself has slipped into that place.
+            check(node, entry, before === entry ? undefined : before);
           },
           recovered(recovered: Recovered, { node }: FactSource) {
             const { snapshot, entries } = recovered;

@@ -149,8 +149,8 @@ export function invariantOf(part: string, invariant: Invariant, members?: readon
     monitor: (cluster, fail) =>
       listeningTo(
         part,
-        // A view of its own, as monitors with the same view share what they know.
-        invariant.monitor({ ...cluster, nodes: members ?? cluster.nodes }, (sentence, code, data) =>
+        // It shares nothing with the monitors of other components.
+        invariant.monitor({ ...cluster, nodes: members ?? cluster.nodes, shared: new Map() }, (sentence, code, data) =>
           fail(`${part}: ${sentence}`, code, { ...data, part }),
         ),
       ),

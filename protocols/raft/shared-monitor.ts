@@ -25,12 +25,11 @@ function chain<Source>(first: Hooks<Source> = {}, second: Hooks<Source> = {}): H
  * and `onCrash` of its `follow()`, so it is current whenever any monitor is called.
  */
 export function sharedAmongMonitors<Shared extends { follow(): Monitor }>(createShared: (cluster: ClusterView) => Shared) {
-  const ofRun = new WeakMap<ClusterView, Shared>();
   return (cluster: ClusterView, create: (shared: Shared) => Monitor): Monitor => {
-    const known = ofRun.get(cluster);
+    const known = cluster.shared?.get(createShared) as Shared | undefined;
     if (known !== undefined) return create(known);
     const shared = createShared(cluster);
-    ofRun.set(cluster, shared);
+    cluster.shared?.set(createShared, shared);
     const [first, own] = [shared.follow(), create(shared)];
     return {
       ...own,

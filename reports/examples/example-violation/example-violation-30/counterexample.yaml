@@ -3,7 +3,7 @@ format: 1
 description: "an old leader, cut off with one of its clients, answers from what it last knew"
 protocol: raft
 mutant: local-reads
-options: { heartbeat: 100ms, election-timeout: 300ms..600ms, pre-vote: false, check-quorum: true, sticky-leader: false, reads: index, drift-bound: 10, snapshot-every: 0, membership: joint }
+options: { heartbeat: 100ms, election-timeout: 300ms..600ms, pre-vote: false, check-quorum: true, sticky-leader: false, reads: index, drift-bound: 10, snapshot-every: 0, membership: joint, batch: 64 }
 nodes: [n1, n2, n4]
 clients: { names: [c1, c2], target: leader, try: 300ms, timeout: 1.5s, retry: true }
 workload:
