@@ -103,22 +103,18 @@ async function program(typed: string | undefined, end: (status: number) => void)
 const mostCodes = 3;
 
 /** Prints which explanations match the problems that were reported. Not with --json, where a program reads the output. */
-async function offerExplanations(status: number, args: readonly string[]): Promise<void> {
+function offerExplanations(status: number, args: readonly string[]): void {
   const problems = takeProblems();
   if (status === exit.asExpected || problems.length === 0 || args.includes("--json") || args[0] === "explain") return;
-  const { codesOf } = await import("./report/explain/index.ts");
-  const codes = [...new Set(problems.flatMap((one) => (one.codes.length > 0 ? one.codes : codesOf(one.text))))].slice(
-    0,
-    mostCodes,
-  );
+  const codes = [...new Set(problems)].slice(0, mostCodes);
   const line = `what this means: seedquake explain ${codes.join(" ")}`;
-  if (codes.length > 0) complain(process.stderr.isTTY ? paint("dim", line) : line);
+  complain(process.stderr.isTTY ? paint("dim", line) : line);
 }
 
 /** Runs a command line; returns the exit status. */
 export async function main(args: readonly string[]): Promise<number> {
   const status = withReports(await run(args));
-  await offerExplanations(status, args);
+  offerExplanations(status, args);
   return status;
 }
 

@@ -105,9 +105,10 @@ function ping(): number {
 }
 
 /** Five nodes as busy as 200 operations a second make them; the plans are drawn outside the measure. */
-async function raft(): Promise<number> {
+async function raft(withLemmas: boolean): Promise<number> {
   const catalogue = await catalogueFrom(registry);
-  const prepared = prepare(loadScenario(busy, "bench-busy.yaml", catalogue), catalogue);
+  const all = prepare(loadScenario(busy, "bench-busy.yaml", catalogue), catalogue);
+  const prepared = { ...all, invariants: all.invariants.filter(({ lemma }) => withLemmas || lemma !== true) };
   let seed = 0;
   return best(8, () => {
     const plans = Array.from({ length: 5 }, () => ({ seed: ++seed, plan: prepared.plan(seed) }));
@@ -121,7 +122,8 @@ async function raft(): Promise<number> {
 const parts = {
   base: async () => best(5, bareLoop),
   ping: async () => best(5, ping),
-  raft,
+  raft: () => raft(true),
+  theorems: () => raft(false),
 } as const;
 
 const self = fileURLToPath(import.meta.url);
@@ -200,6 +202,8 @@ async function main(): Promise<void> {
   row("ping, two nodes", perSecond(pings), `${(pings / base).toFixed(2)} of the baseline`);
   const busiest = alone("raft");
   row("Raft, five nodes", perSecond(busiest), `${(busiest / base).toFixed(2)} of the baseline`);
+  const theorems = alone("theorems");
+  row("  only its six theorems, without lemmas", perSecond(theorems), `${(theorems / base).toFixed(2)} of the baseline`);
 
   const prepared = prepare(loadScenario(judged, "bench-judged.yaml", catalogue), catalogue);
   for (let i = 0; i < 300; i++) runOnce(prepared, i);

@@ -184,8 +184,15 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
   }
   const took = performance.now() - start;
   const { judgement } = judged;
-  const { verdict, reason } = judgement;
-  noteProblem(verdict === "invalid" ? `${file} violates linearizable: ${reason}` : reason);
+  const { verdict } = judgement;
+  if (verdict !== "valid")
+    noteProblem(
+      verdict === "invalid"
+        ? "linearizable"
+        : history.operations.some(({ outcome }) => outcome === "ok")
+          ? "too-hard-to-check"
+          : "not-answered",
+    );
   if (flags.json === true) {
     out(jsonLine(file, took, judged, flags.witness === true));
   } else {

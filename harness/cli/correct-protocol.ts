@@ -1,7 +1,7 @@
 /** Checks that the correct protocol passes the scenario that is used to find its mutants. Otherwise a failure may not be the mutant's. */
 
 import { replayCommand } from "../report/index.ts";
-import { extent } from "../run/campaign-verdict.ts";
+import { codeOf, extent } from "../run/campaign-verdict.ts";
 import { readCases } from "../run/load.ts";
 import type { MutantJob } from "../run/mutants.ts";
 import type { Pool } from "../run/pool.ts";
@@ -55,7 +55,7 @@ export class CorrectProtocol {
     const { seed, violation } = failure;
     const failed = `seed ${seed} violates ${violation.check}: ${violation.sentence}`;
     out(`no table: ${fullName(right)} already fails without a mutant. ${failed.replace("s", "S")}`);
-    noteProblem(failed);
+    noteProblem(codeOf(violation));
     const written = readCases(right.file, this.catalogue).find((one) => keyOf(one) === keyOf(right));
     // If the scenario names a mutant itself, no command can replay it without one.
     if (written?.mutant === undefined)

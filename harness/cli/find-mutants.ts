@@ -20,6 +20,8 @@ export interface Asked {
   readonly case?: string;
   /** Give up on a mutant after this many runs. */
   readonly runs: number;
+  /** Ignore the scenarios that mutants name under `needs`. */
+  readonly general?: boolean;
 }
 
 export interface Meant {
@@ -111,7 +113,7 @@ function ofOurs(protocol: Protocol, catalogue: Catalogue, asked: Asked): MutantJ
   const file = general(protocol, asked);
   if (mutants.length === 0) throw new UsageError(noMutants(name, name, "<scenario>"), "no-wrong-variants");
   if (existsSync(file))
-    return mutantScenarios([protocol], (path) => readCases(`${asked.scenarios}/${path}`, catalogue), asked.runs);
+    return mutantScenarios([protocol], (path) => readCases(`${asked.scenarios}/${path}`, catalogue), asked.runs, asked.general);
   throw new UsageError(
     `${name}: expected its general scenario at ${file}, found none; name a scenario, or the folder of the built-in scenarios with --scenarios <folder>`,
     "whose-scenario",
@@ -141,7 +143,7 @@ function rightOf({ what, file }: Target, catalogue: Catalogue, asked: Asked): Ri
       "seed-needed",
     );
   if (mutants.length === 0) throw new UsageError(noMutants(what, name, file), "no-wrong-variants");
-  const only = isYaml(what);
+  const only = isYaml(what) || asked.general === true;
   const needs = only
     ? []
     : mutants.flatMap((mutant) => (mutant.needs === undefined ? [] : [[mutant, mutant.needs.scenario] as const]));

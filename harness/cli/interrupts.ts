@@ -13,7 +13,10 @@ export function catchInterrupts(): Interrupts {
   let count = 0;
   const interrupt = (): void => {
     if (++count > 1) process.exit(exit.interrupted);
-    complain("interrupted: finishing the current runs and writing the reports (press Ctrl-C again to stop at once)");
+    complain(
+      "interrupted: finishing the current runs and writing the reports (press Ctrl-C again to stop at once)",
+      "interrupted",
+    );
   };
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
   return {

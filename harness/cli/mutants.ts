@@ -39,6 +39,8 @@ interface MutantFlags {
   readonly workers: number;
   readonly campaigns?: number;
   readonly slice?: boolean;
+  readonly general?: boolean;
+  readonly shrink: boolean;
   readonly out: string;
   readonly strategy?: StrategyName;
   readonly compare?: boolean;
@@ -73,6 +75,8 @@ export const add: Add = (cli, end) => {
         (text) => text.split(","),
       ),
     )
+    .option("--general", "use the general scenario even for mutants that name their own")
+    .option("--no-shrink", "only count the runs; do not shrink the failures")
     .option("--slice", "a fixed selection that takes a minute, for CI")
     .addOption(workersOption())
     .addOption(outOption())
@@ -132,7 +136,11 @@ async function table(
   out(mutantHead(jobs));
   for (const job of jobs) {
     const limit = flags.slice === true ? { runs: Math.min(flags.runs, 2_000), shrinkRuns: 200, futures: 1 } : {};
-    const campaign = await runCampaign(pool, job.scenario, catalogue, { baseSeed: flags.seed, ...limit });
+    const campaign = await runCampaign(pool, job.scenario, catalogue, {
+      baseSeed: flags.seed,
+      ...limit,
+      ...(!flags.shrink && { shrink: "none" }),
+    });
     // If finding the mutant took more runs than the correct protocol has passed, the failure may not be the mutant's.
     if (campaign.failures.length > 0 && !(await rights.holdsFor(job, campaign.runs))) return exit.violation;
     const others: MutantRow["others"][number][] = [];
@@ -149,7 +157,7 @@ async function table(
   // Results for only some of a protocol's mutants say nothing about the protocol as a whole.
   if (flags.mutants === undefined && !isPart)
     keepMeasured(flags.out, await Promise.all(detections(rows, flags.runs).map(withCode(rows))));
-  for (const row of rows) if (!isFound(row)) noteProblem(row.campaign.reason);
+  for (const row of rows) if (!isFound(row)) noteProblem(row.campaign.code);
   return rows.every(isFound) ? exit.asExpected : exit.violation;
 }
 

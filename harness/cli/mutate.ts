@@ -8,7 +8,7 @@ import { InvalidArgumentError, Option } from "commander";
 import { folderName, inFolder, replayCommand } from "../report/index.ts";
 import { scoreJson, scoreLines, scoreMarkdown, scoreSentence, scoreVersion } from "../report/mutate.ts";
 import { ensureWritable, writePage } from "../report/write.ts";
-import { extent } from "../run/campaign-verdict.ts";
+import { codeOf, extent } from "../run/campaign-verdict.ts";
 import { catalogueFor } from "../run/load.ts";
 import {
   actLines,
@@ -123,15 +123,15 @@ async function score(
   if (wrong !== undefined) {
     const { check, sentence } = wrong.violation!;
     out(`no score: ${fullName(scenario)} already fails without a mutation. Seed ${wrong.seed} violates ${check}: ${sentence}`);
-    noteProblem(`seed ${wrong.seed} violates ${check}: ${sentence}`);
+    noteProblem(codeOf(wrong.violation!));
     out(replayCommand(scenario.file, scenario.explicit === undefined ? wrong.seed : undefined, scenario.case));
     return exit.violation;
   }
   if (interrupted()) return exit.interrupted;
-  const { verdict, reason, digest } = verdictOf(prepared, stock.runs);
+  const { verdict, code, moreCodes = [], reason, digest } = verdictOf(prepared, stock.runs);
   if (verdict !== "as expected") {
     out(`no score: ${fullName(scenario)} does not have the expected result without a mutation: ${reason}`);
-    noteProblem(reason);
+    noteProblem(code, ...moreCodes);
     return verdict === "violation" || verdict === "not found" ? exit.violation : exit.undecided;
   }
   const planned = mutationsOf(stock, scenario, prepared.protocol);
@@ -190,11 +190,11 @@ async function score(
   const { caught, of, ppm } = sumOf(whole.mutations);
   keepScore(flags.out, { scenario: fullName(scenario), caught, of, on: await measuredOn([scenario.file]) });
   if (ppm === undefined) {
-    complain(`${scoreSentence(whole)}: no mutation could be judged`);
+    complain(`${scoreSentence(whole)}: no mutation could be judged`, "mutants-missed");
     return exit.undecided;
   }
   if (flags.atLeast !== undefined && ppm < flags.atLeast) {
-    complain(`${scoreSentence(whole)}, but --at-least requires ${flags.atLeast / 10_000}%`);
+    complain(`${scoreSentence(whole)}, but --at-least requires ${flags.atLeast / 10_000}%`, "mutants-missed");
     return exit.violation;
   }
   return exit.asExpected;

@@ -5,7 +5,7 @@ import { inMacrotask } from "../app/drain.ts";
 import { runCosts } from "../report/costs.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../report/index.ts";
 import { ensureWritable, writeRun } from "../report/write.ts";
-import { isExpected } from "../run/campaign-verdict.ts";
+import { codeOf, isExpected } from "../run/campaign-verdict.ts";
 import { catalogueFor, readRecorded, readScenario } from "../run/load.ts";
 import { metricsOf } from "../run/metrics.ts";
 import { Pool } from "../run/pool.ts";
@@ -119,9 +119,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     for (const line of shown) out(line);
     out("");
     const { violation } = bare;
-    noteProblem(
-      violation === undefined ? (bare.unknown ?? "") : `seed ${seed} violates ${violation.check}: ${violation.sentence}`,
-    );
+    noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
     if (violation !== undefined) out(`${paint("red", `${violation.check} is violated`)}: ${violation.sentence}`);
     else
       out(
@@ -150,7 +148,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     writeRun(flags.out, reported, how);
     out(`report ${inFolder(how.out, reported.folder, "report.html")}`);
     if (traced.digest !== bare.digest) {
-      complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`);
+      complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
       return exit.ours;
     }
     const mutation = flags.mutation === undefined ? undefined : parseMutation(flags.mutation);
@@ -159,6 +157,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       if (executed === 0) {
         complain(
           `--mutation ${flags.mutation}: this run never reached the mutated line, so the mutation had no effect; try another seed, or copy the current id from score.md, as line numbers change`,
+          "mutation-id",
         );
         return exit.undecided;
       }
@@ -168,13 +167,14 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       complain(
         `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario or seedquake has changed; a counterexample.yaml keeps its plan despite such changes`,
+        "other-digest",
       );
       return exit.undecided;
     }
     if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
     if (scenario.expect.kind === "violation") {
-      complain(`expected a violation of ${scenario.expect.check}, found none in this run`);
+      complain(`expected a violation of ${scenario.expect.check}, found none in this run`, "violation-not-found");
       return exit.violation;
     }
     return bare.verdict === "valid" ? exit.asExpected : exit.undecided;

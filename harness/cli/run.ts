@@ -228,7 +228,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   try {
     for await (const campaign of inTurn({ count: scenarios.length, ahead, begin, more })) {
       if ("changed" in campaign) {
-        complain(campaign.changed);
+        complain(campaign.changed, "other-digest");
         return exit.undecided;
       }
       campaigns.push(campaign);
@@ -263,9 +263,9 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   if (beside.length > 0) summarize(process.env, suite, { ...how, paint: noPaint });
   for (const line of known) note(line);
   if (flags.updateBaseline === true && interrupts.came())
-    complain("the baseline was not updated, because the run was interrupted");
+    complain("the baseline was not updated, because the run was interrupted", "interrupted");
   const counted = campaigns.filter((campaign) => how.baseline?.known.has(campaign) !== true);
-  for (const { verdict, reason } of counted) if (verdict !== "as expected") noteProblem(reason);
+  for (const { verdict, code, moreCodes = [] } of counted) if (verdict !== "as expected") noteProblem(code, ...moreCodes);
   return interrupts.came() ? exit.interrupted : exitStatus(counted);
 }
 

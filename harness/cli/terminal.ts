@@ -15,29 +15,23 @@ export function out(text: string): void {
 }
 
 /** The problems that were reported since the command started. */
-let problems: Complaint[] = [];
-
-export interface Complaint {
-  readonly text: string;
-  /** The codes of its explanations. If there are none, they are found by the text. */
-  readonly codes: readonly Code[];
-}
+let problems: Code[] = [];
 
 export function complain(text: string, ...codes: readonly Code[]): void {
   process.stderr.write(`${text}\n`);
-  problems.push({ text, codes });
+  problems.push(...codes);
 }
 
 /** Records a problem that a report on standard output already shows, so that its explanation is offered too. */
-export function noteProblem(text: string, ...codes: readonly Code[]): void {
-  problems.push({ text, codes });
+export function noteProblem(...codes: readonly (Code | undefined)[]): void {
+  problems.push(...codes.filter((code) => code !== undefined));
 }
 
 /** Parts of reports that could not be made since the command began. */
 export const missingParts: MissingPart[] = [];
 
-/** Returns all recorded problems and clears them. Called at the end of a command. */
-export function takeProblems(): readonly Complaint[] {
+/** Returns the codes of all recorded problems and clears them. Called at the end of a command. */
+export function takeProblems(): readonly Code[] {
   const all = problems;
   problems = [];
   return all;

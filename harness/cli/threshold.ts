@@ -155,10 +155,9 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
 
   function finish(report: ThresholdReport): number {
     out("");
-    for (const sentence of thresholdSentences(report)) {
-      out(sentence);
-      noteProblem(sentence);
-    }
+    for (const sentence of thresholdSentences(report)) out(sentence);
+    if (!report.threshold.found) noteProblem("no-threshold");
+    else if (report.threshold.odd.length > 0) noteProblem("unclear-threshold");
     out("");
     for (const line of triedLines(report)) out(`  ${line}`);
     if (report.replay !== undefined) out(`\nreplay  ${paint("cyan", report.replay)}`);

@@ -90,6 +90,7 @@ function pauseInDebugger(address: string | true, run: (beat: Beat) => TracedRun,
     );
   complain(
     `waiting for a debugger; it will pause at ${formatUs(moment.atUs)} (chrome://inspect, or: node inspect ${host ?? "127.0.0.1"}:${port})`,
+    "waiting-for-debugger",
   );
   inspector.open(Number(port), host, true);
   let stopped = false;

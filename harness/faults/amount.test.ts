@@ -73,9 +73,17 @@ describe("clocks", () => {
       expect(skew).toMatchObject({ each: { n1: 100_000 } });
     }
     expect(clockOffset.check({ "clock-offset": { n1: "1s..-1s", n7: "1s" }, by: "1s" }, cluster)).toEqual([
-      { path: ["clock-offset"], message: 'there is no node "n7" in this cluster; expected one of n1, n2, n3, c1' },
-      { path: ["by"], message: '"by" goes with a target; here every node has its own amount, remove one of the two' },
-      { path: ["clock-offset", "n1"], message: "the range 1s..-1s is reversed; did you mean -1s..1s?" },
+      {
+        path: ["clock-offset"],
+        code: "unknown-name",
+        message: 'there is no node "n7" in this cluster; expected one of n1, n2, n3, c1',
+      },
+      {
+        path: ["by"],
+        code: "either-or",
+        message: '"by" goes with a target; here every node has its own amount, remove one of the two',
+      },
+      { path: ["clock-offset", "n1"], code: "wrong-range", message: "the range 1s..-1s is reversed; did you mean -1s..1s?" },
     ]);
   });
 });
@@ -92,7 +100,11 @@ describe("links of a target", () => {
 
   test("options for a target are rejected with explicit links", () => {
     expect(loss.check({ loss: "n1 -> n2", direction: "in" }, cluster)).toEqual([
-      { path: ["direction"], message: '"direction" goes with a target, not with written links; remove it' },
+      {
+        path: ["direction"],
+        code: "does-not-go-together",
+        message: '"direction" goes with a target, not with written links; remove it',
+      },
     ]);
   });
 });

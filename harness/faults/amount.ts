@@ -50,12 +50,16 @@ export function checkPpm(text: string | undefined, field: string, [least, most]:
   if (min > max) return [reversedRangeProblem(field, text, `${formatShare(max)}..${formatShare(min)}`)];
   if (min >= least && max <= most) return [];
   return [
-    { path: [field], message: `${text} is out of range; expected a value within ${formatShare(least)}..${formatShare(most)}` },
+    {
+      path: [field],
+      code: "wrong-range",
+      message: `${text} is out of range; expected a value within ${formatShare(least)}..${formatShare(most)}`,
+    },
   ];
 }
 
 function reversedRangeProblem(field: string, text: string, corrected: string): Problem {
-  return { path: [field], message: `the range ${text} is reversed; did you mean ${corrected}?` };
+  return { path: [field], code: "wrong-range", message: `the range ${text} is reversed; did you mean ${corrected}?` };
 }
 
 /**

@@ -46,5 +46,5 @@ function checkQueueLimit({ queue }: Options, { transport }: { readonly transport
   if (queue === undefined || transport !== "stream") return undefined;
   const message =
     'this protocol uses streams, which lose nothing in a queue; remove "queue" to let messages wait without a limit';
-  return { path: ["queue"], message };
+  return { path: ["queue"], code: "wrong-value", message };
 }

@@ -98,9 +98,15 @@ const word = "clock-freeze";
 function byNode(value: Readonly<Record<NodeId, Clocks>>, clock: Clocks | undefined, cluster: Cluster): readonly Problem[] {
   const nodes = Object.keys(value);
   const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: wall }" : findNameProblem(nodes, cluster);
-  if (bad !== undefined) return [{ path: [word], message: bad }];
+  if (bad !== undefined) return [{ path: [word], code: "unknown-name", message: bad }];
   if (clock === undefined) return [];
-  return [{ path: ["clock"], message: '"clock" goes with a target; here every node has its own, remove one of the two' }];
+  return [
+    {
+      path: ["clock"],
+      code: "either-or",
+      message: '"clock" goes with a target; here every node has its own, remove one of the two',
+    },
+  ];
 }
 
 /** One clock instead of both. */

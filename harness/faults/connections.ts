@@ -39,7 +39,7 @@ function listedConnections(value: Target): readonly string[] | undefined {
 
 export function checkConnections(value: Target, cluster: Cluster, word: string): readonly Problem[] {
   const bad = onDatagrams(cluster, word) ?? findConnectionProblem(value, cluster);
-  return bad === undefined ? [] : [{ path: [word], message: bad }];
+  return bad === undefined ? [] : [{ path: [word], code: cluster.transport === "stream" ? "links" : "transport", message: bad }];
 }
 
 /** An error message if the protocol has no connections. */

@@ -28,7 +28,7 @@ export function drawCount(count: Count): fc.Arbitrary<number> {
 export function checkCount(count: Count | undefined, field: string, most = Number.POSITIVE_INFINITY): readonly Problem[] {
   if (count === undefined) return [];
   const [min, max] = parseBounds(count);
-  const problem = (message: string): readonly Problem[] => [{ path: [field], message }];
+  const problem = (message: string): readonly Problem[] => [{ path: [field], code: "wrong-range", message }];
   if (min > max) return problem(`the range ${count} is reversed; did you mean ${max}..${min}?`);
   if (min < 1) return problem(`${count} begins below 1; expected a range such as 1..${max}`);
   return max > most ? problem(`${count} is out of range; expected at most ${most}`) : [];

@@ -161,7 +161,7 @@ describe("down times", () => {
       expect(us).toBeLessThanOrEqual(6_000_000);
     }
     expect(crash.check({ crash: "any", "back-after": "6s..3s" }, cluster)).toEqual([
-      { path: ["back-after"], message: "the range 6s..3s is reversed; did you mean 3s..6s?" },
+      { path: ["back-after"], code: "wrong-range", message: "the range 6s..3s is reversed; did you mean 3s..6s?" },
     ]);
   });
 });

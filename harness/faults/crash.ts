@@ -178,9 +178,14 @@ function placeOf({ cut, between }: Options): fc.Arbitrary<How["where"]> {
 function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): readonly Problem[] {
   const problems: Problem[] = [...checkUs(item["back-after"], "back-after"), ...checkUs(item.spread, "spread")];
   if (item.disk === "wipe") problems.push(...checkTolerated("wiped", item, cluster, ["disk"]));
-  else if (item.beyond !== undefined) problems.push({ path: ["beyond"], message: '"beyond" goes with disk: wipe; remove it' });
+  else if (item.beyond !== undefined)
+    problems.push({ path: ["beyond"], code: "does-not-go-together", message: '"beyond" goes with disk: wipe; remove it' });
   if (item.between !== undefined && item.cut !== undefined) {
-    problems.push({ path: ["between"], message: '"between" and "cut" both say where the crash falls; remove one of them' });
+    problems.push({
+      path: ["between"],
+      code: "either-or",
+      message: '"between" and "cut" both say where the crash falls; remove one of them',
+    });
   }
   return problems;
 }

@@ -45,6 +45,7 @@ export const disconnect: Fault<Item, Disconnect> = {
       ? [
           {
             path: ["heard"],
+            code: "transport" as const,
             message: "a connection of an app breaks only when one end resets it; write both or one, or use partition",
           },
         ]

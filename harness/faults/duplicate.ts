@@ -37,6 +37,7 @@ export const duplicate = linkFault<"duplicate", Options, Duplicate>({
     transport === "stream"
       ? {
           path: ["duplicate"],
+          code: "transport",
           message: "this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it",
         }
       : undefined,

@@ -37,6 +37,7 @@ export function checkTolerated(
   return [
     {
       path,
+      code: "beyond-claims",
       message: `this protocol states that it tolerates no server ${whom[how]}, so this would never happen; write "beyond: true" beside it, or remove it`,
     },
   ];

@@ -123,6 +123,7 @@ describe("disconnect, of connections opened at 101 ms", () => {
       expect(fault.check({ [word]: "n1 <-> n2" }, { ...known, transport: "datagram" })).toEqual([
         {
           path: [word],
+          code: "transport",
           message: `this protocol uses datagrams, which have no connections: ${word} does not apply; cut or hold links instead, with partition or hold`,
         },
       ]);

@@ -33,7 +33,7 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
     if (item.to !== undefined) return checkReceivers(list(item.to), cluster);
     if (cluster.servers.length > 2) return [];
     const message = `equivocation needs a sender and two receivers, but this cluster has only ${cluster.servers.length} ${cluster.servers.length === 1 ? "server" : "servers"}; give the cluster 3 servers or more`;
-    return [{ path: ["equivocate"], message }];
+    return [{ path: ["equivocate"], code: "cluster", message }];
   },
   draw({ to, field }, { servers }, liars) {
     if (to !== undefined) return fc.constant({ to: list(to), ...ofField(field) });
@@ -61,5 +61,5 @@ function checkReceivers(to: readonly string[], cluster: Cluster): readonly Probl
     client === undefined
       ? findNameProblem(to, cluster)
       : `${client} is a client, and only servers receive changed messages; name a server`;
-  return bad === undefined ? [] : [{ path: ["to"], message: bad }];
+  return bad === undefined ? [] : [{ path: ["to"], code: "client-or-server", message: bad }];
 }

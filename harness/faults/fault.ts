@@ -2,6 +2,7 @@
 
 import type * as fc from "fast-check";
 import type { z } from "zod";
+import type { Code } from "../codes.ts";
 import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
 import type { CutPlace, World } from "../sim/model/world.ts";
 import type { MomentWord } from "../sim/observe/moments.ts";
@@ -64,6 +65,8 @@ export interface PlannedFault {
 /** A problem in a fault item that the schema cannot see: the path inside the item, and a whole sentence. */
 export interface Problem {
   readonly path: readonly (string | number)[];
+  /** What `seedquake explain` explains. Default: "fault-item". */
+  readonly code?: Code;
   readonly message: string;
 }
 

@@ -50,5 +50,5 @@ function checkSurvivable(value: Target, { servers, survivesWithout }: Cluster): 
     fewest === 0
       ? "this protocol does not claim to survive the permanent loss of one of these servers; remove the item"
       : `up to ${most} of these servers would be lost permanently, but this protocol claims to survive the loss of only ${fewest}; target fewer`;
-  return [{ path: ["gone"], message }];
+  return [{ path: ["gone"], code: "beyond-claims", message }];
 }

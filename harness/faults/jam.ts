@@ -31,6 +31,7 @@ export const jam = linkFault<"jam", Options, Jam>({
     transport === "stream"
       ? {
           path: ["jam"],
+          code: "transport",
           message: "this protocol uses streams, which lose nothing in a queue: jam does not apply; write hold, or bandwidth",
         }
       : undefined,

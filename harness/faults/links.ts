@@ -104,10 +104,14 @@ export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word
   const written = writtenLinks(value);
   if (written === undefined) return checkTarget(value, cluster, [word]);
   const links = resolveLinks(written, cluster);
-  const problems: Problem[] = typeof links === "string" ? [{ path: [word], message: links }] : [];
+  const problems: Problem[] = typeof links === "string" ? [{ path: [word], code: "links", message: links }] : [];
   for (const option of ["direction", "clients"] as const) {
     if (item[option] === undefined) continue;
-    problems.push({ path: [option], message: `"${option}" goes with a target, not with written links; remove it` });
+    problems.push({
+      path: [option],
+      code: "does-not-go-together",
+      message: `"${option}" goes with a target, not with written links; remove it`,
+    });
   }
   return problems;
 }

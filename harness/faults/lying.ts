@@ -86,5 +86,5 @@ function notTolerated(
   if (beyond === true || tolerated === undefined || tolerated.includes(byzantine)) return [];
   const claims = tolerated.length === 0 ? "no Byzantine faults" : `only ${tolerated.join(" and ")}`;
   const message = `this protocol does not claim to tolerate ${word} (it tolerates ${claims}); remove the item, or write "beyond: true" to inject it anyway`;
-  return [{ path: [word], message }];
+  return [{ path: [word], code: "beyond-claims", message }];
 }

@@ -48,15 +48,15 @@ function resolveOrders(order: Options["order"], orders: readonly string[]): read
 
 function checkOrder(order: Options["order"], { orders = [] }: Cluster): readonly Problem[] {
   if (orders.length === 0) {
-    return [{ path: ["operate"], message: "the nodes of this protocol take no orders; remove the item" }];
+    return [{ path: ["operate"], code: "orders", message: "the nodes of this protocol take no orders; remove the item" }];
   }
   if (order === undefined) {
     if (orders.length === 1) return [];
     const message = `there are several orders; say which under "order": any, or one of ${orders.join(", ")}`;
-    return [{ path: ["operate"], message }];
+    return [{ path: ["operate"], code: "orders", message }];
   }
   const resolved = resolveOrders(order, orders);
-  const problem = (message: string): readonly Problem[] => [{ path: ["order"], message }];
+  const problem = (message: string): readonly Problem[] => [{ path: ["order"], code: "orders", message }];
   const unknown = resolved.find((one) => !orders.includes(one));
   if (unknown !== undefined) return problem(`this protocol has no order "${unknown}"; ${didYouMean(unknown, orders)}`);
   const twice = resolved.find((one, i) => resolved.indexOf(one) < i);

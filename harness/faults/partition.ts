@@ -47,7 +47,7 @@ export const partition: Fault<Item, Partition> = {
 
   check(item, cluster) {
     const sides = parseSides(item.partition, cluster);
-    const problems: Problem[] = typeof sides === "string" ? [{ path: ["partition"], message: sides }] : [];
+    const problems: Problem[] = typeof sides === "string" ? [{ path: ["partition"], code: "sides", message: sides }] : [];
     problems.push(...checkPlacement(item, cluster));
     if (problems.length > 0 || typeof sides === "string") return problems;
     return checkOptions(item);
@@ -138,7 +138,7 @@ function cutAll(world: World, id: string, links: readonly Link[]): () => void {
 function checkOptions(item: Item): readonly Problem[] {
   const kind = kindOf(item.partition);
   const rejectOption = (option: keyof Item, why: string): readonly Problem[] =>
-    item[option] === undefined ? [] : [{ path: [option], message: `"${option}" ${why}` }];
+    item[option] === undefined ? [] : [{ path: [option], code: "does-not-go-together", message: `"${option}" ${why}` }];
   if (kind === "links" || kind === "ring" || kind === "partial") {
     const what = { links: "a link", ring: "a ring", partial: "a partial one" }[kind];
     const why = `needs two sides, and ${what} has none; remove it`;

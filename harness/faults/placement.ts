@@ -39,19 +39,24 @@ export function checkPlacement(item: PlacementItem, cluster: Cluster): readonly 
   const problems: Problem[] = [];
   if (item.with === "one client") {
     if (cluster.clients.length === 0)
-      problems.push({ path: ["with"], message: "there is no client in this cluster to put on the first side" });
+      problems.push({ path: ["with"], code: "cluster", message: "there is no client in this cluster to put on the first side" });
     else if (cluster.clients.every((client) => asList(item.against).includes(client)))
       problems.push({
         path: ["with"],
+        code: "sides",
         message: 'no client is left for the first side, as "against" names them all; remove one there',
       });
   } else problems.push(...checkClients(asList(item.with), "with", cluster));
   problems.push(...checkClients(asList(item.against), "against", cluster));
   const both = asList(item.with).find((client) => asList(item.against).includes(client));
   if (both !== undefined)
-    problems.push({ path: ["against"], message: `${both} cannot be on both sides; remove it here or under "with"` });
+    problems.push({
+      path: ["against"],
+      code: "sides",
+      message: `${both} cannot be on both sides; remove it here or under "with"`,
+    });
   if (item.clients === "split" && cluster.clients.length === 0)
-    problems.push({ path: ["clients"], message: "there is no client in this cluster to split" });
+    problems.push({ path: ["clients"], code: "cluster", message: "there is no client in this cluster to split" });
   return problems;
 }
 
@@ -82,7 +87,7 @@ function asList(value: Names): readonly string[] {
 }
 
 function checkClients(named: readonly string[], field: "with" | "against", cluster: Cluster): readonly Problem[] {
-  const problem = (message: string): readonly Problem[] => [{ path: [field], message }];
+  const problem = (message: string): readonly Problem[] => [{ path: [field], code: "sides", message }];
   const nonClient = named.find((name) => !cluster.clients.includes(name));
   if (nonClient !== undefined && cluster.servers.some((server) => server.id === nonClient)) {
     return problem(

@@ -24,7 +24,14 @@ export function drawRate(text: string): fc.Arbitrary<number> {
 export function checkRate(text: string | undefined, field: string): readonly Problem[] {
   if (text === undefined) return [];
   const [min, max] = parseBounds(text);
-  if (min > max) return [{ path: [field], message: `the range ${text} is reversed; did you mean ${max}/s..${min}/s?` }];
+  if (min > max)
+    return [{ path: [field], code: "wrong-range", message: `the range ${text} is reversed; did you mean ${max}/s..${min}/s?` }];
   if (min > 0) return [];
-  return [{ path: [field], message: `at ${text} nothing would ever get through; expected 1/s or more, or the fault hold` }];
+  return [
+    {
+      path: [field],
+      code: "wrong-range",
+      message: `at ${text} nothing would ever get through; expected 1/s or more, or the fault hold`,
+    },
+  ];
 }

@@ -31,6 +31,7 @@ export const reorder = linkFault<"reorder", Options, Reorder>({
     transport === "stream"
       ? {
           path: ["reorder"],
+          code: "transport",
           message: "this protocol uses streams, which keep their order: reorder does not apply; remove it",
         }
       : undefined,

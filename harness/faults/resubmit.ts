@@ -38,7 +38,7 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
   checkTarget(value, cluster) {
     const choice = parseClientTarget(value, cluster);
     const bad = findProtocolProblem(cluster) ?? (typeof choice === "string" ? choice : undefined);
-    return bad === undefined ? [] : [{ path: ["resubmit"], message: bad }];
+    return bad === undefined ? [] : [{ path: ["resubmit"], code: "resubmit", message: bad }];
   },
   drawTarget: (value, cluster) => drawChoice(requireValid(parseClientTarget(value, cluster))),
   draw: ({ which }) => fc.constant({ which: which ?? "any" }),

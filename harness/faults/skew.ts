@@ -98,15 +98,18 @@ function checkSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, 
   if (!isByNode(value)) return [...checkTarget(value, cluster, [word]), ...amounts.check(by, "by")];
   const nodes = Object.keys(value);
   const bad = nodes.length === 0 ? "no node is named; write one, as in { n1: ... }" : findNameProblem(nodes, cluster);
-  const problems: Problem[] = bad === undefined ? [] : [{ path: [word], message: bad }];
+  const problems: Problem[] = bad === undefined ? [] : [{ path: [word], code: "unknown-name", message: bad }];
   if (by !== undefined)
     problems.push({
       path: ["by"],
+      code: "either-or",
       message: '"by" goes with a target; here every node has its own amount, remove one of the two',
     });
   return [
     ...problems,
-    ...nodes.flatMap((node) => amounts.check(value[node], node).map(({ path, message }) => ({ path: [word, ...path], message }))),
+    ...nodes.flatMap((node) =>
+      amounts.check(value[node], node).map((problem) => ({ ...problem, path: [word, ...problem.path] })),
+    ),
   ];
 }
 

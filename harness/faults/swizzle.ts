@@ -37,7 +37,7 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
   usualForUs: () => fc.integer(usualUs),
   check({ release }, cluster, value) {
     const bad = release === undefined ? undefined : findReleaseProblem(release, value, cluster);
-    return bad === undefined ? [] : [{ path: ["release"], message: bad }];
+    return bad === undefined ? [] : [{ path: ["release"], code: "swizzle-order", message: bad }];
   },
   drawTarget: drawInOrder,
   drawFor({ swizzle: value, release }, { servers, clients }, chosen) {

@@ -92,15 +92,17 @@ export function parseTarget(value: Target, cluster: Cluster, also: readonly stri
 
 export function checkTarget(value: Target, cluster: Cluster, path: Problem["path"]): readonly Problem[] {
   const choice = parseTarget(value, cluster);
-  return typeof choice === "string" ? [{ path, message: choice }] : [];
+  return typeof choice === "string" ? [{ path, code: "unknown-name", message: choice }] : [];
 }
 
 /** As `checkTarget`, for what can be done to servers only; `why` says so: "orders are for servers". */
 export function checkServers(value: Target, cluster: Cluster, word: string, why: string): readonly Problem[] {
   const choice = parseTarget(value, cluster);
-  if (typeof choice === "string") return [{ path: [word], message: choice }];
+  if (typeof choice === "string") return [{ path: [word], code: "unknown-name", message: choice }];
   const client = "pool" in choice ? choice.pool.find((node) => cluster.clients.includes(node)) : undefined;
-  return client === undefined ? [] : [{ path: [word], message: `${client} is a client, and ${why}; name a server` }];
+  return client === undefined
+    ? []
+    : [{ path: [word], code: "client-or-server", message: `${client} is a client, and ${why}; name a server` }];
 }
 
 export function drawTarget(value: Target, cluster: Cluster): fc.Arbitrary<Chosen> {

@@ -75,7 +75,7 @@ describe("the console", () => {
     const with_ = (own: Partial<typeof failure>) => shown({ ...violated, failures: [{ ...failure, ...own }] });
     expect(with_({ minimal: false })).toContain("212 runs (not minimal: the shrinking budget ran out)\n");
     expect(with_({ minimal: false })).toContain(
-      "\n    smaller   npx seedquake run reports/mutants-raft-local-reads-408/counterexample.yaml, which goes on from there\n",
+      "\n    smaller   npx seedquake run reports/mutants-raft-local-reads-408/counterexample.yaml (continues shrinking)\n",
     );
     expect(with_({})).not.toContain("smaller ");
     expect(with_({ cutShort: true })).toBe(with_({ minimal: false }));

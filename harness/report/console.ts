@@ -46,8 +46,8 @@ const runsWidth = "10000 runs".length;
 /** The maximum number of other seeds listed. The rest are only counted. */
 const mostSeeds = 10;
 
-function lookOf(stands: Standing): (typeof looks)[number] {
-  return looks.find(([name]) => name === stands)!;
+function lookOf(status: Standing): (typeof looks)[number] {
+  return looks.find(([name]) => name === status)!;
 }
 
 function wallSeconds(ms: number): string {
@@ -62,10 +62,10 @@ export function campaignLine(
   campaign: Campaign,
   nameWidth: number,
   { paint, verbose = false }: Pick<Setting, "paint" | "verbose">,
-  stands: Standing = campaign.verdict,
+  status: Standing = campaign.verdict,
 ): string {
   const { scenario, runs, invalid, unknown, operations, goals, timing } = campaign;
-  const [, mark, style] = lookOf(stands);
+  const [, mark, style] = lookOf(status);
   const faults = effective(campaign);
   const reached = Object.values(goals).filter((times) => times > 0).length;
   const finds = isExpectedFind(campaign) && !verbose;
@@ -83,7 +83,7 @@ export function campaignLine(
         ]
       : []),
   ];
-  const head = paint(style, `${mark} ${stands.padEnd(verdictWidth)}`);
+  const head = paint(style, `${mark} ${status.padEnd(verdictWidth)}`);
   return `${head}  ${visible(fullName(scenario)).padEnd(nameWidth)}  ${figures.join(", ")}  ${paint("dim", wallSeconds(timing.wallMs))}`;
 }
 
@@ -94,7 +94,7 @@ function noFaults({ strategy, faults }: Campaign["scenario"]): string {
 
 function smallerLine(reported: ReportedRun, out: string, paint: Paint): string[] {
   const command = smallerOf(reported, out);
-  return command === undefined ? [] : [`smaller   ${paint("cyan", command)}, which goes on from there`];
+  return command === undefined ? [] : [`smaller   ${paint("cyan", command)} (continues shrinking)`];
 }
 
 function otherSeeds({ otherSeeds: seeds, moreSeeds = 0 }: Failure): string[] {
@@ -161,25 +161,25 @@ export function campaignLines(
   setting: Setting,
   { nameWidth, short }: Look,
 ): string[] {
-  const stands = standing(campaign, setting);
+  const status = standing(campaign, setting);
   const { paint, out, verbose = false } = setting;
-  const lines = [campaignLine(campaign, nameWidth, setting, stands)];
+  const lines = [campaignLine(campaign, nameWidth, setting, status)];
   const expected = isExpectedFind(campaign);
   if (expected && short && !verbose) return lines;
   if (expected) {
     for (const failure of campaign.failures.slice(verbose ? 0 : 1))
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
-  } else lines.push(...(stands === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
+  } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
   if (verbose)
     lines.push(
       ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? []].flat().map((line) => paint("dim", `  ${line}`)),
     );
   // The reason already describes the first failure.
-  if (stands === "known" && short)
+  if (status === "known" && short)
     for (const { violation } of campaign.failures.slice(1))
       lines.push(`  ${visible(violation.check)} is violated: ${visible(violation.sentence)}`);
-  if ((expected || stands === "known") && short) {
+  if ((expected || status === "known") && short) {
     if (verbose) for (const failure of campaign.failures) lines.push(paint("dim", `  ${replayOf(reported.get(failure)!, out)}`));
     return lines;
   }
@@ -204,8 +204,8 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
   const { out, paint, width = Number.POSITIVE_INFINITY } = setting;
   const reported = reportedFailures(campaigns);
   const isAlone = campaigns.length + notRun.length === 1;
-  const told = campaigns.filter((campaign) => isAlone || !isGood(standing(campaign, setting)));
-  const all = told.flatMap((campaign) => {
+  const text = campaigns.filter((campaign) => isAlone || !isGood(standing(campaign, setting)));
+  const all = text.flatMap((campaign) => {
     const [, mark, style] = lookOf(standing(campaign, setting));
     const named = (sentence: string): string[] => {
       const head = `${mark} ${visible(fullName(campaign.scenario))}: `;

@@ -70,10 +70,10 @@ export function mutantHead(jobs: readonly MutantJob[]): string {
 export function mutantSum(rows: readonly MutantRow[]): string {
   const found = rows.filter(isFound);
   const runs = found.map((row) => median(runsOf(row))).toSorted((a, b) => a - b);
-  const told = runs.length === 0 ? "" : `; median ${count(median(runs), "run")}, most ${runs.at(-1)}`;
+  const spread = runs.length === 0 ? "" : `; median ${count(median(runs), "run")}, most ${runs.at(-1)}`;
   const campaigns = (rows[0]?.others.length ?? 0) + 1;
   const each = campaigns === 1 ? "" : `, by the medians of ${campaigns} campaigns each`;
-  return `${found.length} of ${count(rows.length, "mutant")} found${told}${each}`;
+  return `${found.length} of ${count(rows.length, "mutant")} found${spread}${each}`;
 }
 
 function line(cells: readonly string[], jobs: readonly MutantJob[]): string {

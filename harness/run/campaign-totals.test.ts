@@ -135,7 +135,7 @@ describe("parts of a campaign", () => {
   it("know how many different digests there were, exactly while there are few", () => {
     const count = new DistinctCount();
     for (let i = 0; i < 9_000; i++) count.add(run(i % 3_000).digest);
-    expect(count.told()).toEqual({ count: 3_000, exact: true });
+    expect(count.result()).toEqual({ count: 3_000, exact: true });
   });
 });
 

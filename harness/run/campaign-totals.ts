@@ -1,5 +1,6 @@
 /** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
 
+import type { Code } from "../codes.ts";
 import type { Limit } from "../scenario/scenario.ts";
 import { finish, mix, type SilentCheck } from "../sim/index.ts";
 import type { Campaign } from "./campaign.ts";
@@ -26,9 +27,11 @@ export interface FailureGroup {
 interface Unjudged {
   readonly seed: number;
   readonly sentence: string;
+  /** Absent in journals of the first release. */
+  readonly code?: Code | undefined;
 }
 
-/** Runs in which more durable state was destroyed than the protocol bears: how many, and what was in the first. */
+/** Runs in which more durable state was destroyed than the protocol tolerates: how many, and what was in the first. */
 export type Exceeded = Unjudged & { readonly runs: number };
 
 type Effects = { planned: number; effective: number; effects: number };
@@ -109,7 +112,7 @@ export class CampaignTotals {
     this.metrics.add(run);
     this.distinct.add(run.digest);
     this.addDigest(digestAt(run.seed, run.digest));
-    if (run.verdict === "unknown") this.noteUnjudged({ seed: run.seed, sentence: run.unknown! });
+    if (run.verdict === "unknown") this.noteUnjudged({ seed: run.seed, sentence: run.unknown!, code: run.unknownCode });
     if (run.exceeded !== undefined) this.addExceeded({ runs: 1, seed: run.seed, sentence: run.exceeded });
     for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });
     for (const fact of run.facts ?? []) this.facts.add(fact);
@@ -206,7 +209,7 @@ export class CampaignTotals {
       goals: Object.fromEntries(this.goals),
       figures: this.figures.figures(),
       metrics: this.metrics.metrics(),
-      distinct: this.distinct.told(),
+      distinct: this.distinct.result(),
       digest: this.digest,
       ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
       ...(silent.length === 0 ? {} : { silent }),

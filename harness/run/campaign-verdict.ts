@@ -57,14 +57,17 @@ export interface CampaignEnd {
 export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: CampaignEnd): Campaign {
   const { scenario } = prepared;
   const { baseSeed, failures, interrupted, timing } = end;
-  const { verdict, code, reason } = verdictOf(prepared, totals, baseSeed, interrupted);
+  const { verdict, code, cause, reason } = verdictOf(prepared, totals, baseSeed, interrupted);
+  const exceeded = exceededFaultModel(prepared, totals);
+  const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
   return {
     scenario,
     baseSeed,
     verdict,
     ...(code === undefined ? {} : { code }),
-    reason: `${reason}${exceededFaultModel(prepared, totals)}`,
+    ...(moreCodes.length === 0 ? {} : { moreCodes }),
+    reason: `${reason}${exceeded}`,
     ...totals.results(),
     ...(thoroughness === undefined ? {} : { thoroughness }),
     failures,
@@ -72,7 +75,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   };
 }
 
-type Verdict = Pick<Campaign, "verdict" | "code" | "reason">;
+type Verdict = Pick<Campaign, "verdict" | "code" | "reason"> & { readonly cause?: Code | undefined };
 
 function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number, interrupted: boolean): Verdict {
   const { scenario } = prepared;
@@ -85,7 +88,12 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
     const { check, sentence } = unexpected.violation!;
     const code = expect.kind === "violation" ? "other-violation" : codeOf(unexpected.violation!);
     const reason = `${instead}seed ${unexpected.seed} violates ${check}: ${sentence}`;
-    return { verdict: "violation", ...(code === undefined ? {} : { code }), reason };
+    return {
+      verdict: "violation",
+      ...(code === undefined ? {} : { code }),
+      cause: expect.kind === "violation" ? codeOf(unexpected.violation!) : undefined,
+      reason,
+    };
   }
   const [first] = found;
   if (first !== undefined) {
@@ -105,7 +113,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
   if (exceeded !== undefined) return { verdict: "violation", code: "limit-exceeded", reason: `a limit is exceeded: ${exceeded}` };
   if (unjudged !== undefined) {
     const reason = `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged.seed}: ${unjudged.sentence}`;
-    return { verdict: "unknown", code: "not-judged", reason };
+    return { verdict: "unknown", code: "not-judged", cause: unjudged.code, reason };
   }
   const shortfall = shortfallOf(prepared, totals);
   if (shortfall !== undefined) return { verdict: "inconclusive", ...shortfall };
@@ -115,7 +123,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
 }
 
 /** What `seedquake explain` explains of a violation. */
-function codeOf({ family, code }: Violation): Code | undefined {
+export function codeOf({ family, code }: Violation): Code | undefined {
   if (family !== "contract") return family;
   return codes.find((one) => one === code);
 }

@@ -52,6 +52,8 @@ export interface Campaign {
   readonly verdict: "as expected" | "violation" | "not found" | "inconclusive" | "unknown" | "interrupted";
   /** Why, as `seedquake explain` knows it. */
   readonly code?: Code;
+  /** Further codes that the reason names, such as why a run could not be judged. */
+  readonly moreCodes?: readonly Code[];
   /** Why, in a sentence. */
   readonly reason: string;
   readonly runs: number;

@@ -45,7 +45,7 @@ export class DistinctCount {
     return { registers: [...this.ranks].map((rank) => rank.toString(16).padStart(2, "0")).join("") };
   }
 
-  told(): Distinct {
+  result(): Distinct {
     if (this.exact !== undefined) return { count: this.exact.size, exact: true };
     let sum = 0;
     for (const rank of this.ranks) sum += 1 / 2 ** rank;

@@ -15,7 +15,7 @@ const checkingSteps = 2_000_000;
 
 export function judgeRun(prepared: Prepared, seed: number, plan: Plan, cluster: Cluster, settled: Settled): Run {
   const exceeded = exceededTolerance(prepared, plan, cluster);
-  const { violation, unknown } = verdictOf(prepared, plan, cluster, settled, exceeded);
+  const { violation, unknown, unknownCode } = verdictOf(prepared, plan, cluster, settled, exceeded);
   const operations = { asked: plan.operations.length, ok: 0, fail: 0, info: 0 };
   for (const { id, outcome } of cluster.operations) {
     if (!id.startsWith("probe-")) operations[outcome === "open" ? "info" : outcome]++;
@@ -29,6 +29,7 @@ export function judgeRun(prepared: Prepared, seed: number, plan: Plan, cluster: 
     verdict: violation !== undefined ? "invalid" : unknown !== undefined ? "unknown" : "valid",
     ...(violation === undefined ? {} : { violation }),
     ...(unknown === undefined ? {} : { unknown }),
+    ...(unknownCode === undefined ? {} : { unknownCode }),
     ...(exceeded === undefined ? {} : { exceeded }),
     events: cluster.events,
     messages: cluster.messages,
@@ -44,11 +45,7 @@ export function judgeRun(prepared: Prepared, seed: number, plan: Plan, cluster: 
 }
 
 /** A run with neither is valid. */
-interface Verdict {
-  readonly violation?: Violation;
-  /** Why there can be no verdict, in a sentence. */
-  readonly unknown?: string;
-}
+type Verdict = Pick<Run, "violation" | "unknown" | "unknownCode">;
 
 function verdictOf(prepared: Prepared, plan: Plan, cluster: Cluster, settled: Settled, exceeded: string | undefined): Verdict {
   const { stop, operations, nowUs } = cluster;
@@ -65,14 +62,15 @@ function verdictOf(prepared: Prepared, plan: Plan, cluster: Cluster, settled: Se
     }
     if (result.verdict === "unknown") unknown ??= result.reason;
   }
-  if (unknown !== undefined) return { unknown };
+  if (unknown !== undefined) return { unknown, unknownCode: stop === undefined ? "too-hard-to-check" : "run-too-long" };
   if (settled.unanswered.length > 0) {
     const sentence = unansweredSentence(settled, prepared.scenario, plan);
-    if (exceeded !== undefined) return { unknown: `${sentence}; but ${exceeded}: nothing can be said about liveness` };
+    if (exceeded !== undefined)
+      return { unknown: `${sentence}; but ${exceeded}: nothing can be said about liveness`, unknownCode: "beyond-what-it-bears" };
     return { violation: { family: "liveness", check: "liveness", sentence, code: "liveness", atUs: nowUs } };
   }
   if (plan.operations.length > 0 && operations.every(({ outcome }) => outcome !== "ok"))
-    return { unknown: "no operation was answered in this run, so it shows nothing" };
+    return { unknown: "no operation was answered in this run, so it shows nothing", unknownCode: "not-answered" };
   return {};
 }
 

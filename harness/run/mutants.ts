@@ -25,9 +25,12 @@ export function mutantScenarios(
   protocols: readonly Protocol[],
   read: (path: string) => readonly Scenario[],
   within: number,
+  onlyGeneral = false,
 ): MutantJob[] {
   return protocols.flatMap(({ name, mutants }) =>
-    mutants.map((mutant): MutantJob => {
+    mutants.map((listed): MutantJob => {
+      const { needs: _, ...general } = listed;
+      const mutant: Mutant = onlyGeneral ? general : listed;
       const scenario = caseFor(mutant, read(mutant.needs?.scenario ?? harshScenario(name)));
       return { protocol: name, mutant, scenario: planted(scenario, mutant, within) };
     }),

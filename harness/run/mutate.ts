@@ -4,6 +4,7 @@ import type { Protocol } from "../protocol.ts";
 import { isApp } from "../scenario/catalogue.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { filesOfPaths, type Mutation, mutationId, operators, Survey, type Way } from "../sim/index.ts";
+import type { Campaign } from "./campaign.ts";
 import { emptyTotals } from "./campaign-totals.ts";
 import { judgeCampaign } from "./campaign-verdict.ts";
 import type { Prepared } from "./prepared.ts";
@@ -311,11 +312,7 @@ function caughtBy(trial: Trial, prepared: Prepared, unchanged: readonly Run[]): 
 }
 
 /** The campaign verdict for `runs`, where each run in `instead` replaces the one with the same seed. */
-export function verdictOf(
-  prepared: Prepared,
-  runs: readonly Run[],
-  instead: readonly Run[] = [],
-): { readonly verdict: string; readonly reason: string; readonly digest: string } {
+export function verdictOf(prepared: Prepared, runs: readonly Run[], instead: readonly Run[] = []): Campaign {
   const bySeed = new Map(instead.map((run) => [run.seed, run]));
   const totals = emptyTotals(prepared);
   for (const run of runs) totals.add(bySeed.get(run.seed) ?? run);

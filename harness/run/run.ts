@@ -1,6 +1,7 @@
 /** The result of one run: its verdict, its digest, and what happened in it. Plain data. */
 
 import type { Operation } from "../check/history.ts";
+import type { Code } from "../codes.ts";
 import type { NodeId, ViolationData } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -56,6 +57,8 @@ export interface Run {
   readonly violation?: Violation;
   /** Why "unknown", in a sentence. */
   readonly unknown?: string;
+  /** The same as a code of `seedquake explain`. */
+  readonly unknownCode?: Code;
   /** That more durable state was destroyed than the protocol bears, in a sentence without a stop. */
   readonly exceeded?: string;
   readonly events: number;

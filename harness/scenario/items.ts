@@ -156,7 +156,9 @@ export function compileItems(
     }
     const reason = unfit(fault.word, cluster);
     if (reason !== undefined) report([...path, fault.word], "does-not-go-together", reason, "key");
-    else for (const problem of fault.check(item, cluster)) report([...path, ...problem.path], undefined, problem.message);
+    else
+      for (const problem of fault.check(item, cluster))
+        report([...path, ...problem.path], problem.code ?? "fault-item", problem.message);
     const times = compileTimes(read, cluster, withinUs, explicit, report);
     if ("enumerate" in times.when) {
       if (enumerating !== undefined) {

@@ -213,7 +213,8 @@ function compile(
       "key",
     );
   }
-  for (const problem of workload.check(settings)) report(["workload", serving, ...problem.path], undefined, problem.message);
+  for (const problem of workload.check(settings))
+    report(["workload", serving, ...problem.path], problem.code ?? "wrong-value", problem.message);
   const members = compileServers(file, protocol, report);
   const cluster = {
     protocol: protocol.name,

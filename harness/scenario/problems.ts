@@ -10,7 +10,7 @@ export interface Position {
 
 export interface Flaw extends Position {
   readonly message: string;
-  /** What `seedquake explain` explains. Absent: it is found by the sentence. */
+  /** What `seedquake explain` explains. */
   readonly code?: Code | undefined;
 }
 
@@ -36,8 +36,8 @@ export function problemLine({ file, line, column, message }: ScenarioProblem): s
 /** The keys and indexes that lead to a value: ["faults", 0, "for"]. */
 export type Path = readonly (string | number)[];
 
-/** Reports what is wrong with the value at a path, or with the key itself. Without a code, the sentence is looked up. */
-export type Report = (path: Path, code: Code | undefined, message: string, at?: "key" | "value") => void;
+/** Reports what is wrong with the value at a path, or with the key itself. */
+export type Report = (path: Path, code: Code, message: string, at?: "key" | "value") => void;
 
 /** `faults[0].for: expected ..., found ....` */
 export function formatProblem(path: Path, message: string): string {

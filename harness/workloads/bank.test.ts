@@ -209,7 +209,11 @@ describe("settings", () => {
       expect(bank.schema.safeParse({ transfers: 1, within: "1s", ...wrong }).success).toBe(false);
     }
     expect(bank.check(bank.schema.parse({ transfers: 1, within: "0s" }))).toEqual([
-      { path: ["within"], message: "all operations within 0s leave nothing to interleave; expected more" },
+      {
+        path: ["within"],
+        code: "empty-workload",
+        message: "all operations within 0s leave nothing to interleave; expected more",
+      },
     ]);
   });
 });

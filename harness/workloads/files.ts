@@ -91,7 +91,11 @@ export const files: Workload<Settings> = {
   check(settings) {
     const problems = [...checkTimed(settings), ...checkRange(settings.hold, "hold")];
     if (words.every((word) => settings.mix[word] === 0))
-      problems.push({ path: ["mix"], message: "all weights are 0, so there is no operation to draw; expected one above 0" });
+      problems.push({
+        path: ["mix"],
+        code: "empty-workload",
+        message: "all weights are 0, so there is no operation to draw; expected one above 0",
+      });
     return problems;
   },
 

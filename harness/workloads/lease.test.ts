@@ -85,7 +85,11 @@ describe("lease: the plan", () => {
 
   test("cannot be drawn from nothing", () => {
     expect(lease.check(settings({ mix: {} }))).toEqual([
-      { path: ["mix"], message: "all weights are 0, so there is no operation to draw; expected one above 0" },
+      {
+        path: ["mix"],
+        code: "empty-workload",
+        message: "all weights are 0, so there is no operation to draw; expected one above 0",
+      },
     ]);
     expect(lease.check(settings({ lease: "0s" }))[0]!.message).toContain("over before it is granted");
   });

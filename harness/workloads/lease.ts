@@ -113,10 +113,15 @@ export const lease: Workload<Settings> = {
   check(settings) {
     const problems = [...checkTimed(settings)];
     if (words.every((word) => settings.mix[word] === 0))
-      problems.push({ path: ["mix"], message: "all weights are 0, so there is no operation to draw; expected one above 0" });
+      problems.push({
+        path: ["mix"],
+        code: "empty-workload",
+        message: "all weights are 0, so there is no operation to draw; expected one above 0",
+      });
     if (parseDuration(settings.lease)! < 1_000)
       problems.push({
         path: ["lease"],
+        code: "empty-workload",
         message: `a lease of ${settings.lease} is over before it is granted; expected 1ms or more`,
       });
     return problems;

@@ -64,7 +64,7 @@ export const lock: Workload<Settings> = {
         leaseUs < 1_000
           ? `a lease of ${lease} is over before it is granted; expected 1ms or more`
           : `a lease of ${lease} is over before a client has held the lock for ${hold}; expected a longer lease, a shorter hold, or extend: true`;
-      problems.push({ path: ["lease"], message });
+      problems.push({ path: ["lease"], code: "empty-workload", message });
     }
     return problems;
   },

@@ -103,6 +103,6 @@ describe("settings", () => {
     [{ spread: "3s" }, "spread", "proposals that are spread over 3s do not fit within 2s; expected a shorter spread"],
   ])("that are invalid are rejected: %o", (wrong, field, message) => {
     const settings = propose.schema.parse({ operations: 4, within: "2s", ...wrong });
-    expect(propose.check(settings)).toEqual([{ path: [field], message }]);
+    expect(propose.check(settings)).toEqual([{ path: [field], code: "empty-workload", message }]);
   });
 });

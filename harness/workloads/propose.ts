@@ -56,11 +56,11 @@ export const propose: Workload<Settings> = {
     const { decisions, operations, spread, within } = settings;
     if (decisions !== undefined && decisions > operations) {
       const message = `${decisions} decisions need at least as many proposals, but there are only ${operations} operations`;
-      problems.push({ path: ["decisions"], message });
+      problems.push({ path: ["decisions"], code: "empty-workload", message });
     }
     if (parseDuration(spread)! > withinUs(settings)) {
       const message = `proposals that are spread over ${spread} do not fit within ${within}; expected a shorter spread`;
-      problems.push({ path: ["spread"], message });
+      problems.push({ path: ["spread"], code: "empty-workload", message });
     }
     return problems;
   },

@@ -57,14 +57,19 @@ export const common: Common = {
   withinUs: ({ within }) => parseDuration(within)!,
 
   check({ within, mix }) {
-    const problems: { path: string[]; message: string }[] = [];
+    const problems: { path: string[]; code: "empty-workload"; message: string }[] = [];
     if (parseDuration(within) === 0)
       problems.push({
         path: ["within"],
+        code: "empty-workload",
         message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more`,
       });
     if (mix.read + mix.write + mix.cas === 0)
-      problems.push({ path: ["mix"], message: "all weights are 0, so there is no operation to draw; expected one above 0" });
+      problems.push({
+        path: ["mix"],
+        code: "empty-workload",
+        message: "all weights are 0, so there is no operation to draw; expected one above 0",
+      });
     return problems;
   },
 

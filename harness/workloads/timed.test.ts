@@ -50,7 +50,11 @@ describe.each([lock, requests].map((workload) => [workload.name, workload as Wor
 
   test("reports a duration in which nothing can interleave", () => {
     expect(workload.check(settingsOf(workload, { within: "0s" }))).toEqual([
-      { path: ["within"], message: "all operations within 0s leave nothing to interleave; expected more" },
+      {
+        path: ["within"],
+        code: "empty-workload",
+        message: "all operations within 0s leave nothing to interleave; expected more",
+      },
     ]);
   });
 
@@ -103,7 +107,7 @@ describe("lock", () => {
     [{ lease: "0s", hold: "0s" }, "lease", "a lease of 0s is over before it is granted; expected 1ms or more"],
   ])("refuses %j", (wrong, field, message) => {
     const full = lock.schema.parse({ operations: 40, within: "10s", ...settings, ...wrong });
-    expect(lock.check(full)).toEqual([{ path: [field], message }]);
+    expect(lock.check(full)).toEqual([{ path: [field], code: field === "hold" ? "wrong-range" : "empty-workload", message }]);
   });
 
   test.each([
@@ -133,7 +137,7 @@ describe("requests", () => {
   test("a reversed range of costs is reported", () => {
     const full = requests.schema.parse({ operations: 40, within: "10s", cost: "30ms..20ms" });
     expect(requests.check(full)).toEqual([
-      { path: ["cost"], message: "the range 30ms..20ms is reversed; did you mean 20ms..30ms?" },
+      { path: ["cost"], code: "wrong-range", message: "the range 30ms..20ms is reversed; did you mean 20ms..30ms?" },
     ]);
   });
 

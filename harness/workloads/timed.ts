@@ -32,7 +32,13 @@ export function withinUs({ within }: Pick<Timed, "within">): number {
 
 export function checkTimed(settings: Pick<Timed, "within">): readonly Problem[] {
   if (withinUs(settings) > 0) return [];
-  return [{ path: ["within"], message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more` }];
+  return [
+    {
+      path: ["within"],
+      code: "empty-workload",
+      message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more`,
+    },
+  ];
 }
 
 /** Reports a reversed range of durations. */
@@ -40,7 +46,7 @@ export function checkRange(text: string, field: string): readonly Problem[] {
   const { minUs, maxUs } = parseRange(text)!;
   if (minUs <= maxUs) return [];
   const corrected = formatRange({ minUs: maxUs, maxUs: minUs });
-  return [{ path: [field], message: `the range ${text} is reversed; did you mean ${corrected}?` }];
+  return [{ path: [field], code: "wrong-range", message: `the range ${text} is reversed; did you mean ${corrected}?` }];
 }
 
 /** One length for each operation, in whole ms, from a range of durations; a range below 1ms gives 0. */

@@ -55,7 +55,11 @@ export const topic: Workload<Settings> = {
   check(settings) {
     const problems = [...checkTimed(settings), ...checkRange(settings.work, "work")];
     if (settings.mix.send + settings.mix.poll === 0)
-      problems.push({ path: ["mix"], message: "all weights are 0, so there is no operation to draw; expected one above 0" });
+      problems.push({
+        path: ["mix"],
+        code: "empty-workload",
+        message: "all weights are 0, so there is no operation to draw; expected one above 0",
+      });
     return problems;
   },
 

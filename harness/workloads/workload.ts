@@ -3,6 +3,7 @@
 import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Model } from "../check/model.ts";
+import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
 
 /** One operation of a plan. Plain JSON. */
@@ -40,7 +41,9 @@ export interface Workload<Settings = unknown> {
   /** How long clients work, in microseconds. */
   withinUs(settings: Settings): number;
   /** Sentences about impossible settings, with the path inside the settings. */
-  check(settings: Settings): readonly { readonly path: readonly (string | number)[]; readonly message: string }[];
+  check(
+    settings: Settings,
+  ): readonly { readonly path: readonly (string | number)[]; readonly code?: Code; readonly message: string }[];
   /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... */
   draw(settings: Settings, clients: readonly NodeId[]): fc.Arbitrary<readonly PlannedOperation[]>;
   /**

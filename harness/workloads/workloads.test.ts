@@ -185,8 +185,16 @@ describe.each([keyValue, register].map((workload) => [workload.name, workload as
     test("that are invalid are reported", () => {
       const settings = workload.schema.parse({ operations: 1, within: "0s", mix: {} });
       expect(workload.check(settings)).toEqual([
-        { path: ["within"], message: "all operations within 0s leave nothing to interleave; expected more" },
-        { path: ["mix"], message: "all weights are 0, so there is no operation to draw; expected one above 0" },
+        {
+          path: ["within"],
+          code: "empty-workload",
+          message: "all operations within 0s leave nothing to interleave; expected more",
+        },
+        {
+          path: ["mix"],
+          code: "empty-workload",
+          message: "all weights are 0, so there is no operation to draw; expected one above 0",
+        },
       ]);
       expect(workload.schema.safeParse({ operations: 0, within: "1s" }).success).toBe(false);
     });

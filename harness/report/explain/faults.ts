@@ -64,6 +64,7 @@ export const faults: Group = {
       code: "moment",
       title: "a moment is malformed",
       patterns: [
+        /because a sync has no name/,
         /expected a moment \(one of .+\) with its name/,
         /expected any, as .+ has no name/,
         /moments are counted from 1/,
@@ -78,6 +79,7 @@ export const faults: Group = {
       code: "beyond-claims",
       title: "the protocol does not claim to tolerate this fault",
       patterns: [
+        /would be lost permanently, but this protocol/,
         /this protocol states that it (?:tolerates|bears) no server/,
         /this protocol does not claim to (?:tolerate|bear)/,
       ],

@@ -18,8 +18,12 @@ export const groups: readonly Group[] = [outcomes, runs, contract, scenario, fau
 
 export const explanations: readonly Explanation[] = groups.flatMap((group) => group.explanations);
 
+/** The general form of a mistake in a scenario: "mine.yaml:3:8: nodes: expected ..., found ...". */
+const wrongValue = /\.ya?ml:\d+:\d+: \S+: expected /;
+
 /** The codes of a pasted sentence, or of a text that holds several. */
 export function codesOf(pasted: string): readonly Code[] {
   const text = pasted.replace(/\s+/g, " ");
-  return explanations.filter(({ patterns }) => patterns.some((part) => part.test(text))).map(({ code }) => code);
+  const found = explanations.filter(({ patterns }) => patterns.some((part) => part.test(text))).map(({ code }) => code);
+  return found.length === 0 && wrongValue.test(text) ? ["wrong-value"] : found;
 }

@@ -78,7 +78,7 @@ export const scenario: Group = {
     {
       code: "missing",
       title: "a required key is missing",
-      patterns: [/this is missing;/],
+      patterns: [/: missing; (?:expected|write) /, /this is missing;/],
       example:
         "scenarios/mine.yaml:1:1: workload: this is missing; expected a workload (one of register, key-value ...) with its settings",
       means:
@@ -92,6 +92,9 @@ export const scenario: Group = {
       code: "wrong-value",
       title: "the key does not take this kind of value",
       patterns: [
+        /does not say which check must fail/,
+        /: unknown value "/,
+        /has no settings; write/,
         /^(?!--)(?:.*[\w\])]: )?expected (?!.*with its target)(?:a (?:count of|number such|number above|number of runs|duration such|whole number|name of letters|list of faults|list of at|list, found|map, found|number of at|number, found (?!a list of names)|percentage (?:such|or parts)|workload \(one of .+with its settings|client such|node, a role|server such|target \(|moment such|range such|… such)|messages a second such|late, early|the name of|the role of|wall|a node, a role|keep or|effects, persists|start, request|both, one|true or false|oldest, newest|in, out|open, answered|how many|zones with|linearizable, invariants|valid, or|text of|text, found|something else, found|binary or|unique or|its name, or any|one of )/,
       ],
       example:
@@ -110,6 +113,7 @@ export const scenario: Group = {
       code: "wrong-range",
       title: "a range or a duration is impossible",
       patterns: [
+        /one try cannot take longer than the whole operation/,
         /the range .+ is (?:upside down|reversed)/,
         /(?:goes too far|is out of range|begins below 1); expected/,
         /expected a duration above 0/,
@@ -130,6 +134,9 @@ export const scenario: Group = {
       code: "unknown-name",
       title: "there is nothing with this name",
       patterns: [
+        /is an? (?:protocol|app); write (?:protocol|app): /,
+        /no fault in this file is named/,
+        /there is no node, role or selector "/,
         /has no such (?:role|option|mutant);/,
         /has no (?:role|mutant|goal|order) "/,
         /is (?:no client and no|not a client or) selector of this cluster/,
@@ -182,6 +189,9 @@ export const scenario: Group = {
       code: "either-or",
       title: "two keys exclude each other",
       patterns: [
+        /either a protocol or an app, found both/,
+        /already sets the duration/,
+        /expected one moment, found/,
         /expected count or names, found both/,
         /both say where the crash falls/,
         /an item has one word that says when it happens/,
@@ -203,6 +213,10 @@ export const scenario: Group = {
       code: "does-not-go-together",
       title: "a key has a meaning only together with another one",
       patterns: [
+        /only apps have an environment/,
+        /an app crashes in one of two ways/,
+        /happens at a single moment and has no duration/,
+        /is for apps, whose processes run on machines/,
         /"?\S+"? goes with (?:disk: wipe|a target, not|a list of nodes)/,
         /happens at one moment and lasts for nothing/,
         /"(?:…|direction|clients)" goes with/,
@@ -215,6 +229,8 @@ export const scenario: Group = {
       code: "explicit",
       title: "explicit and randomised scenarios allow different keys",
       patterns: [
+        /only explicit scenarios use dots/,
+        /an explicit scenario \(format: 1\) needs the key/,
         /nothing is drawn in an explicit scenario/,
         /an explicit scenario \(format: 1\) (?:is one run|also has)/,
         /only an explicit scenario has this key/,
@@ -259,6 +275,7 @@ export const scenario: Group = {
       code: "zones",
       title: "a zone cannot be used as a target",
       patterns: [
+        /is also in the zone/,
         /no zone is named; write some/,
         /means something else to faults already; call the zone otherwise/,
         /this cluster has (?:no|no two|fewer than two) zones/,
@@ -286,6 +303,7 @@ export const scenario: Group = {
       code: "check-does-not-apply",
       title: "a check cannot be used in this scenario",
       patterns: [
+        /this scenario does not check "/,
         /cannot judge this scenario:/,
         /does not judge this scenario; add it to "check"/,
         /the violation cannot be waited for over/,
@@ -343,6 +361,9 @@ export const scenario: Group = {
       code: "cases",
       title: "cases or a matrix that do not say what varies",
       patterns: [
+        /a matrix cannot vary this key/,
+        /expected a map of cases/,
+        /write a map that names each value/,
         /expected the cases by their names/,
         /expected at least one (?:case|key with its values), found an empty map/,
         /expected what (?:this case|of this fault|varies|changes)/,
