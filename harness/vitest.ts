@@ -67,12 +67,17 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
   }
 }
 
-interface Failed {
+interface TestFailure {
   readonly error: Error;
   readonly files: readonly { readonly message: string; readonly path: string }[];
 }
 
-async function judge(pool: Pool, scenario: Scenario, catalogue: Catalogue, options: ScenarioTests): Promise<Failed | undefined> {
+async function judge(
+  pool: Pool,
+  scenario: Scenario,
+  catalogue: Catalogue,
+  options: ScenarioTests,
+): Promise<TestFailure | undefined> {
   const { seed: baseSeed = 1, runs, out = "reports" } = options;
   const campaign = await runCampaign(pool, scenario, catalogue, {
     baseSeed,
@@ -83,9 +88,9 @@ async function judge(pool: Pool, scenario: Scenario, catalogue: Catalogue, optio
   const how = { ...setting(catalogue, out, [campaign]), paint: noPaint };
   const lines = [`${fullName(scenario)}: ${campaign.verdict}`, campaign.reason];
   const files: { message: string; path: string }[] = [];
-  for (const [failure, told] of reportedFailures([campaign])) {
-    lines.push("", ...failureLines(campaign, failure, told, how));
-    const folder = writeRun(out, told, how);
+  for (const [failure, reported] of reportedFailures([campaign])) {
+    lines.push("", ...failureLines(campaign, failure, reported, how));
+    const folder = writeRun(out, reported, how);
     for (const [name, message] of [
       ["report.html", "the report, for a browser"],
       ["counterexample.yaml", "the smallest story that still breaks"],

@@ -70,7 +70,7 @@ async function load(file = "counter.yaml", nth = 0) {
   return prepare(readCases(path, catalogue)[nth]!, catalogue);
 }
 
-it("finds what a server forgets to sync, and tells it in the server's own words", async () => {
+it("finds a missing sync, and reports it with the server's own requests and files", async () => {
   const prepared = await load();
   const failing = await inMacrotask(() => {
     for (let seed = 1; seed <= 10; seed++) if (runOnce(prepared, seed).violation !== undefined) return seed;
@@ -85,7 +85,7 @@ it("finds what a server forgets to sync, and tells it in the server's own words"
   expect(facts).toContain("src/server.ts:14: POST /counter/add -> 200");
 });
 
-it("is bundled to the same, whenever that is done: a seed gives the same run", async () => {
+it("is bundled reproducibly, so a seed gives the same run", async () => {
   const [one, other] = [await load(), await load()];
   const digests = await inMacrotask(() => [one, other].map((prepared) => runOnce(prepared, 3).digest));
   expect(digests[0]).toBe(digests[1]);
@@ -128,7 +128,7 @@ it("finds facts in requests and answers, which are goals and targets of faults t
   expect(trace.filter(({ kind }) => kind === "pause").map(({ node }) => node)).toEqual(["api1"]);
 });
 
-it("does not take an operation for undone when only its retry was refused", async () => {
+it("does not count an operation as failed when only its retry was refused", async () => {
   writeFileSync(
     join(folder, "scenarios/retry.app.ts"),
     app.replace("if (!answer.ok)", 'await fetch("http://api:4000"); if (!answer.ok)'),

@@ -104,7 +104,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
       absWorkingDir: process.cwd(),
       logLevel: "silent",
       define: { "process.browser": "undefined", "import.meta": importMeta },
-      plugins: [hosting(options, found)],
+      plugins: [makeHostPlugin(options, found)],
     }));
   } catch (error) {
     const { errors = [] } = error as Partial<BuildFailure>;
@@ -137,7 +137,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 const definitions = fileURLToPath(new URL(`./define.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
 const again = { again: true };
 
-function hosting({ root, from, modules = [], shares = true, unresolved = [] }: BundleOptions, findings: Findings): Plugin {
+function makeHostPlugin({ root, from, modules = [], shares = true, unresolved = [] }: BundleOptions, findings: Findings): Plugin {
   const { shared, searching } = findings;
   return {
     name: "seedquake-app",
@@ -187,7 +187,7 @@ function hosting({ root, from, modules = [], shares = true, unresolved = [] }: B
       }));
       onLoad({ filter: /.*/, namespace: "listed" }, () => {
         const loaders = modules.map(
-          (one) => `${JSON.stringify(isAbsolute(one) ? seenAs(one, root) : one)}: () => require(${JSON.stringify(one)})`,
+          (one) => `${JSON.stringify(isAbsolute(one) ? toSimulatedPath(one, root) : one)}: () => require(${JSON.stringify(one)})`,
         );
         return { contents: `__seedquake.offer({ ${loaders.join(", ")} });`, resolveDir: from };
       });
@@ -195,7 +195,7 @@ function hosting({ root, from, modules = [], shares = true, unresolved = [] }: B
         const text = await readFile(path, "utf8");
         const [folder] = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(path.replaceAll("\\", "/")) ?? [];
         if (folder !== undefined && knowsItsPlace.test(text)) searching.add(folder);
-        const placed = placeSource(text, seenAs(path, root), path === findings.entry);
+        const placed = placeSource(text, toSimulatedPath(path, root), path === findings.entry);
         const contents = withDecoratorMetadata(placed, path) ?? placed;
         return contents === text ? undefined : { contents, loader: loaderOf(path), resolveDir: dirname(path) };
       });
@@ -210,7 +210,7 @@ function loaderOf(path: string): "ts" | "tsx" | "jsx" | "js" {
 }
 
 /** Maps a real path to the path that the program sees, which is the same on every machine. */
-export function seenAs(path: string, root: string): string {
+export function toSimulatedPath(path: string, root: string): string {
   const near = relative(root, path).replaceAll("\\", "/");
   const inside = near.startsWith("../") ? near.replace(/^(?:\.\.\/)+/, "outside/") : near;
   return `/app/${inside}`;

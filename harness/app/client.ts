@@ -64,7 +64,9 @@ export class ClientMachine extends Machine {
       // Pause before the next request. Otherwise the client would send thousands while a server is down, and loop
       // forever if no time passes.
       life.after(pauseMs, () =>
-        answer(() => (surelyNotDone(error, this.tcp.writes > writes) ? client.fail(request, why) : client.giveUp(request, why))),
+        answer(() =>
+          isSurelyNotDone(error, this.tcp.writes > writes) ? client.fail(request, why) : client.giveUp(request, why),
+        ),
       );
     };
     let result: unknown;
@@ -74,15 +76,15 @@ export class ClientMachine extends Machine {
       failed(error);
       return;
     }
-    void Promise.resolve(result).then((value) => answer(() => client.reply(request, plain(value))), failed);
+    void Promise.resolve(result).then((value) => answer(() => client.reply(request, toJsonValue(value))), failed);
   }
 }
 
 /** The answer as JSON would carry it. */
-function plain(value: unknown): unknown {
+function toJsonValue(value: unknown): unknown {
   if (value === undefined) return null;
-  if (value instanceof Set) return plain([...value]);
-  if (value instanceof Map) return plain(Object.fromEntries(value));
+  if (value instanceof Set) return toJsonValue([...value]);
+  if (value instanceof Map) return toJsonValue(Object.fromEntries(value));
   if (value instanceof Response)
     notice("operate returned a Response, which no model understands; return what is in its body, as in `await response.json()`");
   if (Number.isNaN(value))
@@ -100,7 +102,7 @@ function causes(error: unknown): unknown[] {
 }
 
 /** A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived. */
-function surelyNotDone(error: unknown, hasSent: boolean): boolean {
+function isSurelyNotDone(error: unknown, hasSent: boolean): boolean {
   return causes(error).some((one) => {
     const { name, code } = one as { readonly name?: unknown; readonly code?: unknown };
     return (code === "ECONNREFUSED" && !hasSent) || name === "NotDone";

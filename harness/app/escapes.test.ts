@@ -139,7 +139,7 @@ describe("the machine", () => {
     expect(said).toEqual(["Error: broken", '{"stack":"Error: as JSON"}', "/app/data"]);
   });
 
-  it("has a process that stays as it is", async () => {
+  it("keeps its real process unchanged", async () => {
     const before = [process.cwd(), process.title, process.exitCode, process.listenerCount("SIGTERM")];
     await says(({ process: own, require }) => {
       own.on("SIGTERM", () => {});
@@ -151,7 +151,7 @@ describe("the machine", () => {
     expect([process.cwd(), process.title, process.exitCode, process.listenerCount("SIGTERM")]).toEqual(before);
   });
 
-  it("gives no chance and no time of its own: each seed has the same", async () => {
+  it("leaks neither its randomness nor its time: a seed always gives the same values", async () => {
     const drawn = ({ require, Date: OwnDate, Math: own, performance: clock, crypto: web }: Around) =>
       [
         OwnDate.now(),

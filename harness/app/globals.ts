@@ -11,7 +11,7 @@ import { compileHere, webAssembly } from "./builtins/webassembly.ts";
 import { zlibStreams } from "./builtins/zlib.ts";
 import { watchEscapes } from "./escapes.ts";
 import { removeLeftovers, watchLanguage } from "./leftovers.ts";
-import { type Life, running } from "./life.ts";
+import { currentProcess, type Life } from "./life.ts";
 import { nameLines } from "./places.ts";
 
 type Call = (this: unknown, ...args: unknown[]) => unknown;
@@ -26,12 +26,12 @@ export function publish(life: Life, name: PropertyKey, value: unknown): void {
   published.add(name);
   Object.defineProperty(globalThis, name, {
     configurable: true,
-    get: () => running()?.published.get(name),
-    set: (next: unknown) => void running()?.published.set(name, next),
+    get: () => currentProcess()?.published.get(name),
+    set: (next: unknown) => void currentProcess()?.published.set(name, next),
   });
 }
 
-interface Replaced {
+interface Replacement {
   readonly holder: object;
   readonly name: string;
   readonly before: PropertyDescriptor | undefined;
@@ -48,7 +48,7 @@ let restore: () => void = () => {};
  * leaked state.
  */
 export function leadGlobals({ warns } = { warns: true }): () => void {
-  if (depth++ === 0) restore = lead(warns);
+  if (depth++ === 0) restore = installRedirects(warns);
   let isReleased = false;
   return () => {
     if (isReleased) return;
@@ -57,13 +57,13 @@ export function leadGlobals({ warns } = { warns: true }): () => void {
   };
 }
 
-function lead(warns: boolean): () => void {
-  const stopWatching = watchEscapes(running);
+function installRedirects(warns: boolean): () => void {
+  const stopWatching = watchEscapes(currentProcess);
   // Node records each fetch, and handles a full buffer in real time.
   const { performance } = globalThis;
   performance.setResourceTimingBufferSize(2 ** 31 - 1);
-  const forgetLines = nameLines(() => running()?.origin);
-  const replaced: Replaced[] = [];
+  const forgetLines = nameLines(() => currentProcess()?.origin);
+  const replaced: Replacement[] = [];
   const put = (holder: object, name: string, value: unknown): void => {
     const before = Object.getOwnPropertyDescriptor(holder, name);
     replaced.push({ holder, name, before });
@@ -74,7 +74,7 @@ function lead(warns: boolean): () => void {
     const real = Reflect.get(holder, name) as Call | undefined;
     if (typeof real !== "function") return;
     const call: Call = function (...args) {
-      const life = running();
+      const life = currentProcess();
       return life === undefined ? real.apply(this, args) : (find(life.globals) as Call)(...args);
     };
     put(holder, name, Object.assign(call, real));
@@ -93,15 +93,15 @@ function lead(warns: boolean): () => void {
   dispatch(process, "hrtime", member("process", "hrtime"));
   for (const [name, create] of zlibStreams) dispatch(zlib, name, () => create);
   // fetch draws the boundary of a form with it.
-  dispatch(crypto, "randomInt", () => (min: number, max: number) => min + Math.floor(running()!.random() * (max - min)));
+  dispatch(crypto, "randomInt", () => (min: number, max: number) => min + Math.floor(currentProcess()!.random() * (max - min)));
   // node:path asks for it.
   dispatch(process, "cwd", member("process", "cwd"));
 
-  for (const [name, call] of Object.entries(compileHere(() => running() !== undefined))) put(webAssembly, name, call);
+  for (const [name, call] of Object.entries(compileHere(() => currentProcess() !== undefined))) put(webAssembly, name, call);
 
   for (const [holder, name, method] of localMethods) put(holder, name, method);
   const RealDate = globalThis.Date;
-  const now = (): number => ((running()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
+  const now = (): number => ((currentProcess()?.globals["Date"] as DateConstructor | undefined) ?? RealDate).now();
   put(
     globalThis,
     "Date",
@@ -115,13 +115,13 @@ function lead(warns: boolean): () => void {
   // An exception in a program's tick must not end the real process.
   const tick = process.nextTick.bind(process);
   put(process, "nextTick", (run: Call, ...args: unknown[]) => {
-    const life = running();
+    const life = currentProcess();
     if (life === undefined) tick(run, ...args);
     else tick(() => life.dead || life.attempt(() => void run.apply(undefined, args)));
   });
   const microtask = globalThis.queueMicrotask;
   put(globalThis, "queueMicrotask", (run: () => void) => {
-    const life = running();
+    const life = currentProcess();
     microtask(life === undefined ? run : () => life.attempt(run));
   });
 
@@ -129,7 +129,7 @@ function lead(warns: boolean): () => void {
   const listeners = process.rawListeners("unhandledRejection") as ((...args: unknown[]) => void)[];
   process.removeAllListeners("unhandledRejection");
   const rejected = (reason: unknown, ...rest: unknown[]): void => {
-    const life = running();
+    const life = currentProcess();
     if (life !== undefined) life.threw(reason, true);
     else for (const listener of listeners) listener(reason, ...rest);
   };

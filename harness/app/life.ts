@@ -165,6 +165,6 @@ function withoutStacks(text: string): string {
 let current: Life | undefined;
 
 /** The process whose code is running now. */
-export function running(): Life | undefined {
+export function currentProcess(): Life | undefined {
   return current;
 }

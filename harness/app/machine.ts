@@ -181,8 +181,8 @@ export class Machine implements Node<Segment>, Host {
     });
   }
 
-  private breakConnections(peer: NodeId, tells: boolean): void {
-    const count = this.tcp.breakWith(peer, tells);
+  private breakConnections(peer: NodeId, notifiesPeer: boolean): void {
+    const count = this.tcp.breakWith(peer, notifiesPeer);
     if (count > 0) this.log(count === 1 ? `the connection with ${peer} breaks` : `${count} connections with ${peer} break`);
   }
 

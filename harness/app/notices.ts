@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { running } from "./life.ts";
+import { currentProcess } from "./life.ts";
 import { lineNow } from "./places.ts";
 
 /** A program that makes up names must not fill the memory or the terminal. */
@@ -34,7 +34,7 @@ export function noticeLater(key: string, sentence: () => string | undefined): vo
 function keep(key: string, sentence: () => string | undefined, line?: string): void {
   if (seen.has(key)) return;
   seen.add(key);
-  waiting.push({ line: line ?? lineNow() ?? running()?.origin, sentence });
+  waiting.push({ line: line ?? lineNow() ?? currentProcess()?.origin, sentence });
 }
 
 /** Called before a run, to discard warnings raised outside of it. */

@@ -1,4 +1,4 @@
-/** Mistakes in an app's file are told with what to write instead. */
+/** Errors in an app's file say what to write instead. */
 
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -31,7 +31,7 @@ it.each([
   ["src/server.ts", 'write "../src/server.ts", the path from this file'],
   ["./src/server.ts", 'write "../src/server.ts", the path from this file'],
   ["./sever.ts", 'write its path from this file, such as "../src/server.ts", or install the package'],
-])("the entry %s leads nowhere", async (entry, hint) => {
+])("reports that the entry %s does not exist", async (entry, hint) => {
   await expect(prepareApp("counter", app(`roles: { api: { entry: "${entry}" } }, ${operate}`))).rejects.toThrow(
     `counter: the entry of the role api is "${entry}", and there is no such file or package; ${hint}`,
   );
@@ -57,7 +57,7 @@ it("warns of fields that have no effect, and goes on", async () => {
   ]);
 });
 
-it("shows how an app is written to whoever exports one without defineApp", async () => {
+it("shows how to write an app when one is exported without defineApp", async () => {
   file(`export default { roles: {}, ${operate} };\n`);
   const scenario = join(folder, "scenarios/counter.yaml");
   writeFileSync(scenario, "app: ./counter.app.ts\nworkload: { counter: { operations: 10, within: 1s } }\n");

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../text/suggest.ts";
-import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, seenAs } from "./bundle.ts";
+import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "./bundle.ts";
 import type { App, AppRole } from "./define.ts";
 import { readDefinition } from "./describe.ts";
 import { inMacrotask } from "./drain.ts";
@@ -64,7 +64,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       name: role,
       nodes,
       program: program.name,
-      entry: seenAs(program.entry, root),
+      entry: toSimulatedPath(program.entry, root),
       files: disk.name,
     });
   }
@@ -123,7 +123,7 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
 
 /** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
 function packFiles(paths: readonly string[], root: string): Bundle {
-  const files: StartFiles = paths.map((path) => [seenAs(path, root), readFileSync(path, "base64")]);
+  const files: StartFiles = paths.map((path) => [toSimulatedPath(path, root), readFileSync(path, "base64")]);
   const text = JSON.stringify(files);
   return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.json`, text };
 }

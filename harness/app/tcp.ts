@@ -33,7 +33,7 @@ export interface SocketEnd {
   drained(): void;
 }
 
-export interface Accepting {
+export interface Acceptor {
   accept(connection: Connection): void;
 }
 
@@ -55,7 +55,7 @@ const mostBytes = 64 * 1024;
 /** What fits into one Ethernet packet. More may reach the program in pieces. */
 const packetBytes = 1_448;
 
-interface Sent {
+interface SentSegment {
   readonly segment: Segment;
   readonly atMs: number;
   readonly bytes: number;
@@ -74,7 +74,7 @@ export class Connection {
   private readonly stack: TcpStack;
   private nextOut = 0;
   private nextIn = 0;
-  private readonly unacknowledged: Sent[] = [];
+  private readonly unacknowledged: SentSegment[] = [];
   private unacknowledgedBytes = 0;
   /** Segments that arrived out of order. */
   private readonly early = new Map<number, Segment>();
@@ -163,29 +163,29 @@ export class Connection {
   receive(segment: Segment): void {
     this.heardMs = this.stack.now();
     // Data may overtake the answer to `connect`.
-    if (this.state === "connecting" && segment.kind !== "reset" && segment.kind !== "connect") this.accepted();
+    if (this.state === "connecting" && segment.kind !== "reset" && segment.kind !== "connect") this.onAccepted();
     switch (segment.kind) {
       case "reset":
         this.fail(segment.refused === true ? "ECONNREFUSED" : "ECONNRESET");
         return;
       case "ack":
-        this.acknowledged(segment.ack);
+        this.onAcknowledged(segment.ack);
         return;
       case "data":
       case "end":
-        this.acknowledged(segment.ack);
-        this.arrived(segment);
+        this.onAcknowledged(segment.ack);
+        this.onSegment(segment);
     }
   }
 
-  private accepted(): void {
+  private onAccepted(): void {
     this.unacknowledged.length = 0;
     this.stopRetrying();
     this.state = "open";
     this.end?.connected();
   }
 
-  private arrived(segment: Segment & { readonly n: number }): void {
+  private onSegment(segment: Segment & { readonly n: number }): void {
     if (this.end === undefined && segment.kind === "data" && segment.bytes !== "" && segment.n >= this.nextIn) {
       this.reset();
       return;
@@ -242,7 +242,7 @@ export class Connection {
     this.retry ??= this.stack.loop.after(this.retryMs, () => this.retryNow());
   }
 
-  private acknowledged(count: number): void {
+  private onAcknowledged(count: number): void {
     const { unacknowledged } = this;
     let done = 0;
     let bytes = 0;
@@ -322,7 +322,7 @@ export class TcpStack {
   /** How often programs have written to a connection. */
   writes = 0;
   private readonly network: Network;
-  private readonly listeners = new Map<number | string, Accepting>();
+  private readonly listeners = new Map<number | string, Acceptor>();
   private readonly connections = new Map<string, Connection>();
   private nextPort = 40_000;
 
@@ -342,7 +342,7 @@ export class TcpStack {
   }
 
   /** False when the port is taken. */
-  listen(port: number | string, listener: Accepting): boolean {
+  listen(port: number | string, listener: Acceptor): boolean {
     if (this.listeners.has(port)) return false;
     this.listeners.set(port, listener);
     return true;
@@ -396,13 +396,13 @@ export class TcpStack {
   }
 
   /**
-   * Breaks the connections with a peer and returns their number. This end gets a reset; so does the peer if `tells` is
+   * Breaks the connections with a peer and returns their number. This end gets a reset; so does the peer if `notifiesPeer` is
    * set.
    */
-  breakWith(peer: NodeId, tells: boolean): number {
+  breakWith(peer: NodeId, notifiesPeer: boolean): number {
     const broken = [...this.connections.values()].filter((connection) => connection.peer === peer);
     for (const connection of broken) {
-      if (tells) this.send(peer, { kind: "reset", type: "reset", c: connection.number });
+      if (notifiesPeer) this.send(peer, { kind: "reset", type: "reset", c: connection.number });
       connection.receive({ kind: "reset", type: "reset", c: -connection.number });
     }
     return broken.length;

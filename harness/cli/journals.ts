@@ -12,7 +12,7 @@ import {
   removeJournal,
   writerIn,
 } from "../run/journal.ts";
-import type { Merged } from "../run/merge.ts";
+import type { MergeResult } from "../run/merge.ts";
 import type { Pool } from "../run/pool.ts";
 import type { CampaignOptions } from "../run/run-campaign.ts";
 import type { Entry, Shard } from "../run/slices.ts";
@@ -36,7 +36,7 @@ export function openJournals(
     shard,
     resume,
     merged,
-  }: { readonly shard?: Shard | undefined; readonly resume: boolean; readonly merged?: Merged | undefined },
+  }: { readonly shard?: Shard | undefined; readonly resume: boolean; readonly merged?: MergeResult | undefined },
 ): Journals {
   if (merged !== undefined) {
     const known = new Set(scenarios.map(campaignKey));

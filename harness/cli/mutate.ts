@@ -12,14 +12,14 @@ import { codeOf, extent } from "../run/campaign-verdict.ts";
 import { catalogueFor } from "../run/load.ts";
 import {
   actLines,
-  joined,
+  findUnexecutedLines,
+  mergeSurveys,
   mutationsOf,
-  neverExecuted,
   type Outcome,
   outcomeOf,
-  type Planned,
+  type PlannedMutation,
   type Score,
-  type Surveyed,
+  type SurveyResult,
   sumOf,
   verdictOf,
 } from "../run/mutate.ts";
@@ -146,7 +146,7 @@ async function score(
     runs,
     digest,
     planned: planned.length,
-    neverExecuted: neverExecuted(stock.ways, sourceLines(stock)),
+    neverExecuted: findUnexecutedLines(stock.ways, sourceLines(stock)),
   };
   say(
     `${fullName(scenario)} passes ${runs} runs from seed ${baseSeed}; trying ${planned.length} mutations with up to ${runs} runs each`,
@@ -210,10 +210,10 @@ async function runSurvey(
   baseSeed: number,
   runs: number,
   interrupted: () => boolean,
-): Promise<Surveyed> {
+): Promise<SurveyResult> {
   const size = Math.max(1, Math.min(20, Math.ceil(runs / (pool.size * 2))));
-  const parts: Surveyed[] = [];
-  const waiting: Promise<Surveyed>[] = [];
+  const parts: SurveyResult[] = [];
+  const waiting: Promise<SurveyResult>[] = [];
   let started = 0;
   for (;;) {
     while (waiting.length < pool.size * 2 && started < runs && !interrupted()) {
@@ -228,15 +228,20 @@ async function runSurvey(
     await Promise.allSettled(waiting);
     break;
   }
-  return joined(parts);
+  return mergeSurveys(parts);
 }
 
-function sourceLines({ files }: Surveyed): ReadonlyMap<string, readonly number[]> {
+function sourceLines({ files }: SurveyResult): ReadonlyMap<string, readonly number[]> {
   return new Map(files.map(([name, path]) => [name, existsSync(path) ? actLines(readFileSync(path, "utf8")) : []]));
 }
 
 /** Identifies a score: equal for two commands with the same result. */
-function keyOf(scenario: Scenario, base: Omit<Score, "mutations">, planned: readonly Planned[], own: string | undefined): string {
+function keyOf(
+  scenario: Scenario,
+  base: Omit<Score, "mutations">,
+  planned: readonly PlannedMutation[],
+  own: string | undefined,
+): string {
   const parts = [scoreVersion, ourPackage.version, own ?? "", scenario, base, planned.map(({ id, seeds }) => [id, seeds.length])];
   return createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
 }

@@ -8,7 +8,7 @@ import type { Campaign, Suite } from "../run/campaign.ts";
 import { exitStatus } from "../run/campaign-verdict.ts";
 import type { Asked } from "../run/journal.ts";
 import { catalogueFor, readScenarios } from "../run/load.ts";
-import type { Merged } from "../run/merge.ts";
+import type { MergeResult } from "../run/merge.ts";
 import { Pool } from "../run/pool.ts";
 import { runCampaign } from "../run/run-campaign.ts";
 import type { Shrinking } from "../run/shrink-failures.ts";
@@ -80,7 +80,7 @@ export interface RunFlags {
   readonly resume?: boolean;
   readonly strategy?: StrategyName;
   /** The results of shards. Nothing is run then; they are only combined. */
-  readonly merged?: Merged;
+  readonly merged?: MergeResult;
 }
 
 export const add: Add = (cli, end) => {

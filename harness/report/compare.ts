@@ -1,6 +1,6 @@
 /** Strategies against mutants, as a table in Markdown and as a plot: how many runs it takes to find each. */
 
-import { type Cell, type Summed, summed } from "../run/compare.ts";
+import { type Cell, type CellTotals, sumCells } from "../run/compare.ts";
 import type { StrategyName } from "../scenario/index.ts";
 import { count } from "./text.ts";
 import { type Element, xml } from "./xml.ts";
@@ -18,8 +18,8 @@ export interface Comparison {
 const yardstick: StrategyName = "random";
 
 export function table({ mutants, strategies, cells, cap }: Comparison): readonly string[] {
-  const of = (mutant: string, strategy: StrategyName): Summed =>
-    summed(cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy));
+  const of = (mutant: string, strategy: StrategyName): CellTotals =>
+    sumCells(cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy));
   const campaigns = Math.max(0, ...cells.map(({ campaign }) => campaign + 1));
   const lines = [
     `Runs until a mutant is found: median / 95th percentile of ${campaigns} campaigns (median seconds of one thread). A campaign stops at ${cap} runs and then counts as ${cap}.`,
@@ -39,7 +39,7 @@ export function table({ mutants, strategies, cells, cap }: Comparison): readonly
   return lines;
 }
 
-function cellText({ campaigns, missed, medianRuns, p95Runs, medianSeconds }: Summed): string {
+function cellText({ campaigns, missed, medianRuns, p95Runs, medianSeconds }: CellTotals): string {
   if (campaigns === 0) return "";
   const lost = missed === 0 ? "" : `, ${missed} missed`;
   return `${medianRuns} / ${p95Runs} (${medianSeconds.toFixed(2)} s${lost})`;
@@ -52,12 +52,13 @@ function ratios({ mutants, strategies, cells }: Comparison): readonly string[] {
     .filter((strategy) => strategy !== yardstick)
     .flatMap((strategy) => {
       const pairs = mutants.map((mutant) => {
-        const by = (one: StrategyName): Summed => summed(cells.filter((cell) => cell.mutant === mutant && cell.strategy === one));
+        const by = (one: StrategyName): CellTotals =>
+          sumCells(cells.filter((cell) => cell.mutant === mutant && cell.strategy === one));
         return [by(yardstick), by(strategy)] as const;
       });
       const both = pairs.filter(([a, b]) => a.campaigns > 0 && b.campaigns > 0);
       if (both.length === 0) return [];
-      const mean = (of: (one: Summed) => number): number => geometricMean(both.map(([a, b]) => of(a) / of(b)));
+      const mean = (of: (one: CellTotals) => number): number => geometricMean(both.map(([a, b]) => of(a) / of(b)));
       const medians = formatRatio(mean(({ medianRuns }) => medianRuns));
       const means = formatRatio(mean(({ meanRuns }) => meanRuns));
       // Times below the clock's resolution are rounded up to it.
@@ -97,7 +98,7 @@ export function plot({ mutants, strategies, cells, cap }: Comparison): string {
     const y = top + i * row + row / 2;
     children.push(text(left - 10, y + 4, mutant, "end"));
     strategies.forEach((strategy, k) => {
-      const { campaigns, medianRuns, p95Runs } = summed(
+      const { campaigns, medianRuns, p95Runs } = sumCells(
         cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy),
       );
       if (campaigns === 0) return;

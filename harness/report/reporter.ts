@@ -1,7 +1,7 @@
 /** What a report is: a pure function from what happened to text. One file = one reporter or one file of a failure's folder. */
 
 import type { Campaign, Failure, Suite } from "../run/campaign.ts";
-import type { Held } from "../run/holders.ts";
+import type { HolderPeriod } from "../run/holders.ts";
 import type { TracedRun } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -47,7 +47,7 @@ export interface Setting extends MissingPartSink {
   /** What the scenario's mutant does wrong, in a sentence. */
   readonly breaks: (scenario: Scenario) => string | undefined;
   /** The nodes that the protocol's selectors pointed at during a run. Absent if the protocol is unknown. */
-  readonly holders?: (scenario: Scenario, trace: readonly TraceRecord[], endUs: number) => readonly Held[];
+  readonly holders?: (scenario: Scenario, trace: readonly TraceRecord[], endUs: number) => readonly HolderPeriod[];
   /** The same run with the correct code, where the scenario has a mutant or a planted bug; absent or undefined where there is none. */
   readonly right?: (scenario: Scenario, seed: number) => TracedRun | undefined;
   /** The lines around a place in the source ("protocols/raft/log.ts:87"); undefined where it cannot be read. */

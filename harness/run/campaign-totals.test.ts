@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { CampaignTotals, mostSeeds, type TotalsData } from "./campaign-totals.ts";
 import { DistinctCount } from "./distinct.ts";
 import type { Run } from "./run.ts";
-import { counting, type Entry, lastOf, owns, sliceOf, stretches } from "./slices.ts";
+import { type Entry, lastOf, owns, selectCountedEntries, sliceOf, stretches } from "./slices.ts";
 
 const limits = [
   { figure: "latency", quantile: "p95", most: 5_000 },
@@ -100,7 +100,7 @@ describe("parts of a campaign", () => {
     expect(new Set([...digests, swapped.digest]).size).toBe(4);
   });
 
-  it("take no more room for 40,000 runs than for 20,000, whatever came of them", () => {
+  it("take no more memory for 40,000 runs than for 20,000, whatever their verdicts", () => {
     const part = empty();
     const sizes = [1, 2].map((round) => {
       for (let i = 0; i < 20_000; i++) part.add(run(round * 20_000 + i, 2 ** 30));
@@ -158,7 +158,7 @@ describe("slices", () => {
   ];
   const entry = (from: number, to: number, ends = false): Entry => ({ from, to, ends, digest: "", part: of([]).data() });
 
-  it("are shared out so that each run is one machine's, and short campaigns are not all the first one's", () => {
+  it("assign each run to one shard, and spread short campaigns over the shards", () => {
     for (const of of [1, 2, 3, 7]) {
       const runs = Array.from({ length: of }, (_, i) => all(400, 20, (slice) => owns({ index: i + 1, of }, slice, 5)));
       const indexes = runs.flat().flatMap(({ from, to }) => Array.from({ length: to - from }, (_, i) => from + i));
@@ -168,7 +168,7 @@ describe("slices", () => {
     expect(first.reduce((sum, n) => sum + n)).toBe(1);
   });
 
-  it("are gone on with where a journal ends, and in its gaps", () => {
+  it("resume at the end of a journal and in its gaps", () => {
     const left = all(180, 50, () => true, [entry(0, 30), entry(60, 100), entry(100, 120)]);
     expect(left).toEqual([
       { from: 30, to: 50 },
@@ -178,10 +178,10 @@ describe("slices", () => {
     ]);
   });
 
-  it("end where the lowest run ended the campaign; what others did behind that does not count", () => {
+  it("end at the first run that ended the campaign, and ignore later runs", () => {
     const done = [entry(50, 100), entry(100, 137, true), entry(150, 163, true), entry(200, 250)];
     expect(lastOf(done)).toBe(137);
     expect(all(1_000, 50, () => true, done)).toEqual([{ from: 0, to: 50 }]);
-    expect(counting(done).map(({ from }) => from)).toEqual([50, 100]);
+    expect(selectCountedEntries(done).map(({ from }) => from)).toEqual([50, 100]);
   });
 });

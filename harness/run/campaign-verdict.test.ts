@@ -88,7 +88,7 @@ describe("a campaign", () => {
     expect(other.reason).toContain("expected a violation of linearizable, but seed 1 violates timestamps only grow");
   });
 
-  it("has a digest that depends on every run and its seed, and not on who came first", () => {
+  it("has a digest that depends on every run and its seed, but not on the order of completion", () => {
     const [one, two] = [run(1).digest, run(2).digest];
     const swapped = [run(1, { digest: two }), run(2, { digest: one })];
     const digests = [[run(1), run(2)], swapped, [run(1)], [run(1), run(3)]].map((runs) => campaign(runs).digest);

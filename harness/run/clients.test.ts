@@ -101,7 +101,7 @@ it("a client's wall clock jumps for the client that reads it", () => {
   expect(Object.values(runOnce(load("handover", "faults: [{ clock-jump: c1, by: 1m, at: 0s }]"), 1).effects)).toEqual([0]);
 });
 
-it("a client of the protocol's own gets the policy that the scenario states", () => {
+it("a protocol's custom client gets the scenario's policy", () => {
   given.length = 0;
   runOnce(load("own", "clients: { count: 1, try: 50ms, timeout: 400ms }"), 1);
   expect(given).toEqual([{ target: "leader", tryMs: 50, timeoutMs: 400, retry: true }]);
@@ -114,7 +114,7 @@ describe("a request that is sent twice", () => {
   const verdicts = (...lines: string[]): Set<string> =>
     new Set(seeds.map((seed) => runOnce(load("handover", ...lines), seed).verdict));
 
-  it("is answered again by a protocol that keeps sessions, and found out in one that forgets", () => {
+  it("is answered again by a protocol with sessions, and exposes one without them", () => {
     expect(verdicts(twice, values)).toEqual(new Set(["valid"]));
     expect(verdicts(twice, values, "mutant: forgetful")).toContain("invalid");
     expect(verdicts(values, "mutant: forgetful")).toEqual(new Set(["valid"]));

@@ -1,8 +1,8 @@
-/** Comparing strategies: what is left to do, what cells add up to, and how the table tells it. */
+/** Comparing strategies: the remaining cells, their totals, and the table. */
 
 import { describe, expect, it } from "vitest";
 import { plot, table } from "../report/compare.ts";
-import { type Cell, cellsToDo, summed } from "./compare.ts";
+import { type Cell, cellsToDo, sumCells } from "./compare.ts";
 
 const cell = (strategy: Cell["strategy"], campaign: number, runs: number, check?: string): Cell => ({
   mutant: "raft forgets",
@@ -14,7 +14,7 @@ const cell = (strategy: Cell["strategy"], campaign: number, runs: number, check?
 });
 
 describe("cells", () => {
-  it("are taken up where they were left, mutants in turns", () => {
+  it("resume where they stopped, alternating between mutants", () => {
     const done = [cell("random", 0, 5, "safety")];
     const left = cellsToDo(["raft forgets", "paxos forgets"], ["random", "places"], 2, done);
     expect(left).toHaveLength(7);
@@ -25,10 +25,10 @@ describe("cells", () => {
     ]);
   });
 
-  it("add up with those that found nothing as all their runs", () => {
+  it("count all runs of a campaign that found nothing", () => {
     const all = [cell("random", 0, 10, "a"), cell("random", 1, 5_000), cell("random", 2, 30, "b"), cell("random", 3, 20, "b")];
-    expect(summed(all)).toMatchObject({ campaigns: 4, missed: 1, medianRuns: 20, p95Runs: 5_000, check: "b" });
-    expect(summed(all).meanRuns).toBeCloseTo(5_060 / 3);
+    expect(sumCells(all)).toMatchObject({ campaigns: 4, missed: 1, medianRuns: 20, p95Runs: 5_000, check: "b" });
+    expect(sumCells(all).meanRuns).toBeCloseTo(5_060 / 3);
   });
 });
 
@@ -43,7 +43,7 @@ describe("the table", () => {
     expect(text).toMatch(/, 83\.50 times more runs per find, 4\.00 times fewer seconds\.$/);
   });
 
-  it("says what needs more as more, and what needs as much as that", () => {
+  it("says when a strategy needs more runs, or equally many", () => {
     const slow = [cell("random", 0, 40, "a"), { ...cell("places", 0, 40, "a"), seconds: 4 }];
     expect(table({ ...comparison, cells: slow }).at(-1)).toMatch(
       /: as many runs \(median\), as many runs per find, 10\.00 times more seconds\.$/,

@@ -51,7 +51,7 @@ export function firstSeedOf(campaign: number, baseSeed: number): number {
 }
 
 /** What the campaigns of one strategy against one mutant came to. */
-export interface Summed {
+export interface CellTotals {
   readonly campaigns: number;
   readonly missed: number;
   readonly medianRuns: number;
@@ -65,7 +65,7 @@ export interface Summed {
   readonly after: Sizes | undefined;
 }
 
-export function summed(cells: readonly Cell[]): Summed {
+export function sumCells(cells: readonly Cell[]): CellTotals {
   const runs = cells.map((cell) => cell.runs).sort((a, b) => a - b);
   const seconds = cells.map((cell) => cell.seconds).sort((a, b) => a - b);
   const found = cells.filter(({ check }) => check !== undefined);

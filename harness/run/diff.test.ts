@@ -1,4 +1,4 @@
-/** Two runs of one seed: that the first difference is the first, and that what is told of it is what happened. */
+/** Two runs of one seed: the first difference is found and reported correctly. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
@@ -30,14 +30,14 @@ describe("the difference between two runs", () => {
     expect(difference(run(undefined, 1).trace, run(undefined, 1).trace)).toBeUndefined();
   });
 
-  it("of a right and a wrong one is the first decision that the wrong one takes otherwise, with what led to it", () => {
+  it("of a correct protocol and a mutant is the mutant's first different decision, with its causes", () => {
     const [good, bad] = [run(undefined, 4), run("local-reads", 4)];
     const found = difference(compared(good), compared(bad))!;
     expect(found.same).toBeGreaterThan(10);
     expect(good.trace.slice(0, found.same).map(({ kind, atUs }) => [kind, atUs])).toEqual(
       bad.trace.slice(0, found.same).map(({ kind, atUs }) => [kind, atUs]),
     );
-    // It answers where the right one asks the others first, or has not been able to answer.
+    // The mutant answers where the correct protocol asks the others first, or could not answer.
     expect(found.right).toMatchObject({ kind: "send", channel: "answer" });
     expect(found.left).not.toMatchObject({ kind: "send", channel: "answer" });
     expect(found.causes.right[0]!.n).toBe(found.right!.cause);
@@ -60,7 +60,7 @@ describe("the difference between two runs", () => {
     expect(difference([fact(1, "a")], [fact(1, "a", { atUs: 2 })])).toMatchObject({ same: 0 });
   });
 
-  describe("in what a line has no room for", () => {
+  describe("in a value that is too long for a line", () => {
     const log = (last: object) => [...Array.from({ length: 30 }, (_, i) => ({ id: `c1#${i}`, client: "c1" })), last];
     const words = workloads.find(({ name }) => name === "key-value")!;
     const good = run(undefined, 4);
@@ -69,7 +69,7 @@ describe("the difference between two runs", () => {
       return diffLines("x", sides[0]!, sides[1]!, difference([left], [other]), words);
     };
 
-    it("is told by its path and the two values", () => {
+    it("is reported with its path and both values", () => {
       const write = (last: object) => record(1, { kind: "write", record: "state", value: { view: 7, log: log(last) } });
       const text = lines(write({ id: "c1#4", client: "c1" }), write({ id: "c3#6", client: "c1", late: true }));
       expect(text.slice(3, 6)).toEqual([
@@ -80,7 +80,7 @@ describe("the difference between two runs", () => {
       expect(text[1]!.replace("right", "wrong")).toBe(text[2]);
     });
 
-    it("is cut around what differs, and counted where there is too much of it", () => {
+    it("is trimmed to the differing part, and counted if there are too many", () => {
       const write = (end: string) =>
         record(1, { kind: "write", record: "state", value: log({ text: `${"a".repeat(200)}${end}` }) });
       expect(lines(write("b"), write("c"))[4]).toBe(
@@ -90,7 +90,7 @@ describe("the difference between two runs", () => {
       expect(lines(many("b"), many("c"))[7]).toBe("  (2 more places)");
     });
 
-    it("is not repeated where the lines show it, and found where no line ever would", () => {
+    it("is not repeated if the lines show it, and is found in fields that lines omit", () => {
       expect(lines(fact(1, "a"), fact(1, "b"))).not.toContain("fields that differ");
       expect(lines(fact(1, "a", { cause: 0 }), fact(1, "a", { cause: 1 }))[4]).toBe("  cause: 0 in right, 1 in wrong");
     });
@@ -102,7 +102,7 @@ describe("the difference between two runs", () => {
     expect(found).not.toHaveProperty("left");
   });
 
-  it("tells of what followed only that which the other side never has, whenever it has it", () => {
+  it("lists only those later events that never occur in the other run", () => {
     const left = [fact(1, "x"), fact(2, "both"), fact(3, "twice"), fact(4, "twice")];
     const other = [fact(1, "y"), fact(2, "twice"), record(3, { kind: "sync" }), fact(4, "both")];
     const { follows } = difference(left, other)!;

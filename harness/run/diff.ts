@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from "../sim/model/trace.ts";
 
-/** How many causes are told. */
+/** How many causes are reported. */
 const mostCauses = 4;
 
 export interface Difference {
@@ -13,7 +13,7 @@ export interface Difference {
   readonly right?: TraceRecord;
   /** What led to each, nearest first. */
   readonly causes: { readonly left: readonly TraceRecord[]; readonly right: readonly TraceRecord[] };
-  /** What stands from there on in only one of the two, whenever it happened: facts, answers to clients, crashes, violations. */
+  /** Later events that occur in only one run, ignoring their times: facts, answers to clients, crashes, violations. */
   readonly follows: { readonly left: readonly TraceRecord[]; readonly right: readonly TraceRecord[] };
 }
 
@@ -31,7 +31,7 @@ export function difference(left: Trace, right: Trace): Difference | undefined {
     ...(one === undefined ? {} : { left: one }),
     ...(other === undefined ? {} : { right: other }),
     causes: { left: chain(left, one), right: chain(right, other) },
-    follows: { left: only(left.slice(at), right.slice(at)), right: only(right.slice(at), left.slice(at)) },
+    follows: { left: findUnmatched(left.slice(at), right.slice(at)), right: findUnmatched(right.slice(at), left.slice(at)) },
   };
 }
 
@@ -52,10 +52,10 @@ export interface Place {
 /** Every place in which two records differ, the innermost of each; numbers and lines of the source do not count. */
 export function places(left: TraceRecord, right: TraceRecord): Place[] {
   const bare = ({ n: _n, site: _site, ...rest }: TraceRecord): object => rest;
-  return [...within("", bare(left), bare(right))];
+  return [...findDifferingPlaces("", bare(left), bare(right))];
 }
 
-function* within(path: string, left: unknown, right: unknown): Generator<Place> {
+function* findDifferingPlaces(path: string, left: unknown, right: unknown): Generator<Place> {
   if (typeof left !== "object" || typeof right !== "object" || left === null || right === null) {
     if (!Object.is(left, right)) yield { path, left, right };
     return;
@@ -68,7 +68,7 @@ function* within(path: string, left: unknown, right: unknown): Generator<Place> 
   const [one, other] = [left, right] as readonly Readonly<Record<string, unknown>>[];
   for (const key of new Set([...Object.keys(left), ...Object.keys(right)])) {
     const name = list ? `[${key}]` : path === "" ? key : `.${key}`;
-    yield* within(`${path}${name}`, one![key], other![key]);
+    yield* findDifferingPlaces(`${path}${name}`, one![key], other![key]);
   }
 }
 
@@ -80,19 +80,19 @@ function chain(trace: Trace, record: TraceRecord | undefined): TraceRecord[] {
   return found;
 }
 
-const telling: ReadonlySet<TraceRecord["kind"]> = new Set(["fact", "return", "crash", "restart", "violation"]);
+const notableKinds: ReadonlySet<TraceRecord["kind"]> = new Set(["fact", "return", "crash", "restart", "violation"]);
 
-/** What is worth telling of `these` and has no counterpart among `those`. */
-function only(these: Trace, those: Trace): TraceRecord[] {
+/** The notable records of `these` that have no counterpart among `those`. */
+function findUnmatched(these: Trace, those: Trace): TraceRecord[] {
   const left = new Map<string, number>();
   for (const record of those) {
-    if (!telling.has(record.kind)) continue;
-    const key = said(record);
+    if (!notableKinds.has(record.kind)) continue;
+    const key = contentOf(record);
     left.set(key, (left.get(key) ?? 0) + 1);
   }
   return these.filter((record) => {
-    if (!telling.has(record.kind)) return false;
-    const key = said(record);
+    if (!notableKinds.has(record.kind)) return false;
+    const key = contentOf(record);
     const times = left.get(key) ?? 0;
     left.set(key, times - 1);
     return times <= 0;
@@ -100,7 +100,7 @@ function only(these: Trace, those: Trace): TraceRecord[] {
 }
 
 /** What a record says, whenever it happened and whatever led to it. */
-function said(record: TraceRecord): string {
+function contentOf(record: TraceRecord): string {
   const { n: _n, atUs: _atUs, cause: _cause, ...rest } = record;
   return text(rest as TraceRecord);
 }

@@ -1,4 +1,4 @@
-/** Disks that fail, in whole runs: what a protocol does not bear is excused and told, what it bears is judged, and each item keeps to itself. */
+/** Disk faults in whole runs: damage beyond a protocol's tolerance is reported, damage within it is judged, and items are independent. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
@@ -29,14 +29,14 @@ ${items.map((item) => `  - { ${item} }`).join("\n")}
 }
 
 describe("durable state that is destroyed", () => {
-  it("within what the protocol bears is no excuse, and nobody speaks of it", () => {
+  it("within the protocol's tolerance excuses nothing and is not reported", () => {
     const run = runTraced(prepared(3, "bit-rot: all, record: ballot, at: 1s", "crash: all, at: 1500ms, back-after: 10ms"), 1);
     expect([run.verdict, run.exceeded, run.unknown]).toEqual(["valid", undefined, undefined]);
     const says = run.trace.flatMap((record) => (record.kind === "disk" ? [record.says.split(":")[0]] : []));
     expect(says.toSorted()).toEqual(['has the record "ballot" damaged', "is spared", "is spared"]);
   });
 
-  it("beyond it makes liveness nobody's fault, and says so", () => {
+  it("beyond the tolerance excuses a loss of liveness, and is reported", () => {
     const items = ["bit-rot: [n1, n2], record: ballot, at: 1s, beyond: true", "crash: all, at: 1500ms, back-after: 10ms"];
     const run = runOnce(prepared(3, ...items), 1);
     const exceeded =
@@ -47,14 +47,14 @@ describe("durable state that is destroyed", () => {
     );
   });
 
-  it("beyond it is no excuse for what is wrong, and is told beside it", () => {
+  it("beyond the tolerance excuses no safety violation, and is reported with it", () => {
     const forgetful = prepared(3, "old-disk: any, every: 50ms..150ms, back-after: 5ms..50ms, beyond: true");
     const run = [1, 2, 3, 4, 5].map((seed) => runOnce(forgetful, seed)).find(({ verdict }) => verdict === "invalid");
     expect(run?.violation?.check).toBe("linearizable");
     expect(run?.exceeded).toMatch(/set back to an older state/);
   });
 
-  it("is as much as the group bears at its smallest, where orders make it smaller", () => {
+  it("is limited by the tolerance of the smallest group that orders produce", () => {
     const shrinking = ["bit-rot: all, record: ballot, at: 1s", "crash: all, at: 1500ms, back-after: 10ms"];
     const order = "operate: leader, order: remove-server, at: 2s";
     const damaged = (...items: string[]): number =>
@@ -78,7 +78,7 @@ describe("every item", () => {
     "lost-sync: any, every: 500ms..1s, for: 100ms..400ms, beyond: true",
   );
 
-  it("leaves the same digest with a trace and without, and again", () => {
+  it("gives the same digest with and without a trace, and when repeated", () => {
     for (const seed of [1, 2, 3]) {
       const bare = runOnce(many, seed);
       expect(runTraced(many, seed).digest).toBe(bare.digest);
@@ -91,16 +91,16 @@ describe("every item", () => {
     );
   });
 
-  it("taken away leaves all that was before it as it was", () => {
+  it("can be removed without changing earlier events", () => {
     const plan = many.plan(1);
     const traceUntil = (without: PlannedFault | undefined, untilUs: number): string => {
       const left = plan.faults.filter((one) => one !== without);
       const { trace } = runTraced(many, 1, { plan: { ...plan, faults: left }, sites: false, states: false });
-      const told = (record: TraceRecord): string => {
+      const formatRecord = (record: TraceRecord): string => {
         const { n: _n, cause: _cause, ...rest } = record;
         return JSON.stringify(rest);
       };
-      return trace.flatMap((record) => (record.atUs < untilUs ? [told(record)] : [])).join("\n");
+      return trace.flatMap((record) => (record.atUs < untilUs ? [formatRecord(record)] : [])).join("\n");
     };
     for (const fault of plan.faults.filter((_, i) => i % 6 === 0 && i > 0)) {
       expect(traceUntil(fault, fault.atUs)).toBe(traceUntil(undefined, fault.atUs));

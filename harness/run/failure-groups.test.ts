@@ -19,7 +19,7 @@ describe("bugs", () => {
   const failure = (seed: number, signature: string, otherSeeds: number[], moreSeeds?: number): Failure =>
     ({ seed, signature, otherSeeds, ...(moreSeeds === undefined ? {} : { moreSeeds }) }) as unknown as Failure;
 
-  it("are told once, by the lowest seed, with all seeds that show them", () => {
+  it("are reported once, under the lowest seed, with all seeds that show them", () => {
     const bugs = distinctBugs([failure(1, "a", [4]), failure(2, "b", []), failure(3, "a", [5, 6], 10)]);
     expect(bugs.map(({ seed, otherSeeds, moreSeeds }) => [seed, otherSeeds, moreSeeds])).toEqual([
       [1, [3, 4, 5, 6], 10],
@@ -28,17 +28,17 @@ describe("bugs", () => {
     expect(bugs.map(seedsOf)).toEqual([15, 1]);
   });
 
-  it("are looked for in the first looks of a check; the other seeds are counted to the first", () => {
+  it("are searched in the first shapes of a check; the remaining seeds count towards the first", () => {
     const kinds = new Map(
       Array.from({ length: 20 }, (_, i): [string, FailureGroup] => [
         `${i}`,
         { first: { seed: i + 1, violation: violation("v") } as unknown as Run, others: [], count: 1 },
       ]),
     );
-    const told = failuresToShrink(kinds);
-    expect(told.map(({ first }) => first.seed)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
-    expect(told[0]!.count).toBe(9);
-    expect(told.reduce((sum, { count }) => sum + count, 0)).toBe(20);
+    const groups = failuresToShrink(kinds);
+    expect(groups.map(({ first }) => first.seed)).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+    expect(groups[0]!.count).toBe(9);
+    expect(groups.reduce((sum, { count }) => sum + count, 0)).toBe(20);
   });
 
   it("of a campaign: dozens of failing seeds of one mutant collapse", () => {

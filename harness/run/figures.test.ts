@@ -1,14 +1,14 @@
 /** Figures of runs made by hand, and what limits make of them. */
 
 import { describe, expect, it } from "vitest";
-import { FigureTotals, figuresOf, type Timed } from "./figures.ts";
+import { FigureTotals, figuresOf, type TimedOperation } from "./figures.ts";
 
 const s = 1_000_000;
-const ok = (from: number, to: number): Timed => ({ outcome: "ok", invokedAtUs: from * s, returnedAtUs: to * s });
-const fail = (from: number, to: number): Timed => ({ ...ok(from, to), outcome: "fail" });
-const info = (from: number, to: number): Timed => ({ ...ok(from, to), outcome: "info" });
-const open = (from: number): Timed => ({ ...ok(from, Number.POSITIVE_INFINITY), outcome: "open" });
-const figures = (operations: readonly Timed[], effects: readonly number[] = [], end = 100) =>
+const ok = (from: number, to: number): TimedOperation => ({ outcome: "ok", invokedAtUs: from * s, returnedAtUs: to * s });
+const fail = (from: number, to: number): TimedOperation => ({ ...ok(from, to), outcome: "fail" });
+const info = (from: number, to: number): TimedOperation => ({ ...ok(from, to), outcome: "info" });
+const open = (from: number): TimedOperation => ({ ...ok(from, Number.POSITIVE_INFINITY), outcome: "open" });
+const figures = (operations: readonly TimedOperation[], effects: readonly number[] = [], end = 100) =>
   figuresOf(
     operations,
     30,
@@ -60,7 +60,7 @@ describe("limits", () => {
     expect([sum("p50"), sum("p95")]).toEqual([[2 * s], [3 * s]]);
   });
 
-  it("are told when they are exceeded, with the worst value and its seed", () => {
+  it("are reported when exceeded, with the worst value and its seed", () => {
     expect(tally("p95", 94).exceeded()).toBe(
       "latency.p95 was 95s (of 100 values; the worst was 100s, at seed 50), and the limit is 94s",
     );

@@ -9,7 +9,7 @@ import { Histogram, type HistogramData } from "./histogram.ts";
 export type Figures = Readonly<Record<FigureName, readonly number[]>>;
 
 /** What is known of an operation for this. */
-export interface Timed {
+export interface TimedOperation {
   readonly outcome: "open" | "ok" | "fail" | "info";
   readonly invokedAtUs: number;
   /** When it returned, or the client gave up; Infinity when neither happened. */
@@ -23,7 +23,12 @@ export interface Timed {
  * open and none was answered; a client that gives up does not end it, its next operation goes on with it. latency: from
  * invocation to ok. messages: all of the run for each answered operation.
  */
-export function figuresOf(operations: readonly Timed[], messages: number, effectsAtUs: Iterable<number>, endUs: number): Figures {
+export function figuresOf(
+  operations: readonly TimedOperation[],
+  messages: number,
+  effectsAtUs: Iterable<number>,
+  endUs: number,
+): Figures {
   const answers = operations.filter(isAnswered).map(({ returnedAtUs }) => returnedAtUs);
   answers.sort((a, b) => a - b);
   const failover = [...effectsAtUs].flatMap((atUs) => {
@@ -40,12 +45,12 @@ export function figuresOf(operations: readonly Timed[], messages: number, effect
   };
 }
 
-function isAnswered({ outcome }: Timed): boolean {
+function isAnswered({ outcome }: TimedOperation): boolean {
   return outcome === "ok" || outcome === "fail";
 }
 
 /** Counts only while something is open, from one answer to the next. */
-function unavailable(operations: readonly Timed[], endUs: number): number {
+function unavailable(operations: readonly TimedOperation[], endUs: number): number {
   // Time and kind are one number, as numbers are sorted many times faster than pairs.
   const [answer, over, opening] = [0, 1, 2];
   const changes = new Float64Array(2 * operations.length);
@@ -66,7 +71,7 @@ function unavailable(operations: readonly Timed[], endUs: number): number {
   return longest;
 }
 
-/** Different values of a figure that are kept as they are; of more, quantiles are told within one part in 128. */
+/** How many distinct values of a figure are kept exactly. With more, quantiles are accurate to one part in 128. */
 const mostExact = 20_000;
 /** Messages for each answer have fractions. */
 const scale = 1_000;

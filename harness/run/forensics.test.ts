@@ -1,4 +1,4 @@
-/** Runs that do not repeat: where they part is told, and what was touched outside, or that nothing was. */
+/** Unrepeatable runs: the report says where they diverge, and what they read outside the run. */
 
 import { randomBytes } from "node:crypto";
 import { describe, expect, it } from "vitest";
@@ -6,7 +6,7 @@ import { faults } from "../faults/index.ts";
 import type { Context, Node, Protocol, Request } from "../protocol.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
-import { parting } from "./forensics.ts";
+import { describeDivergence } from "./forensics.ts";
 import { prepare } from "./prepare.ts";
 
 let runs = 5;
@@ -39,36 +39,36 @@ function answering(number: (ctx: Context) => number): Protocol {
   } as unknown as Protocol;
 }
 
-function told(number: (ctx: Context) => number): string | undefined {
+function diagnose(number: (ctx: Context) => number): string | undefined {
   const catalogue = { protocols: [answering(number)], workloads, faults };
   const text =
     "protocol: answering\nnodes: 1\nclients: 1\nworkload: { register: { operations: 2, within: 1s, mix: { read: 1 } } }\nstrategy: random\n";
-  return parting(prepare(loadScenario(text, "x.yaml", catalogue), catalogue), 1);
+  return describeDivergence(prepare(loadScenario(text, "x.yaml", catalogue), catalogue), 1);
 }
 
 describe("a seed that does not repeat", () => {
-  it("is told with its first event, what led there, the field that differed, and no source outside", () => {
-    expect(told(() => runs++)).toMatch(
+  it("is reported with the first differing event, its cause and the differing field", () => {
+    expect(diagnose(() => runs++)).toMatch(
       /^The first difference is event \d+: send at n1 .*\. It was caused by deliver at n1 .*\. The first field that differs is n1's "last": \d+, the second time \d+\. The code was not seen to read anything outside the run, so look for a variable at module level\.$/,
     );
   });
 
-  it("is told with what it touched outside, however that was imported, and the line that did it", () => {
-    expect(told(() => randomBytes(4).readUInt32LE())).toMatch(
+  it("is reported with the outside source that it read, however imported, and the line", () => {
+    expect(diagnose(() => randomBytes(4).readUInt32LE())).toMatch(
       / The code reads something outside the run: crypto\.randomBytes at forensics\.test\.ts:\d+\.$/,
     );
-    expect(told(() => process.memoryUsage().heapUsed)).toMatch(
+    expect(diagnose(() => process.memoryUsage().heapUsed)).toMatch(
       / The code reads something outside the run: process\.memoryUsage at forensics\.test\.ts:\d+\.$/,
     );
-    expect(told(() => process.env["PATH"]!.length + runs++)).toContain("process.env.PATH at forensics.test.ts:");
+    expect(diagnose(() => process.env["PATH"]!.length + runs++)).toContain("process.env.PATH at forensics.test.ts:");
   });
 
-  it("is told even where it takes another seed in between: what is left of a run is the same behind the same run", () => {
+  it("is reported even if it differs only after another seed has run", () => {
     // Whoever was there last, kept at module level.
     let last: number | undefined;
     const names = new Map<Context, number>();
     expect(
-      told((ctx) => {
+      diagnose((ctx) => {
         const name = names.get(ctx) ?? ctx.random.integer(1, 1_000_000);
         names.set(ctx, name);
         const strange = last !== undefined && last !== name;
@@ -80,8 +80,8 @@ describe("a seed that does not repeat", () => {
 
   it("leaves everything outside as it was", () => {
     const { env, memoryUsage } = process;
-    told(() => 7);
+    diagnose(() => 7);
     expect([process.env === env, process.memoryUsage === memoryUsage]).toEqual([true, true]);
-    expect(told(() => 7)).toBeUndefined();
+    expect(diagnose(() => 7)).toBeUndefined();
   });
 });

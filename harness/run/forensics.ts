@@ -3,7 +3,7 @@
 import type { NodeState, TraceRecord } from "../sim/model/trace.ts";
 import { formatUs } from "../text/units.ts";
 import { difference } from "./diff.ts";
-import { touchedBy } from "./nondeterminism-probe.ts";
+import { recordOutsideReads } from "./nondeterminism-probe.ts";
 import type { Prepared } from "./prepared.ts";
 import { runTraced } from "./simulate.ts";
 
@@ -11,8 +11,8 @@ import { runTraced } from "./simulate.ts";
  * Runs the seed twice with its trace, and describes the first difference. If there is none, it runs the seed again after some neighbouring
  * seeds, because what one run leaves behind may only matter to another seed. Undefined when no difference is found.
  */
-export function parting(prepared: Prepared, seed: number): string | undefined {
-  const { result, touched } = touchedBy(() => {
+export function describeDivergence(prepared: Prepared, seed: number): string | undefined {
+  const { result, touched } = recordOutsideReads(() => {
     const [one, other] = [runTraced(prepared, seed), runTraced(prepared, seed)];
     if (one.digest !== other.digest) return { one, other };
     for (const neighbour of [seed - 1, seed + 1, seed + 2]) {
@@ -31,8 +31,8 @@ export function parting(prepared: Prepared, seed: number): string | undefined {
   const [cause] = left === undefined ? found.causes.right : found.causes.left;
   return [
     ...(after === undefined ? [] : [`It differs when seed ${after} has run before it.`]),
-    `The first difference is event ${same + 1}: ${left === undefined ? "nothing" : told(left)}, the second time ${right === undefined ? "nothing" : told(right)}.`,
-    ...(cause === undefined ? [] : [`It was caused by ${told(cause)}.`]),
+    `The first difference is event ${same + 1}: ${left === undefined ? "nothing" : formatRecord(left)}, the second time ${right === undefined ? "nothing" : formatRecord(right)}.`,
+    ...(cause === undefined ? [] : [`It was caused by ${formatRecord(cause)}.`]),
     ...stateBefore(one.states, other.states, left?.n ?? right!.n),
     touched.length === 0
       ? "The code was not seen to read anything outside the run, so look for a variable at module level."
@@ -58,7 +58,7 @@ function text(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) => (typeof inner === "bigint" ? `${inner}n` : inner)) ?? "nothing";
 }
 
-function told({ n: _n, atUs, node, cause: _cause, kind, ...rest }: TraceRecord): string {
+function formatRecord({ n: _n, atUs, node, cause: _cause, kind, ...rest }: TraceRecord): string {
   const details = Object.values(rest)
     .map((value) => (typeof value === "string" ? value : text(value)))
     .join(" ");

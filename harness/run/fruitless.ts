@@ -10,7 +10,7 @@ export function isFruitless({ operations, violation }: Run): boolean {
   return operations.asked > 0 && operations.ok === 0 && violation?.check === "liveness";
 }
 
-/** Told of each run of a campaign in order; true at the last one that is worth its time. */
+/** Returns a function to call with each run in order. It returns true when the campaign should stop. */
 export function fruitlessEnd(): (run: Run) => boolean {
   let runs = 0;
   let fruitless = 0;

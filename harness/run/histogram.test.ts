@@ -22,11 +22,11 @@ describe("a histogram", () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 2 ** 40 }), { minLength: 1, maxLength: 200 }), (values) => {
         const sorted = [...values].sort((a, b) => a - b);
-        const told = of(values);
-        expect(of(sorted)).toEqual(told);
+        const summary = of(values);
+        expect(of(sorted)).toEqual(summary);
         for (const percent of [50, 95, 99] as const) {
           const right = sorted[Math.ceil((values.length * percent) / 100) - 1]!;
-          const found = told[`p${percent}`]!;
+          const found = summary[`p${percent}`]!;
           expect(found).toBeGreaterThanOrEqual(right);
           expect(found - right).toBeLessThanOrEqual(right / 128);
         }

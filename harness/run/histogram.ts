@@ -1,6 +1,6 @@
 /** A histogram of integers in little memory: quantiles within one part in 128, whatever the order of the values. */
 
-/** What is told of many values; of none there is only the count. */
+/** A summary of many values. Without values it has only the count. */
 export interface Quantiles {
   readonly count: number;
   readonly p50?: number;

@@ -70,7 +70,7 @@ describe.skipIf(!existsSync(table))("recorded histories", () => {
   });
 
   it.skipIf(!all.some(({ path }) => path === "real/redis-failover.jsonl"))(
-    "tells the lost write of the Redis fail-over by at most six operations", // skipped where the histories are not here
+    "explains the lost write of the Redis fail-over with at most six operations", // skipped where the histories are not here
     async () => {
       const { core, model } = await judge(all.find(({ path }) => path === "real/redis-failover.jsonl")!).then((result) => ({
         core: result.core!,
@@ -93,7 +93,7 @@ function file(name: string, text: string | Buffer): string {
   return path;
 }
 
-describe("the door to histories", () => {
+describe("reading histories and models", () => {
   const reading = { format: "auto", model: "register" } as const;
 
   it("says what is wrong with a file, and where", async () => {

@@ -27,7 +27,7 @@ export async function readHistory(file: string, reading: Reading): Promise<Recor
   try {
     const reader = new HistoryReader(reading);
     const text = new TextDecoding();
-    for await (const piece of await unpacked(source)) reader.feed(text.decode(piece));
+    for await (const piece of await unpackBytes(source)) reader.feed(text.decode(piece));
     reader.feed(text.end());
     return reader.end();
   } catch (error) {
@@ -53,7 +53,7 @@ function historyBeside(file: string): string {
 const unreadable: Readonly<Record<string, string>> = { ENOENT: "nothing there", EISDIR: "a folder" };
 
 /** The bytes of a file, unpacked if they are a gzip archive. The first piece has at least four bytes, if the file has. */
-async function unpacked(source: Readable): Promise<AsyncIterable<Uint8Array>> {
+async function unpackBytes(source: Readable): Promise<AsyncIterable<Uint8Array>> {
   const pieces = (source as AsyncIterable<Buffer>)[Symbol.asyncIterator]();
   let first = Buffer.alloc(0);
   while (first.length < 4) {

@@ -6,7 +6,7 @@ import { Monitors } from "../sim/index.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 
 /** A stretch of time in which a selector pointed at one node. */
-export interface Held {
+export interface HolderPeriod {
   readonly selector: string;
   readonly node: NodeId;
   readonly fromUs: number;
@@ -19,13 +19,13 @@ export function holders(
   { servers, clients }: Pick<Scenario, "servers" | "clients">,
   trace: readonly TraceRecord[],
   endUs: number,
-): readonly Held[] {
+): readonly HolderPeriod[] {
   const names = Object.keys(selectors);
   if (names.length === 0) return [];
-  const monitors = listening(selectors, servers);
+  const monitors = makeMonitors(selectors, servers);
   const isClient = new Set(clients);
   const since = new Map<string, { node: NodeId; fromUs: number }>();
-  const held: Held[] = [];
+  const held: HolderPeriod[] = [];
   const look = (atUs: number): void => {
     for (const selector of names) {
       const node = monitors.select(selector);
@@ -56,14 +56,14 @@ export function holders(
   return held.sort((a, b) => names.indexOf(a.selector) - names.indexOf(b.selector) || a.fromUs - b.fromUs);
 }
 
-function listening(selectors: Readonly<Record<string, Selector>>, servers: Scenario["servers"]): Monitors {
+function makeMonitors(selectors: Readonly<Record<string, Selector>>, servers: Scenario["servers"]): Monitors {
   const roles = new Map(servers.map(({ id, role }) => [id, role]));
   const view = {
     nodes: servers.flatMap(({ id, spare }) => (spare === true ? [] : [id])),
     spares: servers.flatMap(({ id, spare }) => (spare === true ? [id] : [])),
     role: (node: NodeId) => roles.get(node) ?? "",
   };
-  // Nothing is judged here, and a selector that throws has been told by the run.
+  // Nothing is judged here: the run has already reported a selector that throws.
   return new Monitors(view, [], selectors, nothing, nothing);
 }
 

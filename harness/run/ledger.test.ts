@@ -11,17 +11,17 @@ describe("the ledger", () => {
     `${line("a 1", 1, 101)}${line("b 2", 1, 501)}${line("a 1", 101, 301)}${line("a 1", 1, 9_000, "0.9.0")}{"campai`,
   );
 
-  it("gives the first seed behind all that were run", () => {
+  it("gives the first seed after all that were run", () => {
     expect(nextSeed(lines, new Set(["a 1"]), "1.0.0")).toBe(301);
     expect(nextSeed(lines, new Set(["a 1", "b 2"]), "1.0.0")).toBe(501);
   });
 
-  it("begins anew for a scenario that was changed, or another version", () => {
+  it("starts over for a changed scenario or another version", () => {
     expect(nextSeed(lines, new Set(["a 7"]), "1.0.0")).toBe(1);
     expect(nextSeed(lines, new Set(["a 1"]), "2.0.0")).toBe(1);
   });
 
-  it("does not mind a line that a kill has cut off", () => {
+  it("ignores a line that a kill has truncated", () => {
     expect(lines).toHaveLength(4);
   });
 });

@@ -1,4 +1,4 @@
-/** Servers that lie: what a protocol claims to tolerate it has to bear, what it does not is refused, or told to be beyond it. */
+/** Byzantine faults: a protocol must survive those that it claims to tolerate. Others are rejected, or reported as beyond its tolerance. */
 
 import { describe, expect, test } from "vitest";
 import { faults } from "../faults/index.ts";
@@ -30,13 +30,13 @@ const play = (fault: string, more?: string, runs = 10): Campaign =>
   runInProcess(scenario(fault, more), catalogue, { runs, shrinkBudget: 0 });
 
 describe("a protocol whose messages carry checksums", () => {
-  test("bears that they are changed", () => {
+  test("tolerates corrupted messages", () => {
     const campaign = play("corrupt: all, share: 50%", "reach: [damaged message dropped]");
     expect(campaign).toMatchObject({ verdict: "as expected", reason: "10 runs without a violation" });
     expect(campaign.effects["liar"]?.effects).toBeGreaterThan(50);
   });
 
-  test("does not without them", () => {
+  test("fails without the checksums", () => {
     const campaign = play(
       "corrupt: all, share: 50%, field: value",
       "mutant: no-checksum\nexpect: { violation: linearizable }",
@@ -46,7 +46,7 @@ describe("a protocol whose messages carry checksums", () => {
     expect(campaign.reason).toMatch(/^linearizable is violated, as expected: found at seed \d+, after \d+ runs?$/);
   });
 
-  test("does not claim to tolerate other lies: they are refused, or told to be beyond it", () => {
+  test("claims no other byzantine faults: they are rejected, or reported as beyond its tolerance", () => {
     expect(() => scenario("replay: any")).toThrow(ScenarioError);
     expect(() => scenario("replay: any")).toThrow(
       'this protocol does not claim to tolerate replay (it tolerates only corrupt); remove the item, or write "beyond: true" to inject it anyway.',
@@ -60,7 +60,7 @@ describe("a protocol whose messages carry checksums", () => {
   });
 });
 
-test("the trace tells what was meant, and what was said before", () => {
+test("the trace records the original of a changed message, and marks replayed ones", () => {
   const sends = (fault: string): readonly object[] =>
     runTraced(prepare(scenario(fault), catalogue), 1).trace.filter(({ kind }) => kind === "send");
   const changed = sends("corrupt: all, share: 100%").find((send) => "meant" in send);
@@ -80,7 +80,7 @@ describe("a node that lies", () => {
   const happened = (records: ReturnType<typeof trace>, untilUs = Number.POSITIVE_INFINITY): object[] =>
     records.filter(({ kind, atUs }) => kind !== "fault" && atUs < untilUs).map((record) => ({ ...record, n: 0, cause: 0 }));
 
-  test("and tells nothing but the truth is as one that does not", () => {
+  test("behaves like an honest node if it changes no message", () => {
     const liar = happened(trace("corrupt: all, share: 0%"));
     expect(liar).toEqual(happened(trace("loss: all, share: 0%")));
   });

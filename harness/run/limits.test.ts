@@ -40,7 +40,7 @@ describe("a goal", () => {
 });
 
 describe("a limit", () => {
-  it("that is exceeded is a violation, told with its figure", () => {
+  it("that is exceeded is a violation, reported with the measured value", () => {
     const dear = campaign(`${cut}limits: { failover.p95: 10s, messages: 2 }\n`);
     expect(dear.verdict).toBe("violation");
     expect(dear.reason).toMatch(/^a limit is exceeded: messages was [\d.]+ \(of 5 values; at seed \d\), and the limit is 2$/);

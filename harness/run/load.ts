@@ -143,7 +143,7 @@ function suiteOf(file: string): readonly (Regression & { readonly path: string }
   return readSuite(text, file)?.map((one) => ({ ...one, path: tidyPath(join(dirname(file), one.file)) }));
 }
 
-/** As `suiteOf`, where mistakes are told by somebody else. */
+/** Like `suiteOf`, for callers that leave the reporting of errors to others. */
 function namedBy(file: string): readonly string[] {
   try {
     return (suiteOf(file) ?? []).map(({ path }) => path);
@@ -186,7 +186,7 @@ export function readScenarios(
 }
 
 /** The digest that an earlier report holds for a run, and where. */
-export interface Recorded {
+export interface RecordedDigest {
   readonly digest: string;
   readonly where: string;
 }
@@ -195,7 +195,7 @@ export interface Recorded {
  * Looks for the recorded digest of a run: beside a counterexample in its failure.json, for a seed of a scenario in the summary of
  * the reports folder. Reports come and go, so none is no error.
  */
-export function readRecorded(file: string, scenario: Scenario, seed: number, outDir: string): Recorded | undefined {
+export function readRecorded(file: string, scenario: Scenario, seed: number, outDir: string): RecordedDigest | undefined {
   if (scenario.explicit !== undefined) {
     const where = join(dirname(file), "failure.json");
     const failure = readJson(where) as

@@ -5,13 +5,13 @@ import { askedOtherwise } from "./journal.ts";
 import { LoadError } from "./load.ts";
 import type { Entry } from "./slices.ts";
 
-export interface Merged {
+export interface MergeResult {
   readonly asked: Asked;
   readonly entries: ReadonlyMap<string, readonly Entry[]>;
 }
 
 /** @throws LoadError with a sentence when they are not of one suite, or a shard is there twice or not at all. */
-export function mergeJournals(files: readonly JournalFile[]): Merged {
+export function mergeJournals(files: readonly JournalFile[]): MergeResult {
   const [first] = files;
   if (first === undefined) throw new LoadError("expected the reports of at least one shard, found none", "merge");
   const by = new Map<number, JournalFile>();

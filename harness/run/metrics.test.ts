@@ -54,7 +54,7 @@ describe("the metrics of a run", () => {
     expect(metrics.observed["cost"]).toMatchObject({ count: asked, min: 2, max: 22 });
   });
 
-  it("tell requests that were asked again and redirected, and how long answers took", () => {
+  it("include retried and redirected requests, and latency", () => {
     const { traced, metrics } = of(
       "protocol: busy\nclients: 3\nworkload: { requests: { operations: 60, within: 3s } }\nnetwork: { latency: 1ms..5ms, loss: 10% }",
     );
@@ -95,7 +95,7 @@ describe("the metrics of a run", () => {
     expect(metrics.failover).toEqual({ count: 0 });
   });
 
-  it("count no fail-over from what lies within the weather: neither a strategy's order of messages nor a bias of one's own", () => {
+  it("count no fail-over for delays within the network's latency, whether from a strategy or a bias fault", () => {
     const text = "protocol: raft\nworkload: { key-value: { operations: 20, within: 2s } }\nruns: 2\nstrategy: ";
     const biased = prepare(loadScenario(`${text}pct`, "x.yaml", catalogue), catalogue);
     const run = runOnce(biased, 1);

@@ -70,22 +70,22 @@ export function metricsOf(
         break;
     }
   }
-  const { latency, unavailable } = figuresOf(history.map(timed), 0, [], endUs);
+  const { latency, unavailable } = figuresOf(history.map(timingOf), 0, [], endUs);
   return {
     messages,
     requests,
     latency: quantiles(latency),
     unavailable: unavailable[0]!,
-    facts: sorted(facts),
-    ...stated(samples),
+    facts: toSortedRecord(facts),
+    ...summariseSamples(samples),
   };
 }
 
-function timed({ outcome, invokedAtUs, returnedAtUs, infoAtUs }: RecordedOperation) {
+function timingOf({ outcome, invokedAtUs, returnedAtUs, infoAtUs }: RecordedOperation) {
   return { outcome, invokedAtUs, returnedAtUs: infoAtUs ?? returnedAtUs };
 }
 
-function stated(samples: readonly Sample[]): Pick<RunMetrics, "counters" | "gauges" | "observed"> {
+function summariseSamples(samples: readonly Sample[]): Pick<RunMetrics, "counters" | "gauges" | "observed"> {
   const counters = new Map<string, number>();
   const gauges = new Map<string, { last: number; min: number; max: number }>();
   const observed = new Map<string, { count: number; sum: number; min: number; max: number }>();
@@ -101,7 +101,7 @@ function stated(samples: readonly Sample[]): Pick<RunMetrics, "counters" | "gaug
     }
   }
   const means = [...observed].map(([key, { count, sum, min, max }]) => [key, { count, min, mean: sum / count, max }] as const);
-  return { counters: sorted(counters), gauges: sorted(gauges), observed: sorted(new Map(means)) };
+  return { counters: toSortedRecord(counters), gauges: toSortedRecord(gauges), observed: toSortedRecord(new Map(means)) };
 }
 
 /** `hits{shard=2}`: as they are written elsewhere. */
@@ -110,7 +110,7 @@ function keyOf(name: string, labels: Sample["labels"]): string {
   return pairs.length === 0 ? name : `${name}{${pairs.sort().join(",")}}`;
 }
 
-function sorted<Value>(map: ReadonlyMap<string, Value>): Readonly<Record<string, Value>> {
+function toSortedRecord<Value>(map: ReadonlyMap<string, Value>): Readonly<Record<string, Value>> {
   return Object.fromEntries([...map].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 

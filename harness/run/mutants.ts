@@ -9,7 +9,7 @@ export interface MutantJob {
   readonly mutant: Mutant;
   /** With the mutant put in, expecting a violation of whatever check it be. */
   readonly scenario: Scenario;
-  /** The same without the mutant, where it is not known to hold: else whatever is wrong with the right one would be found. */
+  /** The scenario without the mutant, unless it is known to pass. Otherwise a bug of the unchanged protocol would count as finding the mutant. */
   readonly right?: Scenario;
   /** The scenario that was asked about, where it was one scenario and not whatever finds the protocol's mutants. */
   readonly asked?: string;
@@ -32,7 +32,7 @@ export function mutantScenarios(
       const { needs: _, ...general } = listed;
       const mutant: Mutant = onlyGeneral ? general : listed;
       const scenario = caseFor(mutant, read(mutant.needs?.scenario ?? harshScenario(name)));
-      return { protocol: name, mutant, scenario: planted(scenario, mutant, within) };
+      return { protocol: name, mutant, scenario: plantMutant(scenario, mutant, within) };
     }),
   );
 }
@@ -47,14 +47,14 @@ export function mutantsAgainst(
   { called, within, only }: { readonly called: string; readonly within: number; readonly only: boolean },
 ): MutantJob[] {
   return mutants.map((mutant): MutantJob => {
-    const right = rightOf(scenarioFor(mutant));
-    const job = { protocol: called, mutant, scenario: planted(right, mutant, within), right };
+    const right = withoutBugs(scenarioFor(mutant));
+    const job = { protocol: called, mutant, scenario: plantMutant(right, mutant, within), right };
     return only ? { ...job, asked: fullName(right) } : job;
   });
 }
 
 /** The case without anything wrong in it. */
-function rightOf({ mutant: _wrong, mutation: _planted, ...scenario }: Scenario): Scenario {
+function withoutBugs({ mutant: _wrong, mutation: _planted, ...scenario }: Scenario): Scenario {
   return { ...scenario, expect: { kind: "valid" } };
 }
 
@@ -63,6 +63,6 @@ export function caseFor({ name }: Mutant, cases: readonly Scenario[]): Scenario 
   return cases.find(({ mutant }) => mutant === name) ?? cases.find(({ mutant }) => mutant === undefined) ?? cases[0]!;
 }
 
-function planted(scenario: Scenario, { name }: Mutant, within: number): Scenario {
+function plantMutant(scenario: Scenario, { name }: Mutant, within: number): Scenario {
   return { ...scenario, mutant: name, expect: { kind: "violation", check: "any", within } };
 }

@@ -10,13 +10,13 @@ import { type Mutation, mutationId, parseMutation } from "../sim/index.ts";
 import { workloads } from "../workloads/index.ts";
 import {
   actLines,
+  findUnexecutedLines,
   mutationsOf,
-  neverExecuted,
   type Outcome,
   outcomeOf,
-  type Planned,
+  type PlannedMutation,
   type Score,
-  type Surveyed,
+  type SurveyResult,
   survey,
   trial,
   verdictOf,
@@ -33,8 +33,8 @@ const source = readFileSync(new URL("testing/notebook.ts", import.meta.url), "ut
 
 interface Scored {
   readonly prepared: Prepared;
-  readonly stock: Surveyed;
-  readonly planned: readonly Planned[];
+  readonly stock: SurveyResult;
+  readonly planned: readonly PlannedMutation[];
   readonly outcomes: readonly Outcome[];
 }
 
@@ -60,12 +60,12 @@ const score: Score = {
   digest: verdictOf(prepared, stock.runs).digest,
   planned: planned.length,
   mutations: outcomes,
-  neverExecuted: neverExecuted(stock.ways, new Map([[file, actLines(source)]])),
+  neverExecuted: findUnexecutedLines(stock.ways, new Map([[file, actLines(source)]])),
 };
 const of = (id: RegExp): Outcome => outcomes.find((one) => id.test(one.id))!;
 
 describe("the score of a scenario", () => {
-  it("is what stands beside each line of the protocol", () => {
+  it("matches the annotation on each line of the protocol", () => {
     const written = source.split("\n").flatMap((line, i) => {
       const [, marks] = /\/\/ (.*)$/.exec(line) ?? [];
       return (marks ?? "")
@@ -76,13 +76,13 @@ describe("the score of a scenario", () => {
     expect(found.toSorted()).toEqual(written.toSorted());
   });
 
-  it("has every operator caught or surviving somewhere, and lines that no run came by", () => {
+  it("covers every operator, and lists lines that no run reached", () => {
     expect(new Set(outcomes.map(({ operator }) => operator)).size).toBe(10);
     const line = source.split("\n").findIndex((text) => text.endsWith("// never executed")) + 1;
     expect(score.neverExecuted).toEqual([`${file}:${line}`]);
   });
 
-  it("is told in a sentence, and so is each survivor", () => {
+  it("is reported in a sentence, as is each survivor", () => {
     expect(scoreSentence(score)).toMatchInlineSnapshot(
       `"the scenario catches 11 of 20 mutations, 55%; 5 are equivalent; 1 was never triggered"`,
     );
@@ -95,7 +95,7 @@ describe("the score of a scenario", () => {
     expect(scoreMarkdown(score)).toContain("npx seedquake replay scenarios/notebook.yaml --seed");
   });
 
-  it("counts what nobody crashes for as a gap, however quiet: only what has nothing to change is equivalent", () => {
+  it("counts a survivor that needs a crash as a gap; only a mutation that changes nothing is equivalent", () => {
     const calm = loadScenario(notebookScenario.replace(/faults:\n( .*\n)+/, ""), "calm.yaml", catalogue);
     const quiet = scored(calm, 3).outcomes.filter(({ operator }) => operator === "no-sync" || operator === "older");
     expect(quiet.map(({ operator, outcome, differed }) => `${operator} ${outcome} ${differed}`).toSorted()).toEqual([
@@ -109,7 +109,7 @@ describe("the score of a scenario", () => {
     ]);
   });
 
-  it("knows no mutation in a run that does not come by its place", () => {
+  it("leaves a run unchanged that never reaches the mutated line", () => {
     const { seeds, mutation } = planned.find(({ seeds: own }) => own.length > 0)!;
     const elsewhere: Mutation = { ...mutation, site: `${file}:1` };
     const [seed] = seeds as readonly [number];
@@ -117,11 +117,11 @@ describe("the score of a scenario", () => {
   });
 });
 
-describe("a catch", () => {
+describe("a caught mutation", () => {
   const { id, by } = outcomes.find(({ outcome, operator }) => outcome === "caught" && operator === "no-sync")!;
   const mutated = { ...scenario, mutation: id };
 
-  it("is played again by the mutation's name, with what was left out in its trace", () => {
+  it("is replayed by its id, and the trace shows what was left out", () => {
     const run = runTraced(prepare(mutated, catalogue), by!.seed!);
     expect(run.violation).toMatchObject({ check: by!.check, sentence: by!.sentence });
     expect(run.digest).toBe(runOnce(prepare(mutated, catalogue), by!.seed!).digest);
@@ -147,16 +147,16 @@ describe("the name of a mutation", () => {
     { operator: "no-timer", name: "ask again: 3@x", site: "own files/mine.ts:88" },
     { operator: "older", name: "*" },
     { operator: "twice", name: "message vote" },
-  ])("leads back to it: $operator", (mutation) => {
+  ])("is parsed back to the mutation: $operator", (mutation) => {
     expect(parseMutation(mutationId(mutation))).toEqual(mutation);
   });
 
-  it.each(["", "no-sync", "no-sink@a.ts:3", "older:x@a.ts:3", "no-sync@a.ts"])("%j is none", (id) => {
+  it.each(["", "no-sync", "no-sink@a.ts:3", "older:x@a.ts:3", "no-sync@a.ts"])("%j is invalid", (id) => {
     expect(parseMutation(id)).toBeUndefined();
   });
 });
 
-describe("lines that look like an outside act", () => {
+describe("lines that appear to have an effect", () => {
   it("are those with a call on ctx, a disk or a log", () => {
     const text = [
       "this.ctx.send(to, message);",

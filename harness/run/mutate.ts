@@ -20,7 +20,7 @@ export interface SurveyTask {
   readonly count: number;
 }
 
-export interface Surveyed {
+export interface SurveyResult {
   readonly runs: readonly Run[];
   readonly ways: readonly FoundWay[];
   /** Maps the file names in `ways` to paths on this machine. */
@@ -33,7 +33,7 @@ export interface FoundWay extends Way {
 }
 
 /** Runs seeds without a mutation, and records the call paths of the nodes' effects. */
-export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask, options: Beating = {}): Surveyed {
+export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask, options: Beating = {}): SurveyResult {
   const runs: Run[] = [];
   const seeds = new Map<string, { way: Way; seeds: number[] }>();
   const stock = new Survey();
@@ -49,7 +49,7 @@ export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask, opt
   return { runs, ways: [...seeds.values()].map((one) => ({ ...one.way, seeds: one.seeds })), files: [...filesOfPaths()] };
 }
 
-export function joined(parts: readonly Surveyed[]): Surveyed {
+export function mergeSurveys(parts: readonly SurveyResult[]): SurveyResult {
   const ways = new Map<string, FoundWay>();
   for (const { seeds, ...way } of parts.flatMap((part) => part.ways)) {
     const key = JSON.stringify(way);
@@ -60,7 +60,7 @@ export function joined(parts: readonly Surveyed[]): Surveyed {
 }
 
 /** One mutation, and the seeds whose runs reach it. It cannot change the other runs. */
-export interface Planned {
+export interface PlannedMutation {
   readonly id: string;
   readonly mutation: Mutation;
   /** The source lines that it affects. */
@@ -87,9 +87,13 @@ const mostCallers = 6;
  * type. A line that writes or syncs for several callers gets one per caller, at the innermost stack frame where their paths
  * differ.
  */
-export function mutationsOf({ ways }: Pick<Surveyed, "ways">, scenario: Scenario, protocol: Protocol): readonly Planned[] {
+export function mutationsOf(
+  { ways }: Pick<SurveyResult, "ways">,
+  scenario: Scenario,
+  protocol: Protocol,
+): readonly PlannedMutation[] {
   const acts = ways.filter(({ word }) => word !== "handled");
-  const planned: Planned[] = [];
+  const planned: PlannedMutation[] = [];
   for (const atSite of groups(acts, ({ word, path }) => `${word} ${path[0]}`).values()) {
     const names = new Set(atSite.map(({ name }) => name));
     const byName = names.size > mostNames ? new Map([["*", atSite]]) : groups(atSite, ({ name }) => name);
@@ -101,9 +105,9 @@ export function mutationsOf({ ways }: Pick<Surveyed, "ways">, scenario: Scenario
           if (those.length > 0) planned.push(plan({ operator, ...place }, [via ?? path[0]!], those));
         };
         add(removals[word as keyof typeof removals], own);
-        const told = own.filter(({ beforeTelling }) => beforeTelling);
-        if (word === "sync") add("late-sync", told);
-        if (word === "write") add("late-write", told);
+        const beforeSending = own.filter(({ beforeTelling }) => beforeTelling);
+        if (word === "sync") add("late-sync", beforeSending);
+        if (word === "write") add("late-write", beforeSending);
       }
     }
   }
@@ -112,7 +116,7 @@ export function mutationsOf({ ways }: Pick<Surveyed, "ways">, scenario: Scenario
   return [...planned, ...planStaleRecords(acts), ...planDuplicates(ways, scenario, protocol)].sort(inOrder);
 }
 
-function plan(mutation: Mutation, places: readonly string[], ways: readonly FoundWay[]): Planned {
+function plan(mutation: Mutation, places: readonly string[], ways: readonly FoundWay[]): PlannedMutation {
   const seeds = [...new Set(ways.flatMap((way) => way.seeds))].sort((a, b) => a - b);
   return { id: mutationId(mutation), mutation, places: [...new Set(places)].sort(byPlace), seeds };
 }
@@ -128,7 +132,7 @@ function callersOf(ways: readonly FoundWay[]): ReadonlyMap<string | undefined, r
 }
 
 /** One "older" mutation per record name, covering all lines that write it. */
-function planStaleRecords(acts: readonly FoundWay[]): readonly Planned[] {
+function planStaleRecords(acts: readonly FoundWay[]): readonly PlannedMutation[] {
   const writes = acts.filter(({ word }) => word === "write");
   const byName = groups(writes, ({ name }) => name);
   const all = byName.size > mostNames ? new Map([["*", writes]]) : byName;
@@ -142,7 +146,7 @@ function planStaleRecords(acts: readonly FoundWay[]): readonly Planned[] {
 }
 
 /** Duplicates only inputs that are guaranteed to arrive once. Datagrams and retried requests can already arrive twice. */
-function planDuplicates(ways: readonly FoundWay[], { policy }: Scenario, { transport }: Protocol): readonly Planned[] {
+function planDuplicates(ways: readonly FoundWay[], { policy }: Scenario, { transport }: Protocol): readonly PlannedMutation[] {
   const once = ways.filter(
     ({ word, name }) => word === "handled" && (name === "request" ? !policy.retry : transport === "stream"),
   );
@@ -165,7 +169,7 @@ function groups<K, V>(list: readonly V[], key: (value: V) => K): Map<K, V[]> {
   return found;
 }
 
-function inOrder(a: Planned, b: Planned): number {
+function inOrder(a: PlannedMutation, b: PlannedMutation): number {
   return (
     byPlace(a.places[0]!, b.places[0]!) ||
     operators.indexOf(a.mutation.operator) - operators.indexOf(b.mutation.operator) ||
@@ -199,7 +203,7 @@ export function actLines(source: string): readonly number[] {
 }
 
 /** The given lines that are on no recorded call path. */
-export function neverExecuted(ways: readonly Way[], lines: ReadonlyMap<string, readonly number[]>): readonly string[] {
+export function findUnexecutedLines(ways: readonly Way[], lines: ReadonlyMap<string, readonly number[]>): readonly string[] {
   const gone = new Set(ways.flatMap(({ path }) => path));
   const all = [...lines].flatMap(([file, own]) => own.map((line) => `${file}:${line}`));
   return all.filter((place) => !gone.has(place)).sort(byPlace);
@@ -271,7 +275,7 @@ export interface Outcome {
 }
 
 /** `unchanged`: the runs of the whole campaign without any mutation, in the order of their seeds. */
-export function outcomeOf(planned: Planned, trial: Trial, prepared: Prepared, unchanged: readonly Run[]): Outcome {
+export function outcomeOf(planned: PlannedMutation, trial: Trial, prepared: Prepared, unchanged: readonly Run[]): Outcome {
   const { id, mutation, places, seeds } = planned;
   const { executed, mattered, differed } = trial;
   const by = caughtBy(trial, prepared, unchanged);

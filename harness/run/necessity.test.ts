@@ -50,7 +50,7 @@ describe("the necessity of parts", () => {
     expect(found.get("operation o1")).toMatchObject({ needed: true, what: "c1: propose 1 for d1" });
   });
 
-  it("tells of noise by its kinds", () => {
+  it("reports each kind of network noise separately", () => {
     const found = needs("two-phase-commit-tells-before-it-logs", (text) =>
       text.replace("{ latency: 1ms }", "{ latency: 1ms..2ms, loss: 1%, duplicate: 1% }"),
     );

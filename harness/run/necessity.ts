@@ -20,7 +20,7 @@ export interface Need {
   readonly without: string;
 }
 
-interface Less {
+interface Reduction {
   readonly part: string;
   readonly what: string;
   /** Undefined when the protocol does not do without it. */
@@ -57,7 +57,7 @@ function verdict(run: Run, violation: Violation): string {
   return `another violation, of ${run.violation.check}: ${run.violation.sentence}`;
 }
 
-function* faults(whole: Candidate, catalogue: Catalogue): Iterable<Less> {
+function* faults(whole: Candidate, catalogue: Catalogue): Iterable<Reduction> {
   const { plan } = whole;
   for (const planned of plan.faults) {
     const { id, fault, params, forUs } = planned;
@@ -77,7 +77,7 @@ function* faults(whole: Candidate, catalogue: Catalogue): Iterable<Less> {
   }
 }
 
-function* operations(whole: Candidate, catalogue: Catalogue): Iterable<Less> {
+function* operations(whole: Candidate, catalogue: Catalogue): Iterable<Reduction> {
   const { plan, scenario } = whole;
   const { describe } = workloadOf(scenario, catalogue);
   for (const { id, client, op } of plan.operations) {
@@ -90,7 +90,7 @@ function* operations(whole: Candidate, catalogue: Catalogue): Iterable<Less> {
   }
 }
 
-function* nodes(prepared: Prepared, whole: Candidate): Iterable<Less> {
+function* nodes(prepared: Prepared, whole: Candidate): Iterable<Reduction> {
   const { servers, clients } = whole.scenario;
   for (const { id, role } of servers) {
     yield { part: `node ${id}`, what: role, candidate: withoutServers(prepared, whole, [id]) };
@@ -100,7 +100,7 @@ function* nodes(prepared: Prepared, whole: Candidate): Iterable<Less> {
     yield { part: `client ${client}`, what: "client", candidate: withoutClient(prepared, whole, client) };
 }
 
-function* noise(whole: Candidate): Iterable<Less> {
+function* noise(whole: Candidate): Iterable<Reduction> {
   const { weather } = whole.scenario;
   const under = (other: typeof weather): Candidate => ({ ...whole, scenario: { ...whole.scenario, weather: other } });
   const { latency, lossPpm, duplicatePpm, links, ...rest } = weather;

@@ -23,7 +23,7 @@ function byHand(name: string, change: (text: string) => string = (text) => text)
 const seedOf = ({ scenario }: Prepared): number => scenario.explicit!.seed;
 const small = { futures: 20, runs: 200, events: 100_000 };
 
-describe("another chance from a moment on", () => {
+describe("reseeding a run at a given moment", () => {
   const prepared = byHand("raft-vote-not-persisted");
   const seed = seedOf(prepared);
   const first = runTraced(prepared, seed, { sites: false });
@@ -45,7 +45,7 @@ describe("another chance from a moment on", () => {
     expect(other.digest).not.toBe(first.digest);
   });
 
-  it("is another weather, too", () => {
+  it("also changes the network's random choices", () => {
     const noisy = byHand("raft-vote-not-persisted", (text) => text.replace("latency: 5ms", "latency: 5ms..50ms"));
     const arrivals = (weather: number): readonly number[] => {
       const { trace } = runTraced(noisy, seed, {
@@ -57,7 +57,7 @@ describe("another chance from a moment on", () => {
     expect(arrivals(roots(4711).weather)).not.toEqual(arrivals(roots(seed).weather));
   });
 
-  it("changes nothing when it is the same chance", () => {
+  it("changes nothing with the same seed", () => {
     const same = runTraced(prepared, seed, { sites: false, step: (_now, world) => world.reroot(roots(seed)) });
     expect(same.digest).toBe(first.digest);
   });
@@ -76,7 +76,7 @@ describe("the point of no return", () => {
     expect(prefixes.map(({ atUs }) => atUs)).toEqual([...prefixes.map(({ atUs }) => atUs)].sort((a, b) => a - b));
   });
 
-  it("is told by what the deciding handler was called for, or did", () => {
+  it("is reported as the input or an effect of the deciding handler", () => {
     const prepared = byHand("raft-vote-not-persisted");
     const run = runTraced(prepared, seedOf(prepared), { sites: false });
     const { jump } = noReturn(prepared, run, small)!;
@@ -85,14 +85,14 @@ describe("the point of no return", () => {
     expect([node, kind, atUs]).toEqual(["n3", "start", 0]);
   });
 
-  it("is nowhere where chance has no say", () => {
+  it("does not exist if the failure is independent of randomness", () => {
     const prepared = byHand("two-phase-commit-tells-before-it-logs");
     const { jump, prefixes } = noReturn(prepared, runTraced(prepared, seedOf(prepared)), small)!;
     expect(jump).toBe(undefined);
     expect(prefixes.every(({ failed, of }) => failed === of)).toBe(true);
   });
 
-  it("is the same every time, and costs no more than it may", () => {
+  it("is deterministic and stays within its budget", () => {
     const prepared = byHand("raft-vote-not-persisted");
     const run = runTraced(prepared, seedOf(prepared));
     const budget = { futures: 20, runs: 40, events: 100_000 };

@@ -27,7 +27,7 @@ export interface Prefix extends Share {
 export interface NoReturn {
   /** In the order of time; the first is the beginning, the last all that happened until the violation. */
   readonly prefixes: readonly Prefix[];
-  /** The one event that changed most, where it changed anything: the record of the trace that tells it. */
+  /** The trace record of the event that changed the share of failures most, if any did. */
   readonly jump?: { readonly n: number; readonly atUs: number; readonly before: Share; readonly after: Share };
   /** Futures that were played. */
   readonly runs: number;
@@ -79,19 +79,19 @@ export function noReturn(
     player.play((from + to) >> 1, glance);
     [from, to] = player.steepest(from, to);
   }
-  if (jumped(player.of(from), player.of(to))) for (const place of [from, to]) player.play(place, budget.futures);
+  if (isJump(player.of(from), player.of(to))) for (const place of [from, to]) player.play(place, budget.futures);
   const prefixes = player.all().map(([place, share]) => ({ ...share, handlers: place, atUs: marks[place]!.atUs }));
   const [before, after] = [player.of(from), player.of(to)];
-  const telling = to - from === 1 ? tellingOf(records, marks[from]!.records, marks[to]!.records) : undefined;
-  const jumps = jumped(before, after) && telling !== undefined;
+  const decisive = to - from === 1 ? findDecisiveRecord(records, marks[from]!.records, marks[to]!.records) : undefined;
+  const jumps = isJump(before, after) && decisive !== undefined;
   return {
     prefixes,
-    ...(jumps ? { jump: { n: telling.n, atUs: telling.atUs, before, after } } : {}),
+    ...(jumps ? { jump: { n: decisive.n, atUs: decisive.atUs, before, after } } : {}),
     runs: player.runs,
   };
 }
 
-function jumped(before: Share, after: Share): boolean {
+function isJump(before: Share, after: Share): boolean {
   return shareOf(after) - shareOf(before) >= leastJump;
 }
 
@@ -122,7 +122,7 @@ function marksOf(
     step: (next, world) => {
       if (world.nowUs > violation!.atUs) return;
       const latest = world.trace.at(-1);
-      // What the handler is called for stands in the trace already, and belongs to what it does.
+      // The handler's input is already in the trace, and counts as part of this call.
       const own = latest !== undefined && latest.atUs === world.nowUs && occasions.has(latest.kind) ? 1 : 0;
       const records = world.trace.length - own;
       marks.push({ next, atUs: world.trace[records - 1]?.atUs ?? 0, records });
@@ -133,7 +133,7 @@ function marksOf(
   return { marks: [...marks, end], records: trace };
 }
 
-/** Of what happened between two prefixes, what tells most. */
+/** Ranks the events between two prefixes by how much they explain. */
 const weights: readonly TraceRecord["kind"][] = [
   "crash",
   "restart",
@@ -160,7 +160,7 @@ const occasions: ReadonlySet<TraceRecord["kind"]> = new Set([
   "invoke",
 ]);
 
-function tellingOf(trace: readonly TraceRecord[], after: number, until: number): TraceRecord | undefined {
+function findDecisiveRecord(trace: readonly TraceRecord[], after: number, until: number): TraceRecord | undefined {
   const between = trace.filter(({ n }) => n > after && n <= until);
   for (const kind of weights) {
     const found = between.find((record) => record.kind === kind);

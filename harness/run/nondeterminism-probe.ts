@@ -40,7 +40,7 @@ const ours = /node:internal|[\\/]harness[\\/]run[\\/]nondeterminism-probe\./;
  * Calls `play` and notes which of these sources were used in it, each with the line that did so. Everything goes on working; the line is
  * the nearest one outside of Node's own.
  */
-export function touchedBy<T>(play: () => T): { readonly result: T; readonly touched: readonly string[] } {
+export function recordOutsideReads<T>(play: () => T): { readonly result: T; readonly touched: readonly string[] } {
   const touched = new Set<string>();
   const undo: (() => void)[] = [];
   const watch = (holder: Record<string, unknown>, key: string, name: string): void => {

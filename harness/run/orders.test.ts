@@ -22,7 +22,7 @@ ${more}`;
 const load = (source: string) => prepare({ ...loadScenario(source, "handover.yaml", catalogue), strategy: "random" }, catalogue);
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
 
-it("the right one moves once, and is followed there", () => {
+it("the correct protocol moves the register once, and clients follow it", () => {
   const runs = seeds.map((seed) => runTraced(load(text()), seed));
   expect(runs.map(({ verdict }) => verdict)).toEqual(seeds.map(() => "valid"));
   expect(runs.every(({ goals }) => goals.includes("moved to a spare"))).toBe(true);

@@ -44,15 +44,15 @@ plan: [{ id: o1, client: c1, at: 250ms, f: read }]
   return runOnce(prepare(loadScenario(text, "short.yaml", catalogue), catalogue), 1).violation?.sentence;
 }
 
-describe("a settle that is hardly longer than clients wait", () => {
-  it("is named where it left a client no time to ask anything fresh", () => {
+describe("a settle time that barely exceeds the clients' time-out", () => {
+  it("is mentioned if it left a client no time for a new request", () => {
     expect(sentence("800ms")).toMatch(
       /^c1 \(asking: write 1000001\) was not answered within 800ms after everything had healed at 300ms; but c1 never got to ask, as it waited for an operation from before it: clients wait up to 1s, so `settle` should be clearly longer$/,
     );
     expect(sentence("1s")).toMatch(/; but c1 asked only 950ms after the heal, as it waited/);
   });
 
-  it("is not where there was time", () => {
+  it("is not mentioned if there was enough time", () => {
     expect(sentence("3s")).toBeUndefined();
     expect(sentence("3s", false)).toBe(
       "c1 (asking: write 3000001) was not answered within 3s after everything had healed at 300ms",

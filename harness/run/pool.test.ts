@@ -94,7 +94,7 @@ describe("a campaign on worker threads", () => {
     expect(found[1]).toEqual(found[0]);
   });
 
-  it("tells of every failing seed the run that was found, when each is wanted", async () => {
+  it("reports the original run of every failing seed when all are requested", async () => {
     const surprise = loadScenario(text("mutant: local-reads", "", 3), "surprise.yaml", catalogue);
     // Two of these three seeds fail.
     const all = await runCampaign(poolOf(2), surprise, catalogue, { baseSeed: 30, shrink: "all", shrinkRuns: 1 });
@@ -120,7 +120,7 @@ describe("a campaign on worker threads", () => {
   });
 });
 
-describe("protocols that break the house rules", () => {
+describe("protocols that break the contract", () => {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-"));
   const broken = join(folder, "protocols.mjs");
 
@@ -189,7 +189,7 @@ describe("protocols that break the house rules", () => {
     );
   });
 
-  it("is content with the first of them, and with none where somebody wants an end", async () => {
+  it("stops at the first endless handler, and waits for none when asked to finish", async () => {
     const { own, scenario } = await load("endless");
     const threads = new Pool({ workers: 2, registry: pathToFileURL(broken).href, watchdogMs: 400 });
     const campaign = await runCampaign(threads, scenario, own, { baseSeed: 5, runs: 40 });
@@ -216,7 +216,7 @@ describe("protocols that break the house rules", () => {
     ["date-in-a-helper", /Date was used inside a handler/],
     ["locale-sort", /String\.localeCompare without a locale was used inside a handler/],
     ["module-map", /gave another run when it was repeated in the same process\. .*The first difference is event/],
-  ])("finds out about %s", async (name, sentence) => {
+  ])("detects %s", async (name, sentence) => {
     const { own, scenario } = await load(name);
     const campaign = await runCampaign(poolOf(1, pathToFileURL(broken).href), scenario, own, { baseSeed: 1 });
     expect(campaign.failures[0]!.violation.sentence).toMatch(sentence);

@@ -3,10 +3,10 @@
 import { Worker } from "node:worker_threads";
 import type { OwnFiles } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
-import { endlessTrial, type Surveyed, type SurveyTask, type Trial, type TrialTask } from "./mutate.ts";
+import { endlessTrial, type SurveyResult, type SurveyTask, type Trial, type TrialTask } from "./mutate.ts";
 import { beatAt, beatsOf, makePulse } from "./pulse.ts";
 import type { Run, TracedRun } from "./run.ts";
-import type { BatchTask, FailureTask, Finding, FindTask, Found, Task, Why, WhyTask } from "./task-runner.ts";
+import type { BatchTask, FailureAnalysis, FailureTask, Finding, FindTask, FoundFailure, Task, WhyTask } from "./task-runner.ts";
 import type { WorkerSetting } from "./worker.ts";
 
 export interface PoolOptions {
@@ -35,7 +35,7 @@ interface WorkerSlot {
   /** The result of its job is no longer needed. */
   unneeded: boolean;
   seen: number;
-  seenAt: Reading;
+  seenAt: ClockReading;
 }
 
 /** A handler did not return: at which node, event and run of a batch. */
@@ -65,13 +65,13 @@ const usualWatchdogMs = 30_000;
 /** A handler that uses no processor is given up after this many times as long. */
 const mostPatience = 20;
 
-interface Reading {
+interface ClockReading {
   readonly wallMs: number;
   /** What this process has used of all processors. */
   readonly cpuMs: number;
 }
 
-function readClocks(): Reading {
+function readClocks(): ClockReading {
   const { user, system } = process.cpuUsage();
   return { wallMs: performance.now(), cpuMs: (user + system) / 1_000 };
 }
@@ -81,7 +81,7 @@ const hurriedMs = 2_000;
 
 /** Worker threads that live as long as the pool. Jobs start in the order in which they were given. */
 /** A violation that is being made smaller. */
-export interface Smaller {
+export interface ShrinkProgress {
   /** Runs so far. */
   readonly runs: number;
   /** What is left. */
@@ -110,12 +110,12 @@ export class Pool {
     return this.submit(task) as Promise<Run[]>;
   }
 
-  failure(task: FailureTask): Promise<Found> {
-    return this.submit(task) as Promise<Found>;
+  failure(task: FailureTask): Promise<FoundFailure> {
+    return this.submit(task) as Promise<FoundFailure>;
   }
 
-  why(task: WhyTask): Promise<Why> {
-    return this.submit(task) as Promise<Why>;
+  why(task: WhyTask): Promise<FailureAnalysis> {
+    return this.submit(task) as Promise<FailureAnalysis>;
   }
 
   find(task: FindTask): Promise<Finding> {
@@ -131,8 +131,8 @@ export class Pool {
     return this.submit({ kind: "trace", scenario, seed }) as Promise<TracedRun>;
   }
 
-  survey(task: SurveyTask): Promise<Surveyed> {
-    return this.submit(task) as Promise<Surveyed>;
+  survey(task: SurveyTask): Promise<SurveyResult> {
+    return this.submit(task) as Promise<SurveyResult>;
   }
 
   /** One mutation; a handler that never returns for it ends its trial. */
@@ -152,7 +152,7 @@ export class Pool {
   }
 
   /** What is being made smaller at this moment, for whoever waits. */
-  smaller(): readonly Smaller[] {
+  smaller(): readonly ShrinkProgress[] {
     return this.slots
       .filter(({ job }) => job?.task.kind === "failure")
       .map(({ beats }) => ({
@@ -182,7 +182,7 @@ export class Pool {
     await Promise.all(
       this.slots.map((slot) => {
         if (this.hurried || slot.job !== undefined || idleWorkers.size >= mostIdle) return slot.worker.terminate();
-        idleWorkers.set(slot, this.loaded());
+        idleWorkers.set(slot, this.describeLoaded());
         slot.worker.unref();
         return undefined;
       }),
@@ -190,12 +190,12 @@ export class Pool {
   }
 
   /** What the workers have loaded. */
-  private loaded(): string {
+  private describeLoaded(): string {
     return `${this.options.registry} ${this.options.own?.url}`;
   }
 
   private idleWorker(): WorkerSlot | undefined {
-    const [slot] = [...idleWorkers].find(([, loaded]) => loaded === this.loaded()) ?? [];
+    const [slot] = [...idleWorkers].find(([, loaded]) => loaded === this.describeLoaded()) ?? [];
     if (slot === undefined) return undefined;
     idleWorkers.delete(slot);
     slot.worker.ref();
@@ -254,7 +254,7 @@ export class Pool {
    * An endless handler uses a processor all the time. On a busy machine a worker may also stand still because it gets none, so its share of the
    * process's time counts too; a handler that waits for something else is given up later.
    */
-  private hangs({ seenAt }: WorkerSlot, now: Reading, patience: number): boolean {
+  private hangs({ seenAt }: WorkerSlot, now: ClockReading, patience: number): boolean {
     const forMs = now.wallMs - seenAt.wallMs;
     const working = this.slots.filter(({ job }) => job !== undefined).length;
     const usedMs = (now.cpuMs - seenAt.cpuMs) / working;

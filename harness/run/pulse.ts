@@ -1,6 +1,6 @@
 /** A few numbers in memory that a worker shares with the pool, so that the pool sees how far a run has come, even if it never ends. */
 
-/** Where each number stands. */
+/** The index of each number. */
 export const beatAt = {
   /** 1 while a task is worked at. */
   busy: 0,

@@ -8,11 +8,11 @@ import { endsEnumeration, extent, judgeCampaign } from "./campaign-verdict.ts";
 import { isEndless, runBatch } from "./endless-handlers.ts";
 import { fruitlessEnd } from "./fruitless.ts";
 import { Keeper } from "./keeper.ts";
-import type { Pool, Smaller } from "./pool.ts";
+import type { Pool, ShrinkProgress } from "./pool.ts";
 import { prepare } from "./prepare.ts";
 import type { Run } from "./run.ts";
 import { type ShrinkOptions, shrinkFailures } from "./shrink-failures.ts";
-import { counting, type Entry, lastOf, owns, type Shard, type Stretch, stretches } from "./slices.ts";
+import { type Entry, lastOf, owns, type Shard, type Stretch, selectCountedEntries, stretches } from "./slices.ts";
 
 export interface CampaignOptions extends Omit<ShrinkOptions, "onProgress"> {
   readonly baseSeed: number;
@@ -44,7 +44,7 @@ export interface Progress {
   /** Where a time decides how many runs there are, in ms. */
   readonly time?: { readonly elapsed: number; readonly of: number };
   /** What is being made smaller at this moment. */
-  readonly smaller?: readonly Smaller[];
+  readonly smaller?: readonly ShrinkProgress[];
 }
 
 /** @throws when a worker fails. */
@@ -134,7 +134,7 @@ async function runSeeds(
   if (over) pool.dropBatches(scenario);
   await Promise.allSettled(waiting.map(({ runs }) => runs));
   const ended = over ? [{ ...keeper.last!, ends: true }] : [];
-  const counted = counting([...before, ...ended]).filter((entry) => before.includes(entry));
+  const counted = selectCountedEntries([...before, ...ended]).filter((entry) => before.includes(entry));
   for (const { part } of counted) totals.merge(part);
   const shrinking = shrinkFailures(pool, prepared, catalogue, totals, options, interrupted);
   options.onRan?.();

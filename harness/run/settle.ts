@@ -13,10 +13,10 @@ export interface Settled {
   /** The digest at the last client's answer: what monitors wait for after it does not count. */
   readonly digest?: string;
   /** Clients without an answer, each with the operation that it waits for. */
-  readonly unanswered: readonly Unanswered[];
+  readonly unanswered: readonly UnansweredClient[];
 }
 
-interface Unanswered {
+interface UnansweredClient {
   readonly client: NodeId;
   readonly asking: string;
   /** When it sent its first operation after the heal; undefined when it still waited for an older one. */

@@ -1,21 +1,21 @@
-/** What is told of a protocol of one's own that is not whole, before a run trips over it. */
+/** The errors for an incomplete user protocol, reported before any run. */
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
 import { workloads } from "../workloads/index.ts";
-import { misshapen } from "./shapes.ts";
+import { findShapeError } from "./shapes.ts";
 
 describe("the shape of what a file exports", () => {
-  it("fits everything that is our own", () => {
-    for (const protocol of protocols) expect(misshapen("protocol", protocol)).toBeUndefined();
-    for (const workload of workloads) expect(misshapen("workload", workload)).toBeUndefined();
-    for (const fault of faults) expect(misshapen("fault", fault)).toBeUndefined();
+  it("is valid for everything built in", () => {
+    for (const protocol of protocols) expect(findShapeError("protocol", protocol)).toBeUndefined();
+    for (const workload of workloads) expect(findShapeError("workload", workload)).toBeUndefined();
+    for (const fault of faults) expect(findShapeError("fault", fault)).toBeUndefined();
     const [{ invariants, selectors }] = protocols.filter((protocol) => Object.keys(protocol.selectors ?? {}).length > 0) as [
       (typeof protocols)[number],
     ];
-    for (const invariant of invariants) expect(misshapen("invariant", invariant)).toBeUndefined();
-    for (const selector of Object.values(selectors!)) expect(misshapen("selector", selector)).toBeUndefined();
+    for (const invariant of invariants) expect(findShapeError("invariant", invariant)).toBeUndefined();
+    for (const selector of Object.values(selectors!)) expect(findShapeError("selector", selector)).toBeUndefined();
   });
 
   it.each([
@@ -28,6 +28,6 @@ describe("the shape of what a file exports", () => {
     ["invariant", { name: "x", states: "y" }, "`monitor` of its invariant to be a function, found nothing there"],
     ["selector", "leader", "its selector to be an object, found string"],
   ])("of a %s: %#", (kind, exported, sentence) => {
-    expect(misshapen(kind, exported)).toMatch(sentence);
+    expect(findShapeError(kind, exported)).toMatch(sentence);
   });
 });

@@ -1,4 +1,4 @@
-/** What a protocol, a workload, a fault, a selector and an invariant of the user's own must have: told before a run trips over it. */
+/** Checks the required fields of a user's protocol, workload, fault, selector or invariant before any run. */
 
 import type { Protocol, Role } from "../protocol.ts";
 
@@ -29,7 +29,7 @@ const shapes: Readonly<Record<string, Readonly<Record<string, Kind>>>> = {
 };
 
 /** "its protocol has no `create`, which must be a function"; undefined when nothing is amiss. `kind` is the name of the export. */
-export function misshapen(kind: string, exported: unknown): string | undefined {
+export function findShapeError(kind: string, exported: unknown): string | undefined {
   if (!is.map(exported)) return `expected its ${kind} to be an object, found ${typeof exported}`;
   for (const [field, wanted] of Object.entries(shapes[kind]!)) {
     const value = (exported as Readonly<Record<string, unknown>>)[field];
@@ -37,11 +37,11 @@ export function misshapen(kind: string, exported: unknown): string | undefined {
     const found = value === undefined ? "nothing there" : Array.isArray(value) ? "a list" : typeof value;
     return `expected \`${field}\` of its ${kind} to be a ${wanted}, found ${found}; the types of seedquake say what it means`;
   }
-  return kind === "protocol" ? misshapenInside(exported as Pick<Protocol, "transport" | "roles">) : undefined;
+  return kind === "protocol" ? findNestedShapeError(exported as Pick<Protocol, "transport" | "roles">) : undefined;
 }
 
 /** What would pass in silence, and mean something else than was written. */
-function misshapenInside({
+function findNestedShapeError({
   transport,
   roles,
 }: Partial<Pick<Protocol, "transport">> & Pick<Protocol, "roles">): string | undefined {

@@ -7,12 +7,12 @@ import type { CampaignTotals } from "./campaign-totals.ts";
 import { isExpected } from "./campaign-verdict.ts";
 import { isEndless } from "./endless-handlers.ts";
 import { distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
-import { EndlessHandlerError, JobDroppedError, type Pool, type Smaller } from "./pool.ts";
+import { EndlessHandlerError, JobDroppedError, type Pool, type ShrinkProgress } from "./pool.ts";
 import { prepare } from "./prepare.ts";
 import { asCounterexample, type Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
 import { shrinkBudget, sizes } from "./shrink.ts";
-import type { FailureTask, Found } from "./task-runner.ts";
+import type { FailureTask, FoundFailure } from "./task-runner.ts";
 import { violationShape } from "./violation-shape.ts";
 
 /** Which failing seeds are shrunk. "first": the lowest of each shape. "unexpected": the same, but skips expected violations. */
@@ -30,12 +30,12 @@ export interface ShrinkOptions {
     readonly runs: number;
     readonly of: number;
     readonly violations: number;
-    readonly smaller: readonly Smaller[];
+    readonly smaller: readonly ShrinkProgress[];
   }) => void;
 }
 
 /** The interval between progress reports. */
-const tellEveryMs = 250;
+const progressEveryMs = 250;
 
 export async function shrinkFailures(
   pool: Pool,
@@ -64,7 +64,7 @@ export async function shrinkFailures(
       smaller: pool.smaller(),
     });
   if (wanted.length > 0) say();
-  const telling = options.onProgress === undefined ? undefined : setInterval(say, tellEveryMs);
+  const progressTimer = options.onProgress === undefined ? undefined : setInterval(say, progressEveryMs);
   const futures = options.futures === undefined ? {} : { futures: options.futures };
   const jobs = wanted.map(async ({ run: found, others }): Promise<Failure> => {
     const run = await found;
@@ -78,12 +78,12 @@ export async function shrinkFailures(
     say();
     return { ...failure, ...others };
   });
-  const failures = (await Promise.all(jobs).finally(() => clearInterval(telling))).sort((a, b) => a.seed - b.seed);
+  const failures = (await Promise.all(jobs).finally(() => clearInterval(progressTimer))).sort((a, b) => a.seed - b.seed);
   return lowest ? distinctBugs(failures) : failures;
 }
 
 /** A smaller candidate may have an endless handler where the failing run had none: then the failure is reported as it was found. */
-async function shrinkOne(pool: Pool, task: FailureTask): Promise<Found> {
+async function shrinkOne(pool: Pool, task: FailureTask): Promise<FoundFailure> {
   try {
     return await pool.failure(task);
   } catch (error) {
@@ -93,7 +93,7 @@ async function shrinkOne(pool: Pool, task: FailureTask): Promise<Found> {
 }
 
 /** An endless run has no trace. If not even a dry run of its protocol ends, its plan is the one that needs no dry run. */
-async function endlessFailure(pool: Pool, prepared: Prepared, run: Run, catalogue: Catalogue): Promise<Found> {
+async function endlessFailure(pool: Pool, prepared: Prepared, run: Run, catalogue: Catalogue): Promise<FoundFailure> {
   let plan: Plan;
   try {
     plan = await pool.plan(prepared.scenario, run.seed);

@@ -45,8 +45,8 @@ function firstFailure(prepared: Prepared, from = 1): Run {
   throw new Error("no seed fails");
 }
 
-describe("a crash at the so-and-so-manieth effect of its node", () => {
-  it("is written where it fell before anything is taken away, and so does not hold on to all that came before it", () => {
+describe("a crash at the nth effect of its node", () => {
+  it("is pinned to its place first, so that earlier parts can be removed", () => {
     const text = `
 protocol: paxos
 mutant: tells-before-it-syncs
@@ -145,7 +145,7 @@ describe("shrinking", () => {
     expect(sameKind(cut.run.violation, failed.violation)).toBe(true);
   });
 
-  it("keeps a part of its budget for the end: what is left is 1-minimal, though there was no time to make it plain", () => {
+  it("reserves budget to make the result 1-minimal, even if it cannot simplify it", () => {
     const little = shrink(prepared, catalogue, failed.seed, failed, littleBudget);
     const again = prepare(little.scenario, catalogue);
     const { seed, plan } = little.scenario.explicit!;
@@ -157,7 +157,7 @@ describe("shrinking", () => {
       expect([id, fails({ ...plan, faults: plan.faults.filter((other) => other.id !== id) })]).toEqual([id, false]);
   });
 
-  it("comes to its end within the budget of an expected violation, though it hangs on many faults", () => {
+  it("finishes within the budget of an expected violation that depends on many faults", () => {
     const path = join(import.meta.dirname, "..", "..", "scenarios", "mutants", "raft-never-falls-back.yaml");
     const deep = prepare({ ...loadScenario(readFileSync(path, "utf8"), path, catalogue), strategy: "random" }, catalogue);
     const lost = firstFailure(deep);
@@ -166,7 +166,7 @@ describe("shrinking", () => {
     expect(small.runs).toBeLessThan(shrinkBudget(true));
   });
 
-  it("goes on from where it was stopped: what it wrote then is shrunk like anything else", () => {
+  it("can continue from the counterexample that it wrote when it was stopped", () => {
     const cut = shrink(prepared, catalogue, failed.seed, failed, 30);
     const read = loadScenario(writeExplicit(cut.scenario, catalogue), "counterexample.yaml", catalogue);
     const on = shrink(prepare(read, catalogue), catalogue, read.explicit!.seed, cut.run);
@@ -176,7 +176,7 @@ describe("shrinking", () => {
     expect(on.after.operations + on.after.faults).toBeLessThan(cut.after.operations + cut.after.faults);
   });
 
-  it("keeps within what the protocol bears: a failure there does not become one beyond it", () => {
+  it("keeps a failure within the protocol's tolerance", () => {
     const exceeded = "more durable state was destroyed than raft states that it tolerates";
     const wiping = prepare(loadScenario(wiped, "wiped.yaml", catalogue), catalogue);
     const lost = runOnce(wiping, 1);
@@ -224,7 +224,7 @@ describe("a search for a smaller failure", () => {
   const prepared = prepare(scenario("raft", "local-reads", "check: linearizable\n"), catalogue);
   const failed = firstFailure(prepared);
 
-  it("does not try again what was in vain, though other parts have gone since, until it begins anew", () => {
+  it("does not repeat a failed attempt until it starts over, even if other parts were removed", () => {
     const search = searchOf(prepared, failed);
     const nothing = (): Candidate => search.with({ operations: [], faults: search.best.plan.faults.slice(-1) });
     expect([search.once("almost all", nothing()), search.runs]).toEqual([false, 2]);
@@ -238,7 +238,7 @@ describe("a search for a smaller failure", () => {
     expect([search.once("almost all", fewer()), search.runs]).toEqual([false, runs + 1]);
   });
 
-  it("spares a share of its budget for what comes later, of events too", () => {
+  it("reserves a share of its budgets, including events, for later passes", () => {
     const search = searchOf(prepared, failed);
     let runs = 0;
     const spend = (): void => {
@@ -256,7 +256,7 @@ describe("a search for a smaller failure", () => {
     expect([runs, search.runs, search.over]).toEqual([29, 30, false]);
   });
 
-  it("follows a run no further than it would be wanted", () => {
+  it("stops a run once it is too long to be accepted", () => {
     const search = searchOf(prepared, failed);
     const { events } = search.run;
     const seen: number[] = [];
@@ -277,7 +277,7 @@ describe("a number", () => {
   };
   const make = (value: number): Candidate => value as unknown as Candidate;
 
-  it.each([1_000, 1_700_000, 2_345_000, 2_999_000])("is moved close to where %d us would be too little, by halves", (edge) => {
+  it.each([1_000, 1_700_000, 2_345_000, 2_999_000])("is bisected to just above %d us, which is too little", (edge) => {
     const { search, asked } = trying(edge);
     shrinkNumber(search, 3_000_000, 1_000, make);
     const best = Math.min(3_000_000, ...asked.filter((value) => value >= edge));
@@ -286,7 +286,7 @@ describe("a number", () => {
     expect(new Set(asked).size).toBe(asked.length);
   });
 
-  it("that is small is moved to the very edge", () => {
+  it("that is small is moved exactly to the boundary", () => {
     const { search, asked } = trying(3);
     shrinkNumber(search, 7, 1, make, 1);
     expect(Math.min(...asked.filter((value) => value >= 3))).toBe(3);

@@ -67,7 +67,7 @@ export function lastOf(entries: readonly Entry[]): number {
 }
 
 /** What counts: nothing that lies behind the run which ends the campaign. */
-export function counting(entries: readonly Entry[]): readonly Entry[] {
+export function selectCountedEntries(entries: readonly Entry[]): readonly Entry[] {
   const end = lastOf(entries);
   return entries.filter(({ from }) => from < end).sort((a, b) => a.from - b.from);
 }

@@ -28,7 +28,7 @@ faults:
   - { hold: any, every: 2s..3s, for: 300ms }`;
 
 describe("a protocol on streams", () => {
-  it("survives what breaks connections, and each of it has its effect", () => {
+  it("survives faults that break connections, each of which has an effect", () => {
     const runs = seeds.map((seed) => runOnce(load("relay", harsh), seed));
     expect(runs.map(({ verdict, violation }) => violation?.sentence ?? verdict)).toEqual(seeds.map(() => "valid"));
     const effective = new Set(
@@ -38,7 +38,7 @@ describe("a protocol on streams", () => {
     expect(runs.every(({ goals }) => goals.includes("connection lost"))).toBe(true);
   });
 
-  it("is found out when it forgets what a broken connection took along, in a story that replays", () => {
+  it("is caught if it ignores messages lost with a connection, and the failure replays", () => {
     const prepared = load("forgetful-relay", harsh);
     const failed = seeds.map((seed) => runOnce(prepared, seed)).find(({ verdict }) => verdict === "invalid")!;
     expect(failed.violation).toMatchObject({ check: "no gap" });
@@ -67,7 +67,7 @@ describe("a protocol on streams", () => {
   });
 });
 
-describe("what a transport does not promise", () => {
+describe("a fault that a transport rules out", () => {
   const complaint = (protocol: string, ...lines: string[]): string => {
     try {
       loadScenario(text(protocol, ...lines), "x.yaml", catalogue);
@@ -78,7 +78,7 @@ describe("what a transport does not promise", () => {
     return "loaded";
   };
 
-  it("may not be asked of a protocol that stands on it", () => {
+  it("is rejected for a protocol on that transport", () => {
     expect(complaint("relay", "network: { loss: 1%, duplicate: 0%, stream-timeout: 1s }")).toBe("loaded");
     expect(
       `\n${[

@@ -3,9 +3,9 @@
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Failure } from "./campaign.ts";
-import { parting } from "./forensics.ts";
+import { describeDivergence } from "./forensics.ts";
 import { fruitlessEnd } from "./fruitless.ts";
-import { type Surveyed, type SurveyTask, survey, type Trial, type TrialTask, trial } from "./mutate.ts";
+import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "./mutate.ts";
 import { necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, noReturn } from "./no-return.ts";
 import { prepare } from "./prepare.ts";
@@ -76,14 +76,14 @@ export interface Finding {
 }
 
 /** What goes on outside while a task is worked at. */
-export interface Outside extends Watch {
-  /** Told before each run of a batch, with its place among them. */
+export interface TaskObserver extends Watch {
+  /** Called before each run of a batch, with its index. */
   readonly begins?: (index: number) => void;
 }
 
 export type Task = PlanTask | FindTask | WhyTask | BatchTask | FailureTask | TraceTask | SurveyTask | TrialTask;
-export type Why = Pick<Failure, "necessity" | "noReturn">;
-export type Found = Omit<Failure, "otherSeeds">;
+export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;
+export type FoundFailure = Omit<Failure, "otherSeeds">;
 
 /** Keeps what was prepared last: batches of one scenario follow each other. */
 export class TaskRunner {
@@ -96,7 +96,10 @@ export class TaskRunner {
   }
 
   /** An interrupt cuts shrinking short, which keeps the best so far. */
-  do(task: Task, outside: Outside = {}): Run[] | Found | Why | TracedRun | Surveyed | Trial | Finding | Plan {
+  do(
+    task: Task,
+    outside: TaskObserver = {},
+  ): Run[] | FoundFailure | FailureAnalysis | TracedRun | SurveyResult | Trial | Finding | Plan {
     const { beat } = outside;
     const beating = beat === undefined ? {} : { beat };
     switch (task.kind) {
@@ -119,11 +122,11 @@ export class TaskRunner {
     }
   }
 
-  failure(task: FailureTask, watch: Watch = {}): Found {
+  failure(task: FailureTask, watch: Watch = {}): FoundFailure {
     return failure(this.prepared(task.scenario), this.catalogue, task, watch);
   }
 
-  why({ scenario, futures }: WhyTask, beating: Beating = {}): Why {
+  why({ scenario, futures }: WhyTask, beating: Beating = {}): FailureAnalysis {
     const prepared = this.prepared(scenario);
     return why(prepared, this.catalogue, runTraced(prepared, scenario.explicit!.seed, beating), futures, beating);
   }
@@ -146,25 +149,26 @@ function find(prepared: Prepared, { firstSeed, runs }: FindTask, options: Beatin
   return { runs };
 }
 
-function batch(prepared: Prepared, task: BatchTask, options: Beating, begins?: Outside["begins"]): Run[] {
+function batch(prepared: Prepared, task: BatchTask, options: Beating, begins?: TaskObserver["begins"]): Run[] {
   const runs: Run[] = [];
   const isFruitlessEnd = fruitlessEnd();
   for (let i = 0; i < task.count; i++) {
     begins?.(i);
     const run = runOnce(prepared, task.firstSeed + i, options);
-    runs.push(task.twice ? repeated(prepared, run, runOnce(prepared, run.seed, options)) : run);
+    runs.push(task.twice ? checkRepetition(prepared, run, runOnce(prepared, run.seed, options)) : run);
     if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;
   }
   begins?.(0);
   // The first seed once more at the end of the batch: state that leaks from one run into the next shows here.
-  if (!task.twice && runs[0] !== undefined) runs[0] = repeated(prepared, runs[0], runOnce(prepared, runs[0].seed, options));
+  if (!task.twice && runs[0] !== undefined)
+    runs[0] = checkRepetition(prepared, runs[0], runOnce(prepared, runs[0].seed, options));
   return runs;
 }
 
 /** The run, or the news that it cannot be repeated. */
-function repeated(prepared: Prepared, first: Run, second: Run): Run {
+function checkRepetition(prepared: Prepared, first: Run, second: Run): Run {
   if (first.digest === second.digest) return first;
-  const where = parting(prepared, first.seed);
+  const where = describeDivergence(prepared, first.seed);
   return {
     ...first,
     verdict: "invalid",
@@ -179,7 +183,7 @@ function repeated(prepared: Prepared, first: Run, second: Run): Run {
   };
 }
 
-function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, watch: Watch): Found {
+function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, watch: Watch): FoundFailure {
   const { run, budget, futures } = task;
   const beating: Beating = watch.beat === undefined ? {} : { beat: watch.beat };
   const violation = run.violation!;
@@ -226,7 +230,13 @@ function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, wa
 }
 
 /** `traced` is the run of this prepared explicit scenario; without a violation there is nothing to say. */
-function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun, futures: number | undefined, beating: Beating): Why {
+function why(
+  prepared: Prepared,
+  catalogue: Catalogue,
+  traced: TracedRun,
+  futures: number | undefined,
+  beating: Beating,
+): FailureAnalysis {
   if (traced.violation === undefined) return {};
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.

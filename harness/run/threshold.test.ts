@@ -55,7 +55,7 @@ describe("the search for a threshold", () => {
     });
   });
 
-  it("takes what the language refuses for the end of the range, and looks just before it", () => {
+  it("treats a value that the scenario rejects as the end of the range, and probes just before it", () => {
     const { found } = drive({ start: 30 }, (value) => (value > 100 ? "refused" : fails(value >= 90)));
     expect(found).toMatchObject({ found: true, fails: 90, holds: 89 });
     expect(drive({ start: 30 }, (value) => (value > 100 ? "refused" : "holds")).found).toMatchObject({
@@ -65,14 +65,14 @@ describe("the search for a threshold", () => {
     });
   });
 
-  it("notices what does not stay broken, and what was broken before", () => {
+  it("notices results that are not monotonic", () => {
     const window = drive({ start: 100, from: 100, to: 10_000 }, (value) => fails(value >= 1_000 && value < 1_400));
     // Both ends hold: without a start inside of it there is nothing to go by.
     expect(window.found).toMatchObject({ found: false, all: "hold" });
     const healed = drive({ start: 1_200 }, (value) => fails(value >= 1_000 && value < 1_400)).found;
     expect(healed).toMatchObject({ found: true, odd: expect.arrayContaining([2_000]) as unknown });
     const before = drive({ start: 1_200 }, (value) => fails(value >= 1_000 || (value > 400 && value < 550))).found;
-    // The least that breaks it is what was asked for; what holds above that is told.
+    // The result is the smallest failing value; passing values above it are reported too.
     expect(before).toMatchObject({ found: true, odd: expect.arrayContaining([900]) as unknown });
     if (!before.found) throw new Error("it is there");
     expect(before.holds).toBeLessThanOrEqual(400);

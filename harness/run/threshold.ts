@@ -40,7 +40,7 @@ const beyond: Readonly<Record<"above" | "below", readonly (readonly [number, num
   ],
 };
 
-/** Asks for one value after the other, and is told what came of it. Values are whole numbers from 0. */
+/** Yields one value after another and receives the outcome of each. Values are whole numbers from 0. */
 export function* search(space: SearchSpace): Generator<number, Threshold, Outcome> {
   const seen = new Map<number, Outcome>();
   function* probe(value: number): Generator<number, Outcome, Outcome> {
@@ -77,7 +77,7 @@ export function* search(space: SearchSpace): Generator<number, Threshold, Outcom
     );
     if (strays.length === 0 || round === mostRounds) break;
     const stray = up ? Math.min(...strays) : Math.max(...strays);
-    const good = yield* holdingBeyond(stray, up, space, seen, probe);
+    const good = yield* findHoldingValue(stray, up, space, seen, probe);
     if (good === undefined) break;
     [holds, fails] = [good, stray];
   }
@@ -102,7 +102,7 @@ function farther({ from, to }: SearchSpace, low: number, high: number): readonly
 }
 
 /** The nearest value beyond `stray` that is known to hold, or one that is found by halves (upwards: twice as much each time). */
-function* holdingBeyond(
+function* findHoldingValue(
   stray: number,
   up: boolean,
   { from = 0, to }: SearchSpace,

@@ -1,4 +1,4 @@
-/** What is told of files of one's own that cannot be used, before anything runs. */
+/** The errors for unusable user modules, reported before any run. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +23,7 @@ const protocol = `export const protocol = {
 const workload = `import { simpleWorkload } from ${JSON.stringify(join(import.meta.dirname, "..", "workloads", "simple.ts"))};
 export const workload = simpleWorkload({ name: "queue", doc: "", operations: { take: () => ({ f: "take" }) } });`;
 
-async function told(text: string): Promise<string> {
+async function loadError(text: string): Promise<string> {
   writeFileSync(join(folder, "mine.ts"), text);
   try {
     await importUserModules({ protocols: [], faults, workloads }, (await bundleUserModules([scenario]))!);
@@ -33,13 +33,13 @@ async function told(text: string): Promise<string> {
   }
 }
 
-describe("a file of one's own", () => {
-  it("is taken when all is there", async () => {
-    expect(await told(protocol)).toBe("nothing");
-    expect(await told(`${workload}\n${protocol}`)).toBe("nothing");
+describe("a user module", () => {
+  it("is accepted if it is complete", async () => {
+    expect(await loadError(protocol)).toBe("nothing");
+    expect(await loadError(`${workload}\n${protocol}`)).toBe("nothing");
   });
 
-  it("is looked for from its scenario and from here, and both places are told", async () => {
+  it("is searched relative to the scenario and the working directory, and the error names both", async () => {
     const lost = join(folder, "lost.yaml");
     writeFileSync(lost, "protocol: ./nowhere.ts\n");
     const near = relative(process.cwd(), join(folder, "nowhere.ts")).replaceAll("\\", "/");
@@ -48,7 +48,7 @@ describe("a file of one's own", () => {
     );
   });
 
-  it("is named by its path from the scenario, and whoever names it otherwise is told that path", async () => {
+  it("must be named by its path from the scenario, which the error suggests", async () => {
     writeFileSync(join(folder, "mine.ts"), protocol);
     const other = join(folder, "other.yaml");
     for (const written of ["mine.ts", join(folder, "mine.ts")]) {
@@ -62,26 +62,26 @@ describe("a file of one's own", () => {
     expect(await bundleUserModules([other])).toBeUndefined();
   });
 
-  it("must export whole things", async () => {
-    expect(await told(protocol.replace("create: ", "make: "))).toBe(
+  it("must export complete definitions", async () => {
+    expect(await loadError(protocol.replace("create: ", "make: "))).toBe(
       `${name}: expected \`create\` of its protocol to be a function, found nothing there; the types of seedquake say what it means`,
     );
-    expect(await told("export const workload = 3;")).toBe(`${name}: expected its workload to be an object, found number`);
+    expect(await loadError("export const workload = 3;")).toBe(`${name}: expected its workload to be an object, found number`);
   });
 
-  it("has no workload that nobody serves", async () => {
-    expect(await told(`${workload}\n${protocol.replace('"queue"', '"stack"')}`)).toBe(
+  it("is rejected if no protocol serves its workload", async () => {
+    expect(await loadError(`${workload}\n${protocol.replace('"queue"', '"stack"')}`)).toBe(
       `${name}: no protocol serves its workload "queue"; name it among the \`workloads\` of the protocol that does, which are now stack`,
     );
-    expect(await told(`${workload}\n${protocol.replace("export const protocol", "const protocol")}`)).toBe(
+    expect(await loadError(`${workload}\n${protocol.replace("export const protocol", "const protocol")}`)).toBe(
       `${name}: no protocol serves its workload "queue"; no file of this scenario exports a protocol; write \`export const protocol\``,
     );
-    expect(await told(`${workload}\n${protocol.replace("export const protocol =", "export default")}`)).toMatch(
+    expect(await loadError(`${workload}\n${protocol.replace("export const protocol =", "export default")}`)).toMatch(
       /exports a protocol; write for example `export const protocol =` instead of `export default`$/,
     );
   });
 
-  it("keeps the same from its import in every process: no time of day, no chance", async () => {
+  it("sees the same time and randomness during its import in every process", async () => {
     const ambient = `
       const kept = [Date.now(), new Date().getTime(), Math.random(), performance.now(), String(process.hrtime.bigint()),
         process.hrtime(), crypto.randomUUID(), [...crypto.getRandomValues(new Uint8Array(4))]];
@@ -104,12 +104,12 @@ describe("a file of one's own", () => {
     expect(one.later()[1]).not.toBe(other.later()[1]);
   });
 
-  it("leaves time and chance as they were when it cannot be imported", async () => {
-    expect(await told('throw new Error("oh");')).toContain("could not be imported: ");
+  it("restores time and randomness if its import fails", async () => {
+    expect(await loadError('throw new Error("oh");')).toContain("could not be imported: ");
     expect(Date.now()).toBeGreaterThan(new Date("2024-01-01").getTime());
   });
 
-  it("is told, where a scenario wants something of it that it does not export", () => {
+  it("is reported if it lacks an export that the scenario needs", () => {
     const text = "protocol: raft\nworkload: { ./mine.ts: { operations: 3, within: 1s } }\n";
     expect(() => loadScenario(text, "mine.yaml", { protocols, faults, workloads })).toThrow(
       "unknown key; the file does not export what is needed here: export a workload as `workload`, a fault as `fault`.",

@@ -15,7 +15,7 @@ import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../sce
 import { importing } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
-import { misshapen } from "./shapes.ts";
+import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
 
 /** Something about the user's own code; the message is a whole sentence that begins with the file. */
@@ -147,10 +147,10 @@ async function bundle(found: readonly (readonly [name: string, path: string])[],
       target: "node20",
       sourcemap: "external",
       outfile: "own.mjs",
-      // Else it is where this process stood when esbuild was first loaded, and the places of mistakes are told from there.
+      // Otherwise esbuild reports paths relative to the working directory at the time when it was first loaded.
       absWorkingDir: process.cwd(),
       logLevel: "silent",
-      plugins: [hosted(apps), ourselves, filePlaces(transform)],
+      plugins: [makeAppPlugin(apps), ourselves, filePlaces(transform)],
     });
     const code = outputFiles.find(({ path }) => path.endsWith(".mjs"))!.text;
     const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as Bundle["map"];
@@ -176,7 +176,7 @@ export async function importBundled(path: string): Promise<Readonly<Record<strin
 }
 
 /** In the place of an app's file: the module that makes a protocol of it. */
-function hosted(apps: Apps): Plugin {
+function makeAppPlugin(apps: Apps): Plugin {
   return {
     name: "seedquake-apps",
     setup({ onLoad }) {
@@ -218,14 +218,14 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
   try {
     modules = ((await import(own.url)) as { readonly own: Readonly<Record<string, OwnModule>> }).own;
   } catch (error) {
-    throw new UserModuleError(`a file that a scenario names could not be imported: ${placed(error)}`, "own-file");
+    throw new UserModuleError(`a file that a scenario names could not be imported: ${formatErrorWithPlace(error)}`, "own-file");
   } finally {
     importing(false);
   }
   for (const [name, module] of Object.entries(modules)) {
     const here = kinds.filter((kind) => module[kind] !== undefined);
     for (const kind of here) {
-      const wrong = misshapen(kind, module[kind]);
+      const wrong = findShapeError(kind, module[kind]);
       if (wrong !== undefined) throw new UserModuleError(`${name}: ${wrong}`, "own-export");
     }
     if (here.length > 0) continue;
@@ -234,7 +234,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
     const exported = Object.keys(module).filter((key) => key !== "default" || source.includes("export default"));
     const what = exported.length === 0 ? "no exports" : `only ${exported.join(", ")}`;
     throw new UserModuleError(
-      `${name}: expected an export named ${kinds.slice(0, -1).join(", ")} or ${kinds.at(-1)}, found ${what}${unexported(source)}`,
+      `${name}: expected an export named ${kinds.slice(0, -1).join(", ")} or ${kinds.at(-1)}, found ${what}${suggestExport(source)}`,
       "own-export",
     );
   }
@@ -254,7 +254,7 @@ function whoCouldServe(modules: Readonly<Record<string, OwnModule>>, name: strin
   const protocols = Object.values(modules).flatMap(({ protocol }) => protocol ?? []);
   const [only] = protocols;
   if (only === undefined) {
-    const hint = unexported(existsSync(name) ? readFileSync(name, "utf8") : "");
+    const hint = suggestExport(existsSync(name) ? readFileSync(name, "utf8") : "");
     return `no file of this scenario exports a protocol${hint}`;
   }
   const written = protocols.length === 1 ? `, which are now ${only.workloads.join(", ") || "none"}` : "";
@@ -262,7 +262,7 @@ function whoCouldServe(modules: Readonly<Record<string, OwnModule>>, name: strin
 }
 
 /** The end of the sentence when the file has what is needed, but does not export it by its name. */
-function unexported(source: string): string {
+function suggestExport(source: string): string {
   const kind = kinds.find((one) => new RegExp(`^(?:const|let|var) ${one}\\b`, "m").test(source));
   if (kind !== undefined) return `; write \`export const ${kind}\``;
   // A protocol has roles too, and an app nothing that it tolerates.
@@ -278,7 +278,7 @@ export async function titlesOfUserProtocols({ url }: OwnFiles): Promise<Readonly
 }
 
 /** The message, and the first place outside of this file. */
-function placed(error: unknown): string {
+function formatErrorWithPlace(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const places = [...(error.stack ?? "").matchAll(/((?:file:\/\/)?\/[^\s()]+):(\d+):(\d+)/g)];
   const ourselves = fileURLToPath(import.meta.url);

@@ -18,11 +18,11 @@ describe("the shape of a violation", () => {
     expect(shapeKey(a!)).toBe(shapeKey(b!));
   });
 
-  it("takes a list for one of what it lists", () => {
+  it("treats a list like a single element", () => {
     expect(violationShape(violation("n1, n2 and n3 agree"))).toBe(violationShape(violation("n1 and n5 agree")));
   });
 
-  it("takes all that is not repeatable for one bug, whichever event of a run differs first", () => {
+  it("treats all unrepeatable runs as one bug, whichever event differs first", () => {
     const [a, b] = ["4e627c9c594fb161", "efd6f02ec3f1ad4f"].map((digest) =>
       violation(`seed 1 gave the digest ${digest}; they part at event 9: send at n1, and then timer at n2`, "determinism"),
     );
@@ -34,7 +34,7 @@ describe("the shape of a violation", () => {
     expect(shapeKey(violation("n1 lost entry 3"))).not.toBe(shapeKey(violation("n1 lost entry 3", "log matching")));
   });
 
-  it("has no more than so many names for one check, whatever sentences say", () => {
+  it("has a bounded number of variants for one check, whatever the sentences say", () => {
     const names = Array.from({ length: 5_000 }, (_, i) =>
       shapeKey(violation(`reason ${"abcdefghij"[i % 10]}${"x".repeat(i % 500)}`)),
     );

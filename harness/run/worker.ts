@@ -30,7 +30,7 @@ setGuards();
 // No `await` here: the bundle has modules that Node can load at once.
 const runner = catalogueFrom(registry, own).then((catalogue) => new TaskRunner(catalogue));
 
-// A protocol that starts promises and does not wait for them breaks the contract: told as such, and no end of the process.
+// A protocol that leaves promises running breaks the contract. This is reported as a violation and does not end the process.
 process.on("unhandledRejection", (error) => {
   if (!(error instanceof ContractError)) throw error;
 });
@@ -62,7 +62,7 @@ async function work(task: Task, tasks: TaskRunner): Promise<unknown> {
     const [one] = await inMacrotask(() => tasks.do({ ...task, firstSeed: task.firstSeed + i, count: 1 }, { beat }) as Run[]);
     await turn();
     const [breach] = lateBreaches();
-    runs.push(breach === undefined ? one! : breached(one!, breach));
+    runs.push(breach === undefined ? one! : addBreach(one!, breach));
     if (task.bail && runs.at(-1)!.verdict === "invalid") break;
   }
   return runs;
@@ -73,7 +73,7 @@ function turn(): Promise<void> {
   return new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 }
 
-function breached(run: Run, { sentence, code, data }: Breach): Run {
+function addBreach(run: Run, { sentence, code, data }: Breach): Run {
   const violation = { family: "contract", check: "async", sentence, code, data, atUs: run.virtualUs } as const;
   return { ...run, verdict: "invalid", violation };
 }

@@ -39,7 +39,7 @@ function asWritten(frame: NodeJS.CallSite): NodeJS.CallSite {
   const file = /^[a-z]+:/.test(originalSource) ? originalSource : resolve(dirname(bundle), originalSource);
   const place = `${file}:${line + 1}:${column + 1}`;
   const name = frame.getFunctionName();
-  const told: Partial<Record<string | symbol, () => unknown>> = {
+  const overrides: Partial<Record<string | symbol, () => unknown>> = {
     getFileName: () => file,
     getScriptNameOrSourceURL: () => file,
     getLineNumber: () => line + 1,
@@ -49,7 +49,7 @@ function asWritten(frame: NodeJS.CallSite): NodeJS.CallSite {
   return new Proxy(frame, {
     get(target, key) {
       const own: unknown = Reflect.get(target, key);
-      return told[key] ?? (typeof own === "function" ? own.bind(target) : own);
+      return overrides[key] ?? (typeof own === "function" ? own.bind(target) : own);
     },
   });
 }

@@ -94,7 +94,7 @@ describe("the session", () => {
     expect(new Client().opened().after(600).kept([], 0).facts()).toEqual([]);
   });
 
-  it("is in jeopardy when that is over, and comes through when a master answers within the grace period", () => {
+  it("is in jeopardy when the lease ends, and recovers if a master answers within the grace period", () => {
     const c1 = new Client().caching().after(990);
     expect(c1.facts()).toEqual(["fact jeopardy session=c1#1.1 graceMs=3000"]);
     c1.after(2_900).takeEffects();
@@ -149,11 +149,11 @@ describe("the cache", () => {
     ["the master invalidates it", (c1: Client) => c1.kept([{ kind: "invalidate", file: "f1", generation: 0 }])],
     ["there is a new master", (c1: Client) => c1.kept([{ kind: "fail-over" }])],
     ["there is a new epoch", (c1: Client) => c1.receives({ type: "new-epoch", epoch: 2 })],
-  ])("lets go of it when %s", (_when, happens) => {
+  ])("drops an entry when %s", (_when, happens) => {
     expect(happens(new Client().caching()).reads(2)).toContain("op={f:read");
   });
 
-  it("serves nothing when its lease is over, even if no timer has rung yet", () => {
+  it("serves nothing when its lease is over, even if no timer has fired yet", () => {
     const c1 = new Client().caching().asleep(990);
     c1.takeEffects();
     expect(c1.asks({ f: "read", file: "f1" }, 2).takeEffects()).toEqual([]);
@@ -179,7 +179,7 @@ describe("a lock", () => {
     return c1;
   };
 
-  it("is held, written under with its sequencer, and given back", () => {
+  it("is acquired, used for a write with its sequencer, and released", () => {
     const c1 = holding().after(300);
     expect(c1.takeEffects()).toEqual(["resource <- write id=c1#2 session=c1#1.1 sequencer={file:f1,generation:3} value=7"]);
     c1.receives({ type: "accepted", id: "c1#2" }, "resource");
@@ -193,7 +193,7 @@ describe("a lock", () => {
     expect(c1.after(50).takeEffects()[0]).toContain("op={f:acquire,session:c1#1.1,file:f1}");
   });
 
-  it("is not written under in jeopardy, but when the session is safe again", () => {
+  it("delays its write in jeopardy until the session is safe again", () => {
     const c1 = new Client()
       .caching()
       .asks({ ...use, hold: 1_100 }, 2)

@@ -20,7 +20,7 @@ import type { Acquired, AcquiredFact, Answer, CallOp, Content, FromCell, ReadFac
 import type { ClientSession } from "./session.ts";
 
 /** The lock that the client holds, and its current use. */
-interface Holding {
+interface HeldLock {
   readonly file: string;
   readonly generation: number;
   phase: "holding" | "writing" | "releasing";
@@ -34,9 +34,9 @@ interface Holding {
 interface CurrentOperation {
   readonly request: Request<FileOp>;
   readonly beganMs: Ms;
-  holding: Holding | undefined;
+  holding: HeldLock | undefined;
   /** For a read: the newest generation that the client had been notified of when the read started. */
-  told: number;
+  notifiedGeneration: number;
 }
 
 export class ChubbyClient extends Library implements Node<FromCell | Written, FileOp> {
@@ -57,7 +57,7 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
     const { op } = request;
     if (op.f === "use" && op.write !== undefined && op.write !== "resource")
       throw new Error(`the workload writes to the role "${op.write}", but what a lock protects has the role "resource"`);
-    this.current = { request, beganMs: this.ctx.elapsed(), holding: undefined, told: 0 };
+    this.current = { request, beganMs: this.ctx.elapsed(), holding: undefined, notifiedGeneration: 0 };
     this.beginCalls();
     this.begin(this.current);
   }
@@ -87,11 +87,11 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
     else this.acquire(current, session, op.file);
   }
 
-  private end(current: CurrentOperation, tell: () => void): void {
+  private end(current: CurrentOperation, answerClient: () => void): void {
     if (this.current !== current) return;
     this.current = undefined;
     this.ctx.cancelTimer("next");
-    tell();
+    answerClient();
   }
 
   protected override onResult(op: CallOp, { result, epoch, cacheable }: Answer): void {
@@ -142,7 +142,7 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
   // ---- Reading --------------------------------------------------------------------------------------------------------
 
   private read(current: CurrentOperation, session: ClientSession, file: string): void {
-    current.told = session.toldOf(file);
+    current.notifiedGeneration = session.notifiedGenerationOf(file);
     const content = session.cached(file);
     if (content === undefined) this.call(current.request, { f: "read", session: session.id, file });
     else {
@@ -152,7 +152,7 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
   }
 
   private endRead(current: CurrentOperation, file: string, { value, generation }: Content, cached: boolean): void {
-    const fact: ReadFact = { session: this.session?.id ?? "", file, generation, cached, told: current.told };
+    const fact: ReadFact = { session: this.session?.id ?? "", file, generation, cached, told: current.notifiedGeneration };
     this.ctx.fact("read", fact);
     this.end(current, () => this.ctx.reply(current.request, value));
   }
@@ -182,7 +182,7 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
   }
 
   /** In jeopardy the client waits, because another client may soon get the lock. */
-  private write(current: CurrentOperation, holding: Holding): void {
+  private write(current: CurrentOperation, holding: HeldLock): void {
     const { op, id } = current.request;
     const [resource] = this.ctx.nodes("resource");
     holding.quiet = this.session?.isSafe !== true;
@@ -213,7 +213,7 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
     this.release(current, holding);
   }
 
-  private release(current: CurrentOperation, holding: Holding): void {
+  private release(current: CurrentOperation, holding: HeldLock): void {
     const { file, generation } = holding;
     holding.phase = "releasing";
     this.ctx.cancelTimer("next");
@@ -223,7 +223,7 @@ export class ChubbyClient extends Library implements Node<FromCell | Written, Fi
   }
 
   /** The session expired, and the lock with it. */
-  private lose(current: CurrentOperation, holding: Holding): void {
+  private lose(current: CurrentOperation, holding: HeldLock): void {
     if (holding.phase !== "releasing") this.ctx.fact("left");
     if (holding.phase === "holding")
       holding.outcome = { kind: "fail", reason: "the session expired before anything was written" };

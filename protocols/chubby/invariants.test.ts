@@ -73,7 +73,7 @@ describe("grace is given", () => {
     expect(expired(heard().at(1_000).lease().at(4_000))).toHaveLength(1);
   });
 
-  it("lets it go after that, or when it has been ended", () => {
+  it("accepts giving up after the grace period, or after the session has ended", () => {
     expect(expired(heard().at(3_000))).toEqual([]);
     expect(expired(heard().at(10).ended())).toEqual([]);
   });
@@ -107,7 +107,7 @@ describe("lock-delay", () => {
     ]);
   });
 
-  it("lets it go then, or at once when it was released", () => {
+  it("accepts a new holder after the delay, or at once after a release", () => {
     expect(heard().at(1_500).locked("s2", 2).sentences).toEqual([]);
     expect(heard().hear("unlocked", { file: "f1", generation: 1 }).locked("s2", 2).sentences).toEqual([]);
   });

@@ -103,7 +103,7 @@ const graceIsGiven: Invariant = {
 };
 
 /** A holding of a lock, and whether it was released. */
-interface Holding extends LockedFact {
+interface LockTenure extends LockedFact {
   released: boolean;
   /** Undefined until the client knows that it has the lock. */
   delayMs: Ms | undefined;
@@ -111,11 +111,11 @@ interface Holding extends LockedFact {
 
 /** Calls `passed` when a lock goes from one session to another, and `clash` when two sessions get the same generation. */
 function locks(
-  passed: (from: Holding, to: LockedFact, source: FactSource) => void,
+  passed: (from: LockTenure, to: LockedFact, source: FactSource) => void,
   clash: (known: LockedFact, now: LockedFact, source: FactSource) => void,
 ): Monitor {
-  const byGeneration = new Map<string, Holding>();
-  const newest = new Map<string, Holding>();
+  const byGeneration = new Map<string, LockTenure>();
+  const newest = new Map<string, LockTenure>();
   const key = ({ file, generation }: UnlockedFact): string => `${file} ${generation}`;
   return {
     facts: {
@@ -127,7 +127,7 @@ function locks(
         }
         const before = newest.get(now.file);
         if (before !== undefined && before.session !== now.session) passed(before, now, source);
-        const holding: Holding = { ...now, released: false, delayMs: undefined };
+        const holding: LockTenure = { ...now, released: false, delayMs: undefined };
         byGeneration.set(key(now), holding);
         newest.set(now.file, holding);
       },

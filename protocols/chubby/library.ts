@@ -11,7 +11,7 @@ import { ClientSession, type SessionEvents, type SessionSettings } from "./sessi
 const mostCalls = 2 ** 20;
 
 /** A call without an answer so far. */
-interface Calling {
+interface PendingCall {
   readonly id: string;
   readonly serial: number;
   readonly op: CallOp;
@@ -22,7 +22,7 @@ export abstract class Library {
   protected readonly ctx: ClientContext<ToCell | Write>;
   protected readonly settings: SessionSettings;
   protected session: ClientSession | undefined;
-  private calling: Calling | undefined;
+  private calling: PendingCall | undefined;
   /** The number of calls for the current operation. */
   private calls = 0;
   private master: NodeId | undefined;

@@ -4,7 +4,7 @@ import type { Ms, NodeId } from "../../harness/protocol.ts";
 import type { Call, Event, News, SessionId } from "./messages.ts";
 
 /** A keep-alive that has not been answered yet. */
-export interface Waiting {
+export interface PendingKeepAlive {
   readonly from: NodeId;
   readonly n: number;
   /** When it arrived, by the master's clock. */
@@ -17,7 +17,7 @@ export interface Session {
   untilMs: Ms;
   /** The end of the session has been proposed, so its lease is not extended any more. */
   ending: boolean;
-  keepAlive: Waiting | undefined;
+  keepAlive: PendingKeepAlive | undefined;
   /** The highest keep-alive number so far. Lower ones are late. */
   newest: number;
   /** Events that the client has not acknowledged yet. */
@@ -69,7 +69,7 @@ export class MasterState {
     return session;
   }
 
-  tell(session: Session, news: News): void {
+  notifySession(session: Session, news: News): void {
     session.lastEvent += 1;
     session.events = [...session.events, { number: session.lastEvent, news }];
   }

@@ -3,7 +3,7 @@
 import type { Context, Ms, Mutant, NodeId, Options } from "../../harness/protocol.ts";
 import { type Rules, rules } from "./cell.ts";
 import { ChubbyClient } from "./client.ts";
-import type { MasterState, Waiting } from "./master-state.ts";
+import type { MasterState, PendingKeepAlive } from "./master-state.ts";
 import type { Call, Content, SessionId } from "./messages.ts";
 import { client, type Parts, server } from "./nodes.ts";
 import { ChubbyServer } from "./server.ts";
@@ -41,7 +41,7 @@ class TakesOldEpochs extends ChubbyServer {
 }
 
 class KeepsUnconfirmed extends ChubbyServer {
-  protected override confirm(session: SessionId, waiting: Waiting): void {
+  protected override confirm(session: SessionId, waiting: PendingKeepAlive): void {
     const { masterState } = this;
     if (masterState === undefined) return;
     const standing = { epoch: masterState.epoch, alive: masterState.sessions.has(session) };
@@ -77,7 +77,7 @@ class AnnouncesTooEarly extends ChubbyServer {
   protected override onWrite(masterState: MasterState, from: NodeId, call: Call, file: string): void {
     const generation = (this.cell.files[file]?.content ?? 0) + 1;
     for (const session of masterState.sessions.values())
-      if (session.interests.has(file)) this.tell(masterState, session, { kind: "modified", file, generation });
+      if (session.interests.has(file)) this.notifySession(masterState, session, { kind: "modified", file, generation });
     super.onWrite(masterState, from, call, file);
   }
 }

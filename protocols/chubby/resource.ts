@@ -7,7 +7,7 @@ import type { Context, Node, NodeId, Options } from "../../harness/protocol.ts";
 import type { AcceptedFact, SessionId, Write, Written } from "./messages.ts";
 
 /** The latest write under a lock and the newest generation seen, as on disk. */
-interface Stored {
+interface StoredWrite {
   readonly value: number;
   readonly session: SessionId;
   readonly generation: number;
@@ -25,13 +25,13 @@ export class Resource implements Node<Write> {
   /** Value and generation are on disk before the answer is sent. */
   onMessage(from: NodeId, { id, session, sequencer, value }: Write): void {
     const { file, generation } = sequencer;
-    const newest = this.ctx.disk.read<Stored>(file)?.generation ?? 0;
+    const newest = this.ctx.disk.read<StoredWrite>(file)?.generation ?? 0;
     if (this.sequencers && this.isStale(generation, newest)) {
       this.ctx.sometimes("stale sequencer refused");
       this.ctx.send(from, { type: "refused", id });
       return;
     }
-    const stored: Stored = { value, session, generation: Math.max(generation, newest) };
+    const stored: StoredWrite = { value, session, generation: Math.max(generation, newest) };
     this.ctx.disk.write(file, stored);
     this.ctx.disk.sync();
     const fact: AcceptedFact = { file, generation, session, value };

@@ -18,7 +18,7 @@ describe("sessions", () => {
     expect(master.read("c1").takeEffects()).toEqual(["c1 answer gone"]);
   });
 
-  it("keeps one whose client does not", () => {
+  it("keeps a session whose client sends keep-alives", () => {
     expect(
       one()
         .keptFor(5_000, "c1")
@@ -97,7 +97,7 @@ describe("locks", () => {
 });
 
 describe("fail-over", () => {
-  it("takes nothing of the epoch before", () => {
+  it("accepts nothing from the previous epoch", () => {
     const master = two().restarted();
     expect(master.keepAlive("c1", 5).read("c1").takeEffects()).toEqual(["c1 <- new-epoch epoch=2", "c1 <- new-epoch epoch=2"]);
   });

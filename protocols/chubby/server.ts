@@ -139,7 +139,7 @@ export class ChubbyServer extends Sessions implements Node {
     masterState.writes.set(call.id, write);
     if (caching.length > 0) this.ctx.sometimes("write waited for caches");
     const generation = fileOf(this.cell, file).content;
-    for (const session of caching) this.tell(masterState, session, { kind: "invalidate", file, generation });
+    for (const session of caching) this.notifySession(masterState, session, { kind: "invalidate", file, generation });
     this.writeWhenFree(write);
   }
 
@@ -178,7 +178,7 @@ export class ChubbyServer extends Sessions implements Node {
     const { masterState } = this;
     if (masterState === undefined) return;
     for (const session of masterState.sessions.values())
-      if (session.interests.has(file)) this.tell(masterState, session, { kind: "modified", file, generation });
+      if (session.interests.has(file)) this.notifySession(masterState, session, { kind: "modified", file, generation });
   }
 
   // ---- Lock-delay (§2.4) --------------------------------------------------------------------------------------------------------

@@ -50,7 +50,7 @@ export class ClientSession {
   /** The lowest generation of each file that may be cached. An invalidation can arrive before the content that it refers to. */
   protected readonly floors = new Map<string, number>();
   /** The newest generation of each file that the master has reported as a change. */
-  private readonly told = new Map<string, number>();
+  private readonly notifiedGenerations = new Map<string, number>();
 
   /** `askedMs`: when the session was first requested. Its lease has not begun earlier. */
   constructor(
@@ -173,12 +173,12 @@ export class ClientSession {
         this.floors.set(news.file, Math.max(this.floors.get(news.file) ?? 0, news.generation + 1));
         break;
       case "modified":
-        this.told.set(news.file, Math.max(this.toldOf(news.file), news.generation));
+        this.notifiedGenerations.set(news.file, Math.max(this.notifiedGenerationOf(news.file), news.generation));
     }
   }
 
-  toldOf(file: string): number {
-    return this.told.get(file) ?? 0;
+  notifiedGenerationOf(file: string): number {
+    return this.notifiedGenerations.get(file) ?? 0;
   }
 
   // ---- Cache -----------------------------------------------------------------------------------------------------------------

@@ -2,7 +2,7 @@
 
 import type { Ms, NodeId } from "../../harness/protocol.ts";
 import type { Cell, CellOp, Standing } from "./cell.ts";
-import { MasterState, type Session, type Waiting } from "./master-state.ts";
+import { MasterState, type PendingKeepAlive, type Session } from "./master-state.ts";
 import type { Call, KeepAlive, News, SessionId } from "./messages.ts";
 import { Replica } from "./replica.ts";
 
@@ -10,7 +10,7 @@ import { Replica } from "./replica.ts";
 const instantMs = 0.001;
 
 /** A keep-alive whose answer waits until the log has confirmed the master. */
-export interface Confirming extends Waiting {
+export interface UnconfirmedKeepAlive extends PendingKeepAlive {
   readonly session: SessionId;
   readonly askedMs: Ms;
 }
@@ -18,7 +18,7 @@ export interface Confirming extends Waiting {
 export abstract class Sessions extends Replica {
   /** Defined while this server is the master. */
   protected masterState: MasterState | undefined;
-  private readonly confirming = new Map<string, Confirming>();
+  private readonly confirming = new Map<string, UnconfirmedKeepAlive>();
   private confirmations = 0;
 
   protected abstract onCall(from: NodeId, call: Call): void;
@@ -48,7 +48,7 @@ export abstract class Sessions extends Replica {
   protected inherit(masterState: MasterState, id: SessionId): void {
     const session = masterState.add(id, this.ctx.elapsed() + this.inheritedLeaseMs());
     this.startLease(session);
-    this.tell(masterState, session, { kind: "fail-over" });
+    this.notifySession(masterState, session, { kind: "fail-over" });
     masterState.unacknowledged.add(id);
   }
 
@@ -94,7 +94,7 @@ export abstract class Sessions extends Replica {
       this.ctx.send(from, { type: "new-epoch", epoch: masterState.epoch });
       return;
     }
-    const waiting: Waiting = { from, n, cameMs: this.ctx.elapsed() };
+    const waiting: PendingKeepAlive = { from, n, cameMs: this.ctx.elapsed() };
     const session = masterState.sessions.get(id);
     if (session === undefined) {
       this.confirm(id, waiting);
@@ -118,8 +118,8 @@ export abstract class Sessions extends Replica {
     this.openWhenAcknowledged(masterState);
   }
 
-  protected tell(masterState: MasterState, session: Session, news: News): void {
-    masterState.tell(session, news);
+  protected notifySession(masterState: MasterState, session: Session, news: News): void {
+    masterState.notifySession(session, news);
     this.answerKeepAlive(session);
   }
 
@@ -140,7 +140,7 @@ export abstract class Sessions extends Replica {
   }
 
   /** Before it extends a lease, the master confirms through the log that no other server is master. */
-  protected confirm(session: SessionId, waiting: Waiting): void {
+  protected confirm(session: SessionId, waiting: PendingKeepAlive): void {
     this.confirmations += 1;
     const id = `confirm#${this.confirmations}`;
     this.confirming.set(id, { ...waiting, session, askedMs: this.ctx.elapsed() });
@@ -157,7 +157,7 @@ export abstract class Sessions extends Replica {
     this.confirming.delete(id);
   }
 
-  protected keep(asked: Confirming, { epoch, alive }: Standing): void {
+  protected keep(asked: UnconfirmedKeepAlive, { epoch, alive }: Standing): void {
     const { masterState } = this;
     if (masterState === undefined || epoch !== masterState.epoch) return;
     const session = masterState.sessions.get(asked.session);
@@ -169,7 +169,7 @@ export abstract class Sessions extends Replica {
    * The lease is counted from when the confirmation was requested, because only up to that time was this server certainly the
    * master.
    */
-  private extend({ epoch }: MasterState, session: Session, { from, n, cameMs, askedMs }: Confirming): void {
+  private extend({ epoch }: MasterState, session: Session, { from, n, cameMs, askedMs }: UnconfirmedKeepAlive): void {
     session.untilMs = Math.max(session.untilMs, askedMs + this.leaseMs);
     const { id, events } = session;
     const heldMs = askedMs - cameMs;

@@ -18,7 +18,7 @@ type Step = readonly [node: string, what: string, data?: object];
 
 const cluster = { nodes: ["n1", "n2", "n3"], spares: [], role: () => "server" };
 
-function tell(monitor: Monitor, steps: readonly Step[]): void {
+function feedSteps(monitor: Monitor, steps: readonly Step[]): void {
   for (const [i, [node, what, data]] of steps.entries()) {
     if (what === "crash") monitor.onCrash?.(node);
     else if (what === "wipe") monitor.onWipe?.(node);
@@ -29,7 +29,7 @@ function tell(monitor: Monitor, steps: readonly Step[]): void {
 /** What the invariant says against this story; empty when it accepts it. */
 function judged(invariant: Invariant, ...steps: Step[]): string[] {
   const sentences: string[] = [];
-  tell(
+  feedSteps(
     invariant.monitor(cluster, (sentence) => sentences.push(sentence)),
     steps,
   );
@@ -112,7 +112,7 @@ describe("leader append-only", () => {
 });
 
 describe("log matching", () => {
-  it("accepts logs that part, and part again after one of them was overwritten", () => {
+  it("accepts logs that diverge, and diverge again after one was overwritten", () => {
     const steps = [
       appends("n1", 1, 1),
       appends("n2", 1, 1),
@@ -130,7 +130,7 @@ describe("log matching", () => {
     ).toEqual([]);
   });
 
-  it("accepts a recovered entry that nobody had heard of, the crash fell between", () => {
+  it("accepts a recovered entry whose fact was lost in the crash", () => {
     expect(
       judged(logMatching, appends("n1", 1, 1), crash("n1"), recovers("n1", 1, 2), appends("n2", 1, 1), appends("n2", 2, 2)),
     ).toEqual([]);
@@ -142,14 +142,14 @@ describe("log matching", () => {
     ]);
   });
 
-  it("refuses the same entry behind different ones", () => {
+  it("refuses the same entry after different predecessors", () => {
     const steps = [appends("n1", 1, 1), appends("n1", 2, 3), appends("n2", 1, 2), appends("n2", 2, 3)];
     expect(judged(logMatching, ...steps)).toEqual([
       "entry 2 of term 3 follows the no-op of term 1 in n1's log and the no-op of term 2 in n2's.",
     ]);
   });
 
-  it("refuses it also behind nothing, and in a recovered log", () => {
+  it("also refuses it without a predecessor, and in a recovered log", () => {
     expect(judged(logMatching, appends("n1", 1, 1), appends("n1", 2, 1), appends("n2", 2, 1))).toHaveLength(1);
     expect(judged(logMatching, appends("n1", 1, 1), appends("n1", 2, 3), crash("n2"), recovers("n2", 2, 3))).toHaveLength(1);
   });
@@ -245,7 +245,7 @@ describe("snapshots", () => {
     { snapshot: { index, term }, entries: terms.map((of, i) => ({ index: index + i + 1, term: of, request: null })) },
   ];
 
-  it("log matching: the entry behind a snapshot stands behind the one that the snapshot ends with", () => {
+  it("log matching: the first entry after a snapshot follows the snapshot's last entry", () => {
     const here = [appends("n1", 1, 1), appends("n1", 2, 2), appends("n1", 3, 2)];
     expect(judged(logMatching, ...here, installs("n2", 2, 2), appends("n2", 3, 2))).toEqual([]);
     expect(judged(logMatching, ...here, installs("n2", 2, 1), appends("n2", 3, 2))).toEqual([
@@ -254,7 +254,7 @@ describe("snapshots", () => {
     expect(judged(logMatching, ...here, crash("n2"), recoversBehind("n2", 2, 1, 2))).toHaveLength(1);
   });
 
-  it("log matching: what stands behind a snapshot is kept, or gone", () => {
+  it("log matching: entries after a snapshot are kept or discarded", () => {
     const here = [1, 2, 3].map((index) => appends("n2", index, 1));
     const there = [appends("n1", 1, 1), appends("n1", 2, 1), appends("n1", 3, 1), appends("n1", 4, 1)];
     expect(judged(logMatching, ...there, ...here, installs("n2", 2, 1, 3), appends("n2", 4, 1))).toEqual([]);
@@ -311,7 +311,7 @@ describe("monotonic terms", () => {
     expect(judged(monotonicTerms, is("n1", 1), is("n2", 4), is("n1", 3), crash("n1"), is("n1", 3))).toEqual([]);
   });
 
-  it("accepts a server that begins anew because its disk was wiped", () => {
+  it("accepts a server that starts over because its disk was wiped", () => {
     expect(judged(monotonicTerms, is("n1", 3), crash("n1"), ["n1", "wipe"], is("n1", 1))).toEqual([]);
   });
 
@@ -323,7 +323,7 @@ describe("monotonic terms", () => {
 describe("the selector leader", () => {
   const selected = (...steps: Step[]): string | undefined => {
     const selector = leader.track(cluster);
-    tell(selector, steps);
+    feedSteps(selector, steps);
     return selector.current();
   };
 

@@ -2,7 +2,7 @@
 
 import type { FactSource, Invariant, Monitor, NodeId, Selector } from "../../harness/protocol.ts";
 import { lemmas } from "./lemmas.ts";
-import { type Fact, type Installed, type Log, name, type Recovered, withLogs } from "./logs-of-facts.ts";
+import { type Fact, type InstalledFact, type Log, name, type Recovered, withLogs } from "./logs-of-facts.ts";
 
 export const electionSafety: Invariant = {
   name: "election safety",
@@ -62,7 +62,7 @@ export const leaderAppendOnly: Invariant = {
             fail(`${node}, leader of term ${term}, truncated its log to ${length} entries.`, "cut-log", { node, term, length });
           lengths.set(node, length);
         },
-        installed({ length }: Installed, { node }: FactSource) {
+        installed({ length }: InstalledFact, { node }: FactSource) {
           const term = terms.get(node);
           if (term !== undefined)
             fail(`${node}, leader of term ${term}, replaced its log by a snapshot.`, "dropped-log", { node, term });

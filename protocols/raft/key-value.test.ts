@@ -5,7 +5,7 @@ import { type KeyValueOp, keyValue, type Store } from "./key-value.ts";
 import { Sessions } from "./sessions.ts";
 import { request } from "./testing/server.ts";
 
-function told(...ops: KeyValueOp[]): unknown[] {
+function applyAll(...ops: KeyValueOp[]): unknown[] {
   let store: Store = keyValue.init;
   return ops.map((op) => {
     const [next, result] = keyValue.apply(store, op);
@@ -17,13 +17,13 @@ function told(...ops: KeyValueOp[]): unknown[] {
 describe("the key-value store", () => {
   it("reads null until a key is written, then what was written last", () => {
     expect(
-      told({ f: "read", key: "x" }, { f: "write", key: "x", value: 1 }, { f: "read", key: "x" }, { f: "read", key: "y" }),
+      applyAll({ f: "read", key: "x" }, { f: "write", key: "x", value: 1 }, { f: "read", key: "x" }, { f: "read", key: "y" }),
     ).toEqual([null, null, 1, null]);
   });
 
   it("compares and sets: true when it found what was expected", () => {
     expect(
-      told(
+      applyAll(
         { f: "cas", key: "x", from: null, to: 1 },
         { f: "cas", key: "x", from: 7, to: 2 },
         { f: "read", key: "x" },
@@ -43,7 +43,7 @@ describe("the key-value store", () => {
 
   it("is not confused by keys that every object has", () => {
     expect(
-      told({ f: "read", key: "constructor" }, { f: "write", key: "__proto__", value: 1 }, { f: "read", key: "__proto__" }),
+      applyAll({ f: "read", key: "constructor" }, { f: "write", key: "__proto__", value: 1 }, { f: "read", key: "__proto__" }),
     ).toEqual([null, null, 1]);
   });
 
@@ -56,7 +56,7 @@ describe("the key-value store", () => {
 });
 
 describe("sessions", () => {
-  it("tell a new request from one that was applied and from one that its client has left behind", () => {
+  it("distinguish new, applied and superseded requests", () => {
     const sessions = new Sessions(keyValue);
     const write = (serial: number, client = "c1") => request({ f: "write", key: "x", value: serial }, client, serial);
     expect(sessions.standing(write(2))).toBe("new");

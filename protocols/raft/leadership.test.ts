@@ -27,7 +27,7 @@ const granted = ({ ctx }: Server) => ctx.sent("RequestVoteResponse").map(({ mess
 describe("pre-vote", () => {
   const options = { "pre-vote": true };
 
-  it("is asked for before the term is raised, and in vain as long as no majority would vote", () => {
+  it("comes first, and the term is not raised until a majority would vote", () => {
     const { ctx, node } = server({ term: 3, options });
     forget({ ctx, node });
     timeOut({ ctx, node });
@@ -56,7 +56,7 @@ describe("pre-vote", () => {
     expect(node.inspect()).toMatchObject({ role: "leader", currentTerm: 4 });
   });
 
-  it("is refused by who hears a leader, and changes nobody's term", () => {
+  it("is refused by a server that hears a leader, and changes no term", () => {
     const voter = server({ term: 3, options });
     voter.ctx.elapsedMs = 1000;
     const ask = { type: "PreVote", term: 9, lastLogIndex: 9, lastLogTerm: 9 } as const;
@@ -89,7 +89,7 @@ describe("loyalty to a leader", () => {
     expect(granted(voter)).toEqual([]);
   });
 
-  it("does not stand against whom the leader itself has asked to stand", () => {
+  it("does not block a candidate that the leader chose", () => {
     const voter = server({ term: 3, options });
     voter.node.onMessage("n2", appendEntries({ term: 3 }));
     voter.node.onMessage("n3", vote(4, { transfer: true }));
@@ -133,7 +133,7 @@ describe("leases", () => {
     expect(led.ctx.sent("AppendEntries")).toEqual([]);
   });
 
-  it("send reads on a round when they are over", () => {
+  it("fall back to a round of heartbeats for reads after they expire", () => {
     const led = trusted();
     led.ctx.elapsedMs = sentAt + leaseLength(300, 10);
     led.node.onRequest(read());
@@ -150,7 +150,7 @@ describe("leases", () => {
 });
 
 describe("leadership transfer", () => {
-  it("asks a follower that has everything to stand, and takes no writes meanwhile", () => {
+  it("asks an up-to-date follower to start an election, and accepts no writes meanwhile", () => {
     const led = established();
     led.node.onOrder("transfer-leadership");
     expect(led.ctx.sent("TimeoutNow").map(({ to }) => to)).toEqual(["n2"]);
@@ -177,7 +177,7 @@ describe("leadership transfer", () => {
     expect(led.ctx.facts("appended")).toEqual([{ index: 2, term: 1, request: "c1#1" }]);
   });
 
-  it("makes the one that was asked stand at once, and says so to the voters; unless it is too late", () => {
+  it("makes the successor start an election at once, marked as a transfer, unless the request is stale", () => {
     const follower = server({ term: 3, options: { "pre-vote": true, "sticky-leader": true } });
     follower.node.onMessage("n2", appendEntries({ term: 3 }));
     follower.node.onMessage("n2", { type: "TimeoutNow", term: 2 });
@@ -204,14 +204,14 @@ limits: { unavailable: 30s }
     return runInProcess(loadScenario(text, "leadership.yaml", catalogue), catalogue, { runs: 10 });
   };
 
-  it("who was cut off comes back and deposes nobody, if it asks before it stands", () => {
+  it("with pre-vote, a server that was cut off returns without deposing the leader", () => {
     const deposed = (preVote: boolean) =>
       campaign(`pre-vote: ${preVote}`, "partition: n5, at: 1s, for: 2s").goals["leader stepped down"]!;
     expect(deposed(false)).toBeGreaterThanOrEqual(7);
     expect(deposed(true)).toBeLessThanOrEqual(3); // n5 itself led
   });
 
-  it("a leader whom everybody hears, but who hears nobody, does not stop the cluster, if it counts who answers", () => {
+  it("with check-quorum, a leader that can send but not receive does not block the cluster", () => {
     const unavailableMs = (checkQuorum: boolean) =>
       campaign(`pre-vote: true, check-quorum: ${checkQuorum}`, "partition: leader, direction: in, at: 1s, for: 4s").figures[
         "unavailable"

@@ -8,7 +8,7 @@ import { electorates } from "./configuration.ts";
 import { lemmasOfChanges } from "./lemmas-of-changes.ts";
 import { lemmasOfReads } from "./lemmas-of-reads.ts";
 import { lemmasOfReplication } from "./lemmas-of-replication.ts";
-import { type Fact, type Installed, Logs, name, type Recovered, withLogs } from "./logs-of-facts.ts";
+import { type Fact, type InstalledFact, Logs, name, type Recovered, withLogs } from "./logs-of-facts.ts";
 import { withMembers } from "./members-of-facts.ts";
 import type { AppendEntries, InstallSnapshot, RequestVote, RequestVoteResponse } from "./messages.ts";
 
@@ -196,7 +196,7 @@ export const committedIsKept: Invariant = {
           act(source);
           facts.appended(entry, source);
         },
-        installed(installed: Installed, source: FactSource) {
+        installed(installed: InstalledFact, source: FactSource) {
           act(source);
           checkCut(source.node, installed.length);
           facts.installed(installed, source);
@@ -278,7 +278,7 @@ export const caughtUp: Invariant = {
             applied.set(node, entry.index);
             if (!healed) committed = Math.max(committed, entry.index);
           },
-          installed: ({ index }: Installed, { node }: FactSource) => void applied.set(node, index),
+          installed: ({ index }: InstalledFact, { node }: FactSource) => void applied.set(node, index),
           recovered: ({ snapshot }: Recovered, { node }: FactSource) => void applied.set(node, snapshot?.index ?? 0),
         },
         onCrash(node) {

@@ -21,7 +21,7 @@ describe("a recovered log", () => {
     expect(recover([entry(2, 1)])).toEqual([]);
   });
 
-  it("ends before an entry that should stand where another one does", () => {
+  it("ends before an entry at the wrong index", () => {
     expect(recover([entry(1, 1), entry(2, 1), entry(2, 3)])).toEqual([entry(1, 1), entry(2, 1)]);
   });
 
@@ -57,7 +57,7 @@ describe("a log in memory", () => {
   const log = new RaftLog(new FakeDisk());
   for (const [i, term] of [1, 2, 2, 2, 5].entries()) log.append(entry(i + 1, term));
 
-  it("counts from 1, and has term 0 before its beginning and behind its end", () => {
+  it("counts from 1, and has term 0 before its beginning and after its end", () => {
     expect([0, 1, 5, 6].map((index) => log.termAt(index))).toEqual([0, 1, 5, 0]);
     expect([log.lastIndex, log.lastTerm]).toEqual([5, 5]);
   });

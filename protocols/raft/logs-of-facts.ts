@@ -18,7 +18,7 @@ export interface Recovered {
 }
 
 /** The fact "installed": the server has installed a snapshot that ends with this entry. */
-export interface Installed extends Fact {
+export interface InstalledFact extends Fact {
   /** The log's last index afterwards. Greater than `index` if the entries after the snapshot were kept. */
   readonly length: number;
 }
@@ -68,7 +68,7 @@ export class Log {
     this.entries = [...entries];
   }
 
-  install({ index, term, length }: Installed): void {
+  install({ index, term, length }: InstalledFact): void {
     const behind = length > index ? this.entries.slice(index - this.first + 1) : [];
     this.replace({ snapshot: { index, term }, entries: behind });
   }
@@ -109,7 +109,7 @@ export class Logs {
         appended: (entry: Fact, { node }: FactSource) => this.of(node).append(entry),
         truncated: ({ length }: { length: number }, { node }: FactSource) => this.of(node).truncate(length),
         recovered: (recovered: Recovered, { node }: FactSource) => this.of(node).replace(recovered),
-        installed: (installed: Installed, { node }: FactSource) => this.of(node).install(installed),
+        installed: (installed: InstalledFact, { node }: FactSource) => this.of(node).install(installed),
       },
       onCrash: (node: NodeId) => {
         if (!this.keep) this.logs.delete(node);

@@ -41,7 +41,7 @@ describe("joint consensus (§6)", () => {
     expect(configured(led)).toEqual([{ index: 2, servers: members, next: [...members, "n4"] }]);
   });
 
-  it("goes through C_old,new, which takes a majority of either, to C_new", () => {
+  it("reaches C_new through C_old,new, which needs a majority of both", () => {
     const led = cluster();
     led.node.onOrder("add-server");
     accept(led, "n4", 1);
@@ -63,7 +63,7 @@ describe("joint consensus (§6)", () => {
     expect(configured(follower)).toEqual([{ index: 4, servers: ["n1", "n4"] }]);
   });
 
-  it("takes the votes of a majority of either", () => {
+  it("needs the votes of both majorities", () => {
     const follower = server({ servers: 3, spares: 2 });
     follower.node.onMessage("n2", appendEntries({ term: 1, entries: [joint(1, members, ["n1", "n4", "n5"])] }));
     timeOut(follower);
@@ -82,7 +82,7 @@ describe("joint consensus (§6)", () => {
     expect(follower.node.inspect()).toMatchObject({ role: "leader" });
   });
 
-  it("makes a leader that is no member step down, once that is committed, and tells who has left", () => {
+  it("makes a removed leader step down after the commit, and notifies removed servers", () => {
     const led = established({ servers: 2 });
     forget(led);
     led.ctx.random.pick = ((list: readonly string[]) => list[0]) as typeof led.ctx.random.pick; // n1 itself
@@ -137,7 +137,7 @@ describe("a snapshot", () => {
     expect(led.ctx.facts("changed")).toEqual([]);
   });
 
-  it("holds the members of its last entry, and whoever starts from it goes by them", () => {
+  it("holds the members at its last entry, and a server that starts from it uses them", () => {
     const follower = server({ servers: 3, spares: 1, options: { "snapshot-every": 2 } });
     const change = { ...entry(1, 1), configuration: { servers: ["n1", "n4"] } };
     follower.node.onMessage("n2", appendEntries({ term: 1, entries: [change, entry(2, 1)], leaderCommit: 2 }));
@@ -156,7 +156,7 @@ describe("orders", () => {
     expect(follower.ctx.effects).toEqual([]);
   });
 
-  it("come to nothing while a change is under way", () => {
+  it("are ignored while a change is in progress", () => {
     const led = cluster();
     led.node.onOrder("remove-server");
     const before = configured(led).length;
@@ -164,7 +164,7 @@ describe("orders", () => {
     expect(configured(led).length).toBe(before);
   });
 
-  it("come to nothing when the newcomer does not catch up", () => {
+  it("are abandoned if the new server does not catch up", () => {
     const led = cluster();
     led.node.onOrder("add-server");
     led.ctx.elapsedMs += 6001;
@@ -191,7 +191,7 @@ describe("a server that is no member", () => {
     expect(spare.node.inspect()).toMatchObject({ role: "follower", currentTerm: 1 });
   });
 
-  it("stands when its removal is not known to be committed: it may be the only one with a log that is long enough", () => {
+  it("starts elections until it knows that its removal is committed: it may have the only log that is long enough", () => {
     const removedServers = server({ servers: 2 });
     removedServers.node.onMessage(
       "n2",

@@ -3,7 +3,7 @@ import type { InstallSnapshot } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import { accept, appendEntries, type Described, entry, established, forget, server, term, timeOut } from "./testing/server.ts";
 
-/** The decision that a mutant gets wrong: a story, and what comes of it with the right nodes and with the wrong ones. */
+/** The decision that a mutant gets wrong: a story, and its outcomes with the correct protocol and with the mutant. */
 interface Difference {
   readonly mutant: string;
   story(variant: Pick<Described, "mutant">): unknown;

@@ -45,7 +45,7 @@ describe("two Raft groups in one cluster", () => {
   it.each([
     ["no-prev-check", /^(left|right): acknowledged entries are held/],
     ["local-reads", /^linearizable/],
-  ])("are caught when they are made of a wrong Raft: %s", (name, check) => {
+  ])("are caught when they use a Raft mutant: %s", (name, check) => {
     const wrong = mutants.find((mutant) => mutant.name === name)!;
     const made = twoGroups((ctx, options) => wrong.create(ctx, options) as Raft<never, never>);
     const { failures } = campaign(made, 60, "{ violation: any, within: 60 runs }");
@@ -55,8 +55,8 @@ describe("two Raft groups in one cluster", () => {
   it("keep their messages, timers, facts and files apart by their names", () => {
     const catalogue = { protocols: [twoGroups()], workloads, faults };
     const prepared = prepare(loadScenario(scenario.replace("EXPECT", "valid"), "two-groups.yaml", catalogue), catalogue);
-    const told = runTraced(prepared, 1).trace.map((record) => record as unknown as Record<string, unknown>);
-    const ofShared = told.filter(({ node }) => node === "n3");
+    const records = runTraced(prepared, 1).trace.map((record) => record as unknown as Record<string, unknown>);
+    const ofShared = records.filter(({ node }) => node === "n3");
     const names = (kind: string, field: string): string[] => [
       ...new Set(ofShared.filter((record) => record["kind"] === kind).map((record) => String(record[field]))),
     ];

@@ -147,7 +147,7 @@ export function invariantOf(part: string, invariant: Invariant, members?: readon
     name: `${part}: ${invariant.name}`,
     states: `${invariant.states} (Of ${part}.)`,
     monitor: (cluster, fail) =>
-      listeningTo(
+      scopeMonitor(
         part,
         // It shares nothing with the monitors of other components.
         invariant.monitor({ ...cluster, nodes: members ?? cluster.nodes, shared: new Map() }, (sentence, code, data) =>
@@ -163,7 +163,7 @@ export function selectorOf(part: string, selector: Selector): Selector {
     states: `${selector.states} (Of ${part}.)`,
     track: (cluster) => {
       const tracked = selector.track(cluster);
-      return { ...listeningTo(part, tracked), current: () => tracked.current() };
+      return { ...scopeMonitor(part, tracked), current: () => tracked.current() };
     },
   };
 }
@@ -171,7 +171,7 @@ export function selectorOf(part: string, selector: Selector): Selector {
 type Hook<Source> = (data: never, source: Source) => unknown;
 
 /** Goals and answers to clients are not passed on, as they may be another component's. */
-function listeningTo(part: string, { goals: _goals, onReturn: _onReturn, ...monitor }: Monitor): Monitor {
+function scopeMonitor(part: string, { goals: _goals, onReturn: _onReturn, ...monitor }: Monitor): Monitor {
   const facts = Object.entries<Hook<FactSource>>(monitor.facts ?? {}).map(([name, hook]) => [`${part}/${name}`, hook] as const);
   const { messages = {}, receives = {} } = monitor;
   return {

@@ -9,7 +9,7 @@ describe("a majority", () => {
     expect([1, 2, 3, 4, 5, 6].map(majority)).toEqual([1, 2, 2, 3, 3, 4]);
   });
 
-  it("of servers reaches the highest number that so many of them reach", () => {
+  it("determines the highest index that a quorum has reached", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }), (numbers) => {
         const quorum = majority(numbers.length);

@@ -37,7 +37,7 @@ describe("State", () => {
     expect(ctx.facts("recovered")).toEqual([{ entries: [1, 1, 6].map((of, i) => ({ index: i + 1, term: of, request: null })) }]);
   });
 
-  it("cuts off what a crash left behind a hole, durably, before anything is written there", () => {
+  it("durably truncates entries after a hole before it writes there", () => {
     const first = server({ term: 1, log: [1] });
     first.ctx.disk.logs.get("log")!.push(entry(3, 1));
     const { ctx, node } = restarted(first);
@@ -98,7 +98,7 @@ describe("RequestVote RPC, receiver", () => {
     expect(synced).toBeGreaterThan(written);
   });
 
-  it("waits anew after a vote was given, but not after one was refused", () => {
+  it("resets its election timer after granting a vote, but not after refusing one", () => {
     const giver = server({ term: 3 });
     giver.ctx.elapsedMs = 400;
     giver.node.onMessage("n2", ask(4));
@@ -146,7 +146,7 @@ describe("AppendEntries RPC, receiver", () => {
     expect(answer(follower)).toMatchObject({ success: true, index: 2 });
   });
 
-  it("rule 3: syncs the truncation before anything is appended behind it", () => {
+  it("rule 3: syncs the truncation before anything is appended", () => {
     const { ctx, node } = server({ term: 3, log: [1, 2, 2] });
     node.onMessage("n2", appendEntries({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 3), entry(3, 3)] }));
     const order = ctx.effects.map((effect) => effect.do).filter((kind) => ["truncate", "sync", "append", "send"].includes(kind));
@@ -227,7 +227,7 @@ describe("Rules for servers: followers", () => {
     expect(node.inspect()).toMatchObject({ role: "candidate", currentTerm: 2 });
   });
 
-  it("wait on while they hear the leader: the timer comes back for what is left", () => {
+  it("keep waiting while they hear the leader: the timer is set for the remaining time", () => {
     const follower = server({ term: 1 });
     follower.ctx.elapsedMs = 440;
     follower.node.onMessage("n2", appendEntries({ term: 1 }));
@@ -343,7 +343,7 @@ describe("Rules for servers: leaders", () => {
     expect(ctx.replies()).toEqual({ "c1#1": null });
   });
 
-  it("send what is new behind what was sent already, without waiting for the answer", () => {
+  it("pipeline new entries without waiting for the answer", () => {
     const { ctx, node } = established();
     node.onRequest(request(write("x", 1)));
     node.onRequest(request(write("x", 2), "c2"));
@@ -369,7 +369,7 @@ describe("Rules for servers: leaders", () => {
     expect(ctx.sent("AppendEntries")[0]!.message.entries?.map(({ index }) => index)).toEqual([3, 4, 5, 6]);
   });
 
-  it("never go back behind what a follower has acknowledged: such a rejection is late", () => {
+  it("ignore a late rejection of entries that the follower has acknowledged", () => {
     const { ctx, node } = established({ term: 1, log: [1, 1, 1] });
     reject({ ctx, node }, "n2", 3, 0);
     expect(ctx.sent("AppendEntries")).toEqual([]);
@@ -458,7 +458,7 @@ describe("Clients", () => {
     expect(ctx.facts("appended")).toEqual([]);
   });
 
-  it("have a retried request applied once, also when it stands in the log twice", () => {
+  it("have a retried request applied once, even if it is in the log twice", () => {
     const { ctx, node } = established();
     const cas = request({ f: "cas", key: "x", from: null, to: 1 });
     node.onMessage("n4", appendEntries({ term: 5, prevLogIndex: 1, prevLogTerm: 1, entries: [entry(2, 5, cas.op, "c1", 1)] }));
@@ -471,14 +471,14 @@ describe("Clients", () => {
     expect(ctx.replies()).toEqual({ "c1#1": true });
   });
 
-  it("have a request that is in the log already not appended again by the same leader", () => {
+  it("do not get a request appended twice by the same leader", () => {
     const { ctx, node } = established();
     node.onRequest(request(write("x", 1)));
     node.onRequest(request(write("x", 1)));
     expect(ctx.facts("appended")).toEqual([{ index: 2, term: 1, request: "c1#1" }]);
   });
 
-  it("have an older request of theirs not applied after a newer one", () => {
+  it("never get an older request applied after a newer one", () => {
     const { ctx, node } = established();
     node.onRequest(request(write("x", 2), "c1", 2));
     node.onRequest(request(write("x", 1), "c1", 1));

@@ -64,7 +64,7 @@ describe("a snapshot", () => {
     expect(asksFor(follower)).toMatchObject({ lastLogIndex: 4, lastLogTerm: 1, commitIndex: 4 });
   });
 
-  it("leaves what stands behind it in the log, in the other file", () => {
+  it("keeps the later entries of the log, in the other file", () => {
     const follower = server({ options });
     const entries = [1, 2, 3, 4, 5].map((index) => entry(index, 1));
     follower.node.onMessage("n2", appendEntries({ term: 1, entries, leaderCommit: 3 }));
@@ -76,7 +76,7 @@ describe("a snapshot", () => {
     expect(files(follower)).toEqual([[7], []]);
   });
 
-  it("is on the disk after the entries behind it and before the old file is freed, each synced", () => {
+  it("is synced after the later entries and before the old file is freed", () => {
     const follower = server({ options });
     const entries = [1, 2, 3, 4].map((index) => entry(index, 1));
     follower.node.onMessage("n2", appendEntries({ term: 1, entries }));
@@ -135,7 +135,7 @@ describe("InstallSnapshot, receiver", () => {
     expect(follower.ctx.sent("AppendEntriesResponse").at(-1)?.message).toMatchObject({ success: true, index: 5, round: 7 });
   });
 
-  it("rule 6: keeps what stands behind its last entry, when the log holds that", () => {
+  it("rule 6: keeps the later entries if the log holds the snapshot's last entry", () => {
     const follower = server({ term: 2, log: [1, 2, 2, 2] });
     follower.node.onMessage("n2", install(2, 2));
     expect(follower.node.inspect()).toMatchObject({ lastLogIndex: 4, commitIndex: 2 });
@@ -161,7 +161,7 @@ describe("InstallSnapshot, receiver", () => {
     expect(node.state).toEqual(new Map([["x", 99]]));
   });
 
-  it("takes late AppendEntries from before the snapshot for known, and removes nothing", () => {
+  it("treats late AppendEntries from before the snapshot as known, and removes nothing", () => {
     const follower = server({ term: 2 });
     follower.node.onMessage("n2", install(3, 2));
     follower.node.onMessage("n2", appendEntries({ term: 2, prevLogIndex: 3, prevLogTerm: 2, entries: [entry(4, 2)] }));
@@ -182,7 +182,7 @@ describe("a leader", () => {
     return led;
   }
 
-  it("sends its snapshot to a follower who lacks what it has dropped, and nothing behind it until that is answered", () => {
+  it("sends its snapshot to a follower that lacks compacted entries, and no later entries until it answers", () => {
     const led = compacted();
     reject(led, "n4", 3, 0);
     expect(led.ctx.sent("InstallSnapshot").map(({ to, message }) => [to, message.snapshot.lastIncludedIndex])).toEqual([
@@ -196,7 +196,7 @@ describe("a leader", () => {
     ]);
   });
 
-  it("sends it again with the next heartbeat when it was lost; and to who has not answered since the election", () => {
+  it("resends a lost snapshot with the next heartbeat, also to a follower that has not answered since the election", () => {
     const led = compacted();
     reject(led, "n4", 3, 0);
     forget(led);
@@ -205,7 +205,7 @@ describe("a leader", () => {
     expect(led.ctx.sent("AppendEntries").map(({ to }) => to)).toEqual(["n2", "n3"]);
   });
 
-  it("is elected with a log that begins behind a snapshot, and compares by the snapshot's last entry", () => {
+  it("is elected with a log that begins after a snapshot, and compares by the snapshot's last entry", () => {
     const follower = server({ options });
     follow(follower, 1, 3);
     const voter = restarted(follower);

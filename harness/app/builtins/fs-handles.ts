@@ -5,10 +5,10 @@ import { createInterface, type Interface } from "node:readline";
 import type { FileCalls } from "./fs-calls.ts";
 
 /** Makes a system call in the simulated thread pool. */
-export type Promised = (name: keyof FileCalls, ...args: unknown[]) => Promise<unknown>;
+export type AsyncCall = (name: keyof FileCalls, ...args: unknown[]) => Promise<unknown>;
 
 interface FileSystem {
-  readonly promised: Promised;
+  readonly promised: AsyncCall;
   ReadStream(path: unknown, options: object): fs.ReadStream;
   WriteStream(path: unknown, options: object): fs.WriteStream;
 }

@@ -4,7 +4,7 @@ import fs from "node:fs";
 import { callbackify, promisify } from "node:util";
 import type { Life } from "../life.ts";
 import { makeFileCalls } from "./fs-calls.ts";
-import { Directory, FileHandle, type Promised } from "./fs-handles.ts";
+import { type AsyncCall, Directory, FileHandle } from "./fs-handles.ts";
 import { callLater } from "./fs-later.ts";
 import { optionsOf, type PathLike, textOf } from "./fs-values.ts";
 import { like } from "./like.ts";
@@ -26,7 +26,7 @@ export function makeFs(life: Life): { readonly module: Module; readonly promises
   const calls = makeFileCalls(life);
   const module: Module = {};
   const promises: Module = { constants: fs.constants };
-  const promised: Promised = (name, ...given) =>
+  const promised: AsyncCall = (name, ...given) =>
     new Promise((resolve, reject) => {
       const args = name === "read" ? readArguments(given) : given;
       const fields = withBuffers[name];

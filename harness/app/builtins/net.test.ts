@@ -43,7 +43,7 @@ describe("a socket", () => {
     expect(printed("client")).toEqual(["2 connect ECONNREFUSED", "2 close after 0 answers"]);
   });
 
-  it("finds no host that there is not", async () => {
+  it("fails to resolve an unknown host", async () => {
     const { lines } = await host({ client: talker("elsewhere") }, 1_000);
     expect(lines("client")).toEqual(["getaddrinfo ENOTFOUND", "close after 0 answers"]);
   });

@@ -161,7 +161,7 @@ export function makeNet(life: Life): NetModule {
         connected: life.inContext(() => {
           if (this.destroyed) return;
           this.connecting = false;
-          this.named(peer, address, port, connection.localPort);
+          this.setAddresses(peer, address, port, connection.localPort);
           this.touch();
           connection.keepAlive(this.keepAliveMs);
           // As in Node: a reused stream delivers nothing until it has been read once.
@@ -180,12 +180,12 @@ export function makeNet(life: Life): NetModule {
     /** Attaches this socket to an incoming connection. */
     accepted(connection: Connection): this {
       this.connection = connection;
-      this.named(connection.peer, host.address(connection.peer), connection.port, connection.localPort);
+      this.setAddresses(connection.peer, host.address(connection.peer), connection.port, connection.localPort);
       connection.end = { connected: () => {}, ...this.receiver(this.remoteAddress!, connection.port) };
       return this;
     }
 
-    private named(peer: string, address: string, port: number, localPort: number): void {
+    private setAddresses(peer: string, address: string, port: number, localPort: number): void {
       this.remoteAddress = address;
       this.remotePort = port;
       this.remoteFamily = "IPv4";

@@ -3,7 +3,7 @@
  * connection closes. A process that dies, or whose run ends, never closes its connections.
  */
 
-interface Parsing {
+interface ParserSocket {
   /** What node:http puts there. */
   parser?: { close(): void } | null;
 }
@@ -20,7 +20,7 @@ export function noteClosed(socket: object): void {
 
 /** Called between runs: a parser must not be closed while it parses. */
 export function closeParsers(): void {
-  for (const socket of open as Set<Parsing>) {
+  for (const socket of open as Set<ParserSocket>) {
     const { parser } = socket;
     // Otherwise Node would reuse the closed parser.
     socket.parser = null;

@@ -1,6 +1,6 @@
 /** The data of an HTML page: plain JSON, written by the reports and read in the browser. Parts that a page may lack are optional. */
 
-import type { Held } from "../../run/holders.ts";
+import type { HolderPeriod } from "../../run/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import type { Departure } from "../cause/right-code.ts";
@@ -46,7 +46,7 @@ export interface RunPage {
   readonly metrics?: RunMetrics;
   readonly samples?: readonly Sample[];
   /** The nodes that the protocol's selectors selected, over time. */
-  readonly held?: readonly Held[];
+  readonly held?: readonly HolderPeriod[];
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
 }

@@ -71,7 +71,7 @@ export function replaceNoiseWithFaults(search: Search, tries: (candidate: Candid
   }
 }
 
-type Sent = Extract<TraceRecord, { kind: "send" }>;
+type SendRecord = Extract<TraceRecord, { kind: "send" }>;
 
 /**
  * A `hold` for each message that took much longer than `us`, and a `loss` for each lost one. Skips messages that a fault
@@ -81,8 +81,8 @@ function buildMessageFaults(trace: readonly TraceRecord[], us: number, untilUs: 
   const arrivals = new Map<number, number>();
   for (const { kind, cause, atUs } of trace) if (kind === "deliver" && !arrivals.has(cause)) arrivals.set(cause, atUs);
   const odd = trace
-    .filter((record): record is Sent => record.kind === "send" && record.by === undefined && record.atUs <= untilUs)
-    .flatMap((sent): { readonly sent: Sent; readonly lateUs: number }[] => {
+    .filter((record): record is SendRecord => record.kind === "send" && record.by === undefined && record.atUs <= untilUs)
+    .flatMap((sent): { readonly sent: SendRecord; readonly lateUs: number }[] => {
       if (sent.fate === "lost") return [{ sent, lateUs: Number.POSITIVE_INFINITY }];
       const tookUs = (arrivals.get(sent.n) ?? untilUs) - sent.atUs;
       return tookUs > 2 * us ? [{ sent, lateUs: tookUs }] : [];

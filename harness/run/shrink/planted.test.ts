@@ -1,4 +1,4 @@
-/** Shrinking does not slide into another failure: what a planted bug does stays what is told, and what is asked late is given its time. */
+/** Shrinking does not slide into another failure: the planted bug remains the cause, and late operations get their time. */
 
 import { describe, expect, it } from "vitest";
 import { faults } from "../../faults/index.ts";
@@ -70,7 +70,7 @@ describe("a planted bug's failure", () => {
     expect(runOnce(prepare(right, catalogue), small.scenario.explicit!.seed).verdict).toBe("valid");
   });
 
-  it("becomes as small as can be when the protocol as it is fails there as well", () => {
+  it("is shrunk fully if the unchanged protocol also fails there", () => {
     const both = prepare(loadScenario(text("mutant: forgets").replace("nodes: 4", "nodes: 2"), "two.yaml", catalogue), catalogue);
     const small = shrink(both, catalogue, 1, runOnce(both, 1));
     expect(small.after).toMatchObject({ nodes: 1, faults: 0, operations: 0 });
@@ -78,7 +78,7 @@ describe("a planted bug's failure", () => {
 });
 
 describe("a heal", () => {
-  it("does not come before what is asked last: what is judged at the end is given the whole settling", () => {
+  it("never precedes the last operation, so final checks get the whole settle time", () => {
     const prepared = prepare(loadScenario(text("mutant: forgets"), "pairs.yaml", catalogue), catalogue);
     const original = { scenario: prepared.scenario, plan: prepared.plan(1), weatherSeed: 1 };
     const search = new Search(prepared, catalogue, original, runOnce(prepared, 1), 100, {});

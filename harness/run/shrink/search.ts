@@ -198,12 +198,12 @@ export class Search {
 
   /** Runs `way` with at most this share of the budget. */
   within<T>(share: number, way: () => T): T {
-    return this.limited((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
+    return this.withLimit((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
   }
 
   /** Runs `way` with the remaining budget, but reserves this share of the total for later phases. */
   reserveBudget(share: number, way: () => void): void {
-    this.limited(
+    this.withLimit(
       (whole) => Math.floor(whole * (1 - share)),
       () => {
         way();
@@ -212,7 +212,7 @@ export class Search {
     );
   }
 
-  private limited<T>(limit: (whole: number, used: number) => number, way: () => T): T {
+  private withLimit<T>(limit: (whole: number, used: number) => number, way: () => T): T {
     const { budget, mostEvents } = this;
     this.budget = limit(budget, this.runs);
     this.mostEvents = limit(mostEvents, this.events);

@@ -39,7 +39,7 @@ export function mergeFaults(search: Search): void {
     again = false;
     const { faults } = search.best.plan;
     for (const [i, first] of faults.entries()) {
-      const second = faults.slice(i + 1).find((other) => mergeable(first, other));
+      const second = faults.slice(i + 1).find((other) => canMerge(first, other));
       if (second === undefined) continue;
       const endUs = Math.max(first.atUs + first.forUs!, second.atUs + second.forUs!);
       const one = { ...first, forUs: endUs - first.atUs };
@@ -51,7 +51,7 @@ export function mergeFaults(search: Search): void {
   }
 }
 
-function mergeable(first: PlannedFault, second: PlannedFault): boolean {
+function canMerge(first: PlannedFault, second: PlannedFault): boolean {
   const timed = ({ forUs, moment }: PlannedFault): boolean => forUs !== undefined && moment === undefined;
   return first.fault === second.fault && first.atUs <= second.atUs && timed(first) && timed(second);
 }
@@ -109,17 +109,17 @@ function plainNames(search: Search): void {
     const values = [...new Set(search.best.plan.operations.map(({ op }) => op[name]))];
     if (values.every((value) => typeof value === "string") && values.length > 1) {
       const [first] = [...values].sort();
-      search.accepts(renamed(search, name, () => first));
+      search.accepts(renameValues(search, name, () => first));
     }
     if (values.every((value) => typeof value === "number" && Number.isInteger(value))) {
       const places = new Map(values.map((value, i) => [value, i + 1]));
       if (values.some((value) => places.get(value) !== value))
-        search.accepts(renamed(search, name, (value) => places.get(value)));
+        search.accepts(renameValues(search, name, (value) => places.get(value)));
     }
   }
 }
 
-function renamed(search: Search, name: string, to: (value: unknown) => unknown): ReturnType<Search["with"]> {
+function renameValues(search: Search, name: string, to: (value: unknown) => unknown): ReturnType<Search["with"]> {
   const operations = search.best.plan.operations.map((planned) => {
     if (!Object.hasOwn(planned.op, name)) return planned;
     return { ...planned, op: { ...planned.op, [name]: to(planned.op[name]) as Json } as Op };

@@ -61,7 +61,7 @@ export function removeIdleTime(search: Search): void {
       const gap = Math.floor((moments[i]! - (moments[i - 1] ?? 0)) / share / 1_000) * 1_000;
       if (gap <= 0) break;
       const { events } = search.run;
-      if (search.accepts(search.with(shifted(search.best.plan, moments[i]!, gap)), events - 1)) break;
+      if (search.accepts(search.with(shiftPlan(search.best.plan, moments[i]!, gap)), events - 1)) break;
     }
   }
 }
@@ -101,7 +101,7 @@ function momentsOf({ operations, faults, healAtUs }: Plan): number[] {
 }
 
 /** Moves everything at or after `fromUs` earlier by `byUs`. A fault that spans `fromUs` is shortened by the same amount. */
-function shifted({ operations, faults, healAtUs }: Plan, fromUs: number, byUs: number): Plan {
+function shiftPlan({ operations, faults, healAtUs }: Plan, fromUs: number, byUs: number): Plan {
   const moved = (us: number): number => (us >= fromUs ? us - byUs : us);
   return {
     operations: operations.map((operation) => ({ ...operation, atUs: moved(operation.atUs) })),

@@ -9,7 +9,7 @@ import { briefest, type Input } from "./deviations.ts";
 import type { Site } from "./strategy.ts";
 
 /** Messages that caused no disk write, although others of their type did. */
-export function refused(inputs: readonly Input[]): readonly Input[] {
+export function findRefusedInputs(inputs: readonly Input[]): readonly Input[] {
   const written = new Set(inputs.filter(({ writes }) => writes).map(({ handler }) => handler));
   return inputs.filter(({ writes, handler, isRequest }) => !writes && !isRequest && written.has(handler));
 }
@@ -19,7 +19,7 @@ export function comeback(site: Site, base: Plan, { node, atUs }: Input, id: stri
   const drawn = briefest(site, node, chance);
   if (drawn?.forUs === undefined || drawn.forUs >= atUs) return undefined;
   const crash = { id, atUs: atUs - drawn.forUs - 1, ...drawn };
-  return { ...base, operations: postponed(base, atUs, chance), faults: [crash, ...base.faults] };
+  return { ...base, operations: postponeOperations(base, atUs, chance), faults: [crash, ...base.faults] };
 }
 
 /** The maximum lengths of the quiet period before the message and of the busy period after it. */
@@ -27,7 +27,7 @@ const quietUs = 1_500_000;
 const busyUs = 200_000;
 
 /** Moves the operations of a random period before `atUs` into a short period after it. */
-function postponed({ operations }: Plan, atUs: number, chance: Chance): Plan["operations"] {
+function postponeOperations({ operations }: Plan, atUs: number, chance: Chance): Plan["operations"] {
   const lastUs = Math.max(0, ...operations.map((one) => one.atUs));
   if (lastUs < atUs) return operations;
   const fromUs = atUs - chance.between(0, quietUs);

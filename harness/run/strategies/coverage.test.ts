@@ -58,7 +58,7 @@ describe("what is new in a run", () => {
     [id, handler, state],
   ];
 
-  it("is a message in another class of states than before, though it is answered as ever", () => {
+  it("includes a message in a new class of states, even if the answer is the same", () => {
     expect(news(run({ role: "follower" }), run({ role: "candidate" }))).toBe(1);
     expect(news(run({ votedFor: "n1" }), run({ votedFor: "n2" }))).toBe(1);
     expect(news(run({ term: 5, votedFor: "n3" }), run({ term: 9, votedFor: "n2" }))).toBe(0);
@@ -71,19 +71,19 @@ describe("what is new in a run", () => {
     expect(news([...end({ role: "follower" }), ["n1", vote, {}]], [...end({ role: "leader" }), ["n1", vote, {}]])).toBe(1);
   });
 
-  it("is, at a start, the state that has fallen", () => {
+  it("is, at a restart, the state before the crash", () => {
     const again = (state: unknown): readonly Step[] => [...run(state), ["n1", "start", {}]];
     const elsewhere = run({ role: "leader" }, vote, "n2");
     expect(news([...elsewhere, ...again({ role: "follower" })], [...elsewhere, ...again({ role: "leader" })])).toBe(1);
   });
 
-  it("is no other id in the name of a timer, where states are concerned", () => {
+  it("ignores ids in timer names when it classifies states", () => {
     // The pair of handlers is another one, and nothing else.
     expect(news(run({}, "timer hold c1#7"), run({}, "timer hold c2#9"))).toBe(1);
     expect(news(run({}, "timer hold c1#7"), run({}, "timer lease c1#7"))).toBe(2);
   });
 
-  it("does not need a state that can be looked at", () => {
+  it("does not need an inspectable state", () => {
     const fails = new Error("inspect() failed");
     expect(news(run(fails), run(new Error("for another reason")))).toBe(0);
     expect(news(run(fails), run({ role: "follower" }))).toBe(1);

@@ -12,7 +12,7 @@ import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import { finish, hashText, mix, momentOf } from "../../sim/index.ts";
 import { Chance } from "./chance.ts";
-import { grouped, withFaults } from "./groups.ts";
+import { groupFaults, withFaults } from "./groups.ts";
 import { StateClasses } from "./state-class.ts";
 import type { Site, Transform } from "./strategy.ts";
 
@@ -26,7 +26,7 @@ const fresh = 20;
 /** The maximum size of a corpus. The oldest plan is evicted first. */
 const mostKept = 40;
 
-interface Kept {
+interface CorpusEntry {
   readonly plan: Plan;
   /** The number of new features in the plan's run, halved each time the plan is mutated. */
   energy: number;
@@ -36,7 +36,7 @@ interface Kept {
 class Slice {
   readonly number: number;
   readonly plans: Plan[] = [];
-  readonly corpus: Kept[] = [];
+  readonly corpus: CorpusEntry[] = [];
   private readonly seen = new Set<number>();
 
   constructor(number: number) {
@@ -72,7 +72,7 @@ export function coverage(site: Site, drawn: (seed: number) => Plan, other: Trans
       const plan =
         at < fresh || slice.corpus.length === 0 || chance.odds(30)
           ? made(first + at)
-          : changed(site, slice, made(first + at), chance);
+          : mutatePlan(site, slice, made(first + at), chance);
       slice.plans.push(plan);
     }
     return slice.plans[seed - first]!;
@@ -121,7 +121,7 @@ function typeOf(handler: string): string {
 }
 
 /** Mutates a plan from the corpus: a few faults are dropped, moved, redrawn, or taken from a fresh plan. */
-function changed(site: Site, slice: Slice, other: Plan, chance: Chance): Plan {
+function mutatePlan(site: Site, slice: Slice, other: Plan, chance: Chance): Plan {
   const total = slice.corpus.reduce((sum, { energy }) => sum + energy, 0);
   let left = chance.between(1, total);
   const parent = slice.corpus.find(({ energy }) => {
@@ -129,8 +129,8 @@ function changed(site: Site, slice: Slice, other: Plan, chance: Chance): Plan {
     return left <= 0;
   })!;
   parent.energy = Math.max(1, parent.energy >> 1);
-  const { groups, rest } = grouped(site, parent.plan);
-  const fresher = new Map(grouped(site, other).groups.map((group) => [group.item.id, group.faults]));
+  const { groups, rest } = groupFaults(site, parent.plan);
+  const fresher = new Map(groupFaults(site, other).groups.map((group) => [group.item.id, group.faults]));
   const rate = chance.pick([5, 20, 50]);
   const faults = groups.flatMap(({ item, faults: all }): readonly PlannedFault[] => {
     // A splice: this item as the fresh plan has it.

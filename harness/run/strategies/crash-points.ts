@@ -9,10 +9,10 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import { Chance } from "./chance.ts";
-import { comeback, refused } from "./comebacks.ts";
-import { beside, briefCrashAt, briefest, type CrashPoint, crashAt, Recorder, withoutCrashes } from "./deviations.ts";
+import { comeback, findRefusedInputs } from "./comebacks.ts";
+import { briefCrashAt, briefest, type CrashPoint, crashAt, drawCompanionFault, Recorder, withoutCrashes } from "./deviations.ts";
 import { type Rivalry, rivalries, rivalry } from "./rivals.ts";
-import { isLoose, shaken } from "./shaken.ts";
+import { crashWithJitter, isLoose } from "./shaken.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 /** The id prefix of the crash that each run adds. */
@@ -55,7 +55,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
   // No node crashes after the heal.
   const points = recorder.points.filter((point) => !point.idle && point.atUs < base.healAtUs && may(point));
   const inputs = recorder.inputs.filter((input) => input.atUs < base.healAtUs && may(input));
-  const told = byKind(
+  const exposedTurns = byKind(
     points.filter(({ exposed }) => exposed),
     chance,
   );
@@ -73,19 +73,19 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
     chance,
   );
   const refusals = byKind(
-    refused(inputs).map((input) => ({ ...input, kind: input.handler })),
+    findRefusedInputs(inputs).map((input) => ({ ...input, kind: input.handler })),
     chance,
   );
   const loose = byKind(points.filter(isLoose), chance);
   const order: Trial[] = [];
   const falls = ({ one, again }: Turn<CrashPoint>): void =>
-    void order.push((id, own) => crashing(site, base, one, again, id, own));
+    void order.push((id, own) => addCrash(site, base, one, again, id, own));
   const asks = (turn: Turn<Rivalry> | undefined): void => {
-    if (turn !== undefined) order.push((id, own, at) => contested(site, base, at, turn.one, id, own));
+    if (turn !== undefined) order.push((id, own, at) => addRivalry(site, base, at, turn.one, id, own));
   };
   for (let i = 0; i < pointsOfARun; i++) {
-    const exposed = told[i % told.length];
-    if (exposed !== undefined) falls({ ...exposed, again: exposed.again || i >= told.length });
+    const exposed = exposedTurns[i % exposedTurns.length];
+    if (exposed !== undefined) falls({ ...exposed, again: exposed.again || i >= exposedTurns.length });
     safe.slice(i, i + 1).forEach(falls);
     // The scenario's own crashes would disturb the trials below.
     if (others) continue;
@@ -94,7 +94,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
     const refusal = i % 2 === 0 ? refusals[half % refusals.length]?.one : undefined;
     if (refusal !== undefined) order.push((id, own) => comeback(site, base, refusal, id, own));
     const several = i % 2 === 1 ? loose[half % loose.length]?.one : undefined;
-    if (several !== undefined) order.push((id, own, at) => shaken(site, base, at, several, id, own));
+    if (several !== undefined) order.push((id, own, at) => crashWithJitter(site, base, at, several, id, own));
   }
   return order;
 }
@@ -102,7 +102,7 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
 /** The maximum number of dry runs per trial. The drawn faults do not always provoke a rival. */
 const attempts = 2;
 
-function contested(site: Site, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {
+function addRivalry(site: Site, base: Plan, seed: number, both: Rivalry, id: string, chance: Chance): Plan | undefined {
   for (let i = 0; i < attempts; i++) {
     const plan = rivalry(site, base, seed, both, id, chance);
     if (plan !== undefined) return plan;
@@ -111,11 +111,11 @@ function contested(site: Site, base: Plan, seed: number, both: Rivalry, id: stri
 }
 
 /** Adds a crash at this point, and a second fault if its kind was tried before. */
-function crashing(site: Site, base: Plan, point: CrashPoint, again: boolean, id: string, chance: Chance): Plan | undefined {
+function addCrash(site: Site, base: Plan, point: CrashPoint, again: boolean, id: string, chance: Chance): Plan | undefined {
   const fall = again && chance.odds(point.exposed ? 80 : 50) ? briefCrashAt : crashAt;
   const crash = fall(site, point, id, chance);
   if (crash === undefined) return undefined;
-  const other = again ? beside(site, point, chance) : undefined;
+  const other = again ? drawCompanionFault(site, point, chance) : undefined;
   return { ...base, faults: [...(other === undefined ? [] : [other]), crash, ...base.faults] };
 }
 

@@ -6,7 +6,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Plan } from "../../scenario/scenario.ts";
 import { effectKind, momentOf, type Scout } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
-import { grouped, withFaults } from "./groups.ts";
+import { groupFaults, withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
 /** An effect of a node, before which the node may crash. */
@@ -24,11 +24,11 @@ export interface CrashPoint {
   /** The number of unsynced writes at this point. */
   readonly unsynced: number;
   /** The servers to which this handler has already sent a message. */
-  readonly told: readonly NodeId[];
+  readonly receivers: readonly NodeId[];
 }
 
 /** A message that was sent. */
-export interface Sent {
+export interface SentMessage {
   readonly from: NodeId;
   readonly to: NodeId;
   /** The message type. `nth` counts the sender's messages of that type. */
@@ -37,7 +37,7 @@ export interface Sent {
 }
 
 /** The sender, effect number and time of a send. */
-export interface Sending {
+export interface SendPoint {
   readonly from: NodeId;
   readonly nth: number;
   /** The effect number of the handler's first send, where a broadcast begins. */
@@ -55,7 +55,7 @@ export interface Input {
   /** Whether it is a workload operation. Those may arrive in any order. */
   readonly isRequest: boolean;
   readonly writes: boolean;
-  readonly sending: Sending | undefined;
+  readonly sending: SendPoint | undefined;
   /** The crash points of its handler, in their order. */
   readonly points: readonly CrashPoint[];
 }
@@ -63,16 +63,16 @@ export interface Input {
 /** Records every effect of a run, except those of the first boot, which precede all faults. */
 export class Recorder {
   readonly points: CrashPoint[] = [];
-  readonly sent: Sent[] = [];
+  readonly sent: SentMessage[] = [];
   /** Messages and requests. */
   readonly inputs: Input[] = [];
   private readonly pending = new Map<NodeId, number>();
-  private readonly sendings = new Map<unknown, readonly (Sending & { readonly to: NodeId })[]>();
+  private readonly sendings = new Map<unknown, readonly (SendPoint & { readonly to: NodeId })[]>();
   private readonly booted = new Set<NodeId>();
   private readonly counts = new Map<NodeId, number>();
   private readonly sends = new Map<string, number>();
-  /** The nodes with unsynced writes. "told": the node has sent a message since such a write. */
-  private readonly unsynced = new Map<NodeId, "written" | "told">();
+  /** The nodes with unsynced writes. "exposed": the node has sent a message since such a write. */
+  private readonly unsynced = new Map<NodeId, "written" | "exposed">();
 
   readonly scout: Scout = (node, handler, { count, kinds, subjects, details, numbers }, { atUs, subject }) => {
     if (handler === "start" && !this.booted.has(node.id)) {
@@ -87,8 +87,8 @@ export class Recorder {
     const last = (is: (i: number) => boolean): number => names.findLastIndex((name, i) => name !== "" && is(i));
     const lastLasting = last((i) => kinds[i] !== effectKind.setTimer);
     const lastWrite = last((i) => kinds[i] === effectKind.disk || kinds[i] === effectKind.sync);
-    const told: NodeId[] = [];
-    let tells = false;
+    const receivers: NodeId[] = [];
+    let hasSent = false;
     let previous = "";
     const done = new Set<string>();
     let first: number | undefined;
@@ -113,10 +113,10 @@ export class Recorder {
       const nth = (this.counts.get(node.id) ?? 0) + 1;
       this.counts.set(node.id, nth);
       const idle = kinds[i] === effectKind.setTimer && i < lastLasting;
-      const exposed = (tells && i <= lastWrite) || this.unsynced.get(node.id) === "told";
+      const exposed = (hasSent && i <= lastWrite) || this.unsynced.get(node.id) === "exposed";
       const kind = [handler, ...done, "", previous, names[i]].join("\n");
       const unsynced = this.pending.get(node.id) ?? 0;
-      const point = { node: node.id, nth, kind, idle, exposed, atUs, unsynced, told: [...told] };
+      const point = { node: node.id, nth, kind, idle, exposed, atUs, unsynced, receivers: [...receivers] };
       points.push(point);
       if (!node.isClient) this.points.push(point);
       previous = names[i]!;
@@ -126,15 +126,15 @@ export class Recorder {
       if (kinds[i] === effectKind.sync) this.pending.delete(node.id);
       if (kinds[i] === effectKind.sync) this.unsynced.delete(node.id);
       if (kinds[i] !== effectKind.send) continue;
-      tells = true;
-      if (this.unsynced.has(node.id)) this.unsynced.set(node.id, "told");
+      hasSent = true;
+      if (this.unsynced.has(node.id)) this.unsynced.set(node.id, "exposed");
       first ??= nth;
       const sending = { from: node.id, to: (subjects[i] as { readonly id: NodeId }).id, nth, first, atUs };
       this.sendings.set(details[i], [...(this.sendings.get(details[i]) ?? []), sending]);
       // Channel 0 is between servers.
       if (numbers[i] !== 0) continue;
       const { id: to } = subjects[i] as { readonly id: NodeId };
-      if (to !== node.id) told.push(to);
+      if (to !== node.id) receivers.push(to);
       const type = names[i]!.slice("send ".length);
       const key = `${node.id}\n${type}`;
       const sequence = (this.sends.get(key) ?? 0) + 1;
@@ -145,7 +145,7 @@ export class Recorder {
 }
 
 /** Draws a crash of this node from one of the items, if possible. It never wipes the disk or specifies its own crash point. */
-function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, chance: Chance): Drawn | undefined {
+function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, chance: Chance): DrawnFault | undefined {
   for (const item of items) {
     for (let i = 0; i < 40; i++) {
       const drawn = source.params(chance.next, item.id);
@@ -153,21 +153,21 @@ function crashOf({ source }: Site, items: readonly FaultItem[], node: NodeId, ch
       if (!Array.isArray(nodes)) break;
       const params = nodes.length === 1 && nodes[0] === node ? atBegin(drawn) : undefined;
       if (params === undefined) continue;
-      return { fault: item.fault, params, ...lasting(source.lasting(chance.next, item.id)) };
+      return { fault: item.fault, params, ...durationField(source.lasting(chance.next, item.id)) };
     }
   }
   return undefined;
 }
 
-export type Drawn = Pick<PlannedFault, "fault" | "params" | "forUs">;
+export type DrawnFault = Pick<PlannedFault, "fault" | "params" | "forUs">;
 
-function lasting(forUs: number | undefined): Pick<PlannedFault, "forUs"> {
+function durationField(forUs: number | undefined): Pick<PlannedFault, "forUs"> {
   return forUs === undefined ? {} : { forUs };
 }
 
 /** The fault items that may crash a node at any time. */
 function crashItems(site: Site): readonly FaultItem[] {
-  return repeated(site, isCrash);
+  return findRepeatingItems(site, isCrash);
 }
 
 /** Whether the fault stops nodes once, with no more disk damage than an ordinary crash. */
@@ -177,29 +177,29 @@ export function isCrash({ stopsNode, destroysState }: Traits): boolean {
 
 /** The fault items by which messages on a link may wait at any time. */
 export function holds(site: Site): readonly FaultItem[] {
-  return repeated(site, ({ holdsLinks }) => holdsLinks === true);
+  return findRepeatingItems(site, ({ holdsLinks }) => holdsLinks === true);
 }
 
 /** The repeating fault items whose traits satisfy `does`. */
-export function repeated({ scenario, traits }: Site, does: (traits: Traits) => boolean): readonly FaultItem[] {
+export function findRepeatingItems({ scenario, traits }: Site, does: (traits: Traits) => boolean): readonly FaultItem[] {
   return scenario.faults.filter(({ fault, when }) => "every" in when && does(traits(fault)));
 }
 
 /** Crashes the node just before this effect. */
 export function crashAt(site: Site, point: CrashPoint, id: string, chance: Chance): PlannedFault | undefined {
   const drawn = crashOf(site, crashItems(site), point.node, chance);
-  return drawn === undefined ? undefined : { id, ...begins(point), ...drawn };
+  return drawn === undefined ? undefined : { id, ...triggerBefore(point), ...drawn };
 }
 
 /** Like `crashAt`, with a short downtime, so that the other nodes make little progress meanwhile. */
 export function briefCrashAt(site: Site, point: CrashPoint, id: string, chance: Chance): PlannedFault | undefined {
   const drawn = briefest(site, point.node, chance);
-  return drawn === undefined ? undefined : { id, ...begins(point), ...drawn };
+  return drawn === undefined ? undefined : { id, ...triggerBefore(point), ...drawn };
 }
 
 /** Draws several crashes of the node and returns the shortest. */
-export function briefest(site: Site, node: NodeId, chance: Chance): Drawn | undefined {
-  let best: Drawn | undefined;
+export function briefest(site: Site, node: NodeId, chance: Chance): DrawnFault | undefined {
+  let best: DrawnFault | undefined;
   for (let i = 0; i < briefDraws; i++) {
     const drawn = crashOf(site, chance.shuffled(crashItems(site)), node, chance);
     if (best === undefined || (drawn?.forUs ?? Infinity) < (best.forUs ?? Infinity)) best = drawn ?? best;
@@ -217,18 +217,18 @@ const isAway = (traits: Traits): boolean => isLate(traits) || isCrash(traits) ||
  * Draws a second fault from the scenario that begins at this point. Prefers one that separates the crashing node from a receiver
  * of its messages.
  */
-export function beside(site: Site, point: CrashPoint, chance: Chance): PlannedFault | undefined {
+export function drawCompanionFault(site: Site, point: CrashPoint, chance: Chance): PlannedFault | undefined {
   // Lost state shows best if the message is still in flight when its sender has restarted.
-  const items = repeated(site, chance.odds(point.exposed ? 80 : 50) ? isLate : isAway);
+  const items = findRepeatingItems(site, chance.odds(point.exposed ? 80 : 50) ? isLate : isAway);
   const { source } = site;
   let any: PlannedFault | undefined;
   for (const item of chance.shuffled(items)) {
     for (let i = 0; i < 10; i++) {
       const { where: _, ...params } = source.params(chance.next, item.id);
       if (params["disk"] === "wipe" || isOnly(params, point.node)) continue;
-      const length = lasting(source.lasting(chance.next, item.id));
-      const fault: PlannedFault = { id: besideId(item.id), ...begins(point), fault: item.fault, ...length, params };
-      if (point.told.some((node) => parts(params, node, point.node))) return fault;
+      const length = durationField(source.lasting(chance.next, item.id));
+      const fault: PlannedFault = { id: companionId(item.id), ...triggerBefore(point), fault: item.fault, ...length, params };
+      if (point.receivers.some((node) => separatesNodes(params, node, point.node))) return fault;
       any ??= fault;
     }
   }
@@ -236,7 +236,7 @@ export function beside(site: Site, point: CrashPoint, chance: Chance): PlannedFa
 }
 
 /** The fault counts as occurrence 0 of its item, before the planned ones. */
-function besideId(item: string): string {
+function companionId(item: string): string {
   return `${item}.0`;
 }
 
@@ -245,7 +245,7 @@ function isOnly({ nodes }: Params, node: NodeId): boolean {
 }
 
 /** Whether the fault separates the two nodes. */
-function parts(params: Params, one: NodeId, other: NodeId): boolean {
+function separatesNodes(params: Params, one: NodeId, other: NodeId): boolean {
   const { nodes, groups } = params;
   if (Array.isArray(nodes)) return nodes.includes(one) && !nodes.includes(other);
   if (!Array.isArray(groups)) return false;
@@ -254,18 +254,18 @@ function parts(params: Params, one: NodeId, other: NodeId): boolean {
 }
 
 /** The trigger for a fault that begins just before this effect. */
-export function begins({ node, nth }: Pick<CrashPoint, "node" | "nth">): Pick<PlannedFault, "atUs" | "moment"> {
+export function triggerBefore({ node, nth }: Pick<CrashPoint, "node" | "nth">): Pick<PlannedFault, "atUs" | "moment"> {
   return { atUs: 0, moment: { place: "before", what: "effect", by: node, nth } };
 }
 
 /** The plan without the crashes that come repeatedly. */
 export function withoutCrashes(site: Site, plan: Plan): Plan {
-  const { groups, rest } = grouped(site, plan);
+  const { groups, rest } = groupFaults(site, plan);
   const others = groups.filter(({ item }) => !isCrash(site.traits(item.fault)));
   return withFaults(plan, [...rest, ...others.flatMap(({ faults }) => faults)]);
 }
 
 /** The plan without its repeating faults. */
 export function withoutRepeated(site: Site, plan: Plan): Plan {
-  return { ...plan, faults: grouped(site, plan).rest };
+  return { ...plan, faults: groupFaults(site, plan).rest };
 }

@@ -8,7 +8,7 @@ import { formatLink } from "../../faults/links.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import { formatShare } from "../../text/units.ts";
 import { Chance } from "./chance.ts";
-import { crashAt, holds, Recorder, type Sent, withoutRepeated } from "./deviations.ts";
+import { crashAt, holds, Recorder, type SentMessage, withoutRepeated } from "./deviations.ts";
 import type { Site, Transform } from "./strategy.ts";
 
 /** The id prefix of a run's deviations. */
@@ -32,7 +32,7 @@ export function exhaustive(site: Site, base: () => Plan): Exhaustive {
       const chosen = combination(space().length, seed - 1).map((i) => space()[i]!);
       return { ...rest, faults: [...chosen, ...rest.faults] };
     },
-    covered: (baseSeed, runs) => covered(space().length, baseSeed - 1, runs),
+    covered: (baseSeed, runs) => describeCoverage(space().length, baseSeed - 1, runs),
   };
 }
 
@@ -43,7 +43,7 @@ function deviations(site: Site, base: Plan): readonly PlannedFault[] {
   const chance = new Chance("exhaustive", exhaustiveRoot);
   const id = (i: number): string => `${deviationName}.${i + 1}`;
   const crashes = recorder.points.map((point) => crashAt(site, point, "", chance));
-  const late = recorder.sent.map((sent) => heldUp(site, sent, chance));
+  const late = recorder.sent.map((sent) => delayMessage(site, sent, chance));
   return [...crashes, ...late].filter((fault) => fault !== undefined).map((fault, i) => ({ ...fault, id: id(i) }));
 }
 
@@ -53,7 +53,7 @@ export const exhaustiveRoot = 1;
 /**
  * Holds the link just before the send if the scenario has a hold. Otherwise the message is as slow as the latency range allows.
  */
-function heldUp(site: Site, { from, to, type, nth }: Sent, chance: Chance): PlannedFault | undefined {
+function delayMessage(site: Site, { from, to, type, nth }: SentMessage, chance: Chance): PlannedFault | undefined {
   if (from === to) return undefined;
   const { scenario, source } = site;
   const links = [formatLink({ from, to })];
@@ -92,16 +92,16 @@ export function combination(n: number, index: number): readonly number[] {
   return set;
 }
 
-function covered(n: number, from: number, runs: number): string {
+function describeCoverage(n: number, from: number, runs: number): string {
   let most = 0;
   let all = 1;
   const until = from + runs;
   while (most < n && all < until) all += choose(n, ++most);
   const share = formatShare(Math.floor((Math.min(runs, all - from) / all) * 1_000_000));
   const things = most === 1 ? "1 deviation" : `${most} deviations`;
-  return `${grouped(Math.min(runs, all))} of ${grouped(all)} schedules with at most ${things}: ${share}`;
+  return `${formatCount(Math.min(runs, all))} of ${formatCount(all)} schedules with at most ${things}: ${share}`;
 }
 
-function grouped(n: number): string {
+function formatCount(n: number): string {
   return String(n).replace(/\B(?=(\d{3})+$)/g, ",");
 }

@@ -61,7 +61,7 @@ function fateOf(
   held: readonly FaultItem[],
   chance: Chance,
 ): { readonly fault: string; readonly params: Params } | undefined {
-  if (word === "held up") return heldUp(site, by, chance.pick(held), chance);
+  if (word === "held up") return delayMessage(site, by, chance.pick(held), chance);
   const lateUs = held.length === 0 ? undefined : latenessUs(site, chance.pick(held), chance);
   const { servers, clients } = site.scenario;
   const others = servers.map(({ id }) => id).filter((id) => id !== by);
@@ -75,7 +75,7 @@ function fateOf(
 }
 
 /** Delays one message as a hold of these links could, without delaying the others. */
-function heldUp(site: Site, by: NodeId, item: FaultItem, chance: Chance): ReturnType<typeof fateOf> {
+function delayMessage(site: Site, by: NodeId, item: FaultItem, chance: Chance): ReturnType<typeof fateOf> {
   const extraUs = latenessUs(site, item, chance);
   if (extraUs === undefined) return undefined;
   for (let i = 0; i < 6; i++) {

@@ -10,7 +10,7 @@ export interface Group {
 }
 
 /** Groups the repeating faults by item. `rest` holds the faults that a strategy must not change. */
-export function grouped(
+export function groupFaults(
   { scenario, traits }: Pick<Site, "scenario" | "traits">,
   plan: Plan,
 ): { readonly groups: readonly Group[]; readonly rest: readonly PlannedFault[] } {

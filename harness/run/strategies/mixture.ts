@@ -1,14 +1,14 @@
 /** The default strategy: combines some of the others in each run, with measured weights (`seedquake mutants --compare`). */
 
 import { fates } from "./fates.ts";
-import { underOtherOptions } from "./options.ts";
-import { underOrders } from "./orders.ts";
-import { leavingSomeAway, outlasting } from "./outages.ts";
+import { varyOptions } from "./options.ts";
+import { addOrders } from "./orders.ts";
+import { extendOutage, keepServersAway } from "./outages.ts";
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
 import type { Strategy } from "./strategy.ts";
 import { briefly, type Crowd, crowds } from "./swarm.ts";
-import { underJumpingClocks } from "./wall-clocks.ts";
+import { addClockJumps } from "./wall-clocks.ts";
 
 /**
  * Keeps the scenario's fault durations. Long faults find bugs that short ones miss, but let less work complete, so only
@@ -27,12 +27,12 @@ export const mixture: Strategy = (site) => {
     const weather = chance.between(0, 99);
     if (weather < 15) made = chains(made, chance, seed);
     else if (weather < 25) made = races(made, chance, seed);
-    if (chance.odds(15)) made = outlasting(site, made, chance);
-    if (chance.odds(40)) made = underOrders(site, made, chance);
-    if (chance.odds(30)) made = leavingSomeAway(site, made, chance);
+    if (chance.odds(15)) made = extendOutage(site, made, chance);
+    if (chance.odds(40)) made = addOrders(site, made, chance);
+    if (chance.odds(30)) made = keepServersAway(site, made, chance);
     // Most runs vary the options. They still test the features that are always on, and some bugs need two features
     // together.
-    if (!chance.odds(25)) made = underOtherOptions(site, made, chance);
-    return chance.odds(40) ? underJumpingClocks(site, made, chance) : made;
+    if (!chance.odds(25)) made = varyOptions(site, made, chance);
+    return chance.odds(40) ? addClockJumps(site, made, chance) : made;
   };
 };

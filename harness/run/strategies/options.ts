@@ -8,7 +8,7 @@ import type { Site } from "./strategy.ts";
 const steadyPpm = 50_000;
 
 /** Adds a random value for each open option to the plan. */
-export function underOtherOptions({ scenario, traits }: Site, plan: Plan, chance: Chance): Plan {
+export function varyOptions({ scenario, traits }: Site, plan: Plan, chance: Chance): Plan {
   const { openOptions, openWithSteadyTimers = {}, options } = scenario;
   if (openOptions === undefined) return plan;
   const isSteady = plan.faults.every(({ fault, params }) => (traits(fault).timerErrorPpm?.(params) ?? 0) <= steadyPpm);

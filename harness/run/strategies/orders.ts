@@ -3,7 +3,7 @@
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { isCrash, repeated } from "./deviations.ts";
+import { findRepeatingItems, isCrash } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
@@ -19,10 +19,10 @@ const paces = [
 ];
 
 /** Adds orders of one kind or of all kinds. Adds none if the scenario has no crashes, or has its own orders. */
-export function underOrders(site: Site, plan: Plan, chance: Chance): Plan {
+export function addOrders(site: Site, plan: Plan, chance: Chance): Plan {
   const { scenario, orders } = site;
   const known = Object.keys(orders).filter((name) => orders[name]!.givenTo !== undefined);
-  if (known.length === 0 || repeated(site, isCrash).length === 0) return plan;
+  if (known.length === 0 || findRepeatingItems(site, isCrash).length === 0) return plan;
   if (scenario.faults.some(({ fault }) => givesOrders(fault))) return plan;
   const drawn = chance.odds(50) ? known : [chance.pick(known)];
   const everyUs = chance.pick(paces);

@@ -16,8 +16,8 @@ const path = join(import.meta.dirname, "..", "..", "..", "scenarios", "raft-hars
 const harsh = prepare(loadScenarios(readFileSync(path, "utf8"), "raft-harsh.yaml", catalogue)[0]!, catalogue);
 const plans = Array.from({ length: 60 }, (_, i) => ({ seed: i + 1, plan: harsh.plan(i + 1) }));
 
-describe("the usual strategy", () => {
-  it("lets an outage outlast the longest election time-out in some runs, and heals behind it", () => {
+describe("the default strategy", () => {
+  it("lets an outage outlast the longest election time-out in some runs, and heals afterwards", () => {
     const long = plans.flatMap(({ plan }) =>
       plan.faults.filter(({ forUs }) => (forUs ?? 0) >= 1_000_000 && (forUs ?? 0) <= 2_000_000),
     );

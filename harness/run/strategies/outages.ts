@@ -6,8 +6,8 @@
 import type { PlannedFault, Traits } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { isCrash, repeated } from "./deviations.ts";
-import { grouped, withFaults } from "./groups.ts";
+import { findRepeatingItems, isCrash } from "./deviations.ts";
+import { groupFaults, withFaults } from "./groups.ts";
 import { givesOrders } from "./orders.ts";
 import type { Site } from "./strategy.ts";
 
@@ -22,8 +22,8 @@ const mostUs = 30_000_000;
 const isOutage = (traits: Traits): boolean => isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
 
 /** Extends one outage to outlast every timer of the servers, and delays the heal until it ends. */
-export function outlasting(site: Site, plan: Plan, chance: Chance): Plan {
-  const { groups } = grouped(site, plan);
+export function extendOutage(site: Site, plan: Plan, chance: Chance): Plan {
+  const { groups } = groupFaults(site, plan);
   const outages = groups
     .filter(({ item }) => isOutage(site.traits(item.fault)))
     .flatMap(({ faults }) => faults.filter(({ forUs }) => forUs !== undefined));
@@ -45,7 +45,7 @@ const goneName = "gone";
  * crashes, or are cut off if it has partitions. Removes none if other faults may remove servers permanently, or if
  * orders shrink the group.
  */
-export function leavingSomeAway(site: Site, plan: Plan, chance: Chance): Plan {
+export function keepServersAway(site: Site, plan: Plan, chance: Chance): Plan {
   const { scenario, survivesWithout, orders, traits } = site;
   const spoiled = scenario.faults.some(({ fault }) => {
     const { destroysState, keepsSchedule, byzantine } = traits(fault);
@@ -55,8 +55,8 @@ export function leavingSomeAway(site: Site, plan: Plan, chance: Chance): Plan {
     ({ fault, params }) => givesOrders(fault) && orders[String(params["order"])]?.shrinks === true,
   );
   const ways = [
-    ...(repeated(site, isCrash).length > 0 ? ["down"] : []),
-    ...(repeated(site, ({ isolatesNode }) => isolatesNode === true).length > 0 ? ["cut-off"] : []),
+    ...(findRepeatingItems(site, isCrash).length > 0 ? ["down"] : []),
+    ...(findRepeatingItems(site, ({ isolatesNode }) => isolatesNode === true).length > 0 ? ["cut-off"] : []),
   ];
   const roles = Object.keys(survivesWithout).filter((role) => survivesWithout[role]! > 0);
   if (spoiled || shrinks || ways.length === 0 || roles.length === 0) return plan;

@@ -8,7 +8,7 @@ import type { NodeId } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { isCrash } from "./deviations.ts";
-import { type Group, grouped, withFaults } from "./groups.ts";
+import { type Group, groupFaults, withFaults } from "./groups.ts";
 import { type Cut, drawMoment, type Kind, type Profile } from "./profile.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
@@ -17,11 +17,11 @@ function mayBeginAnywhere(traits: Traits): boolean {
   return isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
 }
 
-export const places: Strategy = (site) => (plan, chance) => placed(site, plan, chance);
+export const places: Strategy = (site) => (plan, chance) => placeFaults(site, plan, chance);
 
-export function placed(site: Site, plan: Plan, chance: Chance, percent = chance.pick([30, 50])): Plan {
+export function placeFaults(site: Site, plan: Plan, chance: Chance, percent = chance.pick([30, 50])): Plan {
   const profile = site.profile();
-  const { groups, rest } = grouped(site, plan);
+  const { groups, rest } = groupFaults(site, plan);
   const faults = groups.flatMap((group) =>
     mayBeginAnywhere(site.traits(group.item.fault))
       ? group.faults.map((fault) => (chance.odds(percent) ? place(site, profile, group, fault, chance) : fault))
@@ -31,7 +31,7 @@ export function placed(site: Site, plan: Plan, chance: Chance, percent = chance.
 }
 
 function place(site: Site, profile: Profile, group: Group, fault: PlannedFault, chance: Chance): PlannedFault {
-  if (site.traits(fault.fault).stopsNode !== "once") return begins(site, profile, fault, chance);
+  if (site.traits(fault.fault).stopsNode !== "once") return startAtEvent(site, profile, fault, chance);
   const { where } = fault.params;
   if (where === undefined) return crashes(site, profile, group, fault, chance);
   // Keep an exact place that the scenario specifies.
@@ -39,7 +39,7 @@ function place(site: Site, profile: Profile, group: Group, fault: PlannedFault, 
 }
 
 /** Starts a network fault or a pause at any event on any node. */
-function begins({ scenario }: Site, profile: Profile, fault: PlannedFault, chance: Chance): PlannedFault {
+function startAtEvent({ scenario }: Site, profile: Profile, fault: PlannedFault, chance: Chance): PlannedFault {
   const servers = new Set(scenario.servers.map(({ id }) => id));
   const kinds = profile.kinds.filter(({ at }) => [...at.keys()].some((node) => servers.has(node)));
   if (kinds.length === 0) return fault;

@@ -96,11 +96,11 @@ export class Census {
   }
 
   profile(): Profile {
-    return { runs: this.runs, kinds: sorted(this.kinds), cuts: sorted(this.cuts), longestTimerUs: this.longestTimerUs };
+    return { runs: this.runs, kinds: sortValues(this.kinds), cuts: sortValues(this.cuts), longestTimerUs: this.longestTimerUs };
   }
 }
 
-function sorted<T>(map: ReadonlyMap<string, T>): T[] {
+function sortValues<T>(map: ReadonlyMap<string, T>): T[] {
   return [...map].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);
 }
 

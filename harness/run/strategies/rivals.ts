@@ -11,7 +11,7 @@ import { formatLink } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { begins, briefest, crashAt, type Drawn, holds, type Input, Recorder, type Sending } from "./deviations.ts";
+import { briefest, crashAt, type DrawnFault, holds, type Input, Recorder, type SendPoint, triggerBefore } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
@@ -19,14 +19,14 @@ import type { Site } from "./strategy.ts";
 const rivalName = "rival";
 
 /** An input whose sender is known. */
-type Asked = Input & { readonly sending: Sending };
+type InputWithSender = Input & { readonly sending: SendPoint };
 
 /** An input that made its node write, and another one that may come in its place. */
 export interface Rivalry {
   readonly kind: string;
-  readonly input: Asked;
+  readonly input: InputWithSender;
   /** If absent, the sender is isolated so that another node may send a rival message. */
-  readonly rival?: Asked;
+  readonly rival?: InputWithSender;
 }
 
 /** The maximum number of rivals per input. The nearest in time are kept. */
@@ -36,8 +36,8 @@ export function rivalries(site: Site, inputs: readonly Input[]): readonly Rivalr
   const { scenario } = site;
   const servers = new Set(scenario.servers.map(({ id }) => id));
   const withinUs = Math.max(slowestUs(scenario), ...holds(site).map((item) => item.for?.maxUs ?? 0));
-  const groups = new Map<string, Asked[]>();
-  for (const input of inputs.filter(isAsked)) {
+  const groups = new Map<string, InputWithSender[]>();
+  for (const input of inputs.filter(hasSender)) {
     const key = `${input.node}\n${input.handler}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [input]);
@@ -47,7 +47,7 @@ export function rivalries(site: Site, inputs: readonly Input[]): readonly Rivalr
     asked
       .filter(({ writes }) => writes)
       .flatMap((input): readonly Rivalry[] => {
-        const apartUs = (other: Asked): number => {
+        const apartUs = (other: InputWithSender): number => {
           const [elder, younger] = inOrder(input, other);
           return younger.atUs - elder.sending.atUs;
         };
@@ -61,16 +61,16 @@ export function rivalries(site: Site, inputs: readonly Input[]): readonly Rivalr
   );
 }
 
-function isAsked(input: Input): input is Asked {
+function hasSender(input: Input): input is InputWithSender {
   return input.sending !== undefined && !input.isRequest;
 }
 
 /** Whether two different senders sent the same type of message to the same node. */
-function areRivals(one: Asked, other: Asked): boolean {
+function areRivals(one: InputWithSender, other: InputWithSender): boolean {
   return one.node === other.node && one.handler === other.handler && one.sending.from !== other.sending.from;
 }
 
-function inOrder(one: Asked, other: Asked): readonly [Asked, Asked] {
+function inOrder(one: InputWithSender, other: InputWithSender): readonly [InputWithSender, InputWithSender] {
   return one.atUs < other.atUs ? [one, other] : [other, one];
 }
 
@@ -99,12 +99,12 @@ function choosePair(
   { input, rival }: Rivalry,
   forUs: number,
   chance: Chance,
-): readonly [Asked, Asked] | undefined {
+): readonly [InputWithSender, InputWithSender] | undefined {
   const [elder, younger] = rival === undefined ? [input, input] : inOrder(input, rival);
   const untilUs = Math.min(younger.atUs + nearUs, plan.healAtUs);
   const recorder = new Recorder();
   site.dry(seed, plan, recorder.scout);
-  const asked = recorder.inputs.filter(isAsked).filter((one) => {
+  const asked = recorder.inputs.filter(hasSender).filter((one) => {
     const isNear = one.atUs >= elder.sending.atUs && one.atUs < untilUs;
     return isNear && one.node === input.node && one.handler === input.handler;
   });
@@ -120,7 +120,7 @@ function choosePair(
   return chance.pick([meant, exposed, pairs].find((some) => some.length > 0)!.slice(0, mostRivals));
 }
 
-function isSame({ sending: one }: Asked, { sending: other }: Asked): boolean {
+function isSame({ sending: one }: InputWithSender, { sending: other }: InputWithSender): boolean {
   return one.from === other.from && one.nth === other.nth;
 }
 
@@ -130,8 +130,8 @@ function isSame({ sending: one }: Asked, { sending: other }: Asked): boolean {
  */
 function placeCrash(
   site: Site,
-  [first, second]: readonly [Asked, Asked],
-  drawn: Drawn & { readonly forUs: number },
+  [first, second]: readonly [InputWithSender, InputWithSender],
+  drawn: DrawnFault & { readonly forUs: number },
   id: string,
   chance: Chance,
 ): PlannedFault {
@@ -157,11 +157,17 @@ function drawNudges(site: Site, { input, rival }: Rivalry, forUs: number, chance
 }
 
 /** Faults that make the later message arrive first, and the earlier one after the restart. */
-function swapArrivals(site: Site, elder: Asked, younger: Asked, forUs: number, chance: Chance): readonly Nudge[] {
+function swapArrivals(
+  site: Site,
+  elder: InputWithSender,
+  younger: InputWithSender,
+  forUs: number,
+  chance: Chance,
+): readonly Nudge[] {
   const { weather } = site.scenario;
-  const one = ({ sending, node }: Asked, fault: string, params: Params): Nudge => ({
+  const one = ({ sending, node }: InputWithSender, fault: string, params: Params): Nudge => ({
     fault,
-    ...begins({ node: sending.from, nth: sending.nth }),
+    ...triggerBefore({ node: sending.from, nth: sending.nth }),
     forUs: momentUs,
     params: { links: [formatLink({ from: sending.from, to: node })], ...params },
   });
@@ -180,7 +186,7 @@ function swapArrivals(site: Site, elder: Asked, younger: Asked, forUs: number, c
 }
 
 /** Faults that speed up messages to and from the node for a while. */
-function speedUpLinks({ scenario }: Site, { node, sending, atUs }: Asked, chance: Chance): readonly Nudge[] {
+function speedUpLinks({ scenario }: Site, { node, sending, atUs }: InputWithSender, chance: Chance): readonly Nudge[] {
   if (scenario.weather.latency.kind === "constant") return [];
   const others = scenario.servers.map(({ id }) => id).filter((id) => id !== node);
   const early = (links: readonly string[], fromUs: number): readonly Nudge[] =>
@@ -202,12 +208,12 @@ function speedUpLinks({ scenario }: Site, { node, sending, atUs }: Asked, chance
 }
 
 /** Delays the sender's messages to the other servers, and sometimes its later messages to this receiver too. */
-function isolateSender(site: Site, { node, atUs, sending: { from, first } }: Asked, chance: Chance): readonly Nudge[] {
+function isolateSender(site: Site, { node, atUs, sending: { from, first } }: InputWithSender, chance: Chance): readonly Nudge[] {
   const servers = site.scenario.servers.map(({ id }) => id);
   if (!servers.includes(from)) return [];
   const others = servers.filter((id) => id !== from && id !== node);
   return [
-    ...delayLinks(site, from, others, begins({ node: from, nth: first }), chance),
+    ...delayLinks(site, from, others, triggerBefore({ node: from, nth: first }), chance),
     ...(chance.odds(60) ? delayLinks(site, from, [node], { atUs: atUs + 1 }, chance) : []),
   ];
 }

@@ -1,4 +1,4 @@
-/** Searches that promise something: a crash at every effect finds what is told too early, and a corpus is the same whoever grows it. */
+/** Guarantees of searches: a crash at every effect finds premature messages, and a corpus is the same on every worker. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -51,11 +51,11 @@ describe("crash-points", () => {
     ["multi-paxos", "tells-before-it-syncs"],
     ["paxos", "tells-before-it-syncs"],
     ["two-phase-commit", "tells-before-it-logs"],
-  ])("finds in each of three runs the crash that %s does not bear when it %s", (protocol, mutant) => {
+  ])("finds in each of three runs the crash that breaks %s with the mutant %s", (protocol, mutant) => {
     expect(runsToFind(protocol, mutant, [0, 1, 2], 60)).not.toContain(undefined);
   });
 
-  it("finds what shows only if those who were told learn of it late, and the next write comes to the one that fell", () => {
+  it("finds a bug that needs delayed receivers and a next write at the crashed node", () => {
     // Of the first ten runs the three that need the fewest seeds; the one that needs the most needs 631.
     expect(runsToFind("abd-register", "tells-before-it-holds", [2, 8, 9], 60)).not.toContain(undefined);
   });
@@ -64,11 +64,11 @@ describe("crash-points", () => {
     ["raft", "vote-not-persisted", 1, "a second candidate of the term asks when the vote is forgotten"],
     ["raft", "term-and-vote-apart", 1, "and the crash falls right behind the answer"],
     ["lock-ticket", "token-forgotten", 0, "a write of the holder before comes once more"],
-  ])("finds what is forgotten and never told too early: %s, %s, in base %i: %s", (protocol, mutant, base) => {
+  ])("finds lost state that was never announced prematurely: %s, %s, in base %i: %s", (protocol, mutant, base) => {
     expect(runsToFind(protocol, mutant, [base], 40)).not.toContain(undefined);
   });
 
-  it("puts beside a crash where something told was not on the disk a fault that keeps those who were told from knowing", () => {
+  it("adds a fault that isolates the receivers when a node crashes after sending unsynced state", () => {
     const prepared = prepare(against("abd-register", "tells-before-it-holds", "crash-points"), catalogue);
     const words = new Set<string>();
     for (let seed = 1; seed <= 150; seed++) {

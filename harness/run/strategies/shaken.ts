@@ -21,7 +21,14 @@ export function isLoose({ unsynced, kind }: CrashPoint): boolean {
 }
 
 /** Crashes at the matching point of a run with slightly different delays. Undefined if latency is constant. */
-export function shaken(site: Site, base: Plan, seed: number, point: CrashPoint, id: string, chance: Chance): Plan | undefined {
+export function crashWithJitter(
+  site: Site,
+  base: Plan,
+  seed: number,
+  point: CrashPoint,
+  id: string,
+  chance: Chance,
+): Plan | undefined {
   const { scenario } = site;
   if (scenario.weather.latency.kind === "constant") return undefined;
   const links = scenario.servers

@@ -24,19 +24,19 @@ describe("the class of a state", () => {
     expect(of({ leader: true })).not.toBe(of({ ready: true }));
   });
 
-  it("knows of a number whether it is none, one or more, and whether it is one at all", () => {
+  it("classifies a number as zero, one, more, or not a number", () => {
     expect(distinct([0, 1, 2, -1, Number.NaN])).toBe(5);
     expect(distinct([2, 14.5, 123_456, 7n, Number.POSITIVE_INFINITY])).toBe(1);
   });
 
-  it("knows the node itself from others, and does not know the others apart", () => {
+  it("distinguishes the node itself from others, but not the others from each other", () => {
     expect(distinct(["n1", "n2", "n3"])).toBe(2);
     expect(of({ leader: "n2" }, "n2")).toBe(of({ leader: "n1" }, "n1"));
     expect(of({ leader: "n1" }, "n2")).toBe(of({ leader: "n2" }, "n1"));
     expect(distinct(["n2", null, "follower"])).toBe(3);
   });
 
-  it("takes ids and long texts for data: of those it keeps whether there is one", () => {
+  it("treats ids and long texts as data, and keeps only their presence", () => {
     expect(distinct(["c1-17", "c1-18", "a sentence that is too long to be one of a few words"])).toBe(1);
     expect(distinct(["c1-17", ""])).toBe(2);
   });
@@ -78,7 +78,7 @@ describe("the class of a state", () => {
     expect(of({ role: "leader", term: 3 })).toBe(of({ term: 3, role: "leader" }));
   });
 
-  it("ends somewhere, and bears whatever it is shown", () => {
+  it("is bounded, and accepts any value", () => {
     const circle: Record<string, unknown> = { name: "c" };
     circle["again"] = circle;
     const throws = {
@@ -99,7 +99,7 @@ describe("the class of a state", () => {
   });
 });
 
-describe("to look at every state after every handler", () => {
+describe("inspecting the state after every handler", () => {
   const catalogue: Catalogue = { protocols, workloads, faults };
   const folder = join(import.meta.dirname, "..", "..", "..", "scenarios");
 

@@ -33,7 +33,7 @@ const kind = {
 } as const;
 
 /** Gives access to a node's state: see `Handled`. */
-interface Shows {
+interface StateSource {
   inspected<T>(read: (state: unknown) => T): T;
 }
 
@@ -49,7 +49,7 @@ export class StateClasses {
   }
 
   /** Hashes the class of a node's state. Never throws: all states that cannot be inspected share one class. */
-  of(node: Shows, self: NodeId): number {
+  of(node: StateSource, self: NodeId): number {
     this.self = self;
     try {
       return finish(node.inspected((state) => this.value(state, 0)));

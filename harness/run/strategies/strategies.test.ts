@@ -53,7 +53,7 @@ const word: Readonly<Record<string, string>> = {
 };
 
 describe.each(strategyNames)("%s", (name) => {
-  it("makes the same plan of a seed whoever asks, in whatever order", () => {
+  it("makes the same plan for a seed, in any order of calls", () => {
     const one = prepare(scenario(name), catalogue);
     const other = prepare(scenario(name), catalogue);
     const seeds = [3, 7, 12];
@@ -75,7 +75,7 @@ describe.each(strategyNames)("%s", (name) => {
     expect(runOnce(prepare(read, catalogue), 1).digest).toBe(runOnce(prepared, 5).digest);
   });
 
-  it("leaves what stands at a time or a moment, and plans nothing that the scenario could not", () => {
+  it("keeps faults with a fixed time or moment, and plans only what the scenario allows", () => {
     const right = prepare(scenario("random"), catalogue);
     const prepared = prepare(scenario(name), catalogue);
     for (let seed = 1; seed <= 8; seed++) {
@@ -109,15 +109,15 @@ describe.each(strategyNames)("%s", (name) => {
   });
 });
 
-describe("the words", () => {
-  it("are checked, with what was meant", () => {
+describe("strategy names", () => {
+  it("are validated, with a suggestion", () => {
     expect(() => loadScenario(`${text}strategy: plases\n`, "slip.yaml", catalogue)).toThrow(
       /there is no strategy "plases"; did you mean "places"\?/,
     );
     expect(loadScenario(`${text}strategy: pos\n`, "right.yaml", catalogue).strategy).toBe("pos");
   });
 
-  it("mean nothing to a plan that is written out", () => {
+  it("have no effect on an explicit plan", () => {
     const plain = prepare(scenario("random"), catalogue);
     const explicit = asExplicit(plain.scenario, 2, plain.plan(2), catalogue);
     expect(prepare({ ...explicit, strategy: "places" }, catalogue).plan(9)).toEqual(plain.plan(2));
@@ -184,7 +184,7 @@ describe("exhaustive", () => {
     expect(combination(5, 32)).toEqual([]);
   });
 
-  it("says how much of the space its runs are", () => {
+  it("reports the share of schedules that its runs cover", () => {
     const tiny = `
 protocol: paxos
 nodes: { proposer: 1, acceptor: 3, learner: 1 }
@@ -216,7 +216,7 @@ strategy: exhaustive
 });
 
 describe("chance", () => {
-  it("takes as many as it was asked for, and every one of them now and then", () => {
+  it("picks the requested number of elements, and each element sometimes", () => {
     const chance = new Chance("test");
     const taken = new Set<number>();
     for (let i = 0; i < 100; i++) {

@@ -6,7 +6,7 @@
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { type Group, grouped, withFaults } from "./groups.ts";
+import { type Group, groupFaults, withFaults } from "./groups.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 export const swarm: Strategy = (site) => (plan, chance) => fewerClients(site, crowds(site, plan, chance, briefly), chance);
@@ -27,17 +27,23 @@ export const briefly: Crowd = { leftOut: 5, asDrawn: 5, short: true };
 
 /** Decides for each item whether to drop it, keep it as drawn, or repeat it with near-minimal gaps. */
 export function crowds(site: Site, plan: Plan, chance: Chance, { leftOut, asDrawn, short }: Crowd): Plan {
-  const { groups, rest } = grouped(site, plan);
+  const { groups, rest } = groupFaults(site, plan);
   const faults = groups.flatMap((group) => {
     const roll = chance.between(0, 99);
     if (roll < leftOut) return [];
-    return roll < leftOut + asDrawn ? group.faults : crowded(site, group, plan.healAtUs, chance, short);
+    return roll < leftOut + asDrawn ? group.faults : repeatDensely(site, group, plan.healAtUs, chance, short);
   });
   return withFaults(plan, [...rest, ...faults]);
 }
 
 /** Repeats an item as often as its minimum gap allows. */
-function crowded({ source }: Site, { item, faults }: Group, untilUs: number, chance: Chance, short: boolean): PlannedFault[] {
+function repeatDensely(
+  { source }: Site,
+  { item, faults }: Group,
+  untilUs: number,
+  chance: Chance,
+  short: boolean,
+): PlannedFault[] {
   const { minUs, maxUs } = item.when.every;
   const gap = (): number => chance.between(minUs, minUs + Math.floor((maxUs - minUs) / 500));
   const made: PlannedFault[] = [];

@@ -6,7 +6,7 @@
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { isCrash, repeated } from "./deviations.ts";
+import { findRepeatingItems, isCrash } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
@@ -15,10 +15,10 @@ const everyUs = { min: 200_000, max: 2_000_000 };
 const jumpsUs = [100_000, 1_000_000, 10_000_000, 3_600_000_000];
 
 /** The plan with jumps; none unless the scenario has both repeated crashes and clocks that drift. */
-export function underJumpingClocks(site: Site, plan: Plan, chance: Chance): Plan {
+export function addClockJumps(site: Site, plan: Plan, chance: Chance): Plan {
   const { scenario, traits, ignoresWallClock } = site;
   const drifts = scenario.faults.some(({ fault }) => traits(fault).timerErrorPpm !== undefined);
-  if (!ignoresWallClock || !drifts || repeated(site, isCrash).length === 0) return plan;
+  if (!ignoresWallClock || !drifts || findRepeatingItems(site, isCrash).length === 0) return plan;
   const nodes = [...scenario.servers.map(({ id }) => id), ...scenario.clients];
   const jumps: PlannedFault[] = [];
   for (let atUs = chance.between(0, everyUs.max); atUs < plan.healAtUs; atUs += chance.between(everyUs.min, everyUs.max)) {

@@ -1,4 +1,4 @@
-/** A protocol for tests: one owner keeps a register in memory, and moves to a spare when it is told to. Right, and wrong in two ways. */
+/** A protocol for tests, with two mutants: one owner keeps a register in memory, and moves it to a spare on an order. */
 
 import type { Context, Invariant, Node, NodeId, Protocol, Request } from "../../protocol.ts";
 
@@ -79,7 +79,7 @@ class Owner implements Node<Message, Op> {
 /** Fails when a client has come back less than so many ms before the end, and tells when the end was. */
 export const ends: { heard: string[] } = { heard: [] };
 
-const told: Invariant = {
+const endReporter: Invariant = {
   name: "told",
   states: "Nothing: it writes down what it hears of clients, of the heal and of the end.",
   monitor: () => ({
@@ -101,7 +101,7 @@ export const handover: Protocol = {
   orders: { move: { doc: "The owner hands its register to the first spare." } },
   tolerates: () => ({ wiped: 0 }),
   create: (ctx) => new Owner(ctx as Context<Message>, {}) as Node,
-  invariants: [told],
+  invariants: [endReporter],
   goals: ["moved to a spare"],
   mutants: [
     {

@@ -1,5 +1,5 @@
 /**
- * A protocol on streams whose mutations are known: beside every line that does something stands what comes of it. The owner keeps a page
+ * A protocol on streams whose mutations are known: every line with an effect is annotated with its result. The owner keeps a page
  * on its disk and answers writes at the next tick; a follower copies it for nobody.
  */
 

@@ -1,4 +1,4 @@
-/** A protocol on streams for tests: n1 keeps a register on its disk and tells the others of each write; who connects is told where it stands. */
+/** A protocol on streams for tests: n1 keeps a register on its disk, sends each write to the others, and its state to a peer that connects. */
 
 import type { Context, FactSource, Invariant, Node, NodeId, Protocol, Request } from "../../protocol.ts";
 
@@ -12,14 +12,14 @@ class Relay
   implements Node<Message, { readonly f: string; readonly value?: number; readonly from?: number | null; readonly to?: number }>
 {
   private readonly ctx: Context<Message>;
-  private readonly tells: boolean;
+  private readonly sendsState: boolean;
   private readonly first: NodeId;
   private heard = 0;
 
-  /** `tells`: whoever connects is told the state. */
-  constructor(ctx: Context<Message>, tells: boolean) {
+  /** `sendsState`: a peer that connects receives the state. */
+  constructor(ctx: Context<Message>, sendsState: boolean) {
     this.ctx = ctx;
-    this.tells = tells;
+    this.sendsState = sendsState;
     this.first = [ctx.id, ...ctx.peers].sort()[0]!;
   }
 
@@ -44,7 +44,7 @@ class Relay
   }
 
   onConnect(peer: NodeId): void {
-    if (this.ctx.id === this.first && this.tells) this.ctx.send(peer, { type: "state", index: this.kept().index });
+    if (this.ctx.id === this.first && this.sendsState) this.ctx.send(peer, { type: "state", index: this.kept().index });
   }
 
   onDisconnect(): void {
@@ -88,7 +88,7 @@ export const relay: Protocol = {
   mutants: [],
 };
 
-/** Who connects is told nothing: what was lost with the old connection is missed. */
+/** A peer that connects receives no state, so it misses what was lost with the old connection. */
 export const forgetfulRelay: Protocol = {
   ...relay,
   name: "forgetful-relay",

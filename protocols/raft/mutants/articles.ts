@@ -2,14 +2,14 @@
 
 import type { Mutant } from "../../../harness/protocol.ts";
 import type { Entry } from "../messages.ts";
-import { Wrong, wrong } from "./wrong.ts";
+import { defineMutant, MutantBase } from "./wrong.ts";
 
 /**
  *     def append_entries(self, term, previous_log_term, entries):        def commit(self):
  *         for entry in entries:                                              if self.log[self.commit_index] == self.current_term.value:
  *             self.log.append(entry)                                             self.commit_index += 1
  */
-class Article extends Wrong {
+class Article extends MutantBase {
   protected override isOutdated(): boolean {
     return false;
   }
@@ -39,7 +39,7 @@ class Article extends Wrong {
  *             self.leader = n                         self.committed[n] = f
  *             return self.follow(n)                   return True
  */
-class SecondArticle extends Wrong {
+class SecondArticle extends MutantBase {
   /** Every candidate becomes leader. */
   protected override votesOf(servers: readonly string[]): number {
     return servers.length;
@@ -60,7 +60,7 @@ const articles = {
 
 export const articleMutants: readonly Mutant[] = [
   {
-    ...wrong(
+    ...defineMutant(
       "commits-without-copies",
       undefined,
       "A follower appends whatever it receives, whoever sent it and whatever comes before it, and a leader commits entries of its own term without asking whether any follower has a copy (folklore: simplified Raft classes in introductory articles).",
@@ -70,7 +70,7 @@ export const articleMutants: readonly Mutant[] = [
     aliases: ["seed-article"],
   },
   {
-    ...wrong(
+    ...defineMutant(
       "leads-without-votes",
       undefined,
       "Every candidate becomes leader without any vote, and an entry is committed as soon as one server has it (folklore: simplified Raft classes in introductory articles).",

@@ -3,11 +3,11 @@
 import type { Mutant, NodeId, Request } from "../../../harness/protocol.ts";
 import type { Message, PreVote, PreVoteResponse, RequestVote, RequestVoteResponse } from "../messages.ts";
 import type { Ballot } from "../server.ts";
-import { Wrong, wrong } from "./wrong.ts";
+import { defineMutant, MutantBase } from "./wrong.ts";
 
 const handsOver = { scenario: "raft-transfer-harsh.yaml", why: "only some runs of the general scenario transfer leadership" };
 
-class VoteNotPersisted extends Wrong {
+class VoteNotPersisted extends MutantBase {
   protected override persistBallot(): void {
     const ballot: Ballot = { term: this.currentTerm, votedFor: null };
     this.ctx.disk.write("ballot", ballot);
@@ -15,7 +15,7 @@ class VoteNotPersisted extends Wrong {
   }
 }
 
-class TermAndVoteApart extends Wrong {
+class TermAndVoteApart extends MutantBase {
   private written: NodeId | null = null;
 
   protected override persistBallot(): void {
@@ -45,19 +45,19 @@ class TermAndVoteApart extends Wrong {
   }
 }
 
-class TermNotPersisted extends Wrong {
+class TermNotPersisted extends MutantBase {
   protected override persistTerm(): void {
     // The term reaches the disk with the next vote.
   }
 }
 
-class NoUpToDateCheck extends Wrong {
+class NoUpToDateCheck extends MutantBase {
   protected override isUpToDate(): boolean {
     return true;
   }
 }
 
-class CountsVoteMessages extends Wrong {
+class CountsVoteMessages extends MutantBase {
   private messages = 0;
 
   protected override countVote(from: NodeId): void {
@@ -69,13 +69,13 @@ class CountsVoteMessages extends Wrong {
   }
 }
 
-class HalfIsAQuorum extends Wrong {
+class HalfIsAQuorum extends MutantBase {
   protected override quorum(servers: number): number {
     return Math.ceil(servers / 2);
   }
 }
 
-class PreVotesCounted extends Wrong {
+class PreVotesCounted extends MutantBase {
   protected override onPreVoteResponse(from: NodeId, response: PreVoteResponse): void {
     super.onPreVoteResponse(from, response);
     const { asked, granted } = response;
@@ -83,13 +83,13 @@ class PreVotesCounted extends Wrong {
   }
 }
 
-class TransfereeNotCompared extends Wrong {
+class TransfereeNotCompared extends MutantBase {
   protected override isUpToDate(candidate: RequestVote | PreVote): boolean {
     return (candidate.type === "RequestVote" && candidate.transfer === true) || super.isUpToDate(candidate);
   }
 }
 
-class VoteDeletedInItsTerm extends Wrong {
+class VoteDeletedInItsTerm extends MutantBase {
   protected override becomeFollower(term: number): void {
     const { currentTerm } = this;
     super.becomeFollower(term);
@@ -99,27 +99,27 @@ class VoteDeletedInItsTerm extends Wrong {
   }
 }
 
-class PreVoteHidesTheTerm extends Wrong {
+class PreVoteHidesTheTerm extends MutantBase {
   override onMessage(from: NodeId, message: Message): void {
     const hides = message.type === "PreVoteResponse" && message.term > this.currentTerm;
     super.onMessage(from, hides ? { ...message, term: this.currentTerm } : message);
   }
 }
 
-class OldVotesCounted extends Wrong {
+class OldVotesCounted extends MutantBase {
   protected override onRequestVoteResponse(from: NodeId, response: RequestVoteResponse): void {
     super.onRequestVoteResponse(from, { ...response, term: this.currentTerm });
   }
 }
 
-class OwnVoteNotRecorded extends Wrong {
+class OwnVoteNotRecorded extends MutantBase {
   protected override persistBallot(): void {
     if (this.votedFor === this.ctx.id) this.votedFor = null;
     super.persistBallot();
   }
 }
 
-class TransferOutlivesTheTerm extends Wrong {
+class TransferOutlivesTheTerm extends MutantBase {
   private inProgress = false;
 
   protected override stopLeading(term: number): void {
@@ -135,7 +135,7 @@ class TransferOutlivesTheTerm extends Wrong {
   }
 }
 
-class TransferNeverGivenUp extends Wrong {
+class TransferNeverGivenUp extends MutantBase {
   protected override onHeartbeat(): void {
     if (this.transfer !== undefined) this.transfer = { ...this.transfer, beganAt: Number.POSITIVE_INFINITY };
     super.onHeartbeat();
@@ -143,7 +143,7 @@ class TransferNeverGivenUp extends Wrong {
 }
 
 /** As in etcd, the first answer of a server stands until the tally is reset, and a majority of refusals resets it. */
-class RefusalsOutliveTheElection extends Wrong {
+class RefusalsOutliveTheElection extends MutantBase {
   private readonly refused = new Set<NodeId>();
 
   protected override startElection(transfer = false): void {
@@ -160,7 +160,7 @@ class RefusalsOutliveTheElection extends Wrong {
   }
 }
 
-class PreVoteDeletesTheVote extends Wrong {
+class PreVoteDeletesTheVote extends MutantBase {
   protected override startPreVote(): void {
     this.votedFor = null;
     this.persistBallot();
@@ -169,7 +169,7 @@ class PreVoteDeletesTheVote extends Wrong {
 }
 
 export const electionMutants: readonly Mutant[] = [
-  wrong(
+  defineMutant(
     "vote-not-persisted",
     "R02",
     "votedFor is kept in memory only, so a server that restarts can vote twice in one term (Raft Figure 2, persistent state).",
@@ -179,7 +179,7 @@ export const electionMutants: readonly Mutant[] = [
       why: "two candidates of the same term must ask the same server, which crashes and restarts in between: this needs slow elections and fast restarts",
     },
   ),
-  wrong(
+  defineMutant(
     "term-and-vote-apart",
     "R03",
     "Term and vote are two records, and the vote is written after the response was sent: a crash in between forgets it (hashicorp/raft issue 661).",
@@ -189,25 +189,25 @@ export const electionMutants: readonly Mutant[] = [
       why: "as for vote-not-persisted, and the crash must come right after the response",
     },
   ),
-  wrong(
+  defineMutant(
     "term-not-persisted",
     "R04",
     "A server that learns of a higher term keeps it in memory only: after a restart it is back in the old term and follows the old leader again (folklore; seen in a small key-value store).",
     TermNotPersisted,
   ),
-  wrong(
+  defineMutant(
     "no-up-to-date-check",
     "R07",
     "A server votes for candidates whose log is behind its own, so the new leader may lack committed entries (Raft §5.4.1).",
     NoUpToDateCheck,
   ),
-  wrong(
+  defineMutant(
     "votes-counted-as-messages",
     "R09",
     "A vote that the network duplicates counts twice (found by fuzzing akka-raft, Scott 2015).",
     CountsVoteMessages,
   ),
-  wrong(
+  defineMutant(
     "half-is-a-quorum",
     "R34",
     "With an even number of servers, half of them count as a majority (raft-java issue 21).",
@@ -217,65 +217,65 @@ export const electionMutants: readonly Mutant[] = [
       why: "needs an even number of servers; the general scenario has five",
     },
   ),
-  wrong(
+  defineMutant(
     "pre-votes-counted",
     undefined,
     "A late pre-vote counts as a vote, although the voter promised nothing and may vote for another server in that term (thesis §9.6; etcd uses different message types for the two).",
     PreVotesCounted,
     { scenario: "raft-transfer-harsh.yaml", why: "only some runs of the general scenario use pre-vote" },
   ),
-  wrong(
+  defineMutant(
     "transferee-not-compared",
     undefined,
     "Servers vote for a candidate that the leader chose without comparing logs, although that candidate may have been asked long ago (thesis §3.10: the rest is an ordinary election).",
     TransfereeNotCompared,
     { scenario: "raft-transfer-harsh.yaml", why: "only some runs of the general scenario transfer leadership" },
   ),
-  wrong(
+  defineMutant(
     "vote-deleted-in-its-term",
     undefined,
     "A candidate or leader that becomes a follower without a new term deletes its vote, and can vote for another server in the same term (etcd issue 2461).",
     VoteDeletedInItsTerm,
   ),
-  wrong(
+  defineMutant(
     "pre-vote-hides-the-term",
     undefined,
     "A server whose pre-vote is refused does not adopt the higher term in the answer, so servers with longer logs and servers with higher terms refuse each other for ever (openraft issue 1796, etcd issue 8243).",
     PreVoteHidesTheTerm,
   ),
-  wrong(
+  defineMutant(
     "old-votes-counted",
     undefined,
     "A candidate counts a late vote of an earlier term, although the voter may have chosen another server in this one (little-raft issue 44).",
     OldVotesCounted,
   ),
-  wrong(
+  defineMutant(
     "own-vote-not-recorded",
     undefined,
     "A candidate counts its own vote without recording it, so it can also vote for a rival in the same term (nebula pull request 3415).",
     OwnVoteNotRecorded,
   ),
-  wrong(
+  defineMutant(
     "transfer-outlives-the-term",
     undefined,
     "A leader that steps down while its chosen successor catches up never ends that transfer. When it leads again, it accepts no writes (hashicorp/raft issue 696).",
     TransferOutlivesTheTerm,
     handsOver,
   ),
-  wrong(
+  defineMutant(
     "transfer-never-given-up",
     undefined,
     "A transfer of leadership has no time limit, so a leader whose successor does not take over goes on leading without accepting writes (openraft issue 1747, hashicorp/raft pull request 493).",
     TransferNeverGivenUp,
     handsOver,
   ),
-  wrong(
+  defineMutant(
     "refusals-outlive-the-election",
     undefined,
     "A candidate keeps the refusals of its last election when it starts a pre-vote, so after a split vote a bare majority never elects a leader (etcd pull request 8346).",
     RefusalsOutliveTheElection,
   ),
-  wrong(
+  defineMutant(
     "pre-vote-deletes-the-vote",
     undefined,
     "A server deletes its vote when it starts a pre-vote, although its term stays the same, so it can vote twice in that term (canonical/raft issue 196).",

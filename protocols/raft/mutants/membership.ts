@@ -4,41 +4,41 @@ import type { Mutant, NodeId, Request } from "../../../harness/protocol.ts";
 import type { Configuration } from "../configuration.ts";
 import type { InstallSnapshot, PreVote, RequestVote } from "../messages.ts";
 import { reachedBy } from "../quorum.ts";
-import { Wrong, wrong } from "./wrong.ts";
+import { defineMutant, MutantBase } from "./wrong.ts";
 
-class SwitchesInOneStep extends Wrong {
+class SwitchesInOneStep extends MutantBase {
   protected override nextConfiguration(servers: readonly NodeId[], target: readonly NodeId[]): Configuration | undefined {
     return super.nextConfiguration(servers, target) === undefined ? undefined : { servers: target };
   }
 }
 
-class JointAsksNewOnly extends Wrong {
+class JointAsksNewOnly extends MutantBase {
   protected override electorates(): readonly (readonly NodeId[])[] {
     const { servers, next } = this.configurations.latest;
     return [next ?? servers];
   }
 }
 
-class ChangesBeforeOwnTerm extends Wrong {
+class ChangesBeforeOwnTerm extends MutantBase {
   protected override ownsItsTerm(): boolean {
     return true;
   }
 }
 
-class NewcomersCounted extends Wrong {
+class NewcomersCounted extends MutantBase {
   protected override electorates(): readonly (readonly NodeId[])[] {
     return super.electorates().map((servers) => [...servers, ...this.newServers.filter((id) => !servers.includes(id))]);
   }
 }
 
-class NeverFallsBack extends Wrong {
+class NeverFallsBack extends MutantBase {
   protected override fallBack(): void {
     // Uses a configuration although its entry was overwritten.
   }
 }
 
 /** As in openraft, a configuration carries the index of its entry. */
-class MembersSurviveSnapshot extends Wrong {
+class MembersSurviveSnapshot extends MutantBase {
   protected override appendOwn(request: Request | null, configuration?: Configuration): void {
     const indexed = configuration && { ...configuration, index: this.log.lastIndex + 1 };
     super.appendOwn(request, indexed);
@@ -52,13 +52,13 @@ class MembersSurviveSnapshot extends Wrong {
   }
 }
 
-class UncommittedMembersInSnapshot extends Wrong {
+class UncommittedMembersInSnapshot extends MutantBase {
   protected override configurationAt(): Configuration {
     return this.configurations.latest;
   }
 }
 
-class NewcomersDoNotVote extends Wrong {
+class NewcomersDoNotVote extends MutantBase {
   protected override onRequestVote(from: NodeId, request: RequestVote): void {
     if (this.mayStand()) super.onRequestVote(from, request);
   }
@@ -67,7 +67,7 @@ class NewcomersDoNotVote extends Wrong {
   }
 }
 
-class InstallsWithoutMembers extends Wrong {
+class InstallsWithoutMembers extends MutantBase {
   protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
     const { lastApplied } = this;
     const known = this.configurations.at(lastApplied);
@@ -76,7 +76,7 @@ class InstallsWithoutMembers extends Wrong {
   }
 }
 
-class RemovedLeaderCountsItself extends Wrong {
+class RemovedLeaderCountsItself extends MutantBase {
   protected override storedByQuorum(): number {
     const stored = this.electorates().map((servers) => {
       const copies = this.followers.filter(({ id }) => servers.includes(id)).map(({ match }) => match);
@@ -89,21 +89,21 @@ class RemovedLeaderCountsItself extends Wrong {
 const members = { scenario: "raft-membership-harsh.yaml", why: "only some runs of the general scenario change the members" };
 
 export const membershipMutants: readonly Mutant[] = [
-  wrong(
+  defineMutant(
     "switches-in-one-step",
     "R18",
     "The cluster switches from the old members to the new ones in one step, so both can have a majority of their own for a while (Raft §6, Figure 10).",
     SwitchesInOneStep,
     members,
   ),
-  wrong(
+  defineMutant(
     "joint-asks-new-only",
     "R19",
     "In joint consensus only the new members are asked, so a majority of the old ones can decide without them (Raft §6; openraft on leaving the joint state).",
     JointAsksNewOnly,
     members,
   ),
-  wrong(
+  defineMutant(
     "changes-before-own-term",
     "R17",
     "With one-server changes, a new leader changes the members before an entry of its own term is committed. The change of an earlier leader can then come back, and the majorities need not overlap (Ongaro, raft-dev, 2015).",
@@ -113,14 +113,14 @@ export const membershipMutants: readonly Mutant[] = [
       why: "two leaders must each start a change that the other does not see, the second with a majority of its own, and then the first must return: this needs leaders that are cut off right after their election, an order at that moment, and no other fault",
     },
   ),
-  wrong(
+  defineMutant(
     "newcomers-counted",
     "R35",
     "Servers that are still catching up count towards a majority, so an entry is committed that too few members have (thesis §4.2.1: learners or non-voters).",
     NewcomersCounted,
     members,
   ),
-  wrong(
+  defineMutant(
     "never-falls-back",
     undefined,
     "A server keeps using a configuration whose log entry was overwritten (thesis §4.1: it must fall back to the previous configuration).",
@@ -130,35 +130,35 @@ export const membershipMutants: readonly Mutant[] = [
       why: "two servers must use overwritten configurations whose majorities do not overlap: this needs very few members and frequent changes",
     },
   ),
-  wrong(
+  defineMutant(
     "members-survive-snapshot",
     undefined,
     "A server keeps an uncommitted configuration that a snapshot has replaced, because its index is greater than that of the snapshot's configuration (openraft issue 1808).",
     MembersSurviveSnapshot,
     members,
   ),
-  wrong(
+  defineMutant(
     "uncommitted-members-in-snapshot",
     undefined,
     "A snapshot contains the latest configuration, committed or not, so a server that starts from it cannot fall back when that entry is overwritten (canonical/raft issue 250).",
     UncommittedMembersInSnapshot,
     members,
   ),
-  wrong(
+  defineMutant(
     "newcomers-do-not-vote",
     undefined,
     "A server that does not know yet that it is a member answers no candidate, so no leader is elected if its vote is needed (raft-rs issue 57).",
     NewcomersDoNotVote,
     members,
   ),
-  wrong(
+  defineMutant(
     "installs-without-members",
     undefined,
     "A follower installs a snapshot but ignores the members in it, so it counts majorities among former members (cubefs pull request 4039).",
     InstallsWithoutMembers,
     members,
   ),
-  wrong(
+  defineMutant(
     "removed-leader-counts-itself",
     undefined,
     "A leader counts its own copy even among members that it does not belong to, so it commits entries that a majority of them lacks (RedisLabs/raft pull request 13).",

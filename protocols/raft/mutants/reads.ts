@@ -2,7 +2,7 @@
 
 import type { Ms, Mutant, Request } from "../../../harness/protocol.ts";
 import type { Standing } from "../sessions.ts";
-import { Wrong, wrong } from "./wrong.ts";
+import { defineMutant, MutantBase } from "./wrong.ts";
 
 const leases = {
   scenario: "mutants/raft-leases.yaml",
@@ -13,31 +13,31 @@ const promises = {
   why: "the only server that can reach both the leader and a candidate must vote during the lease, and the candidate's log must be up to date",
 };
 
-class LocalReads extends Wrong {
+class LocalReads extends MutantBase {
   protected override onRead(request: Request): void {
     this.ctx.reply(request, this.sessions.read(request.op));
   }
 }
 
-class ReadsBeforeNoOp extends Wrong {
+class ReadsBeforeNoOp extends MutantBase {
   protected override readIndex(): number {
     return this.commitIndex;
   }
 }
 
-class ReadsCountLateAnswers extends Wrong {
+class ReadsCountLateAnswers extends MutantBase {
   protected override roundReached(): number {
     return this.reached(({ id, round }) => (id === this.ctx.id || round > 0 ? Number.POSITIVE_INFINITY : 0));
   }
 }
 
-class NoSessions extends Wrong {
+class NoSessions extends MutantBase {
   protected override standing(): Standing {
     return "new";
   }
 }
 
-class LeaseFromTheAnswer extends Wrong {
+class LeaseFromTheAnswer extends MutantBase {
   protected override holdsLease(): boolean {
     const now = this.ctx.elapsed();
     const lastContactAt = this.reached((server) =>
@@ -47,7 +47,7 @@ class LeaseFromTheAnswer extends Wrong {
   }
 }
 
-class LeaseOnTheWallClock extends Wrong {
+class LeaseOnTheWallClock extends MutantBase {
   private readonly began = new Map<Ms, Ms>();
 
   protected override nextRound(): void {
@@ -60,38 +60,38 @@ class LeaseOnTheWallClock extends Wrong {
   }
 }
 
-class LeaseKeptInTransfer extends Wrong {
+class LeaseKeptInTransfer extends MutantBase {
   protected override giveUpLease(): void {
     // Trusts the clock.
   }
 }
 
-class LeaseWithoutPromise extends Wrong {
+class LeaseWithoutPromise extends MutantBase {
   protected override disregards(): boolean {
     return false;
   }
 }
 
-class PromiseForgotten extends Wrong {
+class PromiseForgotten extends MutantBase {
   protected override renewPromise(): void {
     // Does not wait after a restart.
   }
 }
 
 export const readsMutants: readonly Mutant[] = [
-  wrong(
+  defineMutant(
     "local-reads",
     "R12",
     "A leader answers reads from its own state without asking a majority, so one that was replaced without noticing returns stale values (Raft §8; Xline issue 870).",
     LocalReads,
   ),
-  wrong(
+  defineMutant(
     "reads-before-no-op",
     "R13",
     "A new leader uses its commitIndex as read index before its no-op is committed, and misses what its predecessor had already answered (thesis §6.4 step 1; TiKV issues 9239, 9351).",
     ReadsBeforeNoOp,
   ),
-  wrong(
+  defineMutant(
     "reads-count-late-answers",
     undefined,
     "Any response of the current term confirms a read, even one to a message that was sent before the read arrived (thesis §6.4 step 3).",
@@ -101,20 +101,20 @@ export const readsMutants: readonly Mutant[] = [
       why: "a leader must receive nothing for longer than an election takes, still lead, and then get old responses first: this needs messages to it held back, and a leader that does not step down",
     },
   ),
-  wrong(
+  defineMutant(
     "no-sessions",
     "R23",
     "A retried request is applied again, so a client whose compare-and-set succeeded is told that it failed (Raft §8, thesis §6.3).",
     NoSessions,
   ),
-  wrong(
+  defineMutant(
     "lease-from-the-answer",
     "R14",
     "A lease is counted from when the responses arrived instead of when the requests were sent, so late responses make it too long (thesis §6.4.1; TiKV issue 964).",
     LeaseFromTheAnswer,
     leases,
   ),
-  wrong(
+  defineMutant(
     "lease-on-the-wall-clock",
     undefined,
     "A lease is measured on the wall clock. If that is set back, the lease lasts longer by as much (thesis §6.4.1 assumes bounded drift, which excludes jumps).",
@@ -124,21 +124,21 @@ export const readsMutants: readonly Mutant[] = [
       why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   ),
-  wrong(
+  defineMutant(
     "lease-kept-in-transfer",
     "R15",
     "A leader that has sent TimeoutNow still trusts its lease, but voters do not keep the promise in that election (openraft issue 1749, TiKV issue 4680).",
     LeaseKeptInTransfer,
     leases,
   ),
-  wrong(
+  defineMutant(
     "lease-without-promise",
     undefined,
     "The leader relies on a lease, but servers that follow it still vote for other candidates (thesis §6.4.1 depends on §4.2.3).",
     LeaseWithoutPromise,
     promises,
   ),
-  wrong(
+  defineMutant(
     "promise-forgotten",
     undefined,
     "A server votes right after a restart, although it may have promised the leader not to (thesis §6.4.1; the promise is in memory only).",

@@ -3,9 +3,9 @@
 import type { Ms, Mutant, NodeId, Request } from "../../../harness/protocol.ts";
 import type { AppendEntries, AppendEntriesResponse, Entry, Message } from "../messages.ts";
 import type { Progress } from "../quorum.ts";
-import { Wrong, wrong } from "./wrong.ts";
+import { defineMutant, MutantBase } from "./wrong.ts";
 
-class CommitsOlderTerms extends Wrong {
+class CommitsOlderTerms extends MutantBase {
   protected override mayCommit(): boolean {
     return true;
   }
@@ -16,46 +16,46 @@ class CommitsOlderTerms extends Wrong {
   }
 }
 
-class TruncatesAlways extends Wrong {
+class TruncatesAlways extends MutantBase {
   protected override store(prevLogIndex: number, entries: readonly Entry[]): void {
     if (prevLogIndex < this.log.lastIndex) this.truncate(prevLogIndex);
     this.append(entries);
   }
 }
 
-class NoPrevCheck extends Wrong {
+class NoPrevCheck extends MutantBase {
   protected override matches(): boolean {
     return true;
   }
 }
 
-class ObeysOldLeaders extends Wrong {
+class ObeysOldLeaders extends MutantBase {
   protected override isOutdated(): boolean {
     return false;
   }
 }
 
-class AcksBeforeSync extends Wrong {
+class AcksBeforeSync extends MutantBase {
   protected override flushLog(): void {
     // Leaves the data in the operating system's cache.
   }
 }
 
-class TruncationNotSynced extends Wrong {
+class TruncationNotSynced extends MutantBase {
   protected override truncate(length: number): void {
     this.log.truncate(length);
     this.ctx.fact("truncated", { length });
   }
 }
 
-class MatchFromNext extends Wrong {
+class MatchFromNext extends MutantBase {
   protected override matchOf(follower: Progress, _response: AppendEntriesResponse): number {
     return follower.next - 1;
   }
 }
 
 /** A leader that looks for the point where two logs part sends one entry at a time. */
-class CommitsPastTheMatch extends Wrong {
+class CommitsPastTheMatch extends MutantBase {
   protected override mostEntries(): number {
     return 1;
   }
@@ -68,7 +68,7 @@ class CommitsPastTheMatch extends Wrong {
 }
 
 /** Heartbeats carry no entries, not even the missing ones, which follow the answer. That is correct by itself, and usual. */
-class BareHeartbeats extends Wrong {
+class BareHeartbeats extends MutantBase {
   private isDue = false;
 
   protected override becomeLeader(): void {
@@ -144,7 +144,7 @@ class AppendsUnderAForeignTerm extends BareHeartbeats {
   }
 }
 
-class RollsBackOnStepDown extends Wrong {
+class RollsBackOnStepDown extends MutantBase {
   protected override becomeFollower(term: number): void {
     const { role } = this;
     super.becomeFollower(term);
@@ -153,7 +153,7 @@ class RollsBackOnStepDown extends Wrong {
 }
 
 export const replicationMutants: readonly Mutant[] = [
-  wrong(
+  defineMutant(
     "commits-older-terms",
     "R01",
     "A leader commits an entry of an older term by counting its copies, and starts its term without a no-op. A later leader can still overwrite that entry (Raft §5.4.2, Figure 8; LogCabin issue 44, canonical/raft issue 220).",
@@ -163,31 +163,31 @@ export const replicationMutants: readonly Mutant[] = [
       why: "Figure 8 needs five changes of leader, and each leader must be cut off with an entry that only it has: this needs three servers, and leaders that are cut off together with a client; the general scenario found it about once in a thousand runs",
     },
   ),
-  wrong(
+  defineMutant(
     "truncates-always",
     "R05",
     "A follower truncates its log after prevLogIndex even if the entries match, so a late AppendEntries removes entries that it has acknowledged (Raft Figure 2, rule 3 of AppendEntries; Students' Guide to Raft).",
     TruncatesAlways,
   ),
-  wrong(
+  defineMutant(
     "no-prev-check",
     "R06",
     "A follower appends entries without checking the one before them (Raft §5.3; Students' Guide to Raft).",
     NoPrevCheck,
   ),
-  wrong(
+  defineMutant(
     "old-leaders-obeyed",
     undefined,
     "A follower accepts AppendEntries of an older term, so a leader that was replaced overwrites what its successor has committed (Raft Figure 2, rule 1 of AppendEntries).",
     ObeysOldLeaders,
   ),
-  wrong(
+  defineMutant(
     "acks-before-sync",
     "R30",
     "Entries are acknowledged before they are on disk, so a crash loses entries that were counted as stored (etcd issues 14143, 14370).",
     AcksBeforeSync,
   ),
-  wrong(
+  defineMutant(
     "truncation-not-synced",
     "R32",
     "A truncation is not synced before new entries are appended after it. A crash can keep an old entry in front of a new one that should have replaced it (etcd issue 22442).",
@@ -197,31 +197,31 @@ export const replicationMutants: readonly Mutant[] = [
       why: "the crash must hit the handler that replaces several entries, and only the last of its writes may survive",
     },
   ),
-  wrong(
+  defineMutant(
     "match-from-next",
     "R37",
     "matchIndex is computed from nextIndex, which runs ahead of what the follower has acknowledged (Students' Guide to Raft).",
     MatchFromNext,
   ),
-  wrong(
+  defineMutant(
     "match-from-a-heartbeat",
     undefined,
     "A follower answers a heartbeat with the end of its own log, which the heartbeat has not compared, and the leader takes that for its matchIndex (RATIS-2605).",
     MatchFromAHeartbeat,
   ),
-  wrong(
+  defineMutant(
     "commits-past-the-match",
     undefined,
     "A follower follows the leader's commit index to the end of its own log, beyond the last entry that the message has compared, and applies entries that are about to be overwritten (scylladb issue 9965, copycat issue 265).",
     CommitsPastTheMatch,
   ),
-  wrong(
+  defineMutant(
     "appends-under-a-foreign-term",
     undefined,
     "A heartbeat raises the term of an old leader, which notices only after the next request that it no longer leads, and appends that one under the term of its successor (hashicorp/raft issue 695).",
     AppendsUnderAForeignTerm,
   ),
-  wrong(
+  defineMutant(
     "rolls-back-on-step-down",
     undefined,
     "A server that becomes a follower truncates its log to what it knows to be committed, although its later entries count as stored and may be committed elsewhere (CCF issue 5674).",

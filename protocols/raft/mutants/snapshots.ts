@@ -5,23 +5,23 @@ import type { Configuration } from "../configuration.ts";
 import type { AppendEntriesResponse, Entry, InstallSnapshot, SavedState, Snapshot } from "../messages.ts";
 import type { Progress } from "../quorum.ts";
 import type { Saved } from "../snapshots.ts";
-import { Wrong, wrong } from "./wrong.ts";
+import { defineMutant, MutantBase } from "./wrong.ts";
 
 const snapshots = { scenario: "raft-snapshots-harsh.yaml", why: "only some runs of the general scenario take snapshots" };
 
-class SessionsNotInSnapshot extends Wrong {
+class SessionsNotInSnapshot extends MutantBase {
   protected override savedState(): SavedState {
     return { ...super.savedState(), sessions: [] };
   }
 }
 
-class OldSnapshotsInstalled extends Wrong {
+class OldSnapshotsInstalled extends MutantBase {
   protected override isOld(): boolean {
     return false;
   }
 }
 
-class CompactedIsConflict extends Wrong {
+class CompactedIsConflict extends MutantBase {
   protected override store(prevLogIndex: number, entries: readonly Entry[]): void {
     const { base, lastIndex } = this.log;
     // Takes the missing entry for a conflict.
@@ -30,7 +30,7 @@ class CompactedIsConflict extends Wrong {
   }
 }
 
-class PlaceApartFromState extends Wrong {
+class PlaceApartFromState extends MutantBase {
   protected override persistSnapshot(snapshot: Snapshot): void {
     const { data, ...place } = snapshot;
     this.ctx.disk.write("snapshot", { snapshot: place, log: this.log.file });
@@ -45,20 +45,20 @@ class PlaceApartFromState extends Wrong {
   }
 }
 
-class FreesBeforeSync extends Wrong {
+class FreesBeforeSync extends MutantBase {
   protected override persistSnapshot(snapshot: Snapshot): void {
     const saved: Saved = { snapshot, log: this.log.file };
     this.ctx.disk.write("snapshot", saved);
   }
 }
 
-class MembersNotInSnapshot extends Wrong {
+class MembersNotInSnapshot extends MutantBase {
   protected override configurationAt(): Configuration {
     return { servers: this.ctx.nodes() };
   }
 }
 
-class ConflictSurvivesSnapshot extends Wrong {
+class ConflictSurvivesSnapshot extends MutantBase {
   protected override keepsBehind(snapshot: Snapshot): boolean {
     const index = snapshot.lastIncludedIndex;
     // The record stands for the old entry at the snapshot's index, which this log cannot hold.
@@ -71,13 +71,13 @@ class ConflictSurvivesSnapshot extends Wrong {
 }
 
 /** Snapshots have no response of their own here, so the one that the leader would ignore is not sent. */
-class SnapshotRefusalUnheard extends Wrong {
+class SnapshotRefusalUnheard extends MutantBase {
   protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
     if (!this.isOutdated(message.term)) super.onInstallSnapshot(from, message);
   }
 }
 
-class SnapshotSentOnce extends Wrong {
+class SnapshotSentOnce extends MutantBase {
   /** The index of the snapshot that a follower has not acknowledged yet. */
   private readonly awaited = new Map<Progress, number>();
 
@@ -98,7 +98,7 @@ class SnapshotSentOnce extends Wrong {
   }
 }
 
-class FirstEntriesAppendedAgain extends Wrong {
+class FirstEntriesAppendedAgain extends MutantBase {
   protected override store(prevLogIndex: number, entries: readonly Entry[]): void {
     const { base, lastIndex } = this.log;
     if (prevLogIndex > 0 || base.index === 0) super.store(prevLogIndex, entries);
@@ -106,7 +106,7 @@ class FirstEntriesAppendedAgain extends Wrong {
   }
 }
 
-class LongerLogRefusesSnapshot extends Wrong {
+class LongerLogRefusesSnapshot extends MutantBase {
   protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
     const { term, snapshot, round } = message;
     const index = snapshot.lastIncludedIndex;
@@ -116,42 +116,42 @@ class LongerLogRefusesSnapshot extends Wrong {
 }
 
 export const snapshotMutants: readonly Mutant[] = [
-  wrong(
+  defineMutant(
     "sessions-not-in-snapshot",
     "R24",
     "A snapshot omits the client sessions, so a server that starts from it applies a retried request again (thesis §6.3).",
     SessionsNotInSnapshot,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "old-snapshots-installed",
     "R25",
     "A late snapshot replaces a log that already goes further, so acknowledged entries are lost (camunda issue 6092; hashicorp/raft issue 248).",
     OldSnapshotsInstalled,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "compacted-is-conflict",
     "R40",
     "An entry that was compacted into the snapshot is not found and is taken for a conflict, so a late AppendEntries removes the entries after the snapshot (openraft commits 44381b0c, 71a290cd).",
     CompactedIsConflict,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "place-apart-from-state",
     "R31",
     "The snapshot's index and its data are two records: after a crash between them, the state lacks entries that count as applied (etcd issue 13766; the postmortem of etcd 3.5).",
     PlaceApartFromState,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "frees-before-sync",
     undefined,
     "The log is truncated before the snapshot that replaces it is on disk, so a crash loses both (Raft §7).",
     FreesBeforeSync,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "members-not-in-snapshot",
     undefined,
     "A snapshot omits the configuration, so a server that starts from it uses the initial members again (Raft §7, Figure 13).",
@@ -161,35 +161,35 @@ export const snapshotMutants: readonly Mutant[] = [
       why: "members must change, and servers must start from snapshots: the general scenario does neither",
     },
   ),
-  wrong(
+  defineMutant(
     "conflict-survives-snapshot",
     undefined,
     "A follower installs a snapshot but keeps a log that conflicts with it, so it rejects the entries after the snapshot and is sent the snapshot again and again (hashicorp/raft issue 697).",
     ConflictSurvivesSnapshot,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "snapshot-refusal-unheard",
     undefined,
     "A leader does not learn the higher term of a follower that refuses its snapshot, so with pre-vote or sticky leaders that follower never catches up (cubefs pull request 4039).",
     SnapshotRefusalUnheard,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "snapshot-sent-once",
     undefined,
     "A leader sends only heartbeats until its snapshot is acknowledged, so a follower that crashes while receiving it gets nothing more from that leader (dgraph pull request 2707).",
     SnapshotSentOnce,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "first-entries-appended-again",
     undefined,
     "A follower that has taken a snapshot appends the entries of a late AppendEntries with prevLogIndex 0 to the end of its log, so the logs diverge (RedisLabs/raft issue 49, first bug).",
     FirstEntriesAppendedAgain,
     snapshots,
   ),
-  wrong(
+  defineMutant(
     "longer-log-refuses-snapshot",
     undefined,
     "A follower refuses a snapshot that ends before its own log does, even if that log conflicts with it, so it stays behind until the leader takes a longer one (RedisLabs/raft issue 49, second bug).",

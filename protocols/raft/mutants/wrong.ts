@@ -5,12 +5,12 @@ import { type KeyValueOp, keyValue, type Store } from "../key-value.ts";
 import type { Message } from "../messages.ts";
 import { Raft } from "../raft.ts";
 
-export class Wrong extends Raft<Store, KeyValueOp> {}
+export class MutantBase extends Raft<Store, KeyValueOp> {}
 
-type Variant = new (ctx: Context<Message>, options: Options, machine: typeof keyValue) => Wrong;
+type Variant = new (ctx: Context<Message>, options: Options, machine: typeof keyValue) => MutantBase;
 
 /** `id` is its row in the catalogue of known bugs. */
-export function wrong(
+export function defineMutant(
   name: string,
   id: string | undefined,
   breaks: string,

@@ -102,7 +102,7 @@ export class FakeContext implements Context<Message> {
     return this.effects.flatMap((effect) => (effect.do === "fact" && effect.name === name ? [effect.data] : []));
   }
 
-  /** Where the first such effect stands, for "before" and "after"; fails when there is none. */
+  /** The index of the first such effect, for "before" and "after"; fails when there is none. */
   position(fits: (effect: Effect) => boolean): number {
     const at = this.effects.findIndex(fits);
     if (at < 0) throw new Error(`no such effect among ${this.effects.map((effect) => effect.do).join(", ")}`);

@@ -77,7 +77,7 @@ export function timeOut({ ctx, node }: Seat): void {
   node.onTimer("election");
 }
 
-/** Elected by n2 and n3, in the term after the described one. Its no-op stands behind the described log. */
+/** Elected by n2 and n3, in the term after the described one. Its no-op follows the described log. */
 export function leader(described: Described = {}): Server {
   const elected = server(described);
   timeOut(elected);
