@@ -93,7 +93,7 @@ async function judge(
     const folder = writeRun(out, reported, how);
     for (const [name, message] of [
       ["report.html", "the report, for a browser"],
-      ["counterexample.yaml", "the smallest story that still breaks"],
+      ["counterexample.yaml", "the smallest scenario that still fails"],
     ] as const) {
       if (existsSync(join(folder, name))) files.push({ message, path: join(folder, name) });
     }

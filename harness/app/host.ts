@@ -114,7 +114,7 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
 export const defaultClientMs = 2_000;
 
 const misplaced =
-  "a run of an app was begun inside a promise (behind an await), where Node runs no other promise before that one has ended; begin it in a setImmediate callback, or take runScenarios, which does so";
+  "a run of an app was started inside a promise callback (after an await), where Node cannot run the app's own promises; start it in a setImmediate callback, or use runScenarios, which does so";
 
 function nodeOf(ctx: Context): AppNode {
   return { id: ctx.id, role: ctx.role, peers: ctx.nodes(ctx.role), nodes: (role) => ctx.nodes(role) };

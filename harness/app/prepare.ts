@@ -68,7 +68,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       files: disk.name,
     });
   }
-  if (roles.length === 0) throw new BundleError(`${name}: expected a role or more under \`roles\`, found none`);
+  if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
   const hosted: HostedApp = {
     name,
     description: definition.description ?? "",
@@ -134,7 +134,7 @@ const isModule = /(?<!\.d|\.test|\.spec)\.(?:[cm]?[jt]sx?|json)$/;
 function listFiles(path: string, field: string): string[] {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined)
-    throw new BundleError(`${path}: expected a file or folder, as \`${field}\` names it, found nothing there`);
+    throw new BundleError(`${path}: this path is listed under \`${field}\`, but there is no such file or folder`);
   if (!found.isDirectory()) return [path];
   const names = readdirSync(path).filter((name) => name !== "node_modules");
   return names.sort().flatMap((name) => listFiles(join(path, name), field));

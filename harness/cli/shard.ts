@@ -23,11 +23,7 @@ export function readShard(text: string, env: Readonly<Record<string, string | un
   if (text === "auto") return readCiShard(env);
   const [, index, of] = /^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? [];
   const none = Number(index) > Number(of) && Number(of) > 0 ? `; there is no shard ${index} of ${of}` : "";
-  return validateShard(
-    Number(index),
-    Number(of),
-    `--shard ${text}: expected the number of this shard and of all shards, such as 2/4, or auto${none}`,
-  );
+  return validateShard(Number(index), Number(of), `--shard ${text}: expected index/total, such as 2/4, or auto${none}`);
 }
 
 function readCiShard(env: Readonly<Record<string, string | undefined>>): Shard {

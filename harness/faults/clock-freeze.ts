@@ -30,7 +30,7 @@ const frozen: z.ZodType<Frozen> = z.union([...target.options, z.record(z.string(
 
 const schema = z.strictObject({
   "clock-freeze": frozen
-    .describe(`whose clocks stop: ${targetDoc}; or which clock by node, as in { n1: wall, n2: both }`)
+    .describe(`whose clocks stop: ${targetDoc}; or a map from nodes to clocks, as in { n1: wall, n2: both }`)
     .meta({ examples: ["any", "all", "leader"] }),
   clock: clocks
     .describe("wall: ctx.now(); stop-watch: ctx.elapsed(), and no timer fires; both (default: drawn for each node)")

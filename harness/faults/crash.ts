@@ -34,7 +34,7 @@ const options = {
   between: z
     .enum(["handlers", "any", "effects", "persists", "sends"], { error: "expected handlers, any, effects, persists or sends" })
     .describe(
-      "where the crash falls. handlers: at once, between two handlers; effects: in the middle of the next handler that has two effects; persists: in the next one that writes to its disk; sends: in the next one that sends; any: in the middle of a handler if one with two effects comes within 100ms, otherwise after that time (default: handlers or any, at random; handlers if the item names a moment)",
+      "where the crash falls. handlers: at once, between two handlers; effects: in the middle of the next handler that has two effects; persists: in the next one that writes to its disk; sends: in the next one that sends; any: like effects, but if no such handler runs within 100ms, the node crashes then. The default is handlers if the item names a moment, and otherwise a random choice of handlers or any",
     )
     .optional(),
   cut: z

@@ -16,8 +16,8 @@ const schema = z.strictObject({
       error: `expected a target (${targetDoc}), one of ${shapes.join(", ")}, links such as n1 -> n2, or groups such as [[n1, n2], [n3]]`,
     })
     .describe(
-      `who is cut off from all others: ${targetDoc}; or a shape: halves (in the order of names), random-halves, ring (every node reaches a majority, ` +
-        "and no two the same), bridge (one node reaches both halves), partial (random links, each in one direction), zones (each on a side of its own); or links that are cut in one direction (n1 -> n2, or all links between two roles, as in worker -> coordinator); or groups, as in [[n1, n2], [n3]]: a node in none of them keeps its links",
+      `who is cut off from all others: ${targetDoc}. It can also be a shape: halves (in the order of names), random-halves, ring (every node reaches ` +
+        "a different majority), bridge (one node reaches both halves), partial (random links, each in one direction), zones (each on a side of its own). Or it names links that are cut in one direction (n1 -> n2, or all links between two roles, as in worker -> coordinator). Or it lists groups, as in [[n1, n2], [n3]]; a node in no group keeps its links",
     )
     .meta({ examples: ["leader", "minority", "random-halves", "ring", "bridge", "partial", "n1 -> n2", [["n1", "n2"], ["n3"]]] }),
   direction: direction.optional(),
@@ -39,7 +39,7 @@ type Partition =
 
 export const partition: Fault<Item, Partition> = {
   word: "partition",
-  doc: "Splits the cluster into sides that cannot reach each other. Clients of a protocol still reach all servers unless the item says otherwise; clients of an app are on the side without the target, or on a drawn one.",
+  doc: "Splits the cluster into sides that cannot reach each other. Clients of a protocol still reach all servers unless the item says otherwise. Clients of an app are cut off from the target; with a shape such as halves, each is put on a random side.",
   effect: "a message between two sides was lost",
   lasts: "for",
   traits: { isolatesNode: true },

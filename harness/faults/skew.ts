@@ -89,7 +89,7 @@ function skewTarget(what: string, amount: z.ZodString): z.ZodType<SkewTarget> {
     "expected a node, a role, a selector, any, minority, majority, all, a list of nodes, or amounts by node such as { n1: ... }";
   return z
     .union([...target.options, z.record(z.string(), amount)], { error })
-    .describe(`${what}: ${targetDoc}; or amounts by node`)
+    .describe(`${what}: ${targetDoc}; or a map from nodes to amounts`)
     .meta({ examples: ["any", "all", "leader"] });
 }
 

@@ -61,9 +61,9 @@ export function readBaseline(text: string, file: string): readonly BaselineEntry
   const read = schema.safeParse(data);
   if (read.success) return read.data.failures;
   const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
-  const place = path.length === 0 ? "" : ` at ${path.join(".")}`;
+  const place = path.length === 0 ? "" : ` in the field "${path.join(".")}"`;
   throw new BaselineError(
-    `${file}: expected a baseline as --update-baseline writes it ({ "format": ${format}, "failures": [...] }), found a mistake${place}: ${message}`,
+    `${file}: expected a baseline written by --update-baseline ({ "format": ${format}, "failures": [...] }), found a mistake${place}: ${message}`,
     "baseline-file",
   );
 }

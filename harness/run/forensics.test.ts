@@ -49,7 +49,7 @@ function diagnose(number: (ctx: Context) => number): string | undefined {
 describe("a seed that does not repeat", () => {
   it("is reported with the first differing event, its cause and the differing field", () => {
     expect(diagnose(() => runs++)).toMatch(
-      /^The first difference is event \d+: send at n1 .*\. It was caused by deliver at n1 .*\. The first field that differs is n1's "last": \d+, the second time \d+\. The code was not seen to read anything outside the run, so look for a variable at module level\.$/,
+      /^The first difference is event \d+: send at n1 .*\. It was caused by deliver at n1 .*\. The first field that differs is n1's "last": \d+, the second time \d+\. No read of anything outside the run was detected, so look for a variable at module level\.$/,
     );
   });
 

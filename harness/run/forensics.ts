@@ -35,7 +35,7 @@ export function describeDivergence(prepared: Prepared, seed: number): string | u
     ...(cause === undefined ? [] : [`It was caused by ${formatRecord(cause)}.`]),
     ...stateBefore(one.states, other.states, left?.n ?? right!.n),
     touched.length === 0
-      ? "The code was not seen to read anything outside the run, so look for a variable at module level."
+      ? "No read of anything outside the run was detected, so look for a variable at module level."
       : `The code reads something outside the run: ${touched.slice(0, 5).join(", ")}${touched.length > 5 ? ` and ${touched.length - 5} more` : ""}.`,
   ].join(" ");
 }

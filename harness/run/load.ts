@@ -115,7 +115,7 @@ export function writeText(file: string, text: string): void {
   } catch (error) {
     rmSync(temporary, { force: true });
     throw new LoadError(
-      `${file}: expected to write it, found an error (${(error as NodeJS.ErrnoException).code ?? String(error)})`,
+      `${file}: this file could not be written (${(error as NodeJS.ErrnoException).code ?? String(error)})`,
       "no-such-file",
     );
   }

@@ -215,7 +215,7 @@ describe("protocols that break the contract", () => {
     ["captured-now", /Date was used inside a handler.*use ctx\.now/],
     ["date-in-a-helper", /Date was used inside a handler/],
     ["locale-sort", /String\.localeCompare without a locale was used inside a handler/],
-    ["module-map", /gave another run when it was repeated in the same process\. .*The first difference is event/],
+    ["module-map", /gave a different run when it was repeated in the same process\. .*The first difference is event/],
   ])("detects %s", async (name, sentence) => {
     const { own, scenario } = await load(name);
     const campaign = await runCampaign(poolOf(1, pathToFileURL(broken).href), scenario, own, { baseSeed: 1 });

@@ -278,9 +278,7 @@ export class Pool {
       const { job } = slot;
       void slot.worker.terminate();
       this.slots[i] = this.startWorker();
-      job.reject(
-        dropped ? new JobDroppedError("it hung when there was no time left for it") : new EndlessHandlerError(slot.beats),
-      );
+      job.reject(dropped ? new JobDroppedError("it hung after it was asked to stop") : new EndlessHandlerError(slot.beats));
       this.assignJobs();
     }
   }

@@ -35,7 +35,7 @@ export function findShapeError(kind: string, exported: unknown): string | undefi
     const value = (exported as Readonly<Record<string, unknown>>)[field];
     if (is[wanted](value)) continue;
     const found = value === undefined ? "nothing there" : Array.isArray(value) ? "a list" : typeof value;
-    return `expected \`${field}\` of its ${kind} to be a ${wanted}, found ${found}; the types of seedquake say what it means`;
+    return `expected \`${field}\` of its ${kind} to be a ${wanted}, found ${found}; seedquake's types document this field`;
   }
   return kind === "protocol" ? findNestedShapeError(exported as Pick<Protocol, "transport" | "roles">) : undefined;
 }

@@ -175,7 +175,7 @@ function checkRepetition(prepared: Prepared, first: Run, second: Run): Run {
     violation: {
       family: "contract",
       check: "determinism",
-      sentence: `seed ${first.seed} gave another run when it was repeated in the same process. ${where ?? "Look for a variable at module level, and for values that come from outside the run."}`,
+      sentence: `seed ${first.seed} gave a different run when it was repeated in the same process. ${where ?? "Look for a variable at module level, and for values that come from outside the run."}`,
       code: "determinism",
       data: { seed: first.seed, digest: first.digest, other: second.digest },
       atUs: first.virtualUs,
@@ -211,7 +211,7 @@ function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, wa
   const left = prepare(small.scenario, catalogue);
   const traced = runTraced(left, small.scenario.explicit!.seed, beating);
   if (traced.digest !== small.run.digest)
-    throw new Error(`the shrunk run of seed ${run.seed} gave another digest with its trace than without`);
+    throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
   return {
     seed: run.seed,
     foundDigest: run.digest,

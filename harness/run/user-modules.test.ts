@@ -64,14 +64,14 @@ describe("a user module", () => {
 
   it("must export complete definitions", async () => {
     expect(await loadError(protocol.replace("create: ", "make: "))).toBe(
-      `${name}: expected \`create\` of its protocol to be a function, found nothing there; the types of seedquake say what it means`,
+      `${name}: expected \`create\` of its protocol to be a function, found nothing there; seedquake's types document this field`,
     );
     expect(await loadError("export const workload = 3;")).toBe(`${name}: expected its workload to be an object, found number`);
   });
 
   it("is rejected if no protocol serves its workload", async () => {
     expect(await loadError(`${workload}\n${protocol.replace('"queue"', '"stack"')}`)).toBe(
-      `${name}: no protocol serves its workload "queue"; name it among the \`workloads\` of the protocol that does, which are now stack`,
+      `${name}: no protocol serves its workload "queue"; add it to the protocol's \`workloads\`, which currently lists stack`,
     );
     expect(await loadError(`${workload}\n${protocol.replace("export const protocol", "const protocol")}`)).toBe(
       `${name}: no protocol serves its workload "queue"; no file of this scenario exports a protocol; write \`export const protocol\``,

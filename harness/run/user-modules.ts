@@ -257,8 +257,8 @@ function whoCouldServe(modules: Readonly<Record<string, OwnModule>>, name: strin
     const hint = suggestExport(existsSync(name) ? readFileSync(name, "utf8") : "");
     return `no file of this scenario exports a protocol${hint}`;
   }
-  const written = protocols.length === 1 ? `, which are now ${only.workloads.join(", ") || "none"}` : "";
-  return `name it among the \`workloads\` of the protocol that does${written}`;
+  const written = protocols.length === 1 ? `, which currently lists ${only.workloads.join(", ") || "none"}` : "";
+  return `add it to the protocol's \`workloads\`${written}`;
 }
 
 /** The end of the sentence when the file has what is needed, but does not export it by its name. */

@@ -56,7 +56,7 @@ export function amountAt(amounts: readonly Amount[], path: string): Amount | str
   const [only, ...others] = own;
   if (only !== undefined && others.length === 0 && !path.includes(".")) return only;
   const known = (own.length > 0 ? own : amounts).map(({ path: other }) => other);
-  return `there is no amount "${path}" in this scenario; ${didYouMean(path, known)}`;
+  return `there is no adjustable value "${path}" in this scenario; ${didYouMean(path, known)}`;
 }
 
 /** The file with another amount at this place, as text that loads by itself. A range becomes this single amount; a range around zero stays one. */

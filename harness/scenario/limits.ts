@@ -28,7 +28,7 @@ const shape = Object.fromEntries(
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability and messages, in virtual time. With a quantile such as .p95 it applies to all runs together, without one to every single value.",
+  "Upper limits on latency, failover time, unavailability and messages, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 

@@ -158,7 +158,7 @@ const limits = `
 With \`.p50\`, \`.p95\` or \`.p99\` the limit applies to that quantile over all runs. Without one, or with \`.max\`, it applies to every single value.`;
 
 const faults = `
-An item names one fault, whose value is the target. It can have one key that says when the fault happens (\`at\`, \`every\`, \`when\`, \`before\` or \`after\`), and the fault's options:
+Each item has the name of a fault as a key, and the fault's target as that key's value. It can have one key that says when the fault happens (\`at\`, \`every\`, \`when\`, \`before\` or \`after\`), and the fault's options:
 
 \`\`\`yaml
 faults:

@@ -201,7 +201,7 @@ export const envelope = {
   }).optional(),
   before: doc(
     everyMoment,
-    "It happens just before a named moment. With the value `every effect`, each run uses the next effect of the target.",
+    "It happens just before a named moment. With the value `every effect`, the runs try the target's effects in turn, one per run.",
     { send: "commit", nth: 2 },
     "every effect",
   ).optional(),
@@ -213,7 +213,7 @@ export const envelope = {
   ).optional(),
   for: doc(
     durations,
-    "How long it lasts (default: until all faults end; with every, a random time until it happens again; some faults have their own default).",
+    "How long it lasts (default: until all faults end). With `every`, the default is a random time that ends by the next occurrence. Some faults have their own default.",
     "500ms..2s",
   ).optional(),
 };

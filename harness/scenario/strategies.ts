@@ -8,13 +8,13 @@ export const strategies = {
   places:
     "starts faults at moments chosen by their type instead of their time, so that a rare handler is hit as often as a busy one",
   fates: "delays, duplicates or drops single messages chosen by their type, as far as the scenario allows it",
-  pct: "gives links priorities that change a few times in a run; messages on the lowest arrive as late as the network allows",
+  pct: "gives links priorities that change a few times in a run; messages on the lowest-priority links arrive as late as the network allows",
   pos: "gives every message its own priority, so that racing messages arrive in any order that the network allows",
   coverage: "keeps plans whose runs reached something new, and changes them slightly to make the next ones",
   "crash-points":
-    "crashes a node at every effect of a run in turn; effects after a premature answer are tried more often, with the answer's receivers cut off; after the restart, requests that it answered or refused are sent again",
+    "crashes a node at every effect of a run in turn. Points where the node has answered before syncing are tried more often, with the receivers of the answer cut off. After the restart, requests that the node answered or refused are sent again",
   exhaustive:
-    "for tiny scenarios: runs all schedules that differ from a first one in one crash or late message, then in two, and so on",
+    "for tiny scenarios: takes a base schedule and tries every way to add one crash or late message, then two, and so on",
 } as const;
 
 export type StrategyName = keyof typeof strategies;

@@ -11,11 +11,11 @@ export const momentWords = {
   send: "a message of this type is sent",
   receive: "a message of this type arrives; request and answer are the messages of clients",
   write: "the record or log of this name is written",
-  sync: "the disk is synced (always: any)",
+  sync: "the disk is synced (takes no name; write any)",
   reply: "a client gets an answer: ok, fail or redirect",
   timer: "the timer of this name fires",
   fact: "a fact of this name is stated",
-  effect: "a node does anything with an effect: it sends, writes, answers ... (always: any)",
+  effect: "a node does anything with an effect: it sends, writes, answers ... (takes no name; write any)",
 } as const;
 
 export type MomentWord = keyof typeof momentWords;

@@ -32,7 +32,7 @@ function decisionsOf({ decisions, operations }: Settings): number {
 
 export const propose: Workload<Settings> = {
   name: "propose",
-  doc: "Clients propose values, and learn what was decided: for each decision several clients at about the same moment.",
+  doc: "Clients propose values and learn what was decided. For each decision, several clients propose at about the same moment.",
   schema: z.strictObject({
     ...timed,
     decisions: z

@@ -55,7 +55,7 @@ export const raftGoals = [
 export const raft: Protocol = {
   name: "raft",
   description:
-    "A replicated log with an elected leader; a key-value store with exactly-once requests and linearizable reads by read index. By options and orders: snapshots, changes of members, pre-vote, leases, leadership transfer.",
+    "A replicated log with an elected leader; a key-value store with exactly-once requests and linearizable reads by read index. Options and operator orders add snapshots, membership changes, pre-vote, leases and leadership transfer.",
   paper:
     "Ongaro, Ousterhout, In Search of an Understandable Consensus Algorithm (Extended Version), 2014, https://raft.github.io/raft.pdf; Ongaro, Consensus: Bridging Theory and Practice (thesis), 2014; Ongaro, Bug in single-server membership changes (raft-dev), 2015",
   assumes:

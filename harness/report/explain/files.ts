@@ -14,7 +14,7 @@ export const files: Group = {
         /expected one scenario, found a folder with/,
         /expected a scenario, found a folder without one/,
         /expected a readable file, found an error/,
-        /expected to write it, found an error/,
+        /expected to write it, found an error|this file could not be written/,
       ],
       example: "scenarios/raft-hrash.yaml: expected a scenario file, found nothing; did you mean scenarios/raft-harsh.yaml?",
       means:
@@ -58,7 +58,7 @@ export const files: Group = {
       patterns: [
         /expected a baseline, found nothing there|--baseline .+: there is no such file/,
         /expected a baseline, which is JSON/,
-        /expected a baseline as --update-baseline writes it/,
+        /expected a baseline (?:as --update-baseline writes it|written by --update-baseline)/,
       ],
       example: "--baseline scenarios/baseline.json: there is no such file; add --update-baseline to create it",
       means: "A baseline lists known failures. Without it, every known failure would fail the run, so the run does not begin.",

@@ -67,12 +67,12 @@ export const runs: Group = {
       title: "the same seed gave two different runs",
       patterns: [
         /\bdeterminism is violated(?!, as expected)|violates determinism:/,
-        /gave another run when it was repeated in the same process/,
+        /gave (?:another|a different) run when it was repeated in the same process/,
         /gave the digest .+ when it ran again in the same process/,
         /something outlives a run \(at module level\?\)/,
       ],
       example:
-        "seed 1 gave another run when it was repeated in the same process. The first difference is event 14: write at n1 (115.26ms: next 610), the second time write at n1 (115.26ms: next 680).",
+        "seed 1 gave a different run when it was repeated in the same process. The first difference is event 14: write at n1 (115.26ms: next 610), the second time write at n1 (115.26ms: next 680).",
       means:
         "The same seed must always give the same run; otherwise bugs cannot be repeated or shrunk. The first seed of every batch runs twice, and here the two runs differ. Correct this first, because other results of this command are not reliable. The end of the sentence shows the first event that differs, and what the code read from outside the run.",
       causes: [

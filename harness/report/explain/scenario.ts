@@ -141,7 +141,7 @@ export const scenario: Group = {
         /has no (?:role|mutant|goal|order) "/,
         /is (?:no client and no|not a client or) selector of this cluster/,
         /has no (?:goals|options); take/,
-        /there is no (?:check|fault|client|strategy|node|amount) "/,
+        /there is no (?:check|fault|client|strategy|node|amount|adjustable value) "/,
         /no fault of this file has a "name"/,
         /there is no fault called/,
         /there is no case ".*" in it|no file of these has (?:cases|such a case)/,
