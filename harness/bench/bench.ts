@@ -244,10 +244,12 @@ function startUp(): void {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
   writeFileSync(join(folder, "right.yaml"), judged);
   writeFileSync(join(folder, "wrong.yaml"), judged.replace("nodes:", "ndoes:"));
+  // With this variable Node parses a file of certificates before it runs any program, which is not what is measured.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
   const fastestMs = (status: number, ...args: string[]): number =>
     -best(7, () => {
       const start = performance.now();
-      if (spawnSync(process.execPath, args, { cwd: folder }).status !== status)
+      if (spawnSync(process.execPath, args, { cwd: folder, env }).status !== status)
         throw new Error(`${args.join(" ")} did not end with status ${status}`);
       return start - performance.now();
     });

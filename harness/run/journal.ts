@@ -132,7 +132,7 @@ export function removeJournal(folder: string): void {
 /** `path`: the journal, or the reports folder that it lies in. @throws LoadError */
 export function readJournal(path: string): JournalFile {
   const file = path.endsWith(".jsonl") ? path : journalIn(path);
-  const wanted = `${path}: expected a folder with a ${name}, as \`seedquake run --shard\` and an interrupted run leave it`;
+  const wanted = `${path}: expected a folder with a ${name} (written by \`seedquake run --shard\` or an interrupted run)`;
   if (!existsSync(file)) throw new LoadError(`${wanted}, found none`, "no-report");
   const lines = readFileSync(file, "utf8").split("\n");
   const cut = lines.pop();

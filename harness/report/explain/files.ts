@@ -42,7 +42,7 @@ export const files: Group = {
       title: "there is no report yet, or it is from another version",
       patterns: [
         /expected a folder with a report/,
-        /expected a folder with a .+, as `seedquake run --shard` and an interrupted run leave it/,
+        /expected a folder with a .+`seedquake run --shard` (?:and|or) an interrupted run/,
         /expected .+summary\.json, found none/,
         /summary\.json is of a run that was interrupted/,
         /expected the summary of a run/,
