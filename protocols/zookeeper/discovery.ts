@@ -89,6 +89,8 @@ export abstract class Discovery extends Election {
     this.learners.set(from, { attempt, acceptedEpoch, recency: undefined, synchronised: false, acked: undefined, heardMs });
     if (this.epoch === undefined) this.proposeEpoch();
     else this.ctx.send(from, { type: "LEADERINFO", epoch: this.epoch, attempt });
+    // That server has promised a later epoch to a leader that failed. It can never follow this one, so a new epoch is needed.
+    if (this.epoch !== undefined && acceptedEpoch > this.epoch) this.lookForLeader();
   }
 
   private proposeEpoch(): void {

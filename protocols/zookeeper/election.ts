@@ -13,9 +13,9 @@ import { compareRecency, Peer } from "./peer.ts";
 export abstract class Election extends Peer {
   private vote: Vote = { leader: "", currentEpoch: 0, lastZxid: 0 };
   /** The logical clock: a server begins a new round each time it looks for a leader. */
-  protected round = 0;
+  private round = 0;
   /** The newest notification of each other server. */
-  protected readonly heard = new Map<NodeId, Notification>();
+  private readonly heard = new Map<NodeId, Notification>();
   /** The others agree with the vote, and the time for better ones is running. */
   private settling = false;
 
@@ -91,7 +91,7 @@ export abstract class Election extends Peer {
   }
 
   /** A quorum already has a leader, which says so itself: no election is needed. */
-  protected joinEnsemble(leader: NodeId): void {
+  private joinEnsemble(leader: NodeId): void {
     let members = 0;
     for (const { state, vote } of this.heard.values()) if (state !== "LOOKING" && vote.leader === leader) members += 1;
     if (!this.isQuorum(members) || this.heard.get(leader)?.state !== "LEADING") return;

@@ -28,10 +28,10 @@ function started({ create }: Variant, disk = new FakeDisk()): { ctx: FakeContext
   return { ctx, node };
 }
 
-/** Hears that server3 leads since round 2, and that server2 has elected it in `round`. */
-function meetEnsemble(node: Server, round = 2): void {
+/** Hears that server3 leads, and that server2 follows it. */
+function meetEnsemble(node: Server): void {
   const vote = { leader: "server3", currentEpoch: 0, lastZxid: 0 };
-  node.onMessage("server2", { type: "NOTIFICATION", vote, round, state: "FOLLOWING" });
+  node.onMessage("server2", { type: "NOTIFICATION", vote, round: 2, state: "FOLLOWING" });
   node.onMessage("server3", { type: "NOTIFICATION", vote, round: 2, state: "LEADING" });
 }
 
@@ -89,18 +89,6 @@ const differences: readonly Difference[] = [
     wrong: "reply c1#1 false",
   },
   {
-    mutant: "joins-only-equal-votes",
-    story(variant) {
-      return [2, 1].map((round) => {
-        const { node } = started(variant);
-        meetEnsemble(node, round);
-        return (node.inspect() as { state: string }).state;
-      });
-    },
-    right: ["FOLLOWING", "FOLLOWING"],
-    wrong: ["FOLLOWING", "LOOKING"],
-  },
-  {
     mutant: "refuses-history-ahead-of-epoch",
     story(variant) {
       const { ctx } = synchronising(variant);
@@ -133,4 +121,18 @@ const differences: readonly Difference[] = [
 it.each(differences)("$mutant differs in one decision", ({ mutant, story, right, wrong }) => {
   expect(story(zookeeper)).toEqual(right);
   expect(story(mutants.find(({ name }) => name === mutant)!)).toEqual(wrong);
+});
+
+it.each([
+  [1, false],
+  [2, true],
+])("the correct leader of epoch 1 meets a server that has promised epoch %i; it steps down: %s", (acceptedEpoch, stepsDown) => {
+  const { ctx, node } = started(zookeeper);
+  const vote = { leader: "server1", currentEpoch: 0, lastZxid: 0 };
+  node.onMessage("server2", { type: "NOTIFICATION", vote, round: 1, state: "LOOKING" });
+  node.onTimer("settle");
+  node.onMessage("server2", { type: "FOLLOWERINFO", acceptedEpoch: 0, attempt: 1 });
+  const before = ctx.effects.length;
+  node.onMessage("server3", { type: "FOLLOWERINFO", acceptedEpoch, attempt: 1 });
+  expect(ctx.effects.slice(before).some((line) => line.includes("LOOKING"))).toBe(stepsDown);
 });

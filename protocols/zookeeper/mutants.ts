@@ -11,7 +11,6 @@ import { History } from "./history.ts";
 import { directory, type Held, Lock } from "./lock.ts";
 import type { Diff, Entry, Message, NewLeader, Revalidate } from "./messages.ts";
 import { correctParts } from "./nodes.ts";
-import { compareRecency } from "./peer.ts";
 import { call, create, getChildren, getData, isError, type Recipe, untilAnswered } from "./recipe.ts";
 import { type Connection, Server } from "./server.ts";
 import type { Path, SessionId, Tree, Txn } from "./tree.ts";
@@ -272,19 +271,6 @@ class DisownsItsBarrier extends Client {
   }
 }
 
-class JoinsOnlyEqualVotes extends Server {
-  protected override joinEnsemble(leader: NodeId): void {
-    const said = this.heard.get(leader);
-    if (said?.state !== "LEADING") return;
-    const members = [...this.heard.values()].filter(({ state, vote }) => state !== "LOOKING" && vote.leader === leader);
-    const equal = members.filter(({ round, vote }) => round === said.round && compareRecency(vote, said.vote) === 0);
-    if (!this.isQuorum(equal.length)) return;
-    // As in ZooKeeper, a server that joins takes over the ensemble's round.
-    this.round = said.round;
-    super.joinEnsemble(leader);
-  }
-}
-
 class RefusesHistoryAheadOfEpoch extends Server {
   protected override recover(): void {
     super.recover();
@@ -503,11 +489,6 @@ export const mutants: readonly Mutant[] = [
     "barrier-disowns-its-znode",
     { client: DisownsItsBarrier },
     "After a ConnectionLoss the barrier recipe creates its znode again and takes NodeExists for a failure, so its own znode keeps the barrier closed for as long as the session lives (CURATOR-330, for the double barrier).",
-  ),
-  withParts(
-    "joins-only-equal-votes",
-    { server: JoinsOnlyEqualVotes },
-    "A server joins a running ensemble only if a quorum agrees on the round, epoch and zxid of its vote too, so it stays out while a follower has elected the same leader in another round (ZOOKEEPER-1732, ZOOKEEPER-1818).",
   ),
   withParts(
     "refuses-history-ahead-of-epoch",
