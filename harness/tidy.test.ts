@@ -97,8 +97,11 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   {
     what: /\bMath\.(log|exp|pow|sin|cos|tan|cbrt|hypot)\w*\(/,
     instead: "integer tables: V8 may change the last bit",
-    // Pixels and measured means, which are never compared exactly.
-    allowed: ["compare.ts", "page/draw.ts", "page/draw-messages.ts", "page/labels.ts"].map((file) => `harness/report/${file}`),
+    // Pixels, measured means and a forecast in steps of 5 %: no run depends on them.
+    allowed: [
+      ...["compare.ts", "page/draw.ts", "page/draw-messages.ts", "page/labels.ts"].map((file) => `harness/report/${file}`),
+      "harness/run/forecast.ts",
+    ],
   },
   {
     what: /\bDate\b(?!Constructor)/,

@@ -3,7 +3,7 @@
 import type { Campaign, Suite } from "../run/campaign.ts";
 import { fullName } from "../scenario/index.ts";
 import { isFound, type MutantRow, median, runsOf } from "./mutants.ts";
-import { count, seconds } from "./text.ts";
+import { count, seconds, visible } from "./text.ts";
 
 /** The inputs of a measurement. It is stale once they change. */
 export interface MeasuredOn {
@@ -80,18 +80,18 @@ export function confidence(
   measured: readonly Detection[],
   scores: readonly Scored[] = [],
 ): readonly Confidence[] {
-  const names = new Set(campaigns.filter(isRight).map(({ scenario }) => scenario.protocol));
+  const names = new Set(campaigns.filter(isCorrect).map(({ scenario }) => scenario.protocol));
   return [...names].map((protocol) => {
     const own = campaigns.filter(({ scenario }) => scenario.protocol === protocol);
-    const right = own.filter(isRight);
+    const correct = own.filter(isCorrect);
     // The exhaustive search does not inject a scenario's faults as planned.
-    const items = right
+    const items = correct
       .filter(({ scenario }) => scenario.strategy !== "exhaustive")
       .flatMap(({ effects }) => Object.values(effects));
-    const reached = new Set(right.flatMap(({ goals }) => Object.keys(goals).filter((goal) => goals[goal]! > 0)));
+    const reached = new Set(correct.flatMap(({ goals }) => Object.keys(goals).filter((goal) => goals[goal]! > 0)));
     const planted = own.filter(({ scenario }) => scenario.mutant !== undefined && scenario.expect.kind === "violation");
     const mutants = (some: readonly Campaign[]): number => new Set(some.map(({ scenario }) => scenario.mutant)).size;
-    const titles = new Set(right.map(({ scenario }) => fullName(scenario)));
+    const titles = new Set(correct.map(({ scenario }) => fullName(scenario)));
     const known = detectionOf(
       measured.filter((one) => one.protocol === protocol),
       titles,
@@ -99,18 +99,18 @@ export function confidence(
     const scored = scores.filter(({ scenario }) => titles.has(scenario));
     return {
       protocol,
-      runs: right.reduce((sum, { runs }) => sum + runs, 0),
-      virtualUs: right.reduce((sum, { virtualUs }) => sum + virtualUs, 0),
+      runs: correct.reduce((sum, { runs }) => sum + runs, 0),
+      virtualUs: correct.reduce((sum, { virtualUs }) => sum + virtualUs, 0),
       distinct: {
-        count: right.reduce((sum, { distinct }) => sum + distinct.count, 0),
-        exact: right.every(({ distinct }) => distinct.exact),
+        count: correct.reduce((sum, { distinct }) => sum + distinct.count, 0),
+        exact: correct.every(({ distinct }) => distinct.exact),
       },
       faults: {
         items: items.length,
         effective: items.filter(({ effective }) => effective > 0).length,
-        ...(right.some(({ scenario }) => scenario.strategy === "exhaustive") ? { deviations: true } : {}),
+        ...(correct.some(({ scenario }) => scenario.strategy === "exhaustive") ? { deviations: true } : {}),
       },
-      goals: { all: new Set(right.flatMap(({ goals }) => Object.keys(goals))).size, reached: reached.size },
+      goals: { all: new Set(correct.flatMap(({ goals }) => Object.keys(goals))).size, reached: reached.size },
       planted: { mutants: mutants(planted), caught: mutants(planted.filter(({ verdict }) => verdict === "as expected")) },
       ...(known === undefined ? {} : { measured: known }),
       ...(scored.length === 0 ? {} : { scored }),
@@ -125,7 +125,7 @@ function detectionOf(all: readonly Detection[], titles: ReadonlySet<string>): De
   return best ?? all.find(({ scenario }) => scenario === undefined);
 }
 
-function isRight({ scenario }: Campaign): boolean {
+function isCorrect({ scenario }: Campaign): boolean {
   return scenario.mutant === undefined && scenario.expect.kind === "valid";
 }
 
@@ -138,7 +138,12 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
   const all = confidence(suite, measured, scores);
   if (all.length === 0) return [];
   if (all.length <= mostLines)
-    return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one)}`), ...ruledOut(suite)];
+    return [
+      "what was tested:",
+      ...all.map((one) => `  ${one.protocol}: ${line(one)}`),
+      ...ruledOut(suite),
+      ...bestForecast(suite),
+    ];
   const lacking = all.filter((one) => one.measured === undefined).length;
   const sum = (of: (one: Confidence) => number): number => all.reduce((total, one) => total + of(one), 0);
   const known = all.flatMap((one) => one.measured ?? []);
@@ -171,9 +176,28 @@ export function thoroughnessSentence({ thoroughness }: Campaign): string | undef
   return `a bug that shows in at least 1 of ${count(oneIn, "run")} would have been found with ${certaintyPercent}% certainty`;
 }
 
+/** Whether more seeds are worth their time. */
+export function forecastSentence({ forecast }: Campaign): string | undefined {
+  if (forecast === undefined) return undefined;
+  const { seeds, findPercent } = forecast;
+  const advice = findPercent < 20 ? "; other faults would help more than more seeds" : "";
+  return `if a bug is still hidden, ${seeds} more seeds find it with a chance of about ${findPercent}%${advice}`;
+}
+
+/** The forecast of the scenario in which more seeds help most. */
+function bestForecast({ campaigns }: Suite): string[] {
+  const [best, ...others] = campaigns
+    .filter(isCorrect)
+    .sort((a, b) => (b.forecast?.findPercent ?? 0) - (a.forecast?.findPercent ?? 0));
+  if (best?.forecast === undefined) return [];
+  return [
+    `  ${others.length === 0 ? "" : `${visible(fullName(best.scenario))} gains most from more seeds: `}${forecastSentence(best)}`,
+  ];
+}
+
 /** The thoroughness of the correct scenario with the fewest runs, which is a bound for all of them. */
 function ruledOut({ campaigns }: Suite): string[] {
-  const [weakest] = campaigns.filter(isRight).sort((a, b) => (a.thoroughness?.oneIn ?? 0) - (b.thoroughness?.oneIn ?? 0));
+  const [weakest] = campaigns.filter(isCorrect).sort((a, b) => (a.thoroughness?.oneIn ?? 0) - (b.thoroughness?.oneIn ?? 0));
   const sentence = weakest && thoroughnessSentence(weakest);
   return sentence === undefined ? [] : [`  ${sentence}`];
 }

@@ -4,7 +4,7 @@ import type { Campaign, Failure, Suite } from "../run/campaign.ts";
 import type { TracedRun } from "../run/run.ts";
 import { fullName, type Scenario } from "../scenario/scenario.ts";
 import { causeFor, causeLines, headlineFor } from "./cause/index.ts";
-import { confidenceLines, thoroughnessSentence } from "./confidence.ts";
+import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
 import { campaignCosts } from "./costs.ts";
 import { needsInShort, noReturnSentence } from "./lost.ts";
 import { missingLines } from "./missing.ts";
@@ -173,7 +173,9 @@ export function campaignLines(
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
   if (verbose)
     lines.push(
-      ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? []].flat().map((line) => paint("dim", `  ${line}`)),
+      ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? [], forecastSentence(campaign) ?? []]
+        .flat()
+        .map((line) => paint("dim", `  ${line}`)),
     );
   // The reason already describes the first failure.
   if (status === "known" && short)

@@ -129,6 +129,12 @@ const campaign = z.looseObject({
       "A bug that fails at least once in this number of runs would have been found with this certainty; absent if no such bound can be given",
     )
     .optional(),
+  forecast: z
+    .looseObject({ seeds: count, findPercent: count, behaviours: count })
+    .describe(
+      "If a bug is still hidden, this many further seeds find it with this chance; estimated from the number of different behaviours so far",
+    )
+    .optional(),
   exceeded: z
     .looseObject({ runs: count, seed: count, sentence: z.string() })
     .describe("More durable state was destroyed than the protocol tolerates: the number of such runs, and details of the first")

@@ -92,7 +92,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
   const { scenario, failures, timing, baseSeed, verdict, reason, digest, ...rest } = campaign;
   const { runs, valid, invalid, unknown, events, virtualUs, operations, effects, goals, figures, metrics, distinct, exceeded } =
     rest;
-  const { thoroughness } = campaign;
+  const { thoroughness, forecast } = campaign;
   return {
     scenario: scenarioFields(scenario),
     baseSeed,
@@ -112,6 +112,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     metrics,
     distinct,
     thoroughness,
+    forecast,
     exceeded,
     digest,
     failures: failures.map((failure) => ({

@@ -6,6 +6,7 @@ import { finish, mix, type SilentCheck } from "../sim/index.ts";
 import type { Campaign } from "./campaign.ts";
 import { DistinctCount, type DistinctData } from "./distinct.ts";
 import { type FiguresData, FigureTotals } from "./figures.ts";
+import { behaviourOf } from "./forecast.ts";
 import { type MetricsData, MetricsTotals } from "./metrics.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
@@ -56,6 +57,8 @@ export interface TotalsData {
   /** Absent in journals of the first release. */
   readonly silent?: readonly (readonly [string, SilentRuns])[];
   readonly facts?: readonly string[];
+  /** Absent in journals of the first release. */
+  readonly behaviours?: DistinctData;
 }
 
 /** In how many runs a monitor observed nothing, and for which facts and messages it waited. */
@@ -75,6 +78,8 @@ export class CampaignTotals {
   readonly figures: FigureTotals;
   readonly metrics = new MetricsTotals();
   readonly distinct = new DistinctCount();
+  /** See `behaviourOf`. Undefined once a part without them was merged. */
+  behaviours: DistinctCount | undefined = new DistinctCount();
   /** By the shape's key. */
   readonly kinds = new Map<string, FailureGroup>();
   /** The lowest seed that could not be judged. */
@@ -111,6 +116,7 @@ export class CampaignTotals {
     this.figures.add(run.seed, run.figures);
     this.metrics.add(run);
     this.distinct.add(run.digest);
+    this.behaviours?.add(behaviourOf(run));
     this.addDigest(digestAt(run.seed, run.digest));
     if (run.verdict === "unknown") this.noteUnjudged({ seed: run.seed, sentence: run.unknown!, code: run.unknownCode });
     if (run.exceeded !== undefined) this.addExceeded({ runs: 1, seed: run.seed, sentence: run.exceeded });
@@ -138,6 +144,8 @@ export class CampaignTotals {
     this.figures.merge(part.figures);
     this.metrics.merge(part.metrics);
     this.distinct.merge(part.distinct);
+    if (part.behaviours === undefined) this.behaviours = undefined;
+    else this.behaviours?.merge(part.behaviours);
     this.addDigest([Number.parseInt(part.digest.slice(0, 8), 16), Number.parseInt(part.digest.slice(8), 16)]);
     if (part.unjudged !== undefined) this.noteUnjudged(part.unjudged);
     if (part.exceeded !== undefined) this.addExceeded(part.exceeded);
@@ -159,6 +167,7 @@ export class CampaignTotals {
       figures: figures.data(),
       metrics: metrics.data(),
       distinct: distinct.data(),
+      ...(this.behaviours && { behaviours: this.behaviours.data() }),
       digest: this.digest,
       kinds: [...this.kinds],
       ...(unjudged === undefined ? {} : { unjudged }),

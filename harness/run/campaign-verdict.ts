@@ -6,6 +6,7 @@ import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
 import type { Campaign, Failure } from "./campaign.ts";
 import type { CampaignTotals } from "./campaign-totals.ts";
+import { canForecast, forecastOf } from "./forecast.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, Violation } from "./run.ts";
 import { enumerates, strategyOf } from "./seeds.ts";
@@ -61,6 +62,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const exceeded = exceededFaultModel(prepared, totals);
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
+  const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
   return {
     scenario,
     baseSeed,
@@ -70,6 +72,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     reason: `${reason}${exceeded}`,
     ...totals.results(),
     ...(thoroughness === undefined ? {} : { thoroughness }),
+    ...(forecast === undefined ? {} : { forecast }),
     failures,
     timing,
   };

@@ -73,14 +73,16 @@ export interface Campaign {
   readonly failures: readonly Failure[];
   /** Invariants whose monitors observed no fact, message or answer in any run; absent when there is none. */
   readonly silent?: readonly string[];
-  /** In how many runs more durable state was destroyed than the protocol bears, and what was in the first of them. */
+  /** In how many runs more durable state was destroyed than the protocol tolerates, and what was in the first of them. */
   readonly exceeded?: { readonly runs: number; readonly seed: number; readonly sentence: string };
   /**
    * A bug that fails one in so many runs, or more, would have shown in this campaign with this certainty. Only of runs without a violation that are
    * drawn independently.
    */
   readonly thoroughness?: { readonly oneIn: number; readonly certaintyPercent: number } | undefined;
-  /** How many different runs there were, told by their digests. */
+  /** If a bug is still hidden, so many further seeds find it with this chance. Only beside `thoroughness`. */
+  readonly forecast?: { readonly seeds: number; readonly findPercent: number; readonly behaviours: number } | undefined;
+  /** How many different runs there were, by their digests. */
   readonly distinct: Distinct;
   /** The digests of all runs with their seeds, added up: the same however the seeds were divided among machines. */
   readonly digest: string;

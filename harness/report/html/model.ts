@@ -231,6 +231,8 @@ export interface SuiteRow {
   readonly reason: string;
   /** How rare a bug must be to have stayed hidden, as a sentence. */
   readonly thoroughness?: string | undefined;
+  /** Whether more seeds would find a hidden bug, as a sentence. */
+  readonly forecast?: string | undefined;
   readonly expects: string;
   readonly runs: number;
   readonly valid: number;

@@ -5,7 +5,7 @@ import { amount } from "../../run/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName, type Limit, type Scenario } from "../../scenario/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
-import { thoroughnessSentence } from "../confidence.ts";
+import { forecastSentence, thoroughnessSentence } from "../confidence.ts";
 import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { beyondLine, isGood, runsUntil, standing, whyNotRun } from "../sentences.ts";
@@ -55,6 +55,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     good: isGood(verdict),
     reason: visible(reason),
     thoroughness: thoroughnessSentence(campaign),
+    forecast: forecastSentence(campaign),
     expects: describeExpectation(scenario),
     runs,
     valid,

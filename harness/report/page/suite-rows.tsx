@@ -65,6 +65,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
     good,
     reason,
     thoroughness,
+    forecast,
     runs,
     invalid,
     unknown,
@@ -112,6 +113,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
         </span>
         <p class="faint">expects {expects}</p>
         {thoroughness !== undefined && <p class="faint">{thoroughness}</p>}
+        {forecast !== undefined && <p class="faint">{forecast}</p>}
         {!good && failures.length === 0 && <p>{reason}</p>}
         {limits.map(({ name: figure, was, most, exceeded }) => (
           <p key={figure} class={exceeded ? "limit never" : "limit faint"}>
