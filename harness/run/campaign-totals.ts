@@ -10,6 +10,7 @@ import { behaviourOf } from "./forecast.ts";
 import { type MetricsData, MetricsTotals } from "./metrics.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run } from "./run.ts";
+import { itemOf } from "./strategies/groups.ts";
 import { shapeKey } from "./violation-shape.ts";
 
 /** So many seeds of each kind of violation are kept; the rest is counted. */
@@ -106,7 +107,7 @@ export class CampaignTotals {
     this.virtualUs += run.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += run.operations[key];
     for (const [id, effects] of Object.entries(run.effects)) {
-      const sum = this.effects.get(id) ?? this.effects.get(id.replace(/\.\d+$/, ""));
+      const sum = this.effects.get(id) ?? this.effects.get(itemOf(id));
       if (sum === undefined) continue;
       sum.planned++;
       sum.effects += effects;

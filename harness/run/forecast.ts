@@ -10,6 +10,7 @@ import { finish, hashText, mix } from "../sim/index.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Run } from "./run.ts";
 import { strategyOf } from "./seeds.ts";
+import { itemOf } from "./strategies/groups.ts";
 
 /** The number of further seeds that the forecast is about. */
 export const nextSeeds = 10_000;
@@ -27,7 +28,7 @@ const magnitude = (count: number): number => 32 - Math.clz32(count);
  * and operations they interrupted.
  */
 export function behaviourOf({ goals, effects, post, operations }: Run): string {
-  const items = Object.keys(effects).flatMap((id) => (effects[id] === 0 ? [] : id.replace(/\.\d+$/, "")));
+  const items = Object.keys(effects).flatMap((id) => (effects[id] === 0 ? [] : itemOf(id)));
   const hash = hashText(JSON.stringify([goals, [...new Set(items)].sort(), magnitude(post.cut), magnitude(operations.info)]));
   return [1, 2].map((lane) => (finish(mix(lane, hash)) >>> 0).toString(16).padStart(8, "0")).join("");
 }

@@ -6,6 +6,7 @@
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import { Chance } from "../strategies/chance.ts";
+import { itemOf } from "../strategies/groups.ts";
 import { withoutClient, withoutServers } from "./cluster.ts";
 import { removeIrrelevantParts } from "./lists.ts";
 import type { Candidate, Search } from "./search.ts";
@@ -82,7 +83,7 @@ const leaps: readonly Leap[] = [
     return search.with({ faults: withoutKinds(search.best.plan.faults, ({ fault }) => fault, chance) });
   },
   function fewerItemsOfFaults(search, chance) {
-    return search.with({ faults: withoutKinds(search.best.plan.faults, ({ id }) => id.replace(/\.\d+$/, ""), chance) });
+    return search.with({ faults: withoutKinds(search.best.plan.faults, ({ id }) => itemOf(id), chance) });
   },
   function fewerKindsOfOperations(search, chance) {
     const field = chance.pick(["f", "key"]);

@@ -395,7 +395,7 @@ describe("a fault on a connection", () => {
     expect(records(cluster, "disconnect", "n1")[0]).toMatchObject({ by: ["gone"] });
   });
 
-  it("is heard by one: the other sends in vain until its keep-alive fails", () => {
+  it("is noticed by one end; the other end's messages are lost until its keep-alive fails", () => {
     const cluster = broken("one");
     expect(news(cluster)).toEqual([
       "n1 connect n2 at 101",
