@@ -3,7 +3,7 @@ protocol: zookeeper
 nodes: { server: 5, resource: 1 }
 clients: 4
 workload:
-  znodes: { operations: 60, within: 15s, hold: 10ms..200ms, write: resource }
+  znodes: { operations: 60, within: 15s, hold: 10ms..500ms, write: resource, mix: { read: 2, peek: 2, swap: 3, use: 4, close: 2, pass: 1 } }
 network:
   latency: { heavy-tail: { min: 1ms, median: 4ms, max: 400ms } }
   loss: 1%
@@ -21,7 +21,7 @@ faults:
   - { name: asleep, pause: server, every: 3s..6s, for: 200ms..1s }
   - { name: nap, pause: holder, when: { fact: acquired, nth: 1..6 }, for: 2s..4s }
   - { name: lonely-client, partition: one client, every: 5s..10s, for: 500ms..4s }
-  - { name: client-down, crash: one client, every: 8s..16s, back-after: 5ms..500ms }
+  - { name: client-down, crash: one client, every: 3s..8s, back-after: 5ms..500ms }
   - { clock-drift: any, every: 3s..6s, for: 1s..3s }
 settle: 10s
 check: [linearizable, invariants]

@@ -1,6 +1,7 @@
 /** The partitions' logs, as invariants know them from facts: those of the replicas, and the committed records of all time. */
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
+import { inSequence } from "../monitoring/index.ts";
 import type { LogRecord, Partition } from "./messages.ts";
 
 /** The facts "recovered" and "appended". */
@@ -61,15 +62,7 @@ export class Logs {
         }
       },
     };
-    const all = Object.entries(more.facts ?? {}).map(([name, hear]) => {
-      const first = facts[name];
-      const both = (data: never, source: FactSource): void => {
-        first?.(data, source);
-        hear(data, source);
-      };
-      return [name, both] as const;
-    });
-    return { ...more, facts: { ...facts, ...Object.fromEntries(all) } };
+    return inSequence({ facts }, more);
   }
 }
 

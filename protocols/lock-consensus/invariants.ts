@@ -11,6 +11,7 @@ import {
   type Owner,
   tokensGrow,
 } from "../locking/index.ts";
+import { isSame } from "../monitoring/index.ts";
 import type { Ask, GrantedFact, LockOp, RefusedFact } from "./messages.ts";
 
 /** All replicas must apply the log with the same result, so their own clocks must not influence it. */
@@ -84,7 +85,7 @@ const grantedByTheLog: Invariant = {
   name: "granted by the log",
   lemma: true,
   states:
-    "The lock is granted only after the log has ended the previous grant: by the holder's release, or by an expiry that names its latest extension.",
+    "The lock is granted only after the log has ended the previous grant: by the holder's release, or by an expiry that names its latest extension. Every change is answered with its result in the log.",
   monitor(_cluster, fail) {
     const asked = new Map<string, Command>();
     const serials = new Map<string, number>();
@@ -95,14 +96,21 @@ const grantedByTheLog: Invariant = {
     let applied = 0;
     let grants = 0;
     let held: { readonly owner: Owner; readonly token: number; extensions: number } | undefined;
-    const execute = (op: LockOp): void => {
-      if (op.f === "acquire" && held === undefined) {
+    /** By the id of the command. */
+    const results = new Map<string | null, unknown>();
+    const execute = (op: LockOp): unknown => {
+      if (op.f === "acquire") {
+        if (held !== undefined) return { taken: held.token };
         grants += 1;
         held = { owner: op.owner, token: grants, extensions: 0 };
         granted.add(op.owner);
-      } else if (op.f === "extend" && held?.owner === op.owner) held.extensions += 1;
+        return { granted: grants };
+      }
+      if (op.f === "extend" && held?.owner === op.owner) held.extensions += 1;
       else if (op.f === "release" && held?.owner === op.owner) held = undefined;
       else if (op.f === "expire" && held?.token === op.token && held.extensions === op.extensions) held = undefined;
+      else return false;
+      return true;
     };
     return {
       facts: {
@@ -114,7 +122,7 @@ const grantedByTheLog: Invariant = {
           // A command may be in the log twice, and is executed once.
           if (command === undefined || command.serial <= (serials.get(command.client) ?? 0)) return;
           serials.set(command.client, command.serial);
-          execute(command.op);
+          results.set(request, execute(command.op));
         },
         /** Only that of a command, not of a snapshot; and only if all commands before it are known, as a crash may take facts along. */
         granted({ owner }: GrantedFact, { node }: FactSource): void {
@@ -131,6 +139,14 @@ const grantedByTheLog: Invariant = {
       },
       messages: {
         ask: ({ id, serial, op }: Ask, { from: client }: Sending): void => void asked.set(id, { client, serial, op }),
+        answer({ id, result }: { readonly id: string; readonly result: unknown }, { from: node }: Sending): void {
+          const f = asked.get(id)?.op.f;
+          if (f === undefined || f === "holder" || isSame(result, results.get(id))) return;
+          const due = results.has(id)
+            ? `its result in the log is ${JSON.stringify(results.get(id))}`
+            : "no server has applied it";
+          fail(`${node} answered the ${f} ${id} with ${JSON.stringify(result)}, but ${due}.`, "other-result", { node, f, id });
+        },
       },
     };
   },

@@ -3,7 +3,7 @@
 import type { FactSource, Invariant, Ms, NodeId, Sending } from "../../harness/protocol.ts";
 import { type AcquiredFact, doubt, type LeftFact, noLostWrite, type Owner } from "../locking/index.ts";
 import type { Extend, GrantedFact, ReleasedFact } from "./messages.ts";
-import { watchdogRuns } from "./watchdog.ts";
+import { rulesFor } from "./rules/index.ts";
 
 /** A grant, with its state. */
 interface Grant extends GrantedFact {
@@ -175,5 +175,5 @@ export const invariants: readonly Invariant[] = [
   holderIsGranted,
   holdersExtend,
   grantsAreExtended,
-  watchdogRuns,
+  ...rulesFor("primary"),
 ];

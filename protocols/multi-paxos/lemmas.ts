@@ -4,6 +4,7 @@
  */
 
 import type { FactSource, Invariant, Ms, NodeId, Sending } from "../../harness/protocol.ts";
+import { catchingUp } from "../monitoring/index.ts";
 import {
   type Ballot,
   compare,
@@ -127,50 +128,21 @@ export const caughtUp: Invariant = {
   lemma: true,
   states:
     "By the end, every replica that is up and connected has executed all slots that were executed anywhere before the heal.",
-  monitor({ nodes }, fail) {
-    const slots = new Map<NodeId, Slot>();
-    const down = new Set<NodeId>();
-    let away: ReadonlySet<NodeId> = new Set();
-    let executed = 0;
-    let healed = false;
-    const reach = (node: NodeId, slot: Slot): void => {
-      slots.set(node, slot);
-      if (!healed) executed = Math.max(executed, slot);
-    };
-    const behind = (): NodeId | undefined =>
-      nodes.find((node) => !down.has(node) && !away.has(node) && (slots.get(node) ?? 0) < executed);
-    return {
-      facts: {
+  monitor: ({ nodes }, fail) =>
+    catchingUp(
+      nodes,
+      (reach) => ({
         performed: ({ slot }: { slot: Slot }, { node }: FactSource) => reach(node, slot),
         installed: ({ state }: Reached, { node }: FactSource) => reach(node, state.slot),
         recovered: ({ state }: Reached, { node }: FactSource) => reach(node, state.slot),
-      },
-      onCrash(node) {
-        down.add(node);
-        slots.delete(node);
-      },
-      onRestart: (node) => void down.delete(node),
-      onHeal(_atMs, gone) {
-        healed = true;
-        away = gone;
-      },
-      awaits: () => behind() !== undefined,
-      end() {
-        const node = behind();
-        if (node === undefined) return;
-        const slot = slots.get(node) ?? 0;
+      }),
+      (node, slot, executed) =>
         fail(
           `${node} has executed the slots up to ${slot} by the end, but slot ${executed} was executed before the heal.`,
           "behind",
-          {
-            node,
-            slot,
-            executed,
-          },
-        );
-      },
-    };
-  },
+          { node, slot, executed },
+        ),
+    ),
 };
 
 export const lemmas: readonly Invariant[] = [followsPromises, promiseToTheLeader, caughtUp];

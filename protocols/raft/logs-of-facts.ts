@@ -1,7 +1,7 @@
 /** The servers' logs, as invariants know them from facts. */
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
-import { sharedAmongMonitors } from "./shared-monitor.ts";
+import { sharedAmongMonitors } from "../monitoring/index.ts";
 
 /** An entry in a fact. */
 export interface Fact {

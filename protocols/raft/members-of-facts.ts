@@ -1,10 +1,10 @@
 /** The members of the cluster as each server knows them, as invariants learn them from facts. */
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
+import { sharedAmongMonitors } from "../monitoring/index.ts";
 import { type Configuration, electorates, parseMembers } from "./configuration.ts";
 import { type Fact, Logs, type Recovered } from "./logs-of-facts.ts";
 import { majority } from "./quorum.ts";
-import { sharedAmongMonitors } from "./shared-monitor.ts";
 
 /** The logs with the configuration that each server uses: the latest in its log, committed or not (§6). */
 export class Members {

@@ -51,7 +51,13 @@ export class Client implements Node<ToClient, Work> {
   }
 
   onStart(): void {
+    this.number = this.firstNumber();
     this.changeRegistry();
+  }
+
+  /** Drawn, because a catalogue for the client before its crash may still arrive, with leases that are long over. */
+  protected firstNumber(): number {
+    return this.ctx.random.integer(1, 1_000_000_000) * 1_000;
   }
 
   onMessage(_from: NodeId, message: ToClient): void {

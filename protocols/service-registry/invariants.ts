@@ -2,7 +2,7 @@
 
 import type { ClusterView, FactSource, Invariant, Ms, NodeId, Sending } from "../../harness/protocol.ts";
 import type { Alive } from "../load-balancer/index.ts";
-import type { Catalogue, CheckedFact, HealthFact, KnowsFact, NobodyFact, StartedFact } from "./messages.ts";
+import type { Catalogue, CheckedFact, HealthFact, KnowsFact, NobodyFact, StartedFact, Watch } from "./messages.ts";
 
 /** Clocks may differ by a tenth over a lease, at the registry and again at the client. */
 const doubt = 1.2;
@@ -229,6 +229,29 @@ const completeAnswers: Invariant = {
   },
 };
 
+const watchesDiffer: Invariant = {
+  name: "watches differ",
+  lemma: true,
+  states:
+    "A client never gives two watches the same number, also after a crash, as it counts leases from the watch that a catalogue names.",
+  monitor(_cluster, fail) {
+    const used = new Set<string>();
+    return {
+      messages: {
+        watch({ number }: Watch, { from: client }: Sending): void {
+          if (used.has(`${client} ${number}`))
+            fail(
+              `${client} sent a second watch with the number ${number}, so an old catalogue can pass for its answer.`,
+              "number-reused",
+              { client, number },
+            );
+          used.add(`${client} ${number}`);
+        },
+      },
+    };
+  },
+};
+
 export const invariants: readonly Invariant[] = [
   noTrafficToTheDead,
   everybodyLearns,
@@ -236,4 +259,5 @@ export const invariants: readonly Invariant[] = [
   noFlapping,
   offersAreLeases,
   completeAnswers,
+  watchesDiffer,
 ];

@@ -82,6 +82,12 @@ class CountsFromTheCatalogue extends Client {
   }
 }
 
+class CountsFromOne extends Client {
+  protected override firstNumber(): number {
+    return 0;
+  }
+}
+
 class StaysWithItsRegistry extends Client {
   protected override nextRegistry(registries: readonly NodeId[], last: NodeId | undefined): NodeId {
     return last ?? super.nextRegistry(registries, last);
@@ -160,6 +166,11 @@ export const mutants: readonly Mutant[] = [
     "lease-from-the-catalogue",
     { client: CountsFromTheCatalogue },
     "A client counts leases from the arrival of the catalogue, however long the catalogue was in transit.",
+  ),
+  mutant(
+    "numbers-start-again",
+    { client: CountsFromOne },
+    "A restarted client numbers its watches from 1 again, so it takes a late catalogue from before its crash for a new one.",
   ),
   mutant(
     "stays-with-its-registry",

@@ -12,14 +12,17 @@ export function named(invariants: readonly Invariant[], name: string): Invariant
 export class Story {
   /** The sentences of the violations so far. */
   readonly violations: string[] = [];
+  /** Their codes. */
+  readonly codes: (string | undefined)[] = [];
   private readonly monitor: Monitor;
   private atMs = 0;
   private resumedAtMs = 0;
 
   constructor(invariant: Invariant, cluster: Partial<ClusterView>) {
-    this.monitor = invariant.monitor({ nodes: [], spares: [], role: () => "server", ...cluster }, (sentence) =>
-      this.violations.push(sentence),
-    );
+    this.monitor = invariant.monitor({ nodes: [], spares: [], role: () => "server", ...cluster }, (sentence, code) => {
+      this.violations.push(sentence);
+      this.codes.push(code);
+    });
   }
 
   at(ms: number): this {

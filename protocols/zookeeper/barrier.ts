@@ -29,12 +29,16 @@ function* readBarrier(): Recipe<Znode | null> {
   return yield* getData(barrierPath, true);
 }
 
-export function* open(): Recipe<void> {
-  try {
-    yield* untilAnswered(() => call({ f: "delete", path: barrierPath }));
-  } catch (error) {
-    if (!isError(error, "NoNode")) throw error;
-  }
+/** If the connection breaks before the answer, the znode may be gone, and another client may have closed the barrier again. */
+export function* open(session: () => SessionId | null): Recipe<void> {
+  do {
+    try {
+      yield* call({ f: "delete", path: barrierPath });
+      return;
+    } catch (error) {
+      if (!isError(error, "NoNode", "ConnectionLoss")) throw error;
+    }
+  } while ((yield* untilAnswered(readBarrier))?.owner === session());
 }
 
 export function* pass(): Recipe<void> {

@@ -95,7 +95,7 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
     try {
       if (!(yield* this.tryToClose())) return ok(false);
       yield { wait: "time", ms: hold };
-      yield* barrier.open();
+      yield* this.reopen();
       return ok(true);
     } catch (error) {
       if (!isError(error, "SessionExpired")) throw error;
@@ -105,6 +105,10 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
 
   protected tryToClose(): Recipe<boolean> {
     return barrier.close(() => this.handle.session);
+  }
+
+  protected reopen(): Recipe<void> {
+    return barrier.open(() => this.handle.session);
   }
 
   // ---- Running the program --------------------------------------------------------------------------------------

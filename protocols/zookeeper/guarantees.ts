@@ -5,7 +5,8 @@
 import type { FactSource, Invariant, Ms, NodeId } from "../../harness/protocol.ts";
 import { barrierPath } from "./barrier.ts";
 import type { ClosedFact, DeliveredFact, EstablishedFact, ExpiresFact } from "./messages.ts";
-import { apply, emptyTree, type Path, type SessionId, type Tree } from "./tree.ts";
+import { withStates } from "./states.ts";
+import type { Path, SessionId } from "./tree.ts";
 import type { Zxid } from "./zxid.ts";
 
 // ---- Facts of clients ---------------------------------------------------------------------------------------------
@@ -31,34 +32,12 @@ export interface AcquiredFact {
   readonly token: Zxid;
 }
 
-/** All states that the ensemble has gone through. */
-class States {
-  private readonly states = new Map<Zxid, Tree>([[0, emptyTree]]);
-  private length = 0;
-  latest: Tree = emptyTree;
-
-  /** Returns false if the transaction is known from another server. */
-  add({ index, zxid, txn }: DeliveredFact): boolean {
-    if (index !== this.length + 1) return false;
-    this.length = index;
-    this.latest = apply(this.latest, zxid, txn);
-    this.states.set(zxid, this.latest);
-    return true;
-  }
-
-  at(zxid: Zxid): Tree | undefined {
-    return this.states.get(zxid);
-  }
-}
-
 const answersAreCommitted: Invariant = {
   name: "answers are committed",
   states: "Every answer reflects a state of the committed history.",
-  monitor(_cluster, fail) {
-    const states = new States();
-    return {
+  monitor(cluster, fail) {
+    return withStates(cluster, (states) => ({
       facts: {
-        delivered: (fact: DeliveredFact) => void states.add(fact),
         read({ path, mzxid, zxid }: ReadFact, { node }: FactSource): void {
           const state = states.at(zxid);
           if (state === undefined) return;
@@ -72,7 +51,7 @@ const answersAreCommitted: Invariant = {
             );
         },
       },
-    };
+    }));
   },
 };
 
@@ -129,9 +108,8 @@ const watchesComeFirst: Invariant = {
 const ephemeralsEnd: Invariant = {
   name: "ephemerals end with their session",
   states: "No ephemeral znode exists without its session.",
-  monitor(_cluster, fail) {
-    const states = new States();
-    return {
+  monitor(cluster, fail) {
+    return withStates(cluster, (states) => ({
       facts: {
         closed({ session, left: [path] }: ClosedFact, { node }: FactSource): void {
           if (path !== undefined)
@@ -145,9 +123,8 @@ const ephemeralsEnd: Invariant = {
               },
             );
         },
-        delivered(fact: DeliveredFact): void {
-          const { txn } = fact;
-          if (!states.add(fact) || txn.f !== "create" || txn.owner === null) return;
+        delivered({ txn }: DeliveredFact): void {
+          if (states.previous === undefined || txn.f !== "create" || txn.owner === null) return;
           if (states.latest.sessions[txn.owner] === undefined)
             fail(
               `${txn.path} was created for the session ${txn.owner}, which had ended: the znode will never be deleted.`,
@@ -159,7 +136,7 @@ const ephemeralsEnd: Invariant = {
             );
         },
       },
-    };
+    }));
   },
 };
 
@@ -191,12 +168,10 @@ const fullTimeout: Invariant = {
 const oneHolder: Invariant = {
   name: "one holder",
   states: "A client gets the lock only when the znode of the previous holder is gone: released, or lost with its session.",
-  monitor(_cluster, fail) {
-    const states = new States();
+  monitor(cluster, fail) {
     const holders = new Map<NodeId, AcquiredFact>();
-    return {
+    return withStates(cluster, (states) => ({
       facts: {
-        delivered: (fact: DeliveredFact) => void states.add(fact),
         acquired(now: AcquiredFact, { node }: FactSource): void {
           for (const [other, { path }] of holders)
             if (other !== node && states.latest.znodes[path] !== undefined)
@@ -210,7 +185,7 @@ const oneHolder: Invariant = {
         },
         left: (_fact: object, { node }: FactSource) => void holders.delete(node),
       },
-    };
+    }));
   },
 };
 
@@ -273,11 +248,9 @@ const queuedOnce: Invariant = {
 const barrierHolds: Invariant = {
   name: "barrier holds",
   states: "A client passes the barrier only in a state in which it was open.",
-  monitor(_cluster, fail) {
-    const states = new States();
-    return {
+  monitor(cluster, fail) {
+    return withStates(cluster, (states) => ({
       facts: {
-        delivered: (fact: DeliveredFact) => void states.add(fact),
         passed({ zxid }: { readonly zxid: Zxid }, { node }: FactSource): void {
           if (states.at(zxid)?.znodes[barrierPath] !== undefined)
             fail(`${node} passed the barrier in the state after ${zxid}, in which it was closed.`, "passed-closed", {
@@ -286,7 +259,7 @@ const barrierHolds: Invariant = {
             });
         },
       },
-    };
+    }));
   },
 };
 

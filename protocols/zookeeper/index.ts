@@ -8,6 +8,7 @@ import { invariants, leader } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
 import { correctParts } from "./nodes.ts";
 import { quorumsAnswer } from "./quorums.ts";
+import { rules } from "./rules/index.ts";
 
 export const zookeeper: Protocol = {
   name: "zookeeper",
@@ -38,7 +39,7 @@ export const zookeeper: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   survivesWithout: ({ server = 0 }) => ({ server: Math.ceil(server / 2) - 1 }),
   ...nodesOf(correctParts),
-  invariants: [...invariants, ...guarantees, noLostWrite, quorumsAnswer, caughtUp],
+  invariants: [...invariants, ...guarantees, noLostWrite, quorumsAnswer, caughtUp, ...rules],
   selectors: { leader, holder },
   goals: [
     "joined a running ensemble",

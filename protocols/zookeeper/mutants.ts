@@ -271,6 +271,16 @@ class DisownsItsBarrier extends Client {
   }
 }
 
+class OpensAnyBarrier extends Client {
+  protected override *reopen(): Recipe<void> {
+    try {
+      yield* untilAnswered(() => call({ f: "delete", path: barrierPath }));
+    } catch (error) {
+      if (!isError(error, "NoNode")) throw error;
+    }
+  }
+}
+
 class RefusesHistoryAheadOfEpoch extends Server {
   protected override recover(): void {
     super.recover();
@@ -489,6 +499,11 @@ export const mutants: readonly Mutant[] = [
     "barrier-disowns-its-znode",
     { client: DisownsItsBarrier },
     "After a ConnectionLoss the barrier recipe creates its znode again and takes NodeExists for a failure, so its own znode keeps the barrier closed for as long as the session lives (CURATOR-330, for the double barrier).",
+  ),
+  withParts(
+    "barrier-opened-twice",
+    { client: OpensAnyBarrier },
+    "After a ConnectionLoss the barrier recipe deletes the znode again, although another client may have closed the barrier since.",
   ),
   withParts(
     "refuses-history-ahead-of-epoch",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { close, pass } from "./barrier.ts";
+import { close, open, pass } from "./barrier.ts";
 import { Lock } from "./lock.ts";
 import { KeeperError, type Recipe } from "./recipe.ts";
 import { apply, childrenOf, emptyTree, prepare, type SessionId, type Tree } from "./tree.ts";
@@ -55,6 +55,20 @@ describe("the lock", () => {
 });
 
 describe("the barrier", () => {
+  it("stays closed for the next client when the answer to its opening is lost", () => {
+    const ensemble = new Ensemble();
+    const opening = open(() => 1);
+    // The first client's delete has happened, and the second client has closed the barrier again.
+    opening.next();
+    ensemble.run(
+      2,
+      close(() => 2),
+    );
+    expect(opening.throw(new KeeperError("ConnectionLoss")).value).toMatchObject({ op: { f: "sync" } });
+    opening.next({ result: {} });
+    expect(opening.next({ result: { znode: ensemble.tree.znodes["/barrier"] } }).done).toBe(true);
+  });
+
   it("holds everybody back until it is open", () => {
     const ensemble = new Ensemble();
     expect(ensemble.run(2, pass())).toBeUndefined();

@@ -2,8 +2,9 @@
 
 import type { FactSource, Invariant, NodeId } from "../../../harness/protocol.ts";
 import { type AcquiredFact, mutualExclusion, noLostWrite, type Owner } from "../../locking/index.ts";
-import { grantsAreExtended } from "../invariants.ts";
+import { grantsAreExtended, holdersExtend } from "../invariants.ts";
 import type { GrantedFact } from "../messages.ts";
+import { rulesFor } from "../rules/index.ts";
 import type { AskedFact } from "./messages.ts";
 
 const majorityGrants: Invariant = {
@@ -67,4 +68,12 @@ const tokensGrow: Invariant = {
   },
 };
 
-export const invariants: readonly Invariant[] = [mutualExclusion, noLostWrite, majorityGrants, tokensGrow, grantsAreExtended];
+export const invariants: readonly Invariant[] = [
+  mutualExclusion,
+  noLostWrite,
+  majorityGrants,
+  tokensGrow,
+  grantsAreExtended,
+  holdersExtend,
+  ...rulesFor("majority"),
+];

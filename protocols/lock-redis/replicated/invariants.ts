@@ -3,6 +3,9 @@
 import type { FactSource, Invariant, NodeId } from "../../../harness/protocol.ts";
 import type { AcquiredFact, Owner } from "../../locking/index.ts";
 import { mutualExclusion, noLostWrite } from "../../locking/index.ts";
+import { holdersExtend } from "../invariants.ts";
+import { rulesFor } from "../rules/index.ts";
+import { answersWait, epochsBind } from "./lemmas.ts";
 import type { PrimaryFact } from "./messages.ts";
 
 const onePrimary: Invariant = {
@@ -54,4 +57,13 @@ const tokensDiffer: Invariant = {
   },
 };
 
-export const invariants: readonly Invariant[] = [mutualExclusion, noLostWrite, tokensDiffer, onePrimary];
+export const invariants: readonly Invariant[] = [
+  mutualExclusion,
+  noLostWrite,
+  tokensDiffer,
+  onePrimary,
+  answersWait,
+  epochsBind,
+  holdersExtend,
+  ...rulesFor("primary"),
+];

@@ -9,6 +9,9 @@ import type { Invariant } from "../../../harness/protocol.ts";
 import { appliedInOrder, termsAreFollowed } from "./all-servers.ts";
 import { electionsHaveReasons, majoritiesWin, silenceStartsElections, votesHaveReasons } from "./elections.ts";
 import { commitsAreAcknowledged, leadersKeepWorking, oneChangeAtATime, writesAreAppended } from "./leaders.ts";
+import { followersFollow, leadersAdvance } from "./progress.ts";
+import { snapshotsHoldTheState } from "./snapshots.ts";
+import { candidatesAreEntitled } from "./stability.ts";
 
 export const rules: readonly Invariant[] = [
   termsAreFollowed,
@@ -21,4 +24,8 @@ export const rules: readonly Invariant[] = [
   leadersKeepWorking,
   writesAreAppended,
   oneChangeAtATime,
+  followersFollow,
+  leadersAdvance,
+  candidatesAreEntitled,
+  snapshotsHoldTheState,
 ];

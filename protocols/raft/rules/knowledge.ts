@@ -1,10 +1,10 @@
 /** What each server knows, as the rules learn it from its facts and from the messages that it receives. */
 
 import type { ClusterView, FactSource, Monitor, Ms, NodeId, Receiving } from "../../../harness/protocol.ts";
+import { sharedAmongMonitors } from "../../monitoring/index.ts";
 import { type Members, withMembers } from "../members-of-facts.ts";
 import type { AppendEntriesResponse, Message } from "../messages.ts";
 import { type Settings, settingsOf } from "../settings.ts";
-import { sharedAmongMonitors } from "../shared-monitor.ts";
 
 /** What a leader has received from one follower in its term. */
 interface Follower {

@@ -3,6 +3,8 @@
 import { describe, expect, it } from "vitest";
 import type { Options } from "../../../harness/protocol.ts";
 import { named, Story } from "../../testing/story.ts";
+import { keyValue } from "../key-value.ts";
+import { Sessions } from "../sessions.ts";
 import { rules } from "./index.ts";
 
 const timing = { heartbeat: 100, "election-timeout": { min: 300, max: 600 } };
@@ -223,5 +225,72 @@ describe("one change at a time", () => {
     const first = (): Story => leading("one change at a time").fact("n1", "appended", entry(1, "members n1, n2"));
     expect(first().fact("n1", "committed", entry(1)).fact("n1", "configured", entry(2)).violations).toEqual([]);
     expect(first().fact("n1", "configured", entry(2)).violations).toEqual(only("entry 1 is not committed"));
+  });
+});
+
+describe("followers follow", () => {
+  it("demands an answer for all entries, and that the committed ones are applied", () => {
+    const does = (handler: (s: Story) => void) =>
+      story("followers follow").receive(
+        "n1",
+        "n2",
+        { ...heartbeat, prevLogIndex: 0, entries: [entry(1)], leaderCommit: 5 },
+        handler,
+      ).codes;
+    expect(does((s) => s.send("n2", "n1", ack).fact("n2", "applied", entry(1)))).toEqual([]);
+    expect(does((s) => s.send("n2", "n1", ack))).toEqual(["not-applied"]);
+    expect(does((s) => s.send("n2", "n1", { ...ack, index: 0 }))).toEqual(["not-acknowledged"]);
+    expect(does(() => {})).toEqual(["no-answer"]);
+  });
+});
+
+describe("leaders advance", () => {
+  const appended = (): Story => leading("leaders advance").fact("n1", "appended", entry(1));
+  const committed = (): Story => appended().receive("n2", "n1", ack, (s) => s.fact("n1", "committed", entry(1)));
+
+  it("demands the commit as soon as a majority has acknowledged", () => {
+    expect([committed().codes, appended().receive("n2", "n1", ack).codes]).toEqual([[], ["not-committed"]]);
+  });
+
+  it("demands a step back after a rejection that is not outdated", () => {
+    const probes = (s: Story, prevLogIndex: number) => s.send("n1", "n2", { ...heartbeat, prevLogIndex });
+    const rejected = (s: Story) => probes(s, 1).receive("n2", "n1", { ...ack, success: false });
+    expect([probes(rejected(appended()), 0).codes, probes(rejected(committed()), 1).codes]).toEqual([[], []]);
+    expect(probes(rejected(appended()), 1).codes).toEqual(["rejection-ignored"]);
+  });
+
+  it("allows a snapshot only for a follower that is behind, and a transfer only to one that is not", () => {
+    const both = (to: string) =>
+      committed()
+        .send("n1", to, { type: "InstallSnapshot", snapshot: { lastIncludedIndex: 1 } })
+        .send("n1", to, { type: "TimeoutNow" }).codes;
+    expect([both("n2"), both("n3")]).toEqual([["snapshot-again"], ["successor-behind"]]);
+  });
+});
+
+describe("candidates are entitled", () => {
+  const rule = "candidates are entitled";
+
+  it("makes a follower wait for its leader", () => {
+    const stands = (ms: number) =>
+      story(rule).receive("n1", "n2", heartbeat).at(ms).send("n2", "n1", vote).receive("c1", "n2", read).codes;
+    expect([stands(300), stands(200)]).toEqual([[], ["too-early"]]);
+  });
+
+  it("refuses a stranger and a false log", () => {
+    expect(story(rule).send("n4", "n1", { ...vote, lastLogIndex: 3 }).codes).toEqual(["no-member", "other-log"]);
+  });
+});
+
+describe("snapshots hold the state", () => {
+  it("refuses a snapshot that lacks a write before its index", () => {
+    const sends = (lastIncludedIndex: number) =>
+      story("snapshots hold the state")
+        .receive("c1", "n1", { type: "request", id: "c1#1", client: "c1", serial: 1, op: { f: "write", key: "k", value: 1 } })
+        .fact("n1", "applied", entry(1))
+        .fact("n1", "applied", entry(2, "c1#1"))
+        .send("n1", "n2", { type: "InstallSnapshot", snapshot: { lastIncludedIndex, data: new Sessions(keyValue).save() } })
+        .codes;
+    expect([sends(1), sends(2)]).toEqual([[], ["other-state"]]);
   });
 });

@@ -20,9 +20,27 @@ function chain<Source>(first: Hooks<Source> = {}, second: Hooks<Source> = {}): H
   return hooks;
 }
 
+/** `own`, with the hooks of `first` for facts, messages and crashes called before its own. */
+export function inSequence(first: Monitor, own: Monitor): Monitor {
+  return {
+    ...own,
+    facts: chain(first.facts, own.facts),
+    messages: chain(first.messages, own.messages),
+    receives: chain(first.receives, own.receives),
+    onCrash(node) {
+      first.onCrash?.(node);
+      own.onCrash?.(node);
+    },
+    onClientCrash(client) {
+      first.onClientCrash?.(client);
+      own.onClientCrash?.(client);
+    },
+  };
+}
+
 /**
- * Returns a function that creates monitors with one shared value for each run. The first monitor keeps it up to date, by the `facts`, `receives`
- * and `onCrash` of its `follow()`, so it is current whenever any monitor is called.
+ * Returns a function that creates monitors with one shared value for each run. The first monitor keeps it up to date, by the hooks of its
+ * `follow()`, so it is current whenever any monitor is called.
  */
 export function sharedAmongMonitors<Shared extends { follow(): Monitor }>(createShared: (cluster: ClusterView) => Shared) {
   return (cluster: ClusterView, create: (shared: Shared) => Monitor): Monitor => {
@@ -30,15 +48,6 @@ export function sharedAmongMonitors<Shared extends { follow(): Monitor }>(create
     if (known !== undefined) return create(known);
     const shared = createShared(cluster);
     cluster.shared?.set(createShared, shared);
-    const [first, own] = [shared.follow(), create(shared)];
-    return {
-      ...own,
-      facts: chain(first.facts, own.facts),
-      receives: chain(first.receives, own.receives),
-      onCrash(node) {
-        first.onCrash?.(node);
-        own.onCrash?.(node);
-      },
-    };
+    return inSequence(shared.follow(), create(shared));
   };
 }
