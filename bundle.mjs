@@ -25,6 +25,8 @@ const doors = [
 const shared = ["zod", "fast-check"];
 /** Loaded only when they are needed, or the user's own. */
 const external = ["esbuild", "pino", "vitest"];
+/** Libraries that most commands never call, each with the one function that we import. Loading them takes a sixth of the start-up. */
+const late = { pino: "pino", tinyglobby: "globSync" };
 
 /** `root`: the checkout, with the compiled modules in dist/. */
 export async function bundleProgram(root) {
@@ -53,7 +55,7 @@ export async function bundleProgram(root) {
     },
     footer: { js: "})" },
     logLevel: "warning",
-    plugins: [ourFiles(root), libraries],
+    plugins: [ourFiles(root), onFirstCall(root), libraries],
   });
   writeLines(join(folder, "seedquake.js.map"));
   cpSync(join(root, "harness/run/bundle-loader.cjs"), join(folder, "load.cjs"));
@@ -73,6 +75,21 @@ function ourFiles(root) {
         const own = source.replace(/^#!/, "//").replaceAll(/(?<![\w."`]|typeof )import\((?=[a-z])/g, "__import(");
         return { loader: "ts", contents: `const __url = __addressOf(${JSON.stringify(`../${compiled}`)}); ${own}` };
       });
+    },
+  };
+}
+
+/** Replaces each library in `late` by a function that loads it. */
+function onFirstCall(root) {
+  return {
+    name: "on-first-call",
+    setup({ onResolve, onLoad }) {
+      const filter = new RegExp(`^(?:${Object.keys(late).join("|")})$`);
+      onResolve({ filter, namespace: "file" }, ({ path }) => ({ path, namespace: "late" }));
+      onLoad({ filter, namespace: "late" }, ({ path }) => ({
+        contents: `export const ${late[path]} = (...args) => require("${path}").${late[path]}(...args);`,
+        resolveDir: root,
+      }));
     },
   };
 }

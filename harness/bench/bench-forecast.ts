@@ -14,6 +14,7 @@ import {
   nextSeeds,
   noveltyOf,
   type QuietCampaign,
+  statedPercent,
 } from "../run/forecast.ts";
 import { catalogueFrom } from "../run/load.ts";
 import { Pool } from "../run/pool.ts";
@@ -72,7 +73,8 @@ const formatModel = ({ intercept, novelty }: Coefficients): string =>
   `intercept ${intercept.toFixed(2)}, novelty ${novelty.toFixed(2)}`;
 console.log(`fitted on ${training.length} quiet campaigns: ${formatModel(model)}; in use: ${formatModel(fitted)}\n`);
 
-const predict = (one: Observation): number => forecast(one, model);
+/** As reports would state it. */
+const predict = (one: Observation): number => statedPercent(forecast(one, model)) / 100;
 const percent = (share: number): string => `${Math.round(100 * share)} %`.padStart(10);
 function printRow(what: string, belongs: (one: Observation) => boolean): void {
   const some = heldOut.filter(belongs);

@@ -35,6 +35,8 @@ const files: Readonly<Record<string, string>> = {
   "scenarios/other.yaml": scenario("./mirror.ts", "runs: 3\n"),
   "more/early.ts": mirror.replace("return 0;", "return 1;"),
   "more/early.yaml": scenario("./early.ts", "runs: 20\n"),
+  "more/needy.ts": mirror.replace('name: "answers-early",', '$& needs: { scenario: "absent.yaml", why: "it is rare" },'),
+  "more/needy.yaml": scenario("./needy.ts", "runs: 4\n"),
   "more/bare.ts": mirror.replace(/mutants: \[[\s\S]*\n {2}\],/, "mutants: [],"),
   "more/bare.yaml": scenario("./bare.ts", "runs: 4\n"),
   "more/plan.yaml": `format: 1
@@ -94,6 +96,14 @@ describe("the mutants of a user's protocol", () => {
       [expect.stringContaining("mirror.right (scenarios/mirror.yaml)"), expect.stringContaining("answers-early")],
     ]);
     expect(kept("part")).toEqual([]);
+  });
+
+  it("do without the scenario that they need under --general, and are not shrunk under --no-shrink", async () => {
+    const args = ["more/needy.ts", "--scenarios", "more", "--out", "needy", "--no-shrink"];
+    expect((await mutants(...args)).err).toContain("absent.yaml");
+    const { status, out } = await mutants(...args, "--general");
+    expect([status, out]).toEqual([0, expect.stringContaining("2 of 2 mutants found")]);
+    expect(out).toMatch(/answers-early +\d+ +acknowledged is everywhere .* no$/m);
   });
 
   it("are reported for the named scenario, if one is given", async () => {

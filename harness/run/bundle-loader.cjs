@@ -52,7 +52,7 @@ exports.keepCompiled = () => {};
 
 /** Commands need different parts of the bundle. */
 function usedFor(first) {
-  const command = first === "harness/cli.ts" && /^[a-z]+$/.test(process.argv[2] ?? "") ? `-${process.argv[2]}` : "";
+  const command = first === "harness/cli.ts" && /^(?:[a-z]+|--help)$/.test(process.argv[2] ?? "") ? `-${process.argv[2]}` : "";
   return path.basename(first, ".ts") + command;
 }
 

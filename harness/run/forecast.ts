@@ -61,9 +61,13 @@ export function forecast(campaign: QuietCampaign, { intercept, novelty }: Coeffi
   return odds / (1 + odds);
 }
 
-/** The forecast as reports state it: in steps of 5 %, and never as a certainty. */
+/** A probability as reports state it: in steps of 5 %, and never as a certainty. */
+export function statedPercent(probability: number): number {
+  return Math.min(95, Math.max(5, 5 * Math.round(20 * probability)));
+}
+
+/** Undefined if the campaign is too short, or has not counted behaviours. */
 export function forecastOf(runs: number, behaviours: number | undefined): Campaign["forecast"] {
   if (behaviours === undefined || runs < fewestRuns) return undefined;
-  const percent = 5 * Math.round(20 * forecast({ runs, behaviours }));
-  return { seeds: nextSeeds, findPercent: Math.min(95, Math.max(5, percent)), behaviours };
+  return { seeds: nextSeeds, findPercent: statedPercent(forecast({ runs, behaviours })), behaviours };
 }
