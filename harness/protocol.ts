@@ -346,6 +346,8 @@ export interface Monitor {
    * crash can lose the fact after the reply was sent.
    */
   onReturn?(returned: Returned): void;
+  /** A server has called ctx.reply for the `Request` with this id. Called when the reply is sent, whether or not it arrives. */
+  onReply?(reply: { readonly request: string; readonly result: unknown }, sending: Sending): void;
   /** The disk of a server that is down was emptied. */
   onWipe?(node: NodeId): void;
   /**

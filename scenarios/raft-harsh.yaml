@@ -18,6 +18,7 @@ faults:
   - { partition: random-halves, every: 3s..6s, for: 300ms..1500ms }
   - { name: late-out, hold: any, direction: out, clients: keep, every: 2s..5s, for: 500ms..4s }
   - { name: late-leader, hold: leader, clients: keep, every: 2s..4s, for: 400ms..700ms }
+  - { resubmit: any, every: 100ms..1s }
   - { pause: any, every: 2s..4s, for: 200ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
 settle: 4s

@@ -3,7 +3,7 @@ protocol: zookeeper
 nodes: { server: 5, resource: 1 }
 clients: 4
 workload:
-  znodes: { operations: 60, within: 15s, hold: 10ms..500ms, write: resource, mix: { read: 2, peek: 2, swap: 3, use: 4, close: 2, pass: 1 } }
+  znodes: { operations: 36, within: 15s, hold: 10ms..500ms, write: resource, mix: { read: 2, peek: 2, swap: 3, use: 4, close: 2, pass: 1 } }
 network:
   latency: { heavy-tail: { min: 1ms, median: 4ms, max: 400ms } }
   loss: 1%

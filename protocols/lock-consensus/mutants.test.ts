@@ -222,3 +222,42 @@ it("answers-before-commit and looks-at-its-own-copy answer where no majority is 
   );
   expect(ask(rightOne, "c1", 1, acquire("c1"))).toBeUndefined();
 });
+
+it("old-leader-extends promises a lease during which the next leader grants the lock", () => {
+  const story = ({ create }: Pick<Mutant, "create">): unknown => {
+    const boot = (id: string): Fixture =>
+      new Fixture(id, ["server1", "server2", "server3"], (ctx) => create(ctx as Context, options));
+    const elect = (one: Fixture, term: number): Fixture =>
+      one.after(300).receives("server3", { type: "RequestVoteResponse", term, granted: true });
+    const stored = (one: Fixture, term: number, index: number): Fixture =>
+      one.receives("server3", { type: "AppendEntriesResponse", term, success: true, index, hint: index, round: 0 });
+    // Times count from the grant, after which server1 is cut off. An extension at 550 ms lasts until 1550 ms.
+    const old = elect(boot("server1"), 1);
+    ask(old, "c1", 1, acquire("c1"));
+    stored(old, 1, 2).after(550).takeActions();
+    const extension = ask(old, "c1", 2, { f: "extend", owner: "c1!" });
+    // server2 leads from 300 ms on, and grants the lock at 1300 ms.
+    const request = { id: "c1.1", client: "c1", serial: 1, op: acquire("c1") };
+    const entries = [
+      { index: 1, term: 1, request: null },
+      { index: 2, term: 1, request },
+    ];
+    const next = boot("server2");
+    next.receives("server1", {
+      type: "AppendEntries",
+      term: 1,
+      prevLogIndex: 0,
+      prevLogTerm: 0,
+      entries,
+      leaderCommit: 2,
+      round: 0,
+    });
+    stored(elect(next, 2), 2, 3).after(500);
+    stored(next, 2, 3).after(500);
+    ask(next, "c2", 1, acquire("c2"));
+    expect(stored(next, 2, 5).takeActions()).toEqual(["c2 <- answer id=c2.1 result={granted:2}"]);
+    return extension;
+  };
+  expect(story(lockConsensus)).toBeUndefined();
+  expect(story(mutants.find(({ name }) => name === "old-leader-extends")!)).toBe("c1 <- answer id=c1.2 result=true");
+});

@@ -164,6 +164,43 @@ class ForgetsItsToken extends FencedResource {
   }
 }
 
+/** As in etcd, only the leader measures a lease, from when it has applied the entries of its predecessors. */
+class OldLeaderExtends extends LockServer {
+  /** While this server leads: the end of its log at its election. */
+  private firstIndex: number | undefined;
+  private isPromoted = false;
+  private isExpired = false;
+
+  override onMessage(from: NodeId, message: unknown): void {
+    super.onMessage(from, message);
+    this.lookAtTheRole();
+  }
+  override onTimer(name: string): void {
+    if (name === "lease") this.isExpired = true;
+    if (name !== "lease" || this.isPromoted) super.onTimer(name);
+    this.lookAtTheRole();
+  }
+  private lookAtTheRole(): void {
+    const { lastLogIndex, lastApplied } = this.raft.inspect() as { lastLogIndex: number; lastApplied: number };
+    const wasPromoted = this.isPromoted;
+    this.firstIndex = this.raft.leader === this.ctx.id ? (this.firstIndex ?? lastLogIndex) : undefined;
+    this.isPromoted = this.firstIndex !== undefined && lastApplied >= this.firstIndex;
+    if (this.isPromoted && !wasPromoted && this.state.held !== null) this.startLease(this.state.held);
+  }
+  protected override startLease(grant: Grant, op?: LockOp): void {
+    this.isExpired = false;
+    super.startLease(grant, op);
+  }
+  protected override onAsk(from: NodeId, ask: Ask): void {
+    const { held } = this.state;
+    if (this.isPromoted && !this.isExpired && ask.op.f === "extend" && held?.owner === ask.op.owner) {
+      this.startLease(held);
+      this.ctx.send(from, { type: "answer", id: ask.id, result: true });
+    }
+    super.onAsk(from, ask);
+  }
+}
+
 const mutant = mutantOf(correctParts);
 
 const history = "mutants/lock-consensus-history.yaml";
@@ -261,5 +298,10 @@ export const mutants: readonly Mutant[] = [
     "lease-not-restored",
     { server: LeaseNotRestored },
     "A server that is sent a snapshot does not measure the lease in it, so while that server leads, the lock of a dead holder never expires (etcd pull request 4747).",
+  ),
+  mutant(
+    "old-leader-extends",
+    { server: OldLeaderExtends },
+    "A leader confirms an extension without a majority, and its successor waits only one lease from its election, so a client that still reaches the old leader relies on a lock that another one gets (etcd pull request 4778; issue 15247, second part).",
   ),
 ];

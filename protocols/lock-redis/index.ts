@@ -95,7 +95,7 @@ export const redlock: Protocol = {
   paper:
     "Sanfilippo, Distributed Locks with Redis (the Redlock algorithm); Kleppmann, How to do distributed locking, and Sanfilippo, Is Redlock safe? (both 2016)",
   assumes:
-    "Clocks that differ by less than 1 % over a lease, and servers that sync their grants or stay silent for a lease after a restart. A minority may be down. The resource additionally needs clients that are never paused beyond a lease, or fencing.",
+    "Clocks that differ by less than 1 % over a lease, and servers that sync their grants or stay silent for a lease after a restart. A minority may be down, but rivals can then starve each other, as each keeps its partial grants while it waits for the dead servers. The resource additionally needs clients that are never paused beyond a lease, or fencing.",
   roles: [{ name: "redis", default: 5, min: 1 }, resource],
   options: {
     ...options,

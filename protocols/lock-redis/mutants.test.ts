@@ -141,6 +141,24 @@ const differences: readonly Difference[] = [
     correct: [1, 0],
     mutated: [2, 1],
   },
+  {
+    mutant: "watchdog-outlives-failed-release",
+    of: "whether a lock becomes free although its release was lost",
+    story(parts) {
+      const server = new RedisServer(parts).set("c1#1.1", 3_000);
+      const client = new Client(parts).asked({ lease: 3_000, extend: true }).granted();
+      // The link is down until 750 ms.
+      for (let ms = 300; ms <= 700; ms += 100) client.at(ms).timerFires();
+      let actions = client.takeActions();
+      for (let ms = 1_000; ms <= 60_000 && actions.some((line) => line.startsWith("timer renew")); ms += 1_000) {
+        actions = client.at(ms).timerFires("renew c1#1.1").takeActions();
+        if (actions.some((line) => line.includes("extend-if-mine"))) server.at(ms).extend("c1#1.1", 0, 3_000);
+      }
+      return answer(server.at(60_000).set("c2#1.1"));
+    },
+    correct: "c2 <- granted c2#1.1 2",
+    mutated: "c2 <- taken c2#1.1",
+  },
 ];
 
 /** The classes with which a mutant replaces the correct ones. */

@@ -211,6 +211,40 @@ class RepeatsItsRequest extends RedisClient {
   }
 }
 
+/** As in Redisson, a release fails after three retries. */
+class WatchdogOutlivesFailedRelease extends RedisClient {
+  /** The leases of the owners whose watchdog was started and not stopped. */
+  private readonly watched = new Map<Owner, Ms>();
+  private silences = 0;
+
+  protected override write(current: CurrentOperation): void {
+    if (current.request.op.extend === true) this.watched.set(current.owner, current.leaseMs);
+    this.silences = 0;
+    super.write(current);
+  }
+  protected override onLockMessage(from: NodeId, message: FromRedis): void {
+    if (message.type === "released" || message.type === "not-yours") this.watched.delete(message.owner);
+    super.onLockMessage(from, message);
+  }
+  override onTimer(name: string): void {
+    const { current } = this;
+    const isUnanswered = name === "next" && current?.phase === "releasing" && this.watched.has(current.owner);
+    if (isUnanswered) this.silences += 1;
+    if (name.startsWith("renew ")) this.renew(name.slice("renew ".length));
+    else if (isUnanswered && (this.silences > 3 || this.leftMs(current) <= 0)) {
+      const periodMs = current.leaseMs / 3;
+      this.ctx.setTimer(`renew ${current.owner}`, periodMs - ((this.ctx.elapsed() - current.sinceMs) % periodMs));
+      this.handleReleased(current);
+    } else super.onTimer(name);
+  }
+  private renew(owner: Owner): void {
+    const leaseMs = this.watched.get(owner);
+    if (leaseMs === undefined) return;
+    this.ctx.send(this.redis(), { type: "extend-if-mine", owner, leaseMs, nth: 0 });
+    this.ctx.setTimer(`renew ${owner}`, leaseMs / 3);
+  }
+}
+
 const mutant = mutantOf(single);
 
 export const mutants: readonly Mutant[] = [
@@ -285,5 +319,10 @@ export const mutants: readonly Mutant[] = [
     "retry-enters-twice",
     { redis: ReentrantRedis, client: RepeatsItsRequest },
     "A request that is repeated after a time-out enters the reentrant lock twice, so one release does not free it and the watchdog extends it for ever (redisson issues 1966, 4822).",
+  ),
+  mutant(
+    "watchdog-outlives-failed-release",
+    { client: WatchdogOutlivesFailedRelease },
+    "Only a successful release stops the watchdog, so after one that fails, the client extends for ever a lock that it has left (redisson issue 1602).",
   ),
 ];

@@ -25,6 +25,7 @@ export const mapReduce: Protocol = {
   /** The global file system must not lose its files. */
   tolerates: () => ({ wiped: 0 }),
   create: (ctx, options) => server(ctx, options),
+  survivesWithout: ({ master = 1, worker = 1 }) => ({ master: master - 1, worker: Math.floor(worker / 2) }),
   invariants,
   goals: [
     "worker failed",

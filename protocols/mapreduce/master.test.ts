@@ -28,6 +28,13 @@ describe("the master", () => {
     expect(master.receives("worker1", null, ["1.1"]).takeActions()).toEqual([]);
   });
 
+  it("takes the last worker off a reduce task whose input was lost", () => {
+    const master = ready().asks("a", "b").receives("worker1", null, ["1.1"]).receives("worker2", null, ["1.2"]);
+    master.after(300).receives("worker1", "1.3");
+    master.takeActions();
+    expect(master.after(200).receives("worker1", "1.3").takeActions()).toEqual(["worker1 <- 1.5: map 1"]);
+  });
+
   it("gives the tasks of a silent worker to others", () => {
     const master = ready().asks("a", "b").receives("worker2", "1.2");
     master.takeActions();

@@ -46,6 +46,8 @@ export class Master implements Node<Message, CountWords> {
   /** By client, as each waits for one job at a time. */
   private readonly jobs = new Map<NodeId, Job>();
   private readonly workers = new Map<NodeId, WorkerState>();
+  /** Executions of reduce tasks that may wait for output which was lost. */
+  private readonly starved = new Set<Attempt>();
   protected attempts = 0;
   private pings = 0;
 
@@ -87,6 +89,7 @@ export class Master implements Node<Message, CountWords> {
     this.ctx.send(storage!, { type: "become-master", epoch: this.epoch });
     if (this.epoch > 0) {
       this.checkWorkers(nowMs);
+      this.preemptReducers();
       this.schedule();
       for (const job of this.jobs.values()) this.readOutputs(job);
       this.ctx.send(storage!, { type: "checkpoint", epoch: this.epoch, jobs: [...this.jobs.values()].map(saveJob) });
@@ -169,6 +172,7 @@ export class Master implements Node<Message, CountWords> {
         this.ctx.sometimes("completed map task executed again");
         task.completed = false;
         task.output = undefined;
+        for (const { executions } of reduces) for (const attempt of executions.keys()) this.starved.add(attempt);
       }
     }
   }
@@ -178,6 +182,16 @@ export class Master implements Node<Message, CountWords> {
   }
 
   // Tasks
+
+  /** If all workers wait for lost output, none is free to make it again. They lose their tasks then, as reducers do in Hadoop. */
+  protected preemptReducers(): void {
+    const living = [...this.workers.values()].filter(({ alive }) => alive);
+    if (!living.every(({ assigned }) => assigned !== undefined && this.starved.has(assigned.attempt))) return;
+    for (const worker of living) {
+      this.end(worker.assigned!.attempt);
+      worker.assigned = undefined;
+    }
+  }
 
   /** Gives every idle worker a task. */
   private schedule(): void {
@@ -272,6 +286,7 @@ export class Master implements Node<Message, CountWords> {
   }
 
   private end(attempt: Attempt): void {
+    this.starved.delete(attempt);
     for (const { maps, reduces } of this.jobs.values())
       for (const { executions } of [...maps, ...reduces]) executions.delete(attempt);
   }

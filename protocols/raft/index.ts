@@ -10,7 +10,7 @@ import { keyValue } from "./key-value.ts";
 import { mutants } from "./mutants.ts";
 import { orders, Raft } from "./raft.ts";
 import { rules } from "./rules/index.ts";
-import { batchOption, raftOptions } from "./settings.ts";
+import { batchOption, raftOptions, snapshotOption } from "./settings.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 export type { Host, HostedRaft } from "./hosted.ts";
@@ -64,7 +64,7 @@ export const raft: Protocol = {
   roles: [{ name: "server", default: 5, min: 1, spares: true }],
   workloads: ["key-value", "register"],
   client: { target: "leader", tryMs: 300, timeoutMs: 1500, retry: true },
-  options: { ...raftOptions, batch: batchOption },
+  options: { ...raftOptions, "snapshot-every": snapshotOption, batch: batchOption },
   orders,
   ignoresWallClock: true,
   /**

@@ -1,7 +1,22 @@
 import { expect, it } from "vitest";
 import type { InstallSnapshot } from "./messages.ts";
 import { mutants } from "./mutants.ts";
-import { accept, appendEntries, type Described, entry, established, forget, server, term, timeOut } from "./testing/server.ts";
+import {
+  accept,
+  appendEntries,
+  type Described,
+  entry,
+  established,
+  forget,
+  leader,
+  logOf,
+  request,
+  restarted,
+  type Seat,
+  server,
+  term,
+  timeOut,
+} from "./testing/server.ts";
 
 /** The decision that a mutant gets wrong: a story, and its outcomes with the correct protocol and with the mutant. */
 interface Difference {
@@ -23,6 +38,27 @@ const snapshot: InstallSnapshot = {
   },
   round: 0,
 };
+
+/** Delivers what `from` has sent to `to`. Each calls itself n1, and the other one `peer`. */
+function deliver(from: Seat, to: Seat, peer = "n2"): void {
+  const { effects } = from.ctx;
+  forget(from);
+  for (const effect of effects) if (effect.do === "send" && effect.to === peer) to.node.onMessage(peer, effect.message);
+}
+
+/** Lets the timers of `first` fire twenty times, while it reaches only `second`. */
+function talk(first: Seat, second: Seat, peer = "n2"): void {
+  for (let i = 0; i < 20; i++) {
+    if (first.node.isLeader) first.node.onTimer("heartbeat");
+    else timeOut(first);
+    for (let trips = 0; trips < 2; trips++) {
+      deliver(first, second, peer);
+      deliver(second, first, peer);
+    }
+  }
+}
+
+const lastRound = ({ ctx }: Seat): number => ctx.sent("AppendEntries").at(-1)!.message.round;
 
 const differences: readonly Difference[] = [
   {
@@ -115,6 +151,117 @@ const differences: readonly Difference[] = [
     },
     right: false,
     wrong: true,
+  },
+  {
+    mutant: "retried-read-takes-old-answers",
+    story(variant) {
+      const seat = established({ ...variant, servers: 3, options: { "check-quorum": false } });
+      seat.node.onRequest(request({ f: "read" }));
+      const round = lastRound(seat);
+      accept(seat, "n2", 1, round);
+      // The reply is lost and the response of n3 delayed. Meanwhile n2 and n3 elect a leader, which commits a write.
+      seat.ctx.elapsedMs += 1_000;
+      seat.node.onRequest(request({ f: "read" }, "c2"));
+      seat.node.onRequest(request({ f: "read" }));
+      accept(seat, "n3", 1, round);
+      return seat.ctx.replies()["c2#1"];
+    },
+    right: undefined,
+    wrong: null,
+  },
+  {
+    mutant: "read-quorum-too-small",
+    story(variant) {
+      const seat = established(variant);
+      // Meanwhile n3, n4 and n5 elect a leader, which commits a write.
+      seat.ctx.elapsedMs += 500;
+      seat.node.onRequest(request({ f: "read" }));
+      accept(seat, "n2", 1, lastRound(seat));
+      return seat.ctx.replies();
+    },
+    right: {},
+    wrong: { "c1#1": null },
+  },
+  {
+    mutant: "older-leader-not-told",
+    story(variant) {
+      const described = { ...variant, servers: 3, options: { "pre-vote": true, "check-quorum": false } };
+      const first = server(described);
+      const voter = server(described);
+      voter.ctx.elapsedMs = 300;
+      talk(first, voter, "n3");
+      expect(first.node.isLeader).toBe(true);
+      // It won a pre-vote just before that election ended, and its requests for votes were lost.
+      const ahead = server({ ...described, term: 2 });
+      talk(ahead, first);
+      talk(first, ahead);
+      return logOf(ahead).length > 0;
+    },
+    right: true,
+    wrong: false,
+  },
+  {
+    mutant: "requests-put-off-the-election",
+    story(variant) {
+      const { ctx, node } = server(variant);
+      node.onMessage("n2", appendEntries({ term: 1 }));
+      for (let serial = 1; serial <= 100; serial++) {
+        ctx.elapsedMs += 250;
+        node.onTimer("election");
+        node.onRequest(request({ f: "read" }, "c1", serial));
+      }
+      return ctx.sent("RequestVote").length > 0;
+    },
+    right: true,
+    wrong: false,
+  },
+  {
+    mutant: "logs-compared-as-vectors",
+    story(variant) {
+      const later = server({ ...variant, servers: 3, term: 2, log: [1, 2] });
+      const longer = server({ ...variant, servers: 3, term: 1, log: [1, 1, 1] });
+      talk(longer, later);
+      talk(later, longer);
+      return later.node.isLeader || longer.node.isLeader;
+    },
+    right: true,
+    wrong: false,
+  },
+  {
+    mutant: "only-member-never-wins",
+    story(variant) {
+      const before = server({ ...variant, servers: 2, options: { membership: "single-server" } });
+      const entries = [entry(1, 1), { ...entry(2, 1), configuration: { servers: ["n1"] } }];
+      before.node.onMessage("n2", appendEntries({ term: 1, entries, leaderCommit: 1 }));
+      const seat = restarted(before);
+      for (let i = 0; i < 20; i++) timeOut(seat);
+      return seat.node.isLeader;
+    },
+    right: true,
+    wrong: false,
+  },
+  {
+    mutant: "outgoing-member-refuses-snapshot",
+    story(variant) {
+      // n4 and n5 are down, so the new leader n2 needs n1 to commit anything, and to leave the joint configuration.
+      const { ctx, node } = server({ ...variant, spares: 1 });
+      const configuration = { servers: ["n1", "n2", "n3", "n4", "n5"], next: ["n2", "n3", "n4", "n5", "n6"] };
+      for (let i = 0; i < 20; i++)
+        node.onMessage("n2", { ...snapshot, term: 3, snapshot: { ...snapshot.snapshot, configuration } });
+      return ctx.sent("AppendEntriesResponse").some(({ message }) => message.success);
+    },
+    right: true,
+    wrong: false,
+  },
+  {
+    mutant: "conflict-hint-never-goes-back",
+    story(variant) {
+      const follower = server({ ...variant, term: 1, log: [1, 1] });
+      talk(leader({ ...variant, term: 2, log: [1, 2] }), follower, "n4");
+      return logOf(follower);
+    },
+    right: [1, 2, 3],
+    wrong: [1, 1],
   },
 ];
 

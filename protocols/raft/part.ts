@@ -171,7 +171,7 @@ export function selectorOf(part: string, selector: Selector): Selector {
 type Hook<Source> = (data: never, source: Source) => unknown;
 
 /** Goals and answers to clients are not passed on, as they may be another component's. */
-function scopeMonitor(part: string, { goals: _goals, onReturn: _onReturn, ...monitor }: Monitor): Monitor {
+function scopeMonitor(part: string, { goals: _goals, onReturn: _onReturn, onReply: _onReply, ...monitor }: Monitor): Monitor {
   const facts = Object.entries<Hook<FactSource>>(monitor.facts ?? {}).map(([name, hook]) => [`${part}/${name}`, hook] as const);
   const { messages = {}, receives = {} } = monitor;
   return {

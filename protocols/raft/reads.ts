@@ -19,7 +19,7 @@ export abstract class Reads<State, Op> extends Clients<State, Op> {
    * counter: messages do not depend on the number of earlier reads.)
    */
   protected round: Ms = 0;
-  private reads: WaitingRead[] = [];
+  protected reads: WaitingRead[] = [];
   /** This leader has sent TimeoutNow. The message can arrive at any time, so the lease is void. */
   protected leaseVoid = false;
 
@@ -65,7 +65,7 @@ export abstract class Reads<State, Op> extends Clients<State, Op> {
     return this.reached((server) => (server.id === this.ctx.id ? this.round : server.round));
   }
 
-  private serveReads(): void {
+  protected serveReads(): void {
     const reached = this.roundReached();
     let served = 0;
     for (const read of this.reads) {

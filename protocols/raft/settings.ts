@@ -53,6 +53,9 @@ export const batchOption = {
   doc: "The maximum number of entries in one AppendEntries; at least one is sent.",
 } as const satisfies OptionSpec;
 
+/** For Raft itself. With 1, every short-lived state is in some snapshot, such as a joint configuration. */
+export const snapshotOption = { ...raftOptions["snapshot-every"], vary: [1, 3, 20] } as const satisfies OptionSpec;
+
 export interface Settings {
   readonly batch: number;
   readonly heartbeat: Ms;

@@ -66,6 +66,10 @@ export class Story {
     this.monitor.onReturn?.({ client, request: `${client}#1`, op, outcome: "ok", output, invokedAtMs, atMs: this.atMs });
     return this;
   }
+  reply(from: string, request: string): this {
+    this.monitor.onReply?.({ request, result: null }, { from, to: "c1", atMs: this.atMs });
+    return this;
+  }
   goal(node: string, name: string): this {
     this.monitor.goals?.[name]?.({ node, atMs: this.atMs });
     return this;

@@ -29,8 +29,16 @@ export const zookeeper: Protocol = {
   options: {
     tick: { default: "100ms", doc: "How often a leader pings its followers, and how often unanswered messages are repeated." },
     "init-limit": { default: "1s", doc: "How long a leader and its followers may take to synchronise after an election." },
-    "sync-limit": { default: "500ms", doc: "How long a leader and its followers go on without hearing from each other." },
-    "session-timeout": { default: "2s", doc: "A session expires when no server has heard from its client for this long." },
+    "sync-limit": {
+      default: "500ms",
+      vary: ["1s"],
+      doc: "How long a leader and its followers go on without hearing from each other.",
+    },
+    "session-timeout": {
+      default: "2s",
+      vary: ["500ms"],
+      doc: "A session expires when no server has heard from its client for this long.",
+    },
     try: { default: "150ms", doc: "How long a client waits before it repeats a message." },
     fencing: { default: true, doc: "The resource rejects writes with a smaller zxid than the greatest it has seen." },
   },

@@ -47,6 +47,35 @@ function synchronising(variant: Variant): { ctx: FakeContext; node: Server } {
   return { ctx, node };
 }
 
+/** Is elected by server2, which has the same history. */
+function establish(node: Server, currentEpoch = 0, lastZxid = 0): void {
+  const vote = { leader: "server1", currentEpoch, lastZxid };
+  node.onMessage("server2", { type: "NOTIFICATION", vote, round: 3, state: "LOOKING" });
+  node.onTimer("settle");
+  node.onMessage("server2", { type: "FOLLOWERINFO", acceptedEpoch: currentEpoch, attempt: 1 });
+  node.onMessage("server2", { type: "ACKEPOCH", epoch: currentEpoch + 1, promises: true, currentEpoch, lastZxid });
+  node.onMessage("server2", { type: "ACK", zxid: lastZxid });
+}
+
+/** A leader at which c1 has opened a session. */
+function withSession(variant: Variant): { ctx: FakeContext; node: Server } {
+  const { ctx, node } = started(variant);
+  establish(node);
+  node.onMessage("c1", { type: "connect", attempt: 1, session: null, seen: 0, watches: [] });
+  node.onMessage("server2", { type: "ACK", zxid });
+  return { ctx, node };
+}
+
+/** Lets time pass at a leader that hears no client, and returns whether it has ended a session. */
+function expiresWithin(ctx: FakeContext, node: Server, ms: number): boolean {
+  for (let passed = 0; passed < ms; passed += options.tick) {
+    ctx.elapsedMs += options.tick;
+    node.onMessage("server2", { type: "PING", sessions: [] });
+    node.onTimer("tick");
+  }
+  return ctx.effects.includes("sometimes session expired");
+}
+
 const differences: readonly Difference[] = [
   {
     mutant: "session-replaced-silently",
@@ -115,6 +144,49 @@ const differences: readonly Difference[] = [
     },
     right: expect.objectContaining({ lastZxid: zxid }),
     wrong: expect.objectContaining({ lastZxid: 0 }),
+  },
+  {
+    mutant: "sessions-on-the-wall-clock",
+    story(variant) {
+      const expires = (jumpMs: number, withinMs: number): boolean => {
+        const { ctx, node } = withSession(variant);
+        ctx.aheadMs += jumpMs;
+        return expiresWithin(ctx, node, withinMs);
+      };
+      return { live: expires(5_000, 100), dead: expires(-600_000, 60_000) };
+    },
+    right: { live: false, dead: true },
+    wrong: { live: true, dead: false },
+  },
+  {
+    mutant: "sessions-of-a-diff-unknown",
+    story(variant) {
+      const { ctx, node } = synchronising(variant);
+      node.onMessage("server3", { type: "NEWLEADER", epoch: 1 });
+      node.onMessage("server3", { type: "UPTODATE", committed: zxid });
+      const txn = { f: "create", path: "/barrier", data: null, owner: zxid } as const;
+      node.onMessage("server3", { type: "PROPOSAL", entry: { index: 2, zxid: zxid + 1, txn, origin: null } });
+      node.onDisconnect("server3");
+      establish(node, 1, zxid + 1);
+      return { barrier: "/barrier" in node["tree"].znodes, expires: expiresWithin(ctx, node, 60_000) };
+    },
+    right: { barrier: true, expires: true },
+    wrong: { barrier: false, expires: false },
+  },
+  {
+    mutant: "serves-a-closing-session",
+    story(variant) {
+      const { ctx, node } = withSession(variant);
+      expect(expiresWithin(ctx, node, 2_100)).toBe(true);
+      const op = { f: "create", path: "/barrier", data: null, ephemeral: true } as const;
+      node.onMessage("c1", { type: "call", connection: 1, cxid: 1, op, heard: 0 });
+      node.onMessage("server2", { type: "ACK", zxid: zxid + 1 });
+      node.onMessage("server2", { type: "ACK", zxid: zxid + 2 });
+      expect(node["tree"].sessions).toEqual({});
+      return Object.keys(node["tree"].znodes);
+    },
+    right: ["/"],
+    wrong: ["/", "/barrier"],
   },
 ];
 

@@ -13,7 +13,7 @@ import type { Diff, Entry, Message, NewLeader, Revalidate } from "./messages.ts"
 import { correctParts } from "./nodes.ts";
 import { call, create, getChildren, getData, isError, type Recipe, untilAnswered } from "./recipe.ts";
 import { type Connection, Server } from "./server.ts";
-import type { Path, SessionId, Tree, Txn } from "./tree.ts";
+import { apply, type Path, type SessionId, type Tree, type Txn } from "./tree.ts";
 import { epochOf, noZxid, type Zxid } from "./zxid.ts";
 
 class KeepsItsTail extends Server {
@@ -322,6 +322,43 @@ class InterruptedSyncStaysInMemory extends Server {
   }
 }
 
+class SessionsOnTheWallClock extends Server {
+  protected override sessionClock(): number {
+    return this.ctx.now();
+  }
+}
+
+class SessionsOfADiffUnknown extends Server {
+  private diff: readonly Entry[] = [];
+
+  protected override onDiff(message: Diff): void {
+    this.diff = message.entries;
+    super.onDiff(message);
+  }
+  protected override applyTxn(zxid: Zxid, txn: Txn): Tree {
+    if (txn.f !== "createSession") return super.applyTxn(zxid, txn);
+    // The record stands for the snapshot that ends a synchronisation in ZooKeeper, which lacks the session too.
+    const record = `unregistered ${zxid}`;
+    if (this.state === "FOLLOWING" && !this.serving && this.diff.some((entry) => entry.zxid === zxid))
+      this.ctx.disk.write(record, true);
+    return this.ctx.disk.read(record) === true ? this.tree : super.applyTxn(zxid, txn);
+  }
+  /** As in ZooKeeper, a new leader removes the znodes of unknown sessions without a transaction. */
+  protected override onServing(): void {
+    if (this.state === "LEADING")
+      for (const { owner } of Object.values(this.tree.znodes))
+        if (owner !== null && this.tree.sessions[owner] === undefined)
+          this.tree = apply(this.tree, this.history.lastZxid, { f: "closeSession", session: owner });
+    super.onServing();
+  }
+}
+
+class ServesAClosingSession extends Server {
+  protected override stateForRequests(): Tree {
+    return { ...this.ahead, sessions: { ...this.tree.sessions, ...this.ahead.sessions } };
+  }
+}
+
 const withParts = mutantOf(correctParts);
 
 function mutant(name: string, server: typeof Server, breaks: string, id?: string): Mutant {
@@ -514,5 +551,20 @@ export const mutants: readonly Mutant[] = [
     "interrupted-sync-stays-in-memory",
     { server: InterruptedSyncStaysInMemory },
     "A follower that loses its leader before NEWLEADER keeps what it was sent in memory only, and reports it to the next leader, so a later crash loses transactions that it has acknowledged (ZOOKEEPER-3642, for a snapshot).",
+  ),
+  mutant(
+    "sessions-on-the-wall-clock",
+    SessionsOnTheWallClock,
+    "Session time-outs are measured on the wall clock, so a jump forward ends the sessions of live clients, and a jump back keeps those of dead ones with their locks (ZOOKEEPER-1366).",
+  ),
+  mutant(
+    "sessions-of-a-diff-unknown",
+    SessionsOfADiffUnknown,
+    "A follower does not register the sessions that it learns of while it synchronises, so when it leads it drops their ephemeral znodes from its own tree only, and never closes them on the others (ZOOKEEPER-1367).",
+  ),
+  mutant(
+    "serves-a-closing-session",
+    ServesAClosingSession,
+    "The leader accepts requests of a session whose end is proposed but not committed yet, so an ephemeral znode that is created then stays for ever (ZOOKEEPER-1208).",
   ),
 ];

@@ -32,16 +32,21 @@ export abstract class Sessions extends Ensemble {
     for (const session of Object.keys(this.tree.sessions)) this.heardMs.set(Number(session), this.firstHeardMs());
   }
 
-  protected firstHeardMs(): Ms {
+  /** The clock on which session time-outs are measured. It never jumps. */
+  protected sessionClock(): Ms {
     return this.ctx.elapsed();
   }
 
+  protected firstHeardMs(): Ms {
+    return this.sessionClock();
+  }
+
   protected override touch(session: SessionId): void {
-    if (this.heardMs.has(session)) this.heardMs.set(session, this.ctx.elapsed());
+    if (this.heardMs.has(session)) this.heardMs.set(session, this.sessionClock());
   }
 
   protected override expireSessions(): void {
-    const sinceMs = this.ctx.elapsed() - this.sessionTimeoutMs;
+    const sinceMs = this.sessionClock() - this.sessionTimeoutMs;
     for (const [session, heardMs] of this.heardMs) {
       if (heardMs >= sinceMs) continue;
       const fact: ExpiresFact = { session, epoch: this.currentEpoch, elapsedMs: this.ctx.elapsed() };
@@ -68,7 +73,7 @@ export abstract class Sessions extends Ensemble {
     if (change.f === "createSession") {
       const opened = this.nextZxid();
       this.owners.set(opened, origin.connection);
-      this.heardMs.set(opened, this.ctx.elapsed());
+      this.heardMs.set(opened, this.sessionClock());
     } else if (!this.isOwner(session, origin.connection)) {
       this.ctx.sometimes("request of an earlier connection dropped");
       return;

@@ -72,7 +72,7 @@ describe("the default strategy", () => {
   it("draws other values of the options that Raft lets vary, and only those that the scenario leaves open", () => {
     const drawn = plans.flatMap(({ plan }) => (plan.options === undefined ? [] : [plan.options]));
     expect(drawn.length).toBeGreaterThan(15);
-    expect(new Set(drawn.map((options) => options["snapshot-every"])).size).toBe(3);
+    expect(new Set(drawn.map((options) => options["snapshot-every"])).size).toBe(4);
     expect(new Set(drawn.map((options) => options["reads"]))).toEqual(new Set(["index", "lease"]));
     const set = readFileSync(path, "utf8").replace("nodes: 5", "nodes: 5\noptions: { snapshot-every: 7 }");
     const other = prepare(loadScenarios(set, "set.yaml", catalogue)[0]!, catalogue);

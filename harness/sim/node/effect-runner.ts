@@ -1,6 +1,7 @@
 /** Applies the effects of a handler one by one, in the order written. A crash or any other fault may fall between two of them. */
 
 import type { DiskError } from "../../protocol.ts";
+import type { Answer } from "../contract/client-context.ts";
 import { type Effects, effectKind, type SkippedEffect } from "../contract/effects.ts";
 import { type CurrentRoots, drawForFault, hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -49,6 +50,15 @@ export class EffectRunner {
     this.knownGoals = new Set(deps.goals);
   }
 
+  /** Called after the send, so that a story shows the answer. Returns false if a monitor has ended the run. */
+  private observeAnswer(answer: Answer, from: SimNode, to: SimNode): boolean {
+    const { monitors, loop } = this.deps;
+    const { stop } = loop;
+    if (answer.kind === "ok")
+      monitors.reply(answer.request, answer.result, { from: from.id, to: to.id, atMs: loop.nowUs / 1000 });
+    return loop.stop === stop;
+  }
+
   /** `cause`: the trace record of the handler call. */
   apply(node: SimNode, effects: Effects, cause: number): void {
     const count = effects.count;
@@ -74,6 +84,7 @@ export class EffectRunner {
             if (deps.loop.stop !== undefined) return;
           }
           deps.transport.transmit(node, receiver, numbers[i]!, details[i], hash, cause, site);
+          if (numbers[i] === channelNumber.answer && !this.observeAnswer(details[i] as Answer, node, receiver)) return;
           break;
         }
         case effectKind.setTimer:

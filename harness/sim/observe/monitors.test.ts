@@ -172,6 +172,19 @@ describe("a monitor", () => {
     expect(cluster.stop).toMatchObject({ check: "hears", sentence: "c1 was told no", atUs: ms(202) });
   });
 
+  it("hears a reply when the server sends it, and no refusal", () => {
+    const hears = invariant("hears", (fail) => ({
+      onReply: ({ request, result }, { from, to }) => fail(`${from} answered ${request} of ${to} with ${result}`),
+    }));
+    const server: Handlers = {
+      onRequest: (ctx, request) => (request.op === "fail" ? ctx.fail(request, "would not") : ctx.reply(request, 7)),
+    };
+    const cluster = boot({ n1: server }, { clients: 1, invariants: [hears] });
+    for (const [i, op] of ["fail", "yes"].entries()) cluster.offer(ms(1 + i), "c1", `o${i + 1}`, op);
+    cluster.runUntil(ms(100));
+    expect(cluster.stop).toMatchObject({ sentence: "n1 answered c1#2 of c1 with 7", atUs: ms(4) });
+  });
+
   it("sees the cluster: servers and their roles, no clients", () => {
     let seen: ClusterView | undefined;
     const looks = invariant("looks", (_, cluster) => {

@@ -34,6 +34,7 @@ const monitorKeys = Object.keys({
   receives: true,
   goals: true,
   onReturn: true,
+  onReply: true,
   onStart: true,
   onCrash: true,
   onRestart: true,
@@ -64,6 +65,7 @@ export class Monitors {
   private readonly goalHooks: Hooks<FactSource> = new Map();
   private readonly all: Listener[] = [];
   private readonly answered: Listener[] = [];
+  private readonly replied: Listener[] = [];
   private readonly tracked = new Map<string, Monitor & { current(): NodeId | undefined }>();
   private readonly broke: ReportViolation;
   /** Monitors that judge what must have happened by the end. */
@@ -74,6 +76,7 @@ export class Monitors {
   private readonly observedMessages = new Set<string>();
   private readonly reachedGoals = new Set<string>();
   private returnedOnce = false;
+  private repliedOnce = false;
   /** Whether a monitor observes messages. */
   observesMessages = false;
   /** Whether a monitor observes what nodes receive. */
@@ -119,12 +122,13 @@ export class Monitors {
     this.receiveHooks.clear();
     this.goalHooks.clear();
     this.tracked.clear();
-    for (const list of [this.all, this.answered, this.judges]) list.length = 0;
+    for (const list of [this.all, this.answered, this.replied, this.judges]) list.length = 0;
   }
 
   private listen(listener: Listener): void {
     this.all.push(listener);
     if (listener.monitor.onReturn !== undefined) this.answered.push(listener);
+    if (listener.monitor.onReply !== undefined) this.replied.push(listener);
     for (const [name, callback] of Object.entries(listener.monitor.facts ?? {}))
       add(this.factHooks, name, { listener, callback });
     for (const [type, callback] of Object.entries(listener.monitor.messages ?? {}))
@@ -149,16 +153,19 @@ export class Monitors {
 
   /** Monitors that observed nothing by now. Those that only follow crashes, restarts and the heal are not among them. */
   silentChecks(): readonly SilentCheck[] {
-    return this.invariants.flatMap(({ name, monitor: { facts = {}, messages = {}, receives = {}, goals = {}, onReturn } }) => {
-      const [factNames, types, goalNames] = [Object.keys(facts), Object.keys({ ...messages, ...receives }), Object.keys(goals)];
-      const waitsFor = [...factNames, ...types, ...goalNames];
-      const observed =
-        factNames.some((fact) => this.statedFacts.has(fact)) ||
-        goalNames.some((goal) => this.reachedGoals.has(goal)) ||
-        types.some((type) => this.observedMessages.has(type)) ||
-        (onReturn === undefined ? waitsFor.length === 0 : this.returnedOnce);
-      return observed ? [] : [{ check: name, waitsFor }];
-    });
+    return this.invariants.flatMap(
+      ({ name, monitor: { facts = {}, messages = {}, receives = {}, goals = {}, onReturn, onReply } }) => {
+        const [factNames, types, goalNames] = [Object.keys(facts), Object.keys({ ...messages, ...receives }), Object.keys(goals)];
+        const waitsFor = [...factNames, ...types, ...goalNames];
+        const observed =
+          factNames.some((fact) => this.statedFacts.has(fact)) ||
+          goalNames.some((goal) => this.reachedGoals.has(goal)) ||
+          types.some((type) => this.observedMessages.has(type)) ||
+          (onReply !== undefined && this.repliedOnce) ||
+          (onReturn === undefined ? waitsFor.length === 0 && onReply === undefined : this.returnedOnce);
+        return observed ? [] : [{ check: name, waitsFor }];
+      },
+    );
   }
 
   message(message: unknown, from: NodeId, to: NodeId, atMs: Ms): void {
@@ -174,6 +181,12 @@ export class Monitors {
         this.threw(listener, `a message of ${from}`, error);
       }
     }
+  }
+
+  reply(request: string, result: unknown, sending: Sending): void {
+    if (this.replied.length === 0) return;
+    this.repliedOnce = true;
+    this.notify(`onReply of ${request}`, (monitor) => monitor.onReply?.({ request, result }, sending), this.replied);
   }
 
   /** A node is about to handle a message. Returns what is to be passed to `handled`, if anything. */

@@ -42,7 +42,7 @@ export class RedlockClient extends LockClient<ToRedis | TakeToken, FromRedis | T
   /** The greatest token known to the servers that have granted the lock. */
   private newest = 0;
   /** The token that the client is taking; undefined before that, or without fencing. */
-  private token: number | undefined;
+  protected token: number | undefined;
 
   protected override sendAcquire({ owner, leaseMs }: CurrentOperation): void {
     this.answers = new Answers();

@@ -1,9 +1,9 @@
 /** The properties of Redlock, in addition to those of every lock. */
 
-import type { FactSource, Invariant, NodeId } from "../../../harness/protocol.ts";
+import type { FactSource, Invariant, NodeId, Receiving, Sending } from "../../../harness/protocol.ts";
 import { type AcquiredFact, mutualExclusion, noLostWrite, type Owner } from "../../locking/index.ts";
 import { grantsAreExtended, holdersExtend } from "../invariants.ts";
-import type { GrantedFact } from "../messages.ts";
+import type { Granted, GrantedFact } from "../messages.ts";
 import { rulesFor } from "../rules/index.ts";
 import type { AskedFact } from "./messages.ts";
 
@@ -26,6 +26,44 @@ const majorityGrants: Invariant = {
               granted: count,
               servers,
             });
+        },
+      },
+    };
+  },
+};
+
+/** A client that waits for more does well until a minority of the servers fails. */
+const majoritiesSuffice: Invariant = {
+  name: "majorities suffice",
+  lemma: true,
+  states: "A client goes on as soon as a majority of the servers has granted it the lock.",
+  monitor(cluster, fail) {
+    const servers = cluster.nodes.filter((node) => cluster.role(node) === "redis").length;
+    /** By client: its attempt, for as long as it collects grants. */
+    const asking = new Map<NodeId, { readonly owner: Owner; readonly granters: Set<NodeId> }>();
+    const goOn = (owner: Owner, client: NodeId): void => {
+      if (asking.get(client)?.owner === owner) asking.delete(client);
+    };
+    const send = ({ owner }: { readonly owner: Owner }, { from }: Sending): void => goOn(owner, from);
+    return {
+      facts: {
+        asked: ({ owner }: AskedFact, { node }: FactSource) => void asking.set(node, { owner, granters: new Set() }),
+        acquired: ({ owner }: AcquiredFact, { node }: FactSource) => goOn(owner, node),
+      },
+      messages: { "take-token": send, "delete-if-mine": send },
+      receives: {
+        granted({ owner }: Granted, { from, to: node }: Receiving) {
+          const attempt = asking.get(node);
+          if (attempt?.owner !== owner || attempt.granters.add(from).size <= servers / 2) return undefined;
+          return () => {
+            const granted = attempt.granters.size;
+            if (asking.get(node) === attempt)
+              fail(
+                `${node} (${owner}) still waits, although ${granted} of ${servers} servers have granted it the lock.`,
+                "majority-ignored",
+                { node, owner, granted, servers },
+              );
+          };
         },
       },
     };
@@ -75,5 +113,6 @@ export const invariants: readonly Invariant[] = [
   tokensGrow,
   grantsAreExtended,
   holdersExtend,
+  majoritiesSuffice,
   ...rulesFor("majority"),
 ];

@@ -77,6 +77,13 @@ class LateAnswersCount extends RedlockClient {
   }
 }
 
+class OneFailureTooFew extends RedlockClient {
+  protected override isEnough(count: number): boolean {
+    const isCollectingGrants = this.current?.phase === "asking" && this.token === undefined;
+    return super.isEnough(isCollectingGrants && count < this.servers().length ? count - 1 : count);
+  }
+}
+
 const mutant = mutantOf(redlock);
 
 export const mutants: readonly Mutant[] = [
@@ -138,5 +145,10 @@ export const mutants: readonly Mutant[] = [
     "extension-takes-a-free-lock",
     { redis: ExtensionTakesAFreeLock },
     "An extension sets the key again if it is absent, so a client goes on as if it had held the lock all the time, although another one had it in between (redlock-rb issue 36).",
+  ),
+  mutant(
+    "one-failure-too-few",
+    { client: OneFailureTooFew },
+    "An attempt ends when the failed servers reach the tolerated number instead of exceeding it, so nobody gets the lock while only a bare majority is up (redisson commit 5091f3d30).",
   ),
 ];

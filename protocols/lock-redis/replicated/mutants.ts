@@ -1,6 +1,6 @@
 /** Mutants of a Redis lock with fail-over. Each changes one decision. */
 
-import type { Mutant } from "../../../harness/protocol.ts";
+import type { Context, Ms, Mutant, Options } from "../../../harness/protocol.ts";
 import { type CurrentOperation, mutantOf, type Terms } from "../../locking/index.ts";
 import { replicated } from "../nodes.ts";
 import type { Grant } from "../redis.ts";
@@ -74,6 +74,28 @@ class CopiesTheMoment extends ReplicatedRedis {
   }
 }
 
+class WaitResultUnchecked extends ReplicatedRedis {
+  /** As in Redisson, a third of the time for which a client waits for an answer. */
+  private readonly waitMs: Ms;
+
+  constructor(ctx: Context, options: Options) {
+    super(ctx, options);
+    this.waitMs = Number(options["try"]) / 3;
+  }
+  protected override answer(...[to, message]: Parameters<ReplicatedRedis["answer"]>): void {
+    super.answer(to, message);
+    const last = this.heldBack.at(-1);
+    if (last !== undefined) this.ctx.setTimer(`wait ${last.offset}`, this.waitMs);
+  }
+  override onTimer(name: string): void {
+    if (!name.startsWith("wait ")) super.onTimer(name);
+    const due = this.heldBack.find(({ offset }) => name === `wait ${offset}`);
+    if (due === undefined) return;
+    this.heldBack = this.heldBack.filter((each) => each !== due);
+    this.ctx.send(due.to, due.message);
+  }
+}
+
 const mutant = mutantOf(replicated);
 
 export const mutants: readonly Mutant[] = [
@@ -137,4 +159,9 @@ export const mutants: readonly Mutant[] = [
       why: "a wall clock must jump, which happens in only some runs of the general scenario",
     },
   },
+  mutant(
+    "wait-result-unchecked",
+    { redis: WaitResultUnchecked },
+    "A WAIT that times out counts as a success, so a primary that is cut off from its replicas still grants a lock that its successor grants again (redisson issue 3994).",
+  ),
 ];

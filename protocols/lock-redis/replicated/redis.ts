@@ -39,7 +39,7 @@ export class ReplicatedRedis extends Redis {
   private config: Config = { epoch: 0, primary: "" };
   /** The current state of the key, even if it is free. */
   private copy: Copy | undefined;
-  private heldBack: HeldBack[] = [];
+  protected heldBack: HeldBack[] = [];
   /** The latest offset in this epoch that each replica has acknowledged. */
   private readonly acknowledged = new Map<NodeId, number>();
 

@@ -168,6 +168,39 @@ class PreVoteDeletesTheVote extends MutantBase {
   }
 }
 
+class OlderLeaderNotTold extends MutantBase {
+  protected override obeys(leader: NodeId, term: number, index: number): boolean {
+    const { preVote, checkQuorum } = this.settings;
+    if (preVote && !checkQuorum && this.isOutdated(term)) return false;
+    return super.obeys(leader, term, index);
+  }
+}
+
+class RequestsPutOffTheElection extends MutantBase {
+  override onRequest(request: Request): void {
+    if (this.role === "follower") this.resetElectionTimer();
+    super.onRequest(request);
+  }
+}
+
+class LogsComparedAsVectors extends MutantBase {
+  protected override isUpToDate({ lastLogTerm, lastLogIndex }: RequestVote | PreVote): boolean {
+    return lastLogTerm >= this.log.lastTerm && lastLogIndex >= this.log.lastIndex;
+  }
+}
+
+class OnlyMemberNeverWins extends MutantBase {
+  private isResponse = false;
+
+  protected override countVote(from: NodeId): void {
+    this.isResponse = from !== this.ctx.id;
+    super.countVote(from);
+  }
+  protected override votesOf(servers: readonly NodeId[]): number {
+    return this.isResponse ? super.votesOf(servers) : 0;
+  }
+}
+
 export const electionMutants: readonly Mutant[] = [
   defineMutant(
     "vote-not-persisted",
@@ -280,5 +313,29 @@ export const electionMutants: readonly Mutant[] = [
     undefined,
     "A server deletes its vote when it starts a pre-vote, although its term stays the same, so it can vote twice in that term (canonical/raft issue 196).",
     PreVoteDeletesTheVote,
+  ),
+  defineMutant(
+    "older-leader-not-told",
+    undefined,
+    "With pre-vote but without check-quorum, a server drops messages of a leader with a lower term unanswered, so it can neither follow that leader nor replace it (etcd-io/raft commit 3c7359d).",
+    OlderLeaderNotTold,
+  ),
+  defineMutant(
+    "requests-put-off-the-election",
+    undefined,
+    "Every client request restarts a follower's election timeout, so a dead leader is not replaced while clients keep asking (hashicorp/raft commit bfc1fc9).",
+    RequestsPutOffTheElection,
+  ),
+  defineMutant(
+    "logs-compared-as-vectors",
+    undefined,
+    "A voter requires both the last term and the last index of a candidate to reach its own, so a server with a later log and one with a longer log refuse each other for ever (openraft commit a48a3282).",
+    LogsComparedAsVectors,
+  ),
+  defineMutant(
+    "only-member-never-wins",
+    undefined,
+    "A candidate looks for a majority only when a response arrives, so the only member of a cluster is never elected (etcd-io/raft commit 797b167, openraft commit 86e2ccd0).",
+    OnlyMemberNeverWins,
   ),
 ];

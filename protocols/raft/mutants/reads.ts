@@ -1,6 +1,8 @@
 /** Mutants of client requests and reads. */
 
-import type { Ms, Mutant, Request } from "../../../harness/protocol.ts";
+import type { Ms, Mutant, NodeId, Request } from "../../../harness/protocol.ts";
+import type { AppendEntriesResponse } from "../messages.ts";
+import { reachedBy } from "../quorum.ts";
 import type { Standing } from "../sessions.ts";
 import { defineMutant, MutantBase } from "./wrong.ts";
 
@@ -78,6 +80,51 @@ class PromiseForgotten extends MutantBase {
   }
 }
 
+class RetriedReadTakesOldAnswers extends MutantBase {
+  /** As in etcd, a round stands for the id of the last read that waited when it began. */
+  private readonly contexts = new Map<Ms, string>();
+  private readonly acks = new WeakMap<object, Set<NodeId>>();
+
+  protected override nextRound(): void {
+    super.nextRound();
+    const last = this.reads.at(-1);
+    if (last !== undefined) this.contexts.set(this.round, last.request.id);
+  }
+  protected override onAppendEntriesResponse(from: NodeId, response: AppendEntriesResponse): void {
+    const at = this.reads.findIndex(({ request }) => request.id === this.contexts.get(response.round));
+    const read = this.reads[at];
+    if (read !== undefined && response.term === this.currentTerm) {
+      const acks = this.acks.get(read) ?? new Set([this.ctx.id]);
+      this.acks.set(read, acks.add(from));
+      const isConfirmed = this.reached(({ id }) => Number(acks.has(id))) > 0;
+      if (isConfirmed) this.reads = this.reads.map((each, i) => (i <= at ? { ...each, after: 0 } : each));
+    }
+    super.onAppendEntriesResponse(from, response);
+  }
+}
+
+class ReadQuorumTooSmall extends MutantBase {
+  protected override roundReached(): Ms {
+    const roundOf = (server: NodeId): Ms =>
+      server === this.ctx.id ? this.round : (this.followers.find(({ id }) => id === server)?.round ?? 0);
+    const rounds = this.electorates().map((servers) => {
+      const needed = Math.ceil(servers.length / 2) - 1;
+      return needed === 0 ? this.round : reachedBy(needed, servers.map(roundOf));
+    });
+    return Math.min(...rounds);
+  }
+  /** Leases keep their majority. */
+  protected override holdsLease(): boolean {
+    const round = super.roundReached();
+    return !this.leaseVoid && round > 0 && this.ctx.elapsed() < round + this.settings.lease;
+  }
+  /** The leader's own confirmation may be enough. */
+  protected override onRead(request: Request): void {
+    super.onRead(request);
+    this.serveReads();
+  }
+}
+
 export const readsMutants: readonly Mutant[] = [
   defineMutant(
     "local-reads",
@@ -144,5 +191,17 @@ export const readsMutants: readonly Mutant[] = [
     "A server votes right after a restart, although it may have promised the leader not to (thesis §6.4.1; the promise is in memory only).",
     PromiseForgotten,
     promises,
+  ),
+  defineMutant(
+    "retried-read-takes-old-answers",
+    undefined,
+    "Responses name the read that they confirm by its id, which a retry uses again, so late responses to the first try confirm the retry and all reads queued before it (etcd issue 20418, etcd-io/raft pull request 397).",
+    RetriedReadTakesOldAnswers,
+  ),
+  defineMutant(
+    "read-quorum-too-small",
+    undefined,
+    "A leader leaves itself out of the number of confirmations that a read needs but counts its own, so a replaced leader in a minority returns stale values (openraft commit d60f1e85).",
+    ReadQuorumTooSmall,
   ),
 ];

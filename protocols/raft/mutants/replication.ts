@@ -152,6 +152,25 @@ class RollsBackOnStepDown extends MutantBase {
   }
 }
 
+class ConflictHintNeverGoesBack extends MutantBase {
+  protected override onAppendEntries(from: NodeId, request: AppendEntries): void {
+    const { term, prevLogIndex, prevLogTerm, round } = request;
+    const { lastIndex } = this.log;
+    const conflicts = prevLogIndex <= lastIndex && !this.matches(prevLogIndex, prevLogTerm);
+    if (!conflicts || this.findsTerm(prevLogIndex, prevLogTerm)) super.onAppendEntries(from, request);
+    else if (this.obeys(from, term, prevLogIndex)) this.answer(from, false, prevLogIndex, lastIndex, round);
+  }
+  private findsTerm(before: number, term: number): boolean {
+    for (let index = before - 50; index < before; index++) if (this.log.termAt(index) === term) return true;
+    return false;
+  }
+  /** The leader goes back only as far as the hint says. A rejection of index 0 leaves nextIndex as it is. */
+  protected override onAppendEntriesResponse(from: NodeId, response: AppendEntriesResponse): void {
+    const stays = !response.success && response.hint >= response.index;
+    super.onAppendEntriesResponse(from, stays ? { ...response, index: 0 } : response);
+  }
+}
+
 export const replicationMutants: readonly Mutant[] = [
   defineMutant(
     "commits-older-terms",
@@ -226,5 +245,11 @@ export const replicationMutants: readonly Mutant[] = [
     undefined,
     "A server that becomes a follower truncates its log to what it knows to be committed, although its later entries count as stored and may be committed elsewhere (CCF issue 5674).",
     RollsBackOnStepDown,
+  ),
+  defineMutant(
+    "conflict-hint-never-goes-back",
+    undefined,
+    "A follower that finds no entry of the leader's prevLogTerm among the 50 before a conflict names the end of its own log as the place to retry, so the leader never reaches the point where the logs agree (openraft commit 6d53aa12).",
+    ConflictHintNeverGoesBack,
   ),
 ];

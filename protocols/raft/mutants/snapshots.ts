@@ -115,6 +115,17 @@ class LongerLogRefusesSnapshot extends MutantBase {
   }
 }
 
+class OutgoingMemberRefusesSnapshot extends MutantBase {
+  protected override onInstallSnapshot(from: NodeId, message: InstallSnapshot): void {
+    const { term, snapshot, round } = message;
+    const { servers, next = servers } = snapshot.configuration;
+    const index = snapshot.lastIncludedIndex;
+    const isOutgoing = servers.includes(this.ctx.id) && !next.includes(this.ctx.id);
+    if (!isOutgoing || this.isOld(snapshot)) super.onInstallSnapshot(from, message);
+    else if (this.obeys(from, term, index)) this.answer(from, false, index, this.commitIndex, round);
+  }
+}
+
 export const snapshotMutants: readonly Mutant[] = [
   defineMutant(
     "sessions-not-in-snapshot",
@@ -195,5 +206,11 @@ export const snapshotMutants: readonly Mutant[] = [
     "A follower refuses a snapshot that ends before its own log does, even if that log conflicts with it, so it stays behind until the leader takes a longer one (RedisLabs/raft issue 49, second bug).",
     LongerLogRefusesSnapshot,
     snapshots,
+  ),
+  defineMutant(
+    "outgoing-member-refuses-snapshot",
+    undefined,
+    "A server refuses a snapshot of a joint configuration in which it is only among the old members, so nothing is committed if their majority needs it (raft-rs pull request 416).",
+    OutgoingMemberRefusesSnapshot,
   ),
 ];

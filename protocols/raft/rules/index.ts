@@ -10,6 +10,7 @@ import { appliedInOrder, termsAreFollowed } from "./all-servers.ts";
 import { electionsHaveReasons, majoritiesWin, silenceStartsElections, votesHaveReasons } from "./elections.ts";
 import { commitsAreAcknowledged, leadersKeepWorking, oneChangeAtATime, writesAreAppended } from "./leaders.ts";
 import { followersFollow, leadersAdvance } from "./progress.ts";
+import { readsAreCurrent } from "./reads.ts";
 import { snapshotsHoldTheState } from "./snapshots.ts";
 import { candidatesAreEntitled } from "./stability.ts";
 
@@ -28,4 +29,5 @@ export const rules: readonly Invariant[] = [
   leadersAdvance,
   candidatesAreEntitled,
   snapshotsHoldTheState,
+  readsAreCurrent,
 ];

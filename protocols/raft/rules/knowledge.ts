@@ -11,6 +11,8 @@ interface Follower {
   /** The highest index that it has acknowledged. */
   match: number;
   respondedAt: Ms;
+  /** The latest read round that it has answered. */
+  round: Ms;
 }
 
 /** One server since its last start. Times are by its own clock. */
@@ -89,8 +91,9 @@ export class Knowledge {
       const { followers } = server;
       if (followers === undefined || response.term !== server.term) return compareTerms(server, response, receiving);
       const { from } = receiving;
-      const follower = followers.get(from) ?? followers.set(from, { match: 0, respondedAt: 0 }).get(from)!;
+      const follower = followers.get(from) ?? followers.set(from, { match: 0, respondedAt: 0, round: 0 }).get(from)!;
       follower.respondedAt = server.now;
+      if (response.round > follower.round) follower.round = response.round;
       if (response.success && response.index > follower.match) follower.match = response.index;
       return undefined;
     };

@@ -11,7 +11,7 @@ export const followersFollow: Invariant = {
   name: "followers follow",
   lemma: true,
   states:
-    "A follower answers the entries and snapshots of its leader. When it accepts them, it acknowledges all of them and applies those that are committed (Figure 2, Figure 13).",
+    "A follower answers the entries of its leader and accepts its snapshots. It acknowledges all that it accepts, and applies the committed entries (Figure 2, Figure 13).",
   monitor: (cluster, fail) =>
     withKnowledge(cluster, (known) => {
       const applied = new Map<NodeId, number>();
@@ -28,6 +28,7 @@ export const followersFollow: Invariant = {
           const refuse = (code: string, what: string): void =>
             fail(`${node} received ${type} from its leader ${leader}, but did not ${what}.`, code, { node, type, leader });
           if (response === undefined) refuse("no-answer", "answer");
+          else if (!response.success && type === "InstallSnapshot") refuse("snapshot-refused", "accept it");
           else if (response.success && response.index < last) refuse("not-acknowledged", `acknowledge entry ${last}`);
           else if (response.success && (applied.get(node) ?? 0) < committed)
             refuse("not-applied", `apply the committed entry ${committed}`);

@@ -294,3 +294,20 @@ describe("snapshots hold the state", () => {
     expect([sends(1), sends(2)]).toEqual([[], ["other-state"]]);
   });
 });
+
+describe("reads are current", () => {
+  const answers = (before: Story, round: number) =>
+    before
+      .at(50)
+      .receive("c1", "n1", { ...read, id: "c1#1" })
+      .receive("n2", "n1", { ...ack, round })
+      .reply("n1", "c1#1").codes;
+
+  it("counts only rounds that began after the read arrived", () => {
+    expect([answers(leading("reads are current"), 50), answers(leading("reads are current"), 49)]).toEqual([[], ["unconfirmed"]]);
+  });
+
+  it("demands the latest state also under a lease", () => {
+    expect(answers(leading("reads are current", { reads: "lease" }).fact("n3", "applied", entry(1)), 0)).toEqual(["stale"]);
+  });
+});

@@ -139,7 +139,11 @@ export const silentSessionsExpire: Invariant = {
         }
       };
       return {
-        facts: { expires: ({ session }: ExpiresFact, { node }: FactSource) => void recordOf(node).ended.add(session) },
+        facts: {
+          /** A new leader gives every session the full time. */
+          established: (_: object, { node }: FactSource) => recordOf(node).heard.clear(),
+          expires: ({ session }: ExpiresFact, { node }: FactSource) => void recordOf(node).ended.add(session),
+        },
         receives: {
           connect: hear,
           REQUEST: hear,
