@@ -261,3 +261,25 @@ it("old-leader-extends promises a lease during which the next leader grants the 
   expect(story(lockConsensus)).toBeUndefined();
   expect(story(mutants.find(({ name }) => name === "old-leader-extends")!)).toBe("c1 <- answer id=c1.2 result=true");
 });
+
+it("failed-expiry-not-repeated keeps a lease that ends during a transfer to a server that is down", () => {
+  const story = ({ create }: Pick<Mutant, "create">): unknown => {
+    const one = new Fixture("server1", ["server1", "server2", "server3"], (ctx) => create(ctx as Context, options));
+    const run = (ms: number): Fixture => {
+      for (let passed = 0; passed < ms; passed += 100) {
+        const index = one.disk.log("log").length;
+        one
+          .receives("server3", { type: "AppendEntriesResponse", term: 1, success: true, index, hint: index, round: 0 })
+          .after(100);
+      }
+      return one;
+    };
+    one.after(300).receives("server3", { type: "RequestVoteResponse", term: 1, granted: true });
+    ask(one, "c1", 1, acquire("c1"));
+    run(800).ordered("transfer-leadership");
+    ask(run(60_000), "c2", 1, acquire("c2"));
+    return run(100).takeActions().at(-1);
+  };
+  expect(story(lockConsensus)).toBe("c2 <- answer id=c2.1 result={granted:2}");
+  expect(story(mutants.find(({ name }) => name === "failed-expiry-not-repeated")!)).toBe("c2 <- answer id=c2.1 result={taken:1}");
+});

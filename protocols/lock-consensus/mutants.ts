@@ -201,6 +201,26 @@ class OldLeaderExtends extends LockServer {
   }
 }
 
+/** As in etcd, a proposal fails during a transfer of leadership, and an election or an extension queues the lease again. */
+class FailedExpiryNotRepeated extends LockServer {
+  private failedInTerm: number | undefined;
+
+  override onTimer(name: string): void {
+    const { held } = this.state;
+    if (name === "lease" && held !== null && this.hasFailed()) super.startLease(held);
+    else super.onTimer(name);
+  }
+  private hasFailed(): boolean {
+    const { currentTerm } = this.raft.inspect() as { currentTerm: number };
+    if (this.raft.isTransferring) this.failedInTerm = currentTerm;
+    return this.failedInTerm === currentTerm;
+  }
+  protected override startLease(grant: Grant, op?: LockOp): void {
+    this.failedInTerm = undefined;
+    super.startLease(grant, op);
+  }
+}
+
 const mutant = mutantOf(correctParts);
 
 const history = "mutants/lock-consensus-history.yaml";
@@ -304,4 +324,15 @@ export const mutants: readonly Mutant[] = [
     { server: OldLeaderExtends },
     "A leader confirms an extension without a majority, and its successor waits only one lease from its election, so a client that still reaches the old leader relies on a lock that another one gets (etcd pull request 4778; issue 15247, second part).",
   ),
+  {
+    ...mutant(
+      "failed-expiry-not-repeated",
+      { server: FailedExpiryNotRepeated },
+      "A leader proposes the end of a lease only once, so if that proposal fails, the lock of a dead holder stays for as long as this server leads (etcd issue 10686).",
+    ),
+    needs: {
+      scenario: "mutants/lock-consensus-failed-transfer.yaml",
+      why: "a lease must end during a transfer that fails, and the same server must lead until the end",
+    },
+  },
 ];

@@ -159,6 +159,23 @@ const differences: readonly Difference[] = [
     correct: "c2 <- granted c2#1.1 2",
     mutated: "c2 <- taken c2#1.1",
   },
+  {
+    mutant: "lease-in-the-wrong-unit",
+    of: "whether a lock outlasts a delay of 50 ms",
+    story(parts) {
+      const effects = new Client(parts).asked({ extend: true }).granted().takeEffects();
+      expect(effects).toContainEqual(expect.stringContaining("fact acquired c1#1.1 5000"));
+      const leaseMs = Number(
+        effects
+          .find((line) => line.includes("set-nx"))!
+          .split(" ")
+          .at(-1),
+      );
+      return answer(new RedisServer(parts).set("c1#1.1", leaseMs).at(50).set("c2#1.1"));
+    },
+    correct: "c2 <- taken c2#1.1",
+    mutated: "c2 <- granted c2#1.1 2",
+  },
 ];
 
 /** The classes with which a mutant replaces the correct ones. */

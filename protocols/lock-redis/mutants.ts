@@ -245,6 +245,22 @@ class WatchdogOutlivesFailedRelease extends RedisClient {
   }
 }
 
+class LeaseInTheWrongUnit extends RedisClient {
+  protected override sendAcquire(current: CurrentOperation): void {
+    super.sendAcquire(this.inSeconds(current));
+  }
+  protected override sendExtend(current: CurrentOperation): void {
+    super.sendExtend(this.inSeconds(current));
+  }
+  /** As in Redisson, the watchdog takes its period from the lease that was sent. */
+  protected override extendAfterMs(current: CurrentOperation): Ms {
+    return Math.max(1, super.extendAfterMs(this.inSeconds(current)));
+  }
+  private inSeconds(current: CurrentOperation): CurrentOperation {
+    return current.request.op.extend === true ? { ...current, leaseMs: Math.ceil(current.leaseMs / 1_000) } : current;
+  }
+}
+
 const mutant = mutantOf(single);
 
 export const mutants: readonly Mutant[] = [
@@ -324,5 +340,10 @@ export const mutants: readonly Mutant[] = [
     "watchdog-outlives-failed-release",
     { client: WatchdogOutlivesFailedRelease },
     "Only a successful release stops the watchdog, so after one that fails, the client extends for ever a lock that it has left (redisson issue 1602).",
+  ),
+  mutant(
+    "lease-in-the-wrong-unit",
+    { client: LeaseInTheWrongUnit },
+    "The lease of a lock with a watchdog is given in seconds and read as milliseconds, so a short delay of an extension frees a lock that its holder relies on (redisson commit 54e8cc552).",
   ),
 ];

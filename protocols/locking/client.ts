@@ -230,7 +230,7 @@ export abstract class LockClient<ToLock, FromLock extends { readonly type: strin
   }
 
   /** Early enough for two more attempts. */
-  private extendAfterMs({ leaseMs }: CurrentOperation): Ms {
+  protected extendAfterMs({ leaseMs }: CurrentOperation): Ms {
     return leaseMs / 3;
   }
 

@@ -49,6 +49,11 @@ export class HostedRaft<State, Op> {
     return this.node.knownLeader;
   }
 
+  /** Whether this server is handing its leadership over, so that writes wait. */
+  get isTransferring(): boolean {
+    return this.node.isTransferring;
+  }
+
   onStart(): void {
     this.node.onStart();
   }

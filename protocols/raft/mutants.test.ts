@@ -58,6 +58,15 @@ function talk(first: Seat, second: Seat, peer = "n2"): void {
   }
 }
 
+/** n1 as a server that waits to be added to these members. */
+function spare(described: Described, members: readonly string[]): Seat {
+  const seat = server(described);
+  seat.ctx.nodes = () => members;
+  seat.node.onStart();
+  forget(seat);
+  return seat;
+}
+
 const lastRound = ({ ctx }: Seat): number => ctx.sent("AppendEntries").at(-1)!.message.round;
 
 const differences: readonly Difference[] = [
@@ -262,6 +271,124 @@ const differences: readonly Difference[] = [
     },
     right: [1, 2, 3],
     wrong: [1, 1],
+  },
+  {
+    mutant: "timer-stops-outside-the-cluster",
+    story(variant) {
+      const seat = spare(variant, ["n2", "n3"]);
+      timeOut(seat);
+      const entries = [entry(1, 1), { ...entry(2, 1), configuration: { servers: ["n1", "n2", "n3"] } }, entry(3, 1)];
+      seat.node.onMessage("n2", appendEntries({ term: 1, entries, leaderCommit: 2 }));
+      // n2 fails, and n3 lacks the last entry, so only n1 can be elected.
+      seat.node.onMessage("n3", { type: "RequestVote", term: 2, lastLogIndex: 2, lastLogTerm: 1 });
+      if (seat.ctx.effects.some((effect) => effect.do === "timer")) timeOut(seat);
+      return { votes: seat.ctx.sent("RequestVoteResponse")[0]?.message.granted, stands: seat.ctx.sent("RequestVote").length > 0 };
+    },
+    right: { votes: false, stands: true },
+    wrong: { votes: false, stands: false },
+  },
+  {
+    mutant: "restarts-with-snapshot-members",
+    story(variant) {
+      const before = server(variant);
+      before.node.onMessage("n2", snapshot);
+      const next = ["n1", "n2", "n3", "n4", "n5"];
+      const entries = [
+        { ...entry(3, 2), configuration: { ...snapshot.snapshot.configuration, next } },
+        { ...entry(4, 2), configuration: { servers: next } },
+      ];
+      before.node.onMessage("n2", appendEntries({ term: 2, prevLogIndex: 2, prevLogTerm: 2, entries, leaderCommit: 4 }));
+      const seat = restarted(before);
+      timeOut(seat);
+      // Meanwhile n3, n4 and n5 elect a leader of the same term.
+      seat.node.onMessage("n2", { type: "RequestVoteResponse", term: 3, granted: true });
+      return seat.node.isLeader;
+    },
+    right: false,
+    wrong: true,
+  },
+  {
+    mutant: "newcomer-elects-itself",
+    story(variant) {
+      const seat = spare(variant, ["n2", "n3", "n4"]);
+      seat.node.onMessage("n2", appendEntries({ term: 1, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 1 }));
+      timeOut(seat);
+      return seat.ctx.facts("committed");
+    },
+    right: [],
+    wrong: [{ index: 1, term: 2 }],
+  },
+  {
+    mutant: "heartbeats-repair-nothing",
+    story(variant) {
+      // What was sent to n4 until the commit is lost.
+      const first = established(variant);
+      const follower = server(variant);
+      talk(first, follower, "n4");
+      const whileQuiet = logOf(follower);
+      first.node.onRequest(request({ f: "write", value: 7 }));
+      talk(first, follower, "n4");
+      return [whileQuiet, logOf(follower)];
+    },
+    right: [[1], [1, 1]],
+    wrong: [[], [1, 1]],
+  },
+  {
+    mutant: "applies-from-a-cleared-cache",
+    story(variant) {
+      const { node } = server(variant);
+      const entries = [entry(1, 1), entry(2, 1, { f: "write", key: "a", value: 7 })];
+      node.onMessage("n2", appendEntries({ term: 1, entries, leaderCommit: 1 }));
+      node.onMessage("n3", appendEntries({ term: 2, prevLogIndex: 2, prevLogTerm: 1, entries: [entry(3, 2)], leaderCommit: 3 }));
+      expect(node.inspect()).toMatchObject({ lastApplied: 3 });
+      return node.state.get("a");
+    },
+    right: 7,
+    wrong: undefined,
+  },
+  {
+    mutant: "candidate-carries-on-in-a-higher-term",
+    story(variant) {
+      const seat = server({ ...variant, servers: 3 });
+      timeOut(seat);
+      // n3 votes for n1 in term 1, and is then elected by n2 in term 2. Its vote is delayed.
+      const voter = server({ ...variant, servers: 3, term: 2, votedFor: "n3" });
+      deliver(seat, voter);
+      deliver(voter, seat);
+      seat.node.onMessage("n3", { type: "RequestVoteResponse", term: 1, granted: true });
+      return seat.ctx.facts("leader");
+    },
+    right: [],
+    wrong: [{ term: 2 }],
+  },
+  {
+    mutant: "snapshot-too-old-to-send",
+    story(variant) {
+      const described = { ...variant, servers: 3, options: { "snapshot-every": 3 } };
+      const first = leader({ ...described, term: 1, log: [1, 1] });
+      accept(first, "n2", 3);
+      // n2 fails, and n3 returns with an empty log.
+      for (const client of ["c1", "c2"]) first.node.onRequest(request({ f: "write", value: 7 }, client));
+      forget(first);
+      talk(first, server(described), "n3");
+      return first.node.inspect();
+    },
+    right: expect.objectContaining({ commitIndex: 5 }),
+    wrong: expect.objectContaining({ commitIndex: 3 }),
+  },
+  {
+    mutant: "only-member-never-reads",
+    story(variant) {
+      const seat = server({ ...variant, servers: 1 });
+      timeOut(seat);
+      for (let i = 0; i < 20; i++) {
+        seat.node.onRequest(request({ f: "read" }));
+        seat.node.onTimer("heartbeat");
+      }
+      return seat.ctx.replies();
+    },
+    right: { "c1#1": null },
+    wrong: {},
   },
 ];
 

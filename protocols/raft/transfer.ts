@@ -15,6 +15,10 @@ interface Transfer {
 export abstract class Transfers<State, Op> extends Reads<State, Op> {
   protected transfer: Transfer | undefined;
 
+  get isTransferring(): boolean {
+    return this.transfer !== undefined;
+  }
+
   protected transferLeadership(to: NodeId): void {
     if (!this.isLeader || this.transfer !== undefined) return;
     this.transfer = { to, beganAt: this.ctx.elapsed(), asked: false };

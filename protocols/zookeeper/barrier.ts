@@ -24,7 +24,7 @@ export function* close(session: () => SessionId | null): Recipe<boolean> {
   }
 }
 
-function* readBarrier(): Recipe<Znode | null> {
+export function* readBarrier(): Recipe<Znode | null> {
   yield* call({ f: "sync" });
   return yield* getData(barrierPath, true);
 }

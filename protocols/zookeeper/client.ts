@@ -12,7 +12,9 @@ import type { Path } from "./tree.ts";
 import { readLatest, readLocal, swap } from "./values.ts";
 
 /** How an operation ended, for the history. */
-type Outcome = { readonly kind: "ok"; readonly result: unknown } | { readonly kind: "fail" | "info"; readonly reason: string };
+export type Outcome =
+  | { readonly kind: "ok"; readonly result: unknown }
+  | { readonly kind: "fail" | "info"; readonly reason: string };
 
 export class Client implements Node<FromServer | FromResource, ZnodeOp> {
   protected readonly ctx: ClientContext<FromClient | Write>;
@@ -52,7 +54,7 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
       case "peek":
         return ok(yield* readLocal(`/${op.key}`));
       case "swap": {
-        const result = yield* swap(`/${op.key}`, op.value);
+        const result = yield* this.swap(`/${op.key}`, op.value);
         if (result !== "unknown") return ok(result.replaced);
         return { kind: "info", reason: "the connection broke, and others have changed the znode since" };
       }
@@ -61,14 +63,14 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
       case "close":
         return yield* this.closeBarrier(op.hold);
       case "pass": {
-        yield* retryInNewSession(barrier.pass);
+        yield* retryInNewSession(() => this.pass());
         this.ctx.fact("passed", { zxid: this.handle.lastZxid });
         return ok(null);
       }
     }
   }
 
-  private *useLock(owner: string, op: Extract<ZnodeOp, { f: "use" }>): Recipe<Outcome> {
+  protected *useLock(owner: string, op: Extract<ZnodeOp, { f: "use" }>): Recipe<Outcome> {
     let phase = "waiting" as "waiting" | "holding" | "writing";
     try {
       const held = yield* this.lock.acquire(owner);
@@ -101,6 +103,14 @@ export class Client implements Node<FromServer | FromResource, ZnodeOp> {
       if (!isError(error, "SessionExpired")) throw error;
       return { kind: "info", reason: "the session expired, and the barrier opened with it" };
     }
+  }
+
+  protected swap(path: Path, data: number): ReturnType<typeof swap> {
+    return swap(path, data);
+  }
+
+  protected pass(): Recipe<void> {
+    return barrier.pass();
   }
 
   protected tryToClose(): Recipe<boolean> {

@@ -34,7 +34,7 @@ export class Handle {
   private server: NodeId | undefined;
   private attempt = 0;
   private attemptMs: Ms = 0;
-  private connection: ConnectionId | undefined;
+  protected connection: ConnectionId | undefined;
   protected heardMs: Ms = 0;
   /** The newest event received over this connection. */
   private heard = 0;
@@ -79,13 +79,18 @@ export class Handle {
     const watches = [...this.watches].map(([path, mzxid]) => ({ path, mzxid }));
     const { attempt } = this;
     const session = this.sessionToResume();
-    this.ctx.send(this.server, { type: "connect", attempt, session, seen: this.lastZxid, watches });
+    this.ctx.send(this.server, { type: "connect", attempt, session, seen: this.seen(), watches });
     this.ctx.setTimer("beat", this.tryMs);
   }
 
   /** The one that it has, for as long as no server calls it expired. */
   protected sessionToResume(): SessionId | null {
     return this.session;
+  }
+
+  /** A server must have come this far to serve the client. */
+  protected seen(): Zxid {
+    return this.lastZxid;
   }
 
   private onConnected({ attempt, connection, session }: Connected): void {

@@ -54,8 +54,12 @@ export class Lock {
   }
 
   protected *findBefore(path: Path): Recipe<Path | undefined> {
-    const waiting = [...(yield* untilAnswered(() => getChildren(directory)))].sort((a, b) => numberOf(a) - numberOf(b));
+    const waiting = [...(yield* this.listWaiting())].sort((a, b) => numberOf(a) - numberOf(b));
     return waiting[waiting.indexOf(path) - 1];
+  }
+
+  protected listWaiting(): Recipe<readonly Path[]> {
+    return untilAnswered(() => getChildren(directory));
   }
 
   /** The client before this one may have given up, and another one may hold the lock still. */

@@ -1,10 +1,12 @@
 import { expect, it } from "vitest";
 import type { Mutant } from "../../harness/protocol.ts";
 import { FakeContext, FakeDisk } from "../locking/testing/fake-context.ts";
-import type { Call } from "./client-messages.ts";
+import type { Call, FromClient, FromServer } from "./client-messages.ts";
 import { zookeeper } from "./index.ts";
+import type { Message } from "./messages.ts";
 import { mutants } from "./mutants.ts";
 import type { Server } from "./server.ts";
+import { childrenOf } from "./tree.ts";
 import { zxidOf } from "./zxid.ts";
 
 type Variant = Pick<Mutant, "create" | "createClient">;
@@ -74,6 +76,56 @@ function expiresWithin(ctx: FakeContext, node: Server, ms: number): boolean {
     node.onTimer("tick");
   }
   return ctx.effects.includes("sometimes session expired");
+}
+
+/** The client c1, connected to one server at a time. server2 acknowledges whatever that server proposes. */
+class Wired {
+  readonly ctx = new FakeContext("c1", new FakeDisk(), servers);
+  server: ReturnType<typeof started>;
+  /** The next calls whose answers are lost with the connection. */
+  loses: string[] = [];
+  private readonly client;
+  private readonly queue: (() => void)[] = [];
+  private serial = 0;
+
+  constructor(variant: Variant) {
+    this.server = started(variant);
+    establish(this.server.node);
+    this.client = variant.createClient!(this.ctx, options, {}, zookeeper.client);
+    this.ctx.send = (_to, message) => this.queue.push(() => this.deliver(message as FromClient));
+  }
+
+  /** Returns the outcome of the operation, if it ends. */
+  ask(op: object): string | undefined {
+    const id = `c1#${++this.serial}`;
+    this.client.onRequest!({ id, client: "c1", serial: this.serial, op });
+    this.settle();
+    return this.ctx.effects.find((line) => /^(reply|fail|info)/.test(line) && line.includes(id));
+  }
+
+  reconnect(): void {
+    this.ctx.elapsedMs += 700;
+    this.client.onTimer!("beat");
+    this.settle();
+  }
+
+  private settle(): void {
+    while (this.queue.length > 0) this.queue.shift()!();
+  }
+
+  private deliver(message: FromClient): void {
+    const { ctx, node } = this.server;
+    const isLost = message.type === "call" && message.op.f === this.loses[0];
+    ctx.send = (to, sent) => {
+      const packet = sent as Message | FromServer;
+      if (packet.type === "PROPOSAL") this.queue.push(() => node.onMessage(to, { type: "ACK", zxid: packet.entry.zxid }));
+      else if (packet.type === "REVALIDATE")
+        this.queue.push(() => node.onMessage(to, { ...packet, type: "VALIDATED", alive: true }));
+      else if (to === "c1") this.queue.push(() => (isLost ? this.reconnect() : this.client.onMessage("server1", packet)));
+    };
+    if (isLost) this.loses.shift();
+    node.onMessage("c1", message);
+  }
 }
 
 const differences: readonly Difference[] = [
@@ -187,6 +239,101 @@ const differences: readonly Difference[] = [
     },
     right: ["/"],
     wrong: ["/", "/barrier"],
+  },
+  {
+    mutant: "barrier-passed-on-reconnect",
+    story(variant) {
+      const wired = new Wired(variant);
+      const { node } = wired.server;
+      node.onMessage("c2", { type: "connect", attempt: 1, session: null, seen: 0, watches: [] });
+      node.onMessage("server2", { type: "ACK", zxid });
+      const op = { f: "create", path: "/barrier", data: null, ephemeral: true } as const;
+      node.onMessage("c2", { type: "call", connection: 1, cxid: 1, op, heard: 0 });
+      node.onMessage("server2", { type: "ACK", zxid: zxid + 1 });
+      expect(wired.ask({ f: "pass" })).toBeUndefined();
+      wired.reconnect();
+      return wired.ctx.effects.includes("reply c1#1 null");
+    },
+    right: false,
+    wrong: true,
+  },
+  {
+    mutant: "swap-retried-blindly",
+    story(variant) {
+      const wired = new Wired(variant);
+      wired.ask({ f: "swap", key: "a", value: 1 });
+      wired.loses = ["setData"];
+      return wired.ask({ f: "swap", key: "a", value: 2 });
+    },
+    right: "reply c1#2 1",
+    wrong: "reply c1#2 2",
+  },
+  {
+    mutant: "failed-acquire-leaves-its-znode",
+    story(variant) {
+      const wired = new Wired(variant);
+      const use = { f: "use", hold: 300, value: 7 };
+      const { node } = wired.server;
+      node.onMessage("c2", { type: "connect", attempt: 1, session: null, seen: 0, watches: [] });
+      node.onMessage("server2", { type: "ACK", zxid });
+      node.onMessage("c2", { type: "call", connection: 1, cxid: 1, op: { f: "create", path: "/lock", data: null }, heard: 0 });
+      wired.loses = ["getChildren", "getChildren"];
+      if (wired.ask(use)?.startsWith("fail")) wired.ask(use);
+      const acquired = wired.ctx.effects.some((line) => line.startsWith("fact acquired"));
+      return { acquired, waiting: childrenOf(wired.server.node["tree"], "/lock").length };
+    },
+    right: { acquired: true, waiting: 1 },
+    wrong: { acquired: false, waiting: 2 },
+  },
+  {
+    mutant: "follower-reads-without-zxid",
+    story(variant) {
+      const wired = new Wired(variant);
+      const peek = { f: "peek", key: "a" };
+      wired.ask(peek);
+      // The leader is paused and replaced. The client moves to a follower of the next one, and back.
+      const old = wired.server;
+      wired.server = started(variant);
+      const { node } = wired.server;
+      meetEnsemble(node);
+      node.onMessage("server3", { type: "LEADERINFO", epoch: 2, attempt: 1 });
+      const created = {
+        index: 2,
+        zxid: zxidOf(2, 1),
+        txn: { f: "create", path: "/a", data: 7, owner: null },
+        origin: null,
+      } as const;
+      node.onMessage("server3", { type: "DIFF", entries: [...old.node["history"].after(0), created] });
+      node.onMessage("server3", { type: "NEWLEADER", epoch: 2 });
+      node.onMessage("server3", { type: "UPTODATE", committed: created.zxid });
+      wired.reconnect();
+      expect(wired.ask(peek)).toBe("reply c1#2 7");
+      wired.server = old;
+      wired.reconnect();
+      return wired.ask(peek);
+    },
+    right: undefined,
+    wrong: "reply c1#3 null",
+  },
+  {
+    mutant: "refuses-an-empty-log-file",
+    story(variant) {
+      const { ctx, node } = started(variant);
+      establish(node);
+      // The crash comes after the first write for a transaction.
+      ctx.disk.recordEffect = () => {
+        throw new Error("crash");
+      };
+      expect(() => node.onMessage("c1", { type: "connect", attempt: 1, session: null, seen: 0, watches: [] })).toThrow("crash");
+      try {
+        started(variant, ctx.disk);
+        return "starts";
+      } catch (error) {
+        return (error as Error).message;
+      }
+    },
+    right: "starts",
+    wrong: "the newest log file is empty",
   },
 ];
 

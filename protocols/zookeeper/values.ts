@@ -18,12 +18,11 @@ export function* readLocal(path: Path): Recipe<number | null> {
 }
 
 /** Returns the data that was replaced; "unknown" if the connection broke and others have changed the znode since. */
-export function* swap(path: Path, data: number): Recipe<{ readonly replaced: number | null } | "unknown"> {
+export function* swap(path: Path, data: number, write = replace): Recipe<{ readonly replaced: number | null } | "unknown"> {
   let known = yield* untilConnected(() => getData(path));
   for (;;) {
     try {
-      if (known === null) yield* create(path, data);
-      else yield* call({ f: "setData", path, data, version: known.version });
+      yield* write(path, data, known);
       return { replaced: known?.data ?? null };
     } catch (error) {
       const isUncertain = isError(error, "ConnectionLoss", "SessionExpired");
@@ -33,6 +32,12 @@ export function* swap(path: Path, data: number): Recipe<{ readonly replaced: num
       known = now;
     }
   }
+}
+
+/** Fails unless the znode is still as it is known. */
+export function* replace(path: Path, data: number, known: Znode | null): Recipe<void> {
+  if (known === null) yield* create(path, data);
+  else yield* call({ f: "setData", path, data, version: known.version });
 }
 
 /** Does not need the session: a new one serves as well. */

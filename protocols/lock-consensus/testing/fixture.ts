@@ -58,6 +58,11 @@ export class Fixture implements ClientContext {
     return this;
   }
 
+  ordered(order: string): this {
+    this.node.onOrder?.(order);
+    return this;
+  }
+
   asked(op: unknown, serial = 1): this {
     this.node.onRequest?.({ id: `${this.id}#${serial}`, client: this.id, serial, op });
     return this;

@@ -201,6 +201,29 @@ class OnlyMemberNeverWins extends MutantBase {
   }
 }
 
+/** As in openraft, a refusal tells the candidate how the two logs compare. */
+class CandidateCarriesOn extends MutantBase {
+  private stoodIn = 0;
+
+  protected override startElection(transfer = false): void {
+    this.stoodIn = this.currentTerm + 1;
+    super.startElection(transfer);
+  }
+  protected override onRequestVote(from: NodeId, request: RequestVote): void {
+    const refusal = { type: "RequestVoteResponse", term: this.currentTerm, granted: false, upToDate: true } as const;
+    if (request.term < this.currentTerm && this.isUpToDate(request)) this.ctx.send(from, refusal);
+    else super.onRequestVote(from, request);
+    if (this.role === "candidate" && this.votedFor === from) this.becomeFollower(this.currentTerm);
+  }
+  override onMessage(from: NodeId, message: Message): void {
+    if (this.role === "candidate" && "upToDate" in message && message.term > this.currentTerm) this.raiseTerm(message.term);
+    super.onMessage(from, message);
+  }
+  protected override onRequestVoteResponse(from: NodeId, response: RequestVoteResponse): void {
+    if (response.term === this.stoodIn) super.onRequestVoteResponse(from, { ...response, term: this.currentTerm });
+  }
+}
+
 export const electionMutants: readonly Mutant[] = [
   defineMutant(
     "vote-not-persisted",
@@ -337,5 +360,15 @@ export const electionMutants: readonly Mutant[] = [
     undefined,
     "A candidate looks for a majority only when a response arrives, so the only member of a cluster is never elected (etcd-io/raft commit 797b167, openraft commit 86e2ccd0).",
     OnlyMemberNeverWins,
+  ),
+  defineMutant(
+    "candidate-carries-on-in-a-higher-term",
+    undefined,
+    "A candidate that is refused by a server with a higher term but no better log adopts that term and stays a candidate, so the votes of its own term make it the leader of another (openraft commit 4015cc38).",
+    CandidateCarriesOn,
+    {
+      scenario: "mutants/raft-rival-candidates.yaml",
+      why: "a rival must be two terms ahead without the voters knowing it, and its refusal must arrive before their votes",
+    },
   ),
 ];

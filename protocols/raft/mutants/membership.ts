@@ -86,6 +86,44 @@ class RemovedLeaderCountsItself extends MutantBase {
   }
 }
 
+class TimerStopsOutsideTheCluster extends MutantBase {
+  private isDue = false;
+
+  protected override onElectionTimer(): void {
+    this.isDue = true;
+    super.onElectionTimer();
+    this.isDue = false;
+  }
+  protected override resetElectionTimer(): void {
+    if (!this.isDue || this.mayStand()) super.resetElectionTimer();
+  }
+}
+
+class RestartsWithSnapshotMembers extends MutantBase {
+  protected override restore(): void {
+    super.restore();
+    if (this.log.base.index > 0) this.configurations.truncate(this.log.base.index);
+  }
+  protected override applyCommitted(): void {
+    for (let index = Math.max(this.lastApplied, this.configurations.latestIndex) + 1; index <= this.commitIndex; index++) {
+      const configuration = this.log.at(index)?.configuration;
+      if (configuration === undefined) continue;
+      this.configurations.add(index, configuration);
+      if (this.isLeader) this.updateFollowers();
+    }
+    super.applyCommitted();
+  }
+}
+
+/** In etcd a server is started when it joins. Here that is when a leader first addresses it. */
+class NewcomerElectsItself extends MutantBase {
+  protected override mayStand(): boolean {
+    const isJoining = this.leader !== undefined && this.log.lastIndex === 0 && !super.mayStand();
+    if (isJoining) this.configurations.compact(0, { servers: [this.ctx.id] });
+    return super.mayStand();
+  }
+}
+
 const members = { scenario: "raft-membership-harsh.yaml", why: "only some runs of the general scenario change the members" };
 
 export const membershipMutants: readonly Mutant[] = [
@@ -164,5 +202,23 @@ export const membershipMutants: readonly Mutant[] = [
     "A leader counts its own copy even among members that it does not belong to, so it commits entries that a majority of them lacks (RedisLabs/raft pull request 13).",
     RemovedLeaderCountsItself,
     members,
+  ),
+  defineMutant(
+    "timer-stops-outside-the-cluster",
+    undefined,
+    "A server whose election timeout passes while it is no member does not set the timer again, so once it has been added it never stands for election (hashicorp/raft commit 4c81de3).",
+    TimerStopsOutsideTheCluster,
+  ),
+  defineMutant(
+    "restarts-with-snapshot-members",
+    undefined,
+    "At a restart the members in the snapshot replace later ones until their entries are applied again, so a majority of former members can elect a second leader (hashicorp/raft commit 677dd2c).",
+    RestartsWithSnapshotMembers,
+  ),
+  defineMutant(
+    "newcomer-elects-itself",
+    undefined,
+    "A joining server that has received no entry within an election timeout takes itself for the whole cluster, and commits a log of its own (etcd-io/raft commit 7c8872a).",
+    NewcomerElectsItself,
   ),
 ];

@@ -125,6 +125,12 @@ class ReadQuorumTooSmall extends MutantBase {
   }
 }
 
+class OnlyMemberNeverReads extends MutantBase {
+  protected override serveReads(): void {
+    if (!this.isOnlyVoter) super.serveReads();
+  }
+}
+
 export const readsMutants: readonly Mutant[] = [
   defineMutant(
     "local-reads",
@@ -203,5 +209,11 @@ export const readsMutants: readonly Mutant[] = [
     undefined,
     "A leader leaves itself out of the number of confirmations that a read needs but counts its own, so a replaced leader in a minority returns stale values (openraft commit d60f1e85).",
     ReadQuorumTooSmall,
+  ),
+  defineMutant(
+    "only-member-never-reads",
+    undefined,
+    "A leader counts the confirmations of a read only when another member responds, so the only member of a cluster answers no read (openraft commit 3e2446f7).",
+    OnlyMemberNeverReads,
   ),
 ];

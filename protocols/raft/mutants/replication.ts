@@ -171,6 +171,67 @@ class ConflictHintNeverGoesBack extends MutantBase {
   }
 }
 
+/** As in etcd, each new entry and each commit is sent to all followers, and a heartbeat names only what is known to match. */
+class HeartbeatsRepairNothing extends MutantBase {
+  private isDue = false;
+  private isNoNews = false;
+
+  protected override onHeartbeat(): void {
+    this.isDue = true;
+    super.onHeartbeat();
+    this.isDue = false;
+  }
+  protected override sendToAll(): void {
+    if (!this.isDue) {
+      super.sendToAll();
+      return;
+    }
+    const { currentTerm: term, commitIndex: leaderCommit } = this;
+    const round = this.roundUnderWay();
+    for (const { id, match } of this.followers) {
+      const prevLogIndex = match < this.log.base.index ? 0 : match;
+      const prevLogTerm = this.log.termAt(prevLogIndex);
+      this.ctx.send(id, { type: "AppendEntries", term, prevLogIndex, prevLogTerm, entries: null, leaderCommit, round });
+    }
+  }
+  protected override sendNewEntries(): void {
+    super.sendToAll();
+  }
+  protected override onAccepted(follower: Progress, response: AppendEntriesResponse): void {
+    const { commitIndex } = this;
+    this.isNoNews = response.index <= follower.match && follower.match < this.log.lastIndex;
+    super.onAccepted(follower, response);
+    this.isNoNews = false;
+    if (this.isLeader && this.commitIndex > commitIndex) super.sendToAll();
+  }
+  protected override sendAppendEntries(follower: Progress): void {
+    if (!this.isNoNews) super.sendAppendEntries(follower);
+  }
+}
+
+/** As in openraft, a leader applies from its log, and so does a follower for the first time after a start. */
+class AppliesFromAClearedCache extends MutantBase {
+  private firstCached = Number.POSITIVE_INFINITY;
+  private hasApplied = false;
+
+  protected override follow(leader: NodeId): void {
+    if (leader !== this.leader) this.firstCached = Number.POSITIVE_INFINITY;
+    super.follow(leader);
+  }
+  protected override store(prevLogIndex: number, entries: readonly Entry[]): void {
+    this.firstCached = Math.min(this.firstCached, prevLogIndex + 1);
+    super.store(prevLogIndex, entries);
+  }
+  protected override applyCommitted(): void {
+    if (!this.isLeader && this.hasApplied) {
+      if (this.firstCached > this.commitIndex) return;
+      this.lastApplied = Math.max(this.lastApplied, this.firstCached - 1);
+    }
+    if (!this.isLeader) this.hasApplied = true;
+    super.applyCommitted();
+  }
+}
+
 export const replicationMutants: readonly Mutant[] = [
   defineMutant(
     "commits-older-terms",
@@ -251,5 +312,17 @@ export const replicationMutants: readonly Mutant[] = [
     undefined,
     "A follower that finds no entry of the leader's prevLogTerm among the 50 before a conflict names the end of its own log as the place to retry, so the leader never reaches the point where the logs agree (openraft commit 6d53aa12).",
     ConflictHintNeverGoesBack,
+  ),
+  defineMutant(
+    "heartbeats-repair-nothing",
+    undefined,
+    "Heartbeats neither carry nor trigger the entries that a follower lacks, so after a lost message it stays behind for as long as the cluster is quiet (etcd-io/raft commit 736ca39).",
+    HeartbeatsRepairNothing,
+  ),
+  defineMutant(
+    "applies-from-a-cleared-cache",
+    undefined,
+    "A follower applies entries from a cache that it clears when the leader changes, so it skips those that it received from one leader and that the next one commits (openraft commit 8cd24ba0).",
+    AppliesFromAClearedCache,
   ),
 ];

@@ -126,6 +126,18 @@ class OutgoingMemberRefusesSnapshot extends MutantBase {
   }
 }
 
+/** While a follower waits for a snapshot, it gets heartbeats that compare no logs. */
+class SnapshotTooOldToSend extends MutantBase {
+  protected override sendSnapshot(follower: Progress): void {
+    const nothing = { prevLogIndex: 0, prevLogTerm: 0, entries: null, leaderCommit: 0 };
+    if (this.log.lastIndex - this.log.base.index <= this.settings.snapshotEvery / 2) super.sendSnapshot(follower);
+    else this.ctx.send(follower.id, { type: "AppendEntries", term: this.currentTerm, ...nothing, round: this.roundUnderWay() });
+  }
+  protected override onAccepted(follower: Progress, response: AppendEntriesResponse): void {
+    if (response.index > 0) super.onAccepted(follower, response);
+  }
+}
+
 export const snapshotMutants: readonly Mutant[] = [
   defineMutant(
     "sessions-not-in-snapshot",
@@ -212,5 +224,11 @@ export const snapshotMutants: readonly Mutant[] = [
     undefined,
     "A server refuses a snapshot of a joint configuration in which it is only among the old members, so nothing is committed if their majority needs it (raft-rs pull request 416).",
     OutgoingMemberRefusesSnapshot,
+  ),
+  defineMutant(
+    "snapshot-too-old-to-send",
+    undefined,
+    "A leader sends no snapshot that is more than half an interval behind its log, but takes the next one only after a whole interval, so nothing is committed if the majority needs the follower that waits for it (openraft commit cf4badd0).",
+    SnapshotTooOldToSend,
   ),
 ];

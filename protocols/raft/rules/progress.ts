@@ -72,18 +72,25 @@ interface Link {
   probed: number;
   /** The follower has rejected that index. */
   isRejected: boolean;
+  /** How many heartbeats in a row have named an entry before the end of the log, and carried none. */
+  withheld: number;
+  /** Since the last AppendEntries. */
+  hasAnswered: boolean;
 }
+
+/** So many heartbeats may pass while entries are in flight. */
+const mostWithheld = 3;
 
 export const leadersAdvance: Invariant = {
   name: "leaders advance",
   lemma: true,
   states:
-    "A leader commits an entry of its term as soon as a majority has acknowledged it. It goes back after a rejection, sends no snapshot that a follower has acknowledged, and hands over only to a server with its whole log (Figure 2, thesis §3.10).",
+    "A leader commits an entry of its term as soon as a majority has acknowledged it. It repeats lost entries, goes back after a rejection, sends no snapshot that a follower has acknowledged, and hands over only to a server with its whole log (Figure 2, thesis §3.10).",
   monitor: (cluster, fail) =>
     withKnowledge(cluster, (known, members) => {
       const reigns = new Table<NodeId, Reign>(() => ({
         committed: 0,
-        links: new Table<NodeId, Link>(() => ({ match: 0, probed: -1, isRejected: false })),
+        links: new Table<NodeId, Link>(() => ({ match: 0, probed: -1, isRejected: false, withheld: 0, hasAnswered: false })),
       }));
       const mustCommit = (node: NodeId, reign: Reign, { index, term }: AppendEntriesResponse): unknown => {
         if (index <= reign.committed || members.logs.of(node).at(index)?.term !== term) return undefined;
@@ -118,6 +125,7 @@ export const leadersAdvance: Invariant = {
             if (server.followers === undefined || term !== server.term) return undefined;
             const reign = reigns.of(node);
             const link = reign.links.of(from);
+            link.hasAnswered = true;
             if (success) link.isRejected = false;
             if (index <= (matches.of(node).get(from) ?? 0)) return undefined;
             if (success) matches.of(node).set(from, index);
@@ -131,7 +139,7 @@ export const leadersAdvance: Invariant = {
           },
         },
         messages: {
-          AppendEntries({ prevLogIndex }: AppendEntries, { from: node, to: follower }: Sending) {
+          AppendEntries({ prevLogIndex, entries }: AppendEntries, { from: node, to: follower }: Sending) {
             const link = reigns.of(node).links.of(follower);
             if (link.isRejected && prevLogIndex >= link.probed)
               fail(
@@ -139,6 +147,14 @@ export const leadersAdvance: Invariant = {
                 "rejection-ignored",
                 { node, follower, index: link.probed },
               );
+            link.withheld = entries === null && prevLogIndex < members.logs.of(node).lastIndex ? link.withheld + 1 : 0;
+            if (link.withheld > mostWithheld && link.hasAnswered)
+              fail(
+                `${follower} answers its leader ${node}, which sends it only heartbeats instead of the entries after ${prevLogIndex}.`,
+                "entries-withheld",
+                { node, follower, index: prevLogIndex },
+              );
+            link.hasAnswered = false;
             link.probed = prevLogIndex;
             link.isRejected = false;
           },

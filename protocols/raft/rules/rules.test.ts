@@ -259,6 +259,13 @@ describe("leaders advance", () => {
     expect(probes(rejected(appended()), 1).codes).toEqual(["rejection-ignored"]);
   });
 
+  it("demands the missing entries once a follower answers again", () => {
+    const beat = (s: Story) => s.send("n1", "n2", { ...heartbeat, prevLogIndex: 0, entries: null });
+    const unanswered = beat(beat(beat(beat(appended()))));
+    expect(unanswered.codes).toEqual([]);
+    expect(beat(unanswered.receive("n2", "n1", { ...ack, index: 0 })).codes).toEqual(["entries-withheld"]);
+  });
+
   it("allows a snapshot only for a follower that is behind, and a transfer only to one that is not", () => {
     const both = (to: string) =>
       committed()
