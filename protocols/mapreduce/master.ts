@@ -33,8 +33,10 @@ interface WorkerState {
   alive: boolean;
   /** It said that it has nothing to do. */
   idle: boolean;
-  /** Its latest task, and the latest ping before that. */
-  assigned: { readonly attempt: Attempt; readonly ping: number } | undefined;
+  /** Its latest task, with the latest ping and the number of lost workers before that. */
+  assigned:
+    | { readonly attempt: Attempt; readonly kind: Task["kind"]; readonly ping: number; readonly losses: number }
+    | undefined;
 }
 
 export class Master implements Node<Message, CountWords> {
@@ -46,10 +48,9 @@ export class Master implements Node<Message, CountWords> {
   /** By client, as each waits for one job at a time. */
   private readonly jobs = new Map<NodeId, Job>();
   private readonly workers = new Map<NodeId, WorkerState>();
-  /** Executions of reduce tasks that may wait for output which was lost. */
-  private readonly starved = new Set<Attempt>();
   protected attempts = 0;
   private pings = 0;
+  private losses = 0;
 
   constructor(ctx: Context<Message, Counts>, settings: Settings) {
     this.ctx = ctx;
@@ -163,6 +164,7 @@ export class Master implements Node<Message, CountWords> {
    */
   private handleLostWorker(id: NodeId, boot?: number): void {
     const worker = this.workers.get(id)!;
+    this.losses += 1;
     if (worker.assigned !== undefined) this.end(worker.assigned.attempt);
     worker.assigned = undefined;
     for (const { maps, reduces } of this.jobs.values()) {
@@ -172,7 +174,6 @@ export class Master implements Node<Message, CountWords> {
         this.ctx.sometimes("completed map task executed again");
         task.completed = false;
         task.output = undefined;
-        for (const { executions } of reduces) for (const attempt of executions.keys()) this.starved.add(attempt);
       }
     }
   }
@@ -183,10 +184,13 @@ export class Master implements Node<Message, CountWords> {
 
   // Tasks
 
-  /** If all workers wait for lost output, none is free to make it again. They lose their tasks then, as reducers do in Hadoop. */
-  protected preemptReducers(): void {
+  /**
+   * A reduce task from before the loss of a worker may wait for its output, even if nobody needs the result any more. If all workers have such
+   * tasks, none is free to make the output again. They lose their tasks then, as reducers do in Hadoop.
+   */
+  private preemptReducers(): void {
     const living = [...this.workers.values()].filter(({ alive }) => alive);
-    if (!living.every(({ assigned }) => assigned !== undefined && this.starved.has(assigned.attempt))) return;
+    if (!living.every(({ assigned }) => assigned?.kind === "reduce" && assigned.losses < this.losses)) return;
     for (const worker of living) {
       this.end(worker.assigned!.attempt);
       worker.assigned = undefined;
@@ -203,7 +207,7 @@ export class Master implements Node<Message, CountWords> {
       const attempt = this.nameAttempt();
       if (task.executions.size > 0) this.ctx.sometimes("backup task started");
       task.executions.set(attempt, { worker: id, sinceMs: this.ctx.elapsed() });
-      worker.assigned = { attempt, ping: this.pings };
+      worker.assigned = { attempt, kind: task.kind, ping: this.pings, losses: this.losses };
       this.ctx.send(id, { type: "assign", epoch: this.epoch, attempt, task: this.describe(job, task) });
     }
     this.stateStragglers();
@@ -286,7 +290,6 @@ export class Master implements Node<Message, CountWords> {
   }
 
   private end(attempt: Attempt): void {
-    this.starved.delete(attempt);
     for (const { maps, reduces } of this.jobs.values())
       for (const { executions } of [...maps, ...reduces]) executions.delete(attempt);
   }
