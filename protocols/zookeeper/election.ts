@@ -59,6 +59,8 @@ export abstract class Election extends Peer {
     this.heard.set(from, notification);
     if (state !== "LOOKING") {
       this.joinEnsemble(vote.leader);
+      // The vote of a server that has decided still counts in its round. A bare majority would otherwise leave its slowest member out.
+      if (this.state === "LOOKING") this.count();
     } else if (round > this.round) {
       this.round = round;
       const own = this.ownVote();
