@@ -11,7 +11,7 @@ network:                              # so slow that two servers often run for e
   duplicate: 5%
 faults:
   - { name: just-voted, crash: any, between: sends, every: 200ms..600ms, back-after: 5ms..60ms }
-settle: 4s
+settle: 10s                           # on this network an election can take several seconds
 check: [linearizable, invariants]
 expect: { violation: election safety, within: 500 runs }
 runs: 500
