@@ -220,8 +220,53 @@ function cornersMeet(a: Box, b: Box): boolean {
 const settled = (page: Page): Promise<unknown> =>
   page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
 
+/** What a page costs its own thread, with the whole run in view. */
+interface PageCost {
+  readonly name: string;
+  readonly openMs: number;
+  /** The median of the steps of a zoom. */
+  readonly zoomMs: number;
+  /** Painted in one step. */
+  readonly shapes: number;
+}
+
+const formatCost = ({ name, openMs, zoomMs, shapes }: PageCost): string =>
+  `${name}: ${openMs.toFixed(0)} ms of work to open; ${zoomMs.toFixed(1)} ms and ${shapes} shapes for each step of the zoom`;
+
+const countShapes = `{
+  window.shapes = 0;
+  const pen = CanvasRenderingContext2D.prototype;
+  for (const name of ["fill", "stroke", "fillRect", "strokeRect", "fillText", "strokeText"]) {
+    const paint = pen[name];
+    pen[name] = function (...args) { window.shapes++; paint.apply(this, args); };
+  }
+}`;
+
+async function measurePage(name: string): Promise<PageCost> {
+  const { page, complaints, worked } = await open(name);
+  await settled(page);
+  const openMs = await worked();
+  await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+  await diagram(page).focus();
+  await settled(page);
+  const zoom = async (key: string): Promise<number> => {
+    const before = await worked();
+    await page.keyboard.press(key);
+    await settled(page);
+    return (await worked()) - before;
+  };
+  const steps: number[] = [];
+  for (let i = 0; i < 21; i++) steps.push(await zoom(i % 2 === 0 ? "+" : "-"));
+  await page.evaluate(countShapes);
+  await zoom("-");
+  const shapes = (await page.evaluate("shapes")) as number;
+  await page.screenshot({ path: join(shots, `whole-${name}.png`) });
+  expect(complaints).toEqual([]);
+  await page.close();
+  return { name, openMs, zoomMs: steps.sort((a, b) => a - b)[10]!, shapes };
+}
+
 describe.skipIf(missing !== undefined)("the pages in chromium", () => {
-  // Skipped where there is no browser: are not here.
   beforeAll(async () => {
     rmSync(shots, { recursive: true, force: true });
     mkdirSync(shots, { recursive: true });
@@ -518,28 +563,16 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.close();
   });
 
-  it("opens more than 10,000 events with two seconds of work, and zooms with less than a frame's", async () => {
-    const { size } = statSync(pages.get("long")!);
-    const { page, complaints, worked } = await open("long");
-    await settled(page);
-    const opened = await worked();
-    await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
-    await diagram(page).focus();
-    await settled(page);
-    const before = await worked();
-    const steps = 30;
-    for (let i = 0; i < steps; i++) {
-      await page.keyboard.press(i % 2 === 0 ? "+" : "-");
-      await settled(page);
-    }
-    const step = ((await worked()) - before) / steps;
-    const figures = `${(size / 1e6).toFixed(2)} MB, ${opened.toFixed(0)} ms of work to open, ${step.toFixed(1)} ms for each step of the zoom`;
-    console.log(`more than 10,000 events: ${figures}`);
+  it("draws more than 10,000 events with fewer shapes than events, for little more work than a short run takes", async () => {
+    const short = await measurePage(quorum);
+    const long = await measurePage("long");
+    const figures = [short, long].map(formatCost).join("\n");
+    console.log(figures);
     writeFileSync(join(shots, "measures.txt"), `${figures}\n`);
-    await page.screenshot({ path: join(shots, "long.png") });
-    expect(complaints).toEqual([]);
-    expect(opened).toBeLessThan(2000);
-    expect(step).toBeLessThan(16);
-    await page.close();
+    expect(long.shapes).toBeGreaterThan(short.shapes);
+    expect(long.shapes).toBeLessThan(10_000);
+    // Milliseconds depend on the machine, so the long run is compared with the short one.
+    expect(long.openMs / short.openMs).toBeLessThan(5);
+    expect(long.zoomMs / short.zoomMs).toBeLessThan(4);
   });
 });

@@ -143,7 +143,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
   "lock with tokens": lockOf(true, (random, next) => (random(2) === 0 ? next() : random(4))),
   log: logOf(true, false),
   "log with offsets": logOf(true, true),
-  "log without isAnswered offsets": logOf(false, true),
+  "log without answered offsets": logOf(false, true),
   "list-append": {
     model: modelNamed("list-append"),
     input(random, next) {
