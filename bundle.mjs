@@ -121,12 +121,8 @@ function writeLines(file) {
   writeFileSync(file.replace(/js\.map$/, "lines.json"), JSON.stringify({ sources, lines }));
 }
 
-/** When the second task arrives, what the first one needed is compiled. */
-const keeping = [
-  'import { parentPort } from "node:worker_threads";',
-  "let tasks = 0;",
-  'parentPort.on("message", () => ++tasks === 2 && loader.keepCompiled());',
-];
+/** A worker is ended from outside, so it keeps its compiled code as soon as it has made runs. */
+const keeping = "all.hooks.afterBatch = loader.keepCompiled;";
 
 /** Replaces compiled modules by modules that export the same names from the bundle. */
 async function openDoors(root, folder) {
@@ -144,7 +140,7 @@ async function openDoors(root, folder) {
     if (name === "harness/vitest.ts") lines.push('import * as vitest from "vitest";', 'loader.give("vitest", vitest);');
     const isWorker = name === "harness/run/worker.ts";
     lines.push(`const all = loader.room(${JSON.stringify(name)});`);
-    if (isWorker) lines.push(...keeping);
+    if (isWorker) lines.push(keeping);
     // It begins to work as soon as it is loaded.
     const exported = isWorker ? [] : Object.keys(room(name)).filter((key) => key !== "default");
     if (exported.length > 0) {

@@ -11,7 +11,7 @@ const path = require("node:path");
 const { pathToFileURL } = require("node:url");
 const v8 = require("node:v8");
 const vm = require("node:vm");
-const { isMainThread } = require("node:worker_threads");
+const { isMainThread, threadId } = require("node:worker_threads");
 
 const file = path.join(__dirname, "seedquake.js");
 const addressOf = (name) => pathToFileURL(path.join(__dirname, name)).href;
@@ -19,6 +19,9 @@ const addressOf = (name) => pathToFileURL(path.join(__dirname, name)).href;
 const given = new Map();
 const nodeRequire = createRequire(file);
 const requireOrGiven = (name) => given.get(name) ?? nodeRequire(name);
+
+/** The exit status for a mistake in a file or on the command line. */
+const mistakeStatus = 2;
 
 let rooms;
 
@@ -32,18 +35,23 @@ exports.room = (name) => {
 exports.give = (name, module) => void given.set(name, module);
 
 function load(first) {
-  const kept = `${file}.${v8.cachedDataVersionTag().toString(16)}-${usedFor(first)}.compiled`;
-  const cachedData = readIfThere(kept);
+  const stem = `${file}.${v8.cachedDataVersionTag().toString(16)}-${usedFor(first)}`;
+  // A command that stops at a mistake has compiled only its beginning, so that code serves only until the command gets further.
+  const [whole, partial] = [`${stem}.compiled`, `${stem}.partial.compiled`];
+  const source = fs.existsSync(whole) ? whole : partial;
+  const cachedData = readIfThere(source);
   const script = new vm.Script(fs.readFileSync(file, "latin1"), { filename: file, ...(cachedData && { cachedData }) });
   const module = { exports: {} };
   const importModule = (address) => import(address);
   script.runInThisContext()(module, requireOrGiven, importModule, pathToFileURL(file).href, addressOf);
-  if (cachedData === undefined || script.cachedDataRejected) {
-    const keep = () => write(kept, script.createCachedData());
-    // A worker is ended from outside, so it keeps what its first runs needed.
-    if (isMainThread) process.once("exit", keep);
-    else exports.keepCompiled = keep;
-  }
+  let kept = cachedData === undefined || script.cachedDataRejected ? undefined : source;
+  const keepAs = (name) => {
+    if (kept === whole || kept === name) return;
+    kept = name;
+    write(name, script.createCachedData());
+  };
+  if (isMainThread) process.once("exit", (status) => keepAs(status === mistakeStatus ? partial : whole));
+  else exports.keepCompiled = () => keepAs(whole);
   return module.exports;
 }
 
@@ -66,7 +74,7 @@ function readIfThere(name) {
 
 /** Where the package cannot be written, every start compiles again. */
 function write(name, data) {
-  const temporary = `${name}.${process.pid}`;
+  const temporary = `${name}.${process.pid}-${threadId}`;
   try {
     fs.writeFileSync(temporary, data);
     fs.renameSync(temporary, name);

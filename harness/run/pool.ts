@@ -79,7 +79,6 @@ function readClocks(): ClockReading {
 /** How long one event may take after the user has interrupted the campaign. */
 const hurriedMs = 2_000;
 
-/** Worker threads that live as long as the pool. Jobs start in the order in which they were given. */
 /** A violation that is being made smaller. */
 export interface ShrinkProgress {
   /** Runs so far. */
@@ -89,6 +88,7 @@ export interface ShrinkProgress {
   readonly faults: number;
 }
 
+/** Worker threads that live as long as the pool. Jobs start in the order in which they were given. */
 export class Pool {
   readonly size: number;
   private readonly options: PoolOptions;

@@ -20,6 +20,9 @@ export interface WorkerSetting {
   readonly pulse: SharedArrayBuffer;
 }
 
+/** The bundle's entry file uses this to keep the compiled code. */
+export const hooks = { afterBatch(): void {} };
+
 const { registry, own, pulse } = workerData as WorkerSetting;
 const port = parentPort!;
 // Before any protocol is loaded: traces and errors name the lines that somebody wrote.
@@ -54,6 +57,7 @@ async function work(task: Task, tasks: TaskRunner): Promise<unknown> {
   // Behind an `await`, Node would run no promise of an app.
   const result = await inMacrotask(() => tasks.do(task, { beat, begins, interrupted, progress }));
   if (task.kind !== "batch") return result;
+  hooks.afterBatch();
   await turn();
   if (lateBreaches().length === 0) return result;
   const runs: Run[] = [];

@@ -67,7 +67,6 @@ export function openOptions(
   };
 }
 
-/** What a value should have been, when it is nothing of the kind. */
 /** A sentence about a value of the wrong kind; undefined when it is right. */
 function describeMistake(value: OptionInput, spec: OptionSpec): string | undefined {
   const min = spec.min ?? 0;
