@@ -520,10 +520,10 @@ export interface Protocol {
    */
   tolerates(servers: number): Tolerance;
   /**
-   * Receives the number of servers of each role. Returns how many of each may stay down or cut off for good while the others still answer every
-   * client and catch up. Some runs leave that many away after the heal. Default: none.
+   * Receives the number of servers of each role, and the scenario's options before any are drawn. Returns how many of each may stay down or cut
+   * off for good while the others still answer every client and catch up. Some runs leave that many away after the heal. Default: none.
    */
-  survivesWithout?(servers: Readonly<Record<string, number>>): Readonly<Record<string, number>>;
+  survivesWithout?(servers: Readonly<Record<string, number>>, options: Options): Readonly<Record<string, number>>;
   /**
    * Its promises hold whatever `ctx.now()` shows, as it measures time with `ctx.elapsed()`. Some runs of scenarios with crashes and drifting
    * clocks then make wall clocks jump.

@@ -1,6 +1,6 @@
 description: Redlock with fencing has one holder at a time under all faults except clock jumps and servers that lose their data
 protocol: redlock
-options: { fencing: true, try: 250ms }
+options: { fencing: true, try: 250ms, back-off: 20ms..600ms }
 nodes: { redis: 5, resource: 1 }
 clients: 4
 workload:

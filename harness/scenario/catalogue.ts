@@ -37,7 +37,7 @@ export function faultOf(word: string, catalogue: Catalogue): Fault {
 
 /** The cluster of a scenario as faults see it before the run. */
 export function clusterOf(
-  scenario: Pick<Scenario, "protocol" | "servers" | "clients" | "zones" | "policy">,
+  scenario: Pick<Scenario, "protocol" | "servers" | "clients" | "zones" | "policy" | "options">,
   catalogue: Catalogue,
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
@@ -51,17 +51,20 @@ export function clusterOf(
     isApp: isApp(protocol),
     orders: Object.keys(orders ?? {}),
     bears: tolerates(scenario.servers.filter(({ spare }) => spare === undefined).length),
-    survivesWithout: survivesWithout(protocol, scenario.servers),
+    survivesWithout: survivesWithout(protocol, scenario),
     byzantine: bears ?? [],
     asking: { ownClients: createClient !== undefined, once: client.retry || scenario.policy.retry },
   };
 }
 
 /** By role: how many of these servers may stay away for good. */
-export function survivesWithout(protocol: Protocol, servers: Scenario["servers"]): Readonly<Record<string, number>> {
+export function survivesWithout(
+  protocol: Protocol,
+  { servers, options }: Pick<Scenario, "servers" | "options">,
+): Readonly<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (const { role, spare } of servers) if (spare === undefined) counts[role] = (counts[role] ?? 0) + 1;
-  return protocol.survivesWithout?.(counts) ?? {};
+  return protocol.survivesWithout?.(counts, options) ?? {};
 }
 
 function findOrThrow<T>(list: readonly T[], is: (item: T) => boolean, what: string): T {

@@ -231,10 +231,18 @@ function compile(
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
   const mutant = mutantOf(file, protocol.mutants, report);
+  const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
 
   // Without servers there is nothing to target. That has been reported already.
   const aimed = cluster.servers.length === 0 ? [] : items;
-  const faults = compileItems(aimed, clusterOf(placed, catalogue), workload.withinUs(settings), explicit, report, lineOf);
+  const faults = compileItems(
+    aimed,
+    clusterOf({ ...placed, options }, catalogue),
+    workload.withinUs(settings),
+    explicit,
+    report,
+    lineOf,
+  );
   const name = scenarioName(path);
   const own = variant.name === undefined ? { name } : { name, case: variant.name };
   return {
@@ -246,7 +254,7 @@ function compile(
     ...placed,
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
-    options: { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) },
+    options,
     ...(explicit ? {} : openOptions(file.options, protocol)),
     workload: { name: serving, settings },
     weather: compileWeather(file.network, cluster, protocol.transport, report),

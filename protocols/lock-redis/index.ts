@@ -3,7 +3,7 @@
  * servers.
  */
 
-import type { OptionSpec, Protocol } from "../../harness/protocol.ts";
+import type { Ms, OptionSpec, Options, Protocol } from "../../harness/protocol.ts";
 import { holder, nodesOf } from "../locking/index.ts";
 import { invariants } from "./invariants.ts";
 import { mutants } from "./mutants.ts";
@@ -87,6 +87,12 @@ export const lockRedisReplicated: Protocol = {
   mutants: replicatedMutants,
 };
 
+/** Rivals that split the remaining servers each keep their part for a whole try. Only a back-off that varies by more lets one of them go first. */
+function separatesRivals(options: Options): boolean {
+  const { min, max } = options["back-off"] as { readonly min: Ms; readonly max: Ms };
+  return max - min >= 2 * Number(options["try"]);
+}
+
 export const redlock: Protocol = {
   ...common,
   name: "redlock",
@@ -95,7 +101,7 @@ export const redlock: Protocol = {
   paper:
     "Sanfilippo, Distributed Locks with Redis (the Redlock algorithm); Kleppmann, How to do distributed locking, and Sanfilippo, Is Redlock safe? (both 2016)",
   assumes:
-    "Clocks that differ by less than 1 % over a lease, and servers that sync their grants or stay silent for a lease after a restart. A minority may be down, but rivals can then starve each other, as each keeps its partial grants while it waits for the dead servers. The resource additionally needs clients that are never paused beyond a lease, or fencing.",
+    "Clocks that differ by less than 1 % over a lease, and servers that sync their grants or stay silent for a lease after a restart. A minority may stay down if `back-off` varies by at least twice `try`. Otherwise rivals can starve each other, as each keeps its partial grants while it waits for the dead servers. The resource additionally needs clients that are never paused beyond a lease, or fencing.",
   roles: [{ name: "redis", default: 5, min: 1 }, resource],
   options: {
     ...options,
@@ -104,6 +110,7 @@ export const redlock: Protocol = {
       doc: "How long a server ignores requests after a start. It must exceed every lease, and the server then stores no grants on disk (delayed restarts). 0ms: the server syncs every grant.",
     },
   },
+  survivesWithout: ({ redis = 0 }, options) => (separatesRivals(options) ? { redis: Math.ceil(redis / 2) - 1 } : {}),
   ...nodesOf(redlockParts),
   invariants: redlockInvariants,
   goals: [...goals, "no majority", "majority against a rival", "silent after a restart"],

@@ -77,3 +77,10 @@ it("rejects a catalogue from a registry that has just started", () => {
   expect(story(1_000).violations).toEqual([]);
   expect(story(100).violations).toHaveLength(1);
 });
+
+it("rejects a client that numbers its watches from the start again after a crash", () => {
+  const first = { type: "watch", number: 1 };
+  const story = checking("watches differ").send("c1", "registry1", first).send("c2", "registry1", first);
+  expect(story.codes).toEqual([]);
+  expect(story.crash("c1").restart("c1").send("c1", "registry1", first).codes).toEqual(["number-reused"]);
+});

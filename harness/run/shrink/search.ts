@@ -276,7 +276,7 @@ function removesTooMany({ faults, protocol }: Prepared, { scenario, plan }: Cand
   const named = new Set(targets.flat());
   // A selector may choose a server of any role.
   const selected = targets.filter((nodes) => nodes === undefined).length;
-  const most = survivesWithout(protocol, scenario.servers);
+  const most = survivesWithout(protocol, scenario);
   return scenario.servers.some(({ role }) => {
     const away = scenario.servers.filter((server) => server.role === role && named.has(server.id));
     return away.length + selected > (most[role] ?? 0);
