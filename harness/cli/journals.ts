@@ -1,15 +1,19 @@
 /** The journal in the reports folder, from which `run --resume` continues, and the journals of shards for `merge`. */
 
 import { existsSync } from "node:fs";
+import type { Campaign } from "../run/campaign.ts";
+import { earlierCampaign, isOfAnotherVersion } from "../run/earlier-journals.ts";
 import {
   type Asked,
   askedOtherwise,
   beginJournal,
   campaignKey,
   continueJournal,
+  type JournalFile,
   journalIn,
   readJournal,
   removeJournal,
+  withoutHash,
   writerIn,
 } from "../run/journal.ts";
 import type { MergeResult } from "../run/merge.ts";
@@ -21,13 +25,15 @@ import { complain } from "./terminal.ts";
 import { UsageError } from "./usage.ts";
 
 export interface Journals {
-  /** For `runCampaign`. */
-  of(scenario: Scenario): NonNullable<CampaignOptions["journal"]>;
+  /** For `runCampaign`; they take precedence over the flags. */
+  of(scenario: Scenario): Pick<CampaignOptions, "journal" | "gather" | "runs" | "timeMs">;
+  /** The entries of a journal that another version wrote. */
+  readonly earlier?: JournalFile["entries"] | undefined;
   /** The suite has finished, so the journal is no longer needed. */
   done(): void;
 }
 
-/** `merged`: the journals of shards. In this case nothing is run and no journal is written. */
+/** `merged`: the journals of shards. In this case no journal is written. */
 export function openJournals(
   folder: string,
   asked: Asked,
@@ -38,11 +44,7 @@ export function openJournals(
     merged,
   }: { readonly shard?: Shard | undefined; readonly resume: boolean; readonly merged?: MergeResult | undefined },
 ): Journals {
-  if (merged !== undefined) {
-    const known = new Set(scenarios.map(campaignKey));
-    checkKnown([...merged.entries.keys()], known, "the shards");
-    return { of: (scenario) => ({ entries: merged.entries.get(campaignKey(scenario)) ?? [] }), done: () => undefined };
-  }
+  if (merged !== undefined) return openMerged(merged, asked, scenarios);
   const writer = writerIn(folder);
   if (writer !== undefined)
     throw new UsageError(
@@ -50,8 +52,10 @@ export function openJournals(
       "resume",
     );
   const file = resume ? readJournal(folder) : undefined;
+  const isEarlier = file !== undefined && isOfAnotherVersion(file.head, asked);
   if (file !== undefined) {
-    const otherwise = askedOtherwise(file.head, asked);
+    const { version, edition, own } = isEarlier ? asked : file.head;
+    const otherwise = askedOtherwise({ ...file.head, version, edition, own }, asked);
     const [there, here] = [file.head.shard, shard].map((one) => (one === undefined ? "none" : `${one.index}/${one.of}`));
     const what = otherwise ?? (there === here ? undefined : `--shard (${there} then, ${here} now)`);
     if (what !== undefined)
@@ -59,26 +63,68 @@ export function openJournals(
         `--resume: ${journalIn(folder)} belongs to a different command; the difference is ${what}; repeat the first command, or leave out --resume to start again`,
         "resume",
       );
-    checkKnown([...file.entries.keys()], new Set(scenarios.map(campaignKey)), journalIn(folder));
+    if (isEarlier) announceEarlier(file.entries, scenarios, journalIn(folder));
+    else checkKnown(file.entries, scenarios, journalIn(folder));
   }
   if (file === undefined && existsSync(journalIn(folder)) && shard === undefined)
     complain(`${journalIn(folder)}: an earlier run was interrupted here; this run starts again (--resume would continue it)`);
-  const append = file === undefined ? beginJournal(folder, asked, shard) : continueJournal(file);
+  const continued = isEarlier ? undefined : file;
+  const append = continued === undefined ? beginJournal(folder, asked, shard) : continueJournal(continued);
   return {
+    earlier: isEarlier ? file.entries : undefined,
     of: (scenario) => {
       const key = campaignKey(scenario);
-      return { entries: file?.entries.get(key) ?? [], append: (entry) => append(key, entry) };
+      return { journal: { entries: continued?.entries.get(key) ?? [], append: (entry) => append(key, entry) } };
     },
     // The journal of a shard is the input of `merge`.
     done: () => shard === undefined && removeJournal(folder),
   };
 }
 
-function checkKnown(keys: readonly string[], known: ReadonlySet<string>, where: string): void {
-  const other = keys.find((key) => !known.has(key));
-  if (other === undefined) return;
-  const [name] = other.split(" ");
-  throw new UsageError(`${name}: the scenario has changed since ${where} ran it; run it again`, "merge");
+function openMerged({ asked: then, entries }: MergeResult, asked: Asked, scenarios: readonly Scenario[]): Journals {
+  const done = (): void => {};
+  if (!isOfAnotherVersion(then, asked)) {
+    checkKnown(entries, scenarios, "the shards");
+    return { of: (scenario) => ({ journal: { entries: entries.get(campaignKey(scenario)) ?? [] }, gather: true }), done };
+  }
+  announceEarlier(entries, scenarios, "the shards");
+  return {
+    earlier: entries,
+    of: (scenario) => (then.timed ? { runs: earlierCampaign(entries, scenario).runs, timeMs: undefined } : {}),
+    done,
+  };
+}
+
+/** `compared`: the part of a key that must be equal. */
+function checkKnown(
+  entries: JournalFile["entries"],
+  scenarios: readonly Scenario[],
+  where: string,
+  compared = (key: string) => key,
+): void {
+  const known = new Set(scenarios.map((scenario) => compared(campaignKey(scenario))));
+  const other = [...entries.keys()].find((key) => !known.has(compared(key)));
+  if (other !== undefined)
+    throw new UsageError(`${withoutHash(other)}: the scenario has changed since ${where} ran it; run it again`, "merge");
+}
+
+function announceEarlier(entries: JournalFile["entries"], scenarios: readonly Scenario[], where: string): void {
+  checkKnown(entries, scenarios, where, withoutHash);
+  complain(`${where}: recorded by another version of seedquake, whose runs may differ; the same seeds run again now`);
+  for (const scenario of scenarios)
+    for (const { seed, violation } of earlierCampaign(entries, scenario).failures)
+      complain(`  on record for ${fullName(scenario)}, seed ${seed}: ${violation!.check}: ${violation!.sentence}`);
+}
+
+/** A sentence for each campaign that failed under another version and passes now. Its bug may still be there. */
+export function lostFailures({ earlier }: Journals, campaigns: readonly Campaign[]): string[] {
+  if (earlier === undefined) return [];
+  return campaigns
+    .filter(({ scenario, invalid }) => invalid === 0 && earlierCampaign(earlier, scenario).failures.length > 0)
+    .map(
+      ({ scenario }) =>
+        `${fullName(scenario)}: the violation on record was not found again; run more seeds, or replay the counterexample that the other version saved`,
+    );
 }
 
 /** Repeats one run of the journal. Returns a sentence when the result differs, because the code has changed. */

@@ -3,7 +3,7 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Campaign } from "../run/campaign.ts";
-import { campaignKey } from "../run/journal.ts";
+import { campaignKey, edition } from "../run/journal.ts";
 import { type LedgerLine, nextSeed, readLedger } from "../run/ledger.ts";
 import type { Scenario } from "../scenario/index.ts";
 import { ourPackage } from "./package.ts";
@@ -22,6 +22,12 @@ export function freshSeed(ledger: string, scenarios: readonly Scenario[]): numbe
 /** Records the seeds of a campaign. Explicit scenarios and regressions have fixed seeds and are not recorded. */
 export function recordSeeds(ledger: string, { scenario, baseSeed, runs }: Campaign): void {
   if (runs === 0 || scenario.explicit !== undefined || scenario.from !== undefined) return;
-  const line: LedgerLine = { campaign: campaignKey(scenario), version: ourPackage.version, from: baseSeed, to: baseSeed + runs };
+  const line: LedgerLine = {
+    campaign: campaignKey(scenario),
+    version: ourPackage.version,
+    edition,
+    from: baseSeed,
+    to: baseSeed + runs,
+  };
   appendFileSync(ledger, `${JSON.stringify(line)}\n`);
 }

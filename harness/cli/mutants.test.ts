@@ -103,7 +103,7 @@ describe("the mutants of a user's protocol", () => {
     expect((await mutants(...args)).err).toContain("absent.yaml");
     const { status, out } = await mutants(...args, "--general");
     expect([status, out]).toEqual([0, expect.stringContaining("2 of 2 mutants found")]);
-    expect(out).toMatch(/answers-early +\d+ +acknowledged is everywhere .* no$/m);
+    expect(out).toMatch(/answers-early +\d+ +acknowledged is everywhere .* -$/m);
   });
 
   it("are reported for the named scenario, if one is given", async () => {

@@ -6,7 +6,7 @@ import { type LogLevel, lookAt, noPaint, reportedFailures } from "../report/inde
 import { ensureWritable, writePage, writeReports } from "../report/write.ts";
 import type { Campaign, Suite } from "../run/campaign.ts";
 import { exitStatus } from "../run/campaign-verdict.ts";
-import type { Asked } from "../run/journal.ts";
+import { type Asked, edition } from "../run/journal.ts";
 import { catalogueFor, readScenarios } from "../run/load.ts";
 import type { MergeResult } from "../run/merge.ts";
 import { Pool } from "../run/pool.ts";
@@ -20,7 +20,7 @@ import { type Add, registry } from "./command.ts";
 import { destinations, reporterDoc } from "./destinations.ts";
 import { inTurn } from "./in-turn.ts";
 import { catchInterrupts } from "./interrupts.ts";
-import { changedSince, openJournals } from "./journals.ts";
+import { changedSince, lostFailures, openJournals } from "./journals.ts";
 import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
 import { readCurrent } from "./measured.ts";
 import { openScenarios } from "./open-scenario.ts";
@@ -79,7 +79,7 @@ export interface RunFlags {
   readonly save?: boolean;
   readonly resume?: boolean;
   readonly strategy?: StrategyName;
-  /** The results of shards. Nothing is run then; they are only combined. */
+  /** The results of shards. They are combined instead of running the seeds. */
   readonly merged?: MergeResult;
 }
 
@@ -197,8 +197,8 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const deadline = flags.time === undefined ? undefined : startedAt + flags.time;
   const begin = async (turn: number, passed: () => void): Promise<Campaign | { readonly changed: string }> => {
     const scenario = scenarios[turn]!;
-    const journal = journals.of(scenario);
-    const changed = await changedSince(pool, scenario, scenario.explicit?.seed ?? flags.seed, journal.entries);
+    const recorded = journals.of(scenario);
+    const changed = await changedSince(pool, scenario, scenario.explicit?.seed ?? flags.seed, recorded.journal?.entries ?? []);
     if (changed !== undefined) return { changed };
     const begunAt = performance.now();
     // The remaining time is divided evenly among the remaining scenarios.
@@ -216,10 +216,9 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
       onRan: passed,
       shard,
       turn,
-      journal,
-      gather: flags.merged !== undefined,
       ...(flags.runs === undefined ? {} : { runs: flags.runs }),
-      ...(timeMs === undefined ? {} : { timeMs }),
+      timeMs,
+      ...recorded,
     });
   };
   // With --bail and --time a scenario must finish before the next one starts.
@@ -266,7 +265,11 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     complain("the baseline was not updated, because the run was interrupted", "interrupted");
   const counted = campaigns.filter((campaign) => how.baseline?.known.has(campaign) !== true);
   for (const { verdict, code, moreCodes = [] } of counted) if (verdict !== "as expected") noteProblem(code, ...moreCodes);
-  return interrupts.came() ? exit.interrupted : exitStatus(counted);
+  if (interrupts.came()) return exit.interrupted;
+  const lost = lostFailures(journals, campaigns);
+  for (const sentence of lost) complain(sentence, "other-digest");
+  const result = exitStatus(counted);
+  return result === exit.asExpected && lost.length > 0 ? exit.undecided : result;
 }
 
 /** The options that decide which runs are made. --resume and merge compare them. */
@@ -287,6 +290,7 @@ function askedOf(paths: readonly string[], flags: RunFlags, sha256: string | und
     strategy,
     futures,
     version: ourPackage.version,
+    edition,
     own: sha256,
   };
 }

@@ -56,7 +56,7 @@ export function mutantLine(row: MutantRow, jobs: readonly MutantJob[]): string {
         String(clients),
         String(operations),
         String(faults),
-        failure.minimal ? "yes" : "no",
+        failure.minimal ? "yes" : failure.shrinkRuns === 0 ? "-" : "no",
       ],
       jobs,
     ) + own

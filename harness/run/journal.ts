@@ -11,6 +11,8 @@ import type { Entry, Shard } from "./slices.ts";
 const name = "journal.jsonl";
 /** Grows with the form of the lines. */
 const format = 1;
+/** Grows when seeds give other runs than in the last release. */
+export const edition = 2;
 
 /** What was asked for: parts belong together when all of it is the same, but for the shard. */
 export interface Asked {
@@ -30,6 +32,8 @@ export interface Asked {
   readonly chosen?: readonly string[] | undefined;
   /** Of seedquake. */
   readonly version: string;
+  /** See `edition`. Absent in journals of the first release. */
+  readonly edition?: number | undefined;
   /** Of the code of the user's own files. */
   readonly own?: string | undefined;
 }
@@ -53,11 +57,16 @@ export interface JournalFile {
   readonly entries: ReadonlyMap<string, readonly Entry[]>;
 }
 
-/** What a campaign is called in a journal: its scenario with all that stands in it, so that another version of it has another name. */
+/** A campaign's name in a journal. It ends with a hash of the whole scenario, so an edited scenario has another name. */
 export function campaignKey(scenario: Scenario): string {
   const { file, case: own } = scenario;
   const sha = createHash("sha256").update(JSON.stringify(scenario)).digest("hex").slice(0, 16);
   return `${file}${own === undefined ? "" : `#${own}`} ${sha}`;
+}
+
+/** The file and case in a campaign's key. */
+export function withoutHash(key: string): string {
+  return key.slice(0, key.lastIndexOf(" "));
 }
 
 export function journalIn(folder: string): string {
@@ -174,6 +183,7 @@ const told: Readonly<Record<keyof Asked, string>> = {
   futures: "--futures",
   chosen: "the scenarios that --changed or --last-failed chose",
   version: "the version of seedquake",
+  edition: "the edition of seedquake's seeds",
   own: "the code of your own files",
 };
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { nextSeed, readLedger } from "./ledger.ts";
 
 const line = (campaign: string, from: number, to: number, version = "1.0.0"): string =>
-  `${JSON.stringify({ campaign, version, from, to })}\n`;
+  `${JSON.stringify({ campaign, version, edition: 2, from, to })}\n`;
 
 describe("the ledger", () => {
   const lines = readLedger(

@@ -3,10 +3,14 @@
  * file.
  */
 
+import { withoutHash } from "./journal.ts";
+
 /** One line: seeds `from` up to, not including, `to` of a scenario as it stood, under one version of seedquake. */
 export interface LedgerLine {
   readonly campaign: string;
   readonly version: string;
+  /** Absent in ledgers of the first release. */
+  readonly edition?: number;
   readonly from: number;
   readonly to: number;
 }
@@ -27,5 +31,9 @@ export function readLedger(text: string): readonly LedgerLine[] {
 
 /** The first seed behind all that were run of these scenarios, as they are now, under this version; 1 when none was. */
 export function nextSeed(lines: readonly LedgerLine[], campaigns: ReadonlySet<string>, version: string): number {
-  return lines.reduce((next, one) => (one.version === version && campaigns.has(one.campaign) ? Math.max(next, one.to) : next), 1);
+  const names = new Set([...campaigns].map(withoutHash));
+  // The first release hashed scenarios differently. Its lines count by name, as it does no harm to skip seeds.
+  const counts = (one: LedgerLine): boolean =>
+    one.version === version && (one.edition === undefined ? names.has(withoutHash(one.campaign)) : campaigns.has(one.campaign));
+  return lines.reduce((next, one) => (counts(one) ? Math.max(next, one.to) : next), 1);
 }

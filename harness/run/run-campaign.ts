@@ -19,7 +19,7 @@ export interface CampaignOptions extends Omit<ShrinkOptions, "onProgress"> {
   /** Instead of the scenario's own number of runs. */
   readonly runs?: number;
   /** Start no further seeds after this long. */
-  readonly timeMs?: number;
+  readonly timeMs?: number | undefined;
   readonly bail?: boolean;
   readonly twice?: boolean;
   /** Asked before each batch: true ends the campaign, keeping what was found. */

@@ -120,7 +120,8 @@ export const runs: Group = {
       title: "the run is not the one that was recorded",
       patterns: [
         /records the digest .+ for this run, and it is .+ now/,
-        /had the digest .+, and has .+ now/,
+        /had the digest .+ and (?:now )?has /,
+        /the violation on record was not found again/,
         /the digest of this run is .+, but .+ has /,
       ],
       example:
