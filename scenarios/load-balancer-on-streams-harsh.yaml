@@ -22,5 +22,5 @@ faults:
 settle: 12s # each false suspicion of the last worker costs its clients a timeout of 3s
 check: [invariants]
 reach: [connection lost with open requests]
-require: { answered: 55% }
+require: { answered: 70% }
 runs: 300

@@ -24,7 +24,7 @@ faults:
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
 settle: 6s
 check: [invariants]
-require: { answered: 55% }
+require: { answered: 70% }
 runs: 60
 cases:
   least-connections: { options: { policy: least-connections } }

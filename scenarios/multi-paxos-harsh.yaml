@@ -25,5 +25,5 @@ faults:
 settle: 5s
 check: [linearizable, invariants]
 reach: [dueling prepares, recovered proposal, second leader elected, hole filled, caught up by decisions, caught up by a checkpoint]
-require: { answered: 55% }
+require: { answered: 70% }
 runs: 300

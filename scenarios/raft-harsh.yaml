@@ -23,5 +23,5 @@ faults:
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
 settle: 4s
 check: [linearizable, invariants]
-require: { answered: 50% }
+require: { answered: 70% }
 runs: 300

@@ -23,5 +23,5 @@ faults:
 settle: 4s
 check: [linearizable, invariants]
 reach: [snapshot taken, snapshot installed, snapshot installed below the end of the log]
-require: { answered: 55% }
+require: { answered: 70% }
 runs: 300

@@ -22,5 +22,5 @@ faults:
   - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
 settle: 12s
 check: [invariants]
-require: { answered: 55% }
+require: { answered: 70% }
 runs: 200

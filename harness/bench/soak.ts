@@ -44,9 +44,7 @@ for (const scenario of scenarios) {
   const { asked, ok, fail } = campaign.operations;
   const answered = asked === 0 ? 1 : (ok + fail) / asked;
   const good =
-    campaign.invalid === 0 &&
-    campaign.unknown === 0 &&
-    answered >= (hostsApp(scenario) ? 0.5 : scenario.require.answeredPpm / 1e6);
+    campaign.invalid === 0 && campaign.unknown === 0 && (hostsApp(scenario) ? answered >= 0.5 : campaign.code !== "not-answered");
   if (!good) failed++;
   const goals = Object.entries(campaign.goals);
   console.log(

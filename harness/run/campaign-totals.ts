@@ -38,6 +38,7 @@ export type Exceeded = Unjudged & { readonly runs: number };
 
 type Effects = { planned: number; effective: number; effects: number };
 type Operations = { asked: number; ok: number; fail: number; info: number };
+type Answers = { runs: number; asked: number; answered: number };
 
 /** Totals as plain data, for the journal. */
 export interface TotalsData {
@@ -60,6 +61,7 @@ export interface TotalsData {
   readonly facts?: readonly string[];
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
+  readonly withoutExtras?: Readonly<Answers>;
 }
 
 /** In how many runs a monitor observed nothing, and for which facts and messages it waited. */
@@ -74,6 +76,8 @@ export class CampaignTotals {
   events = 0;
   virtualUs = 0;
   readonly operations: Operations = { asked: 0, ok: 0, fail: 0, info: 0 };
+  /** Of the runs without `hasExtras`. */
+  readonly withoutExtras: Answers = { runs: 0, asked: 0, answered: 0 };
   readonly effects = new Map<string, Effects>();
   readonly goals = new Map<string, number>();
   readonly figures: FigureTotals;
@@ -106,6 +110,8 @@ export class CampaignTotals {
     this.events += run.events;
     this.virtualUs += run.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += run.operations[key];
+    const { asked, ok, fail } = run.operations;
+    if (run.hasExtras !== true) this.addAnswers({ runs: 1, asked, answered: ok + fail });
     for (const [id, effects] of Object.entries(run.effects)) {
       const sum = this.effects.get(id) ?? this.effects.get(itemOf(id));
       if (sum === undefined) continue;
@@ -132,6 +138,7 @@ export class CampaignTotals {
     this.events += part.events;
     this.virtualUs += part.virtualUs;
     for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += part.operations[key];
+    if (part.withoutExtras !== undefined) this.addAnswers(part.withoutExtras);
     for (const [id, { planned, effective, effects }] of part.effects) {
       const sum = this.effects.get(id);
       if (sum === undefined) this.effects.set(id, { planned, effective, effects });
@@ -163,6 +170,7 @@ export class CampaignTotals {
       events,
       virtualUs,
       operations: { ...operations },
+      withoutExtras: { ...this.withoutExtras },
       effects: [...this.effects],
       goals: [...this.goals],
       figures: figures.data(),
@@ -224,6 +232,10 @@ export class CampaignTotals {
       ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
       ...(silent.length === 0 ? {} : { silent }),
     };
+  }
+
+  private addAnswers(more: Readonly<Answers>): void {
+    for (const key of ["runs", "asked", "answered"] as const) this.withoutExtras[key] += more[key];
   }
 
   private addDigest([high, low]: readonly [number, number]): void {

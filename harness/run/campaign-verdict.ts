@@ -131,12 +131,22 @@ export function codeOf({ family, code }: Violation): Code | undefined {
   return codes.find((one) => one === code);
 }
 
+const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.floor((part * 1_000_000) / whole));
+
+/** Fewer runs may answer enough by luck. */
+const fewestWithoutExtras = 10;
+
+/** A scenario's author chose the required share for the scenario's own options and faults, so the strategy's extras cannot make it fail. */
+function answersWithoutExtras({ require }: Scenario, { withoutExtras: { runs, asked, answered } }: CampaignTotals): boolean {
+  return runs >= fewestWithoutExtras && ppmOf(answered, asked) >= require.answeredPpm;
+}
+
 /** Why runs without a violation prove too little: too few answers, a goal that was not reached, a fault without effect. */
 function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
   const { scenario } = prepared;
   const { asked, ok, fail } = totals.operations;
-  const answeredPpm = asked === 0 ? 0 : Math.floor(((ok + fail) * 1_000_000) / asked);
-  if (answeredPpm < scenario.require.answeredPpm) {
+  const answeredPpm = ppmOf(ok + fail, asked);
+  if (answeredPpm < scenario.require.answeredPpm && !answersWithoutExtras(scenario, totals)) {
     const wanted = formatShare(scenario.require.answeredPpm);
     const reason = `only ${ok + fail} of ${asked} operations (${formatShare(answeredPpm)}) were answered, and the scenario requires ${wanted}`;
     return { code: "not-answered", reason };

@@ -9,6 +9,7 @@ import { figuresOf } from "./figures.ts";
 import { memberCount, type Prepared, toleranceDuring } from "./prepared.ts";
 import type { RecordedOperation, Run, Violation } from "./run.ts";
 import type { Settled } from "./settle.ts";
+import { givesOrders } from "./strategies/orders.ts";
 
 /** Steps that the linearizability checker may take for one run. */
 const checkingSteps = 2_000_000;
@@ -31,6 +32,7 @@ export function judgeRun(prepared: Prepared, seed: number, plan: Plan, cluster: 
     ...(unknown === undefined ? {} : { unknown }),
     ...(unknownCode === undefined ? {} : { unknownCode }),
     ...(exceeded === undefined ? {} : { exceeded }),
+    ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
     events: cluster.events,
     messages: cluster.messages,
     post: { sent: cluster.messages, ...cluster.fates },
@@ -42,6 +44,13 @@ export function judgeRun(prepared: Prepared, seed: number, plan: Plan, cluster: 
     ...(silent.length === 0 ? {} : { silent, facts: [...cluster.statedFacts].sort() }),
     figures: figuresOf(cluster.operations, cluster.messages, firstEffects(prepared, plan, cluster), cluster.nowUs),
   };
+}
+
+function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {
+  const isExtra = (word: string): boolean =>
+    (givesOrders(word) || faults.get(word)?.traits?.removesNodes === true) &&
+    !scenario.faults.some(({ fault }) => fault === word);
+  return scenario.explicit === undefined && (plan.options !== undefined || plan.faults.some(({ fault }) => isExtra(fault)));
 }
 
 /** A run with neither is valid. */

@@ -201,6 +201,7 @@ Faults with a fixed time or moment keep it, faults with \`every\` keep their tar
 
 Only \`mixture\` goes further. In some runs it makes one outage longer than its \`for\`, up to 30 seconds, so that it outlasts the servers' timers.
 It also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
+The first three can cost answers. So \`require: { answered }\` is also met if the runs without them answer enough, provided that there are at least ten.
 
 Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
 
