@@ -14,7 +14,6 @@ import {
   linkParams,
   linksDoc,
   onLinks,
-  onlyLinks,
   simplerLinks,
   withoutLinks,
 } from "./links.ts";
@@ -52,8 +51,10 @@ export type LinkFaultItem<W extends string, Item extends object> = LinkItem & It
 
 /** Splits a plan's parameters into the links and the fault's own parameters. */
 function splitParams<Own extends Params>(params: Links & Own): { readonly links: Links; readonly own: Own } {
-  const own = Object.entries(params).filter(([key]) => !linkParams.has(key));
-  return { links: onlyLinks(params) as Links, own: Object.fromEntries(own) as Own };
+  const links: Record<string, unknown> = {};
+  const own: Record<string, unknown> = {};
+  for (const key of Object.keys(params)) (linkParams.has(key) ? links : own)[key] = params[key];
+  return { links: links as Links, own: own as Own };
 }
 
 export function linkFault<const W extends string, Item extends object, Own extends Params>(

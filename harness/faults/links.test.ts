@@ -2,8 +2,10 @@
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import type { World } from "../sim/model/world.ts";
 import type { Cluster, Params } from "./fault.ts";
 import { faults } from "./index.ts";
+import { formatLink, onLinks } from "./links.ts";
 
 const cluster: Cluster = {
   servers: [{ id: "coordinator", role: "coordinator" }, ...[1, 2, 3].map((i) => ({ id: `worker${i}`, role: "worker" }))],
@@ -54,4 +56,32 @@ test.each(["disconnect", "half-open"])("%s takes all connections between two rol
   );
   expect(of(word, ["worker1", "worker1 -> worker2"])).toMatch(/^"worker1 -> worker2" is a link, /);
   expect(of(word, "worker <-> boss")).toContain('there is no node "boss" in this cluster');
+});
+
+test("a fault of some nodes' links acts once on each link that begins or ends there", () => {
+  const world = { servers: ["n1", "n2", "n3"], clients: ["c1", "c2"] };
+  const all = [...world.servers, ...world.clients];
+  const targets = fc.record({
+    nodes: fc.array(fc.constantFrom(...all), { minLength: 1 }),
+    direction: fc.constantFrom("in", "out", "both"),
+    clients: fc.boolean(),
+  });
+  const property = fc.property(targets, (links) => {
+    const isEnd = (node: string, other: string): boolean =>
+      links.nodes.includes(node) &&
+      node !== other &&
+      (world.servers.includes(other) || (links.clients && world.servers.includes(node)));
+    const expected = all
+      .flatMap((from) => all.map((to) => ({ from, to })))
+      .filter(({ from, to }) => (links.direction !== "in" && isEnd(from, to)) || (links.direction !== "out" && isEnd(to, from)));
+    const acted: string[] = [];
+    onLinks(
+      world as unknown as World,
+      links,
+      (link) => acted.push(formatLink(link)),
+      () => {},
+    );
+    expect(acted.sort()).toEqual(expected.map(formatLink).sort());
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -192,16 +192,20 @@ export function onLinks(world: World, links: Links, act: (link: Link) => void, u
 
 /** All links of these nodes in a direction, each once. Clients have none among themselves. */
 function linksOf(world: World, nodes: readonly NodeId[], way: Direction, clients: boolean): readonly Link[] {
-  const links = new Map<string, Link>();
-  const add = (link: Link): void => void links.set(formatLink(link), link);
+  const links: Link[] = [];
+  const done: NodeId[] = [];
   for (const node of nodes) {
+    if (done.includes(node)) continue;
     const isClient = world.clients.includes(node);
     const others = clients && !isClient ? [...world.servers, ...world.clients] : world.servers;
     for (const other of others) {
       if (other === node) continue;
-      if (way !== "in") add({ from: node, to: other });
-      if (way !== "out") add({ from: other, to: node });
+      // An earlier node has listed both directions already, unless this is a client and its links were left out.
+      if (way === "both" && done.includes(other) && (clients || !isClient)) continue;
+      if (way !== "in") links.push({ from: node, to: other });
+      if (way !== "out") links.push({ from: other, to: node });
     }
+    done.push(node);
   }
-  return [...links.values()];
+  return links;
 }

@@ -20,11 +20,11 @@ export function scheduleFaults(prepared: Prepared, cluster: Cluster, plan: Plan)
   for (const { id, fault: word, atUs, forUs, moment, params } of plan.faults) {
     const fault = prepared.faults.get(word);
     if (fault === undefined) throw new Error(`no fault is called "${word}"`);
-    const item = fault.explicit(params);
     const end = (): void => endFault(id, word);
     const begin = (): void => {
       if (cluster.healed) return;
-      cluster.faultRecord(id, "begin", inWords(item as object));
+      // Only a trace shows the words, and a run has hundreds of faults.
+      cluster.faultRecord(id, "begin", cluster.isTracing ? inWords(fault.explicit(params) as object) : word);
       active.set(id, fault.begin(cluster, id, params, forUs));
       if (fault.lasts === "moment") active.delete(id);
       else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, end);
@@ -40,9 +40,17 @@ export function scheduleFaults(prepared: Prepared, cluster: Cluster, plan: Plan)
 
 /** At which nodes the moment may happen: see PlannedMoment. */
 function nodesOfMoment(cluster: Cluster, { place, by }: PlannedMoment, params: Params): (node: NodeId) => boolean {
-  if (by !== undefined) return (node) => node === by || cluster.role(node) === by || node === cluster.select(by);
+  if (by !== undefined) return nodesCalled(cluster, by);
   const { nodes, select } = params;
   if (place !== "when" && Array.isArray(nodes)) return (node) => nodes.includes(node);
   if (place !== "when" && typeof select === "string") return (node) => node === cluster.select(select);
   return () => true;
+}
+
+/** `name` is that of a node, a role or a selector. Asked at most events of a run, so what cannot change is looked up once. */
+function nodesCalled(cluster: Cluster, name: string): (node: NodeId) => boolean {
+  const fixed = [...cluster.servers, ...cluster.clients].filter((node) => node === name || cluster.role(node) === name);
+  if (cluster.hasSelector(name)) return (node) => fixed.includes(node) || node === cluster.select(name);
+  const [only] = fixed;
+  return fixed.length === 1 ? (node) => node === only : (node) => fixed.includes(node);
 }

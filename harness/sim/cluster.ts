@@ -323,6 +323,9 @@ export class Cluster implements World {
     const cut = counts[digestKind.cut]! + counts[digestKind.drop]!;
     return { delivered: counts[digestKind.deliver]!, lost: counts[digestKind.lost]!, cut };
   }
+  get isTracing(): boolean {
+    return this.recorder.tracing;
+  }
   get trace(): readonly TraceRecord[] {
     return this.recorder.trace;
   }
@@ -399,6 +402,10 @@ export class Cluster implements World {
 
   role(node: NodeId): string {
     return this.membership.role(node);
+  }
+
+  hasSelector(name: string): boolean {
+    return this.monitors.hasSelector(name);
   }
 
   select(selector: string): NodeId | undefined {

@@ -10,6 +10,7 @@ import { majority } from "./quorum.ts";
 export class Members {
   /** Synced entries survive a crash, so a server still counts for what it had stored. */
   readonly logs = new Logs(true);
+  private readonly parsed = new Map<string, Configuration | undefined>();
   private readonly initial: Configuration;
   private changed = false;
   /** The configurations that were applied anywhere, by index: they replace those inside a snapshot. */
@@ -34,10 +35,17 @@ export class Members {
     if (!this.changed) return this.initial;
     const log = this.logs.of(node);
     for (let index = Math.min(upTo, log.lastIndex); index >= log.first; index -= 1) {
-      const configuration = parseMembers(log.at(index)?.request);
+      const configuration = this.configurationIn(log.at(index)?.request);
       if (configuration !== undefined) return configuration;
     }
     return this.at(log.first - 1);
+  }
+
+  /** Parses each text once: checks ask for a server's configuration at most of its messages. */
+  private configurationIn(request: string | null | undefined): Configuration | undefined {
+    if (!request?.startsWith("members ")) return undefined;
+    if (!this.parsed.has(request)) this.parsed.set(request, parseMembers(request));
+    return this.parsed.get(request);
   }
 
   /** The configuration in force at an entry that was applied. */

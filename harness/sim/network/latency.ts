@@ -30,10 +30,15 @@ const pareto = table((i) => {
   for (let step = 0; step < 40; step++) root = (root + x / root) / 2;
   return 1 / root;
 });
-const paretoMedian = pareto[cells / 2]! - 65_536;
+const paretoMedian = pareto(cells / 2) - 65_536;
 
-function table(value: (i: number) => number): Int32Array {
-  return Int32Array.from({ length: cells }, (_, i) => Math.round(value(i) * 65_536));
+/** Computes each cell when it is first read: all of them would take longer than any module takes to load. No cell is 0. */
+function table(value: (i: number) => number): (i: number) => number {
+  const known = new Int32Array(cells);
+  return (i) => {
+    known[i] ||= Math.round(value(i) * 65_536);
+    return known[i]!;
+  };
 }
 
 /** One delay in whole microseconds from one unsigned 32-bit draw. */
@@ -44,9 +49,9 @@ export function delayUs(latency: Latency, draw: number): number {
     case "uniform":
       return latency.minUs + Math.floor((draw * (latency.maxUs - latency.minUs + 1)) / 4294967296);
     case "exponential":
-      return latency.minUs + Math.floor((exponential[draw >>> 22]! * latency.meanUs) / 65_536);
+      return latency.minUs + Math.floor((exponential(draw >>> 22) * latency.meanUs) / 65_536);
     case "heavy-tail": {
-      const beyond = Math.floor(((pareto[draw >>> 22]! - 65_536) * (latency.medianUs - latency.minUs)) / paretoMedian);
+      const beyond = Math.floor(((pareto(draw >>> 22) - 65_536) * (latency.medianUs - latency.minUs)) / paretoMedian);
       return Math.min(latency.maxUs, latency.minUs + beyond);
     }
   }

@@ -279,8 +279,7 @@ export class Network<M> {
   private faultsOf(link: number): LinkFaults<M> {
     let faults = this.faults.get(link);
     if (faults === undefined) {
-      const kept = { heldBy: new Set<FaultId>(), gates: new Map<FaultId, Gate>(), waiting: [] };
-      faults = { ...kept, cutBy: new Set(), worseBy: new Map(), freeUs: new Map() };
+      faults = { heldBy: new Set(), gates: new Map(), waiting: [], cutBy: new Set(), worseBy: new Map(), freeUs: new Map() };
       this.faults.set(link, faults);
     }
     return faults;

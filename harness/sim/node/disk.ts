@@ -147,8 +147,9 @@ export class SimDisk {
   }
 
   private clearPretended(): void {
-    this.feigned.clear();
-    this.liars.clear();
+    // Called at every sync, and `clear` allocates a new table even for an empty set.
+    if (this.feigned.size > 0) this.feigned.clear();
+    if (this.liars.size > 0) this.liars.clear();
   }
 
   /** How many writes are only pretended to be durable. */

@@ -172,10 +172,11 @@ export class EffectRunner {
     const { handler, watches, loop, crashes } = this.deps;
     const next = at === "before" ? i : i + 1;
     const { incarnation } = node;
-    if (watches.waits(at, moment.what, moment.name)) {
+    const due = watches.due(node, at, moment.what, moment.name);
+    if (due !== undefined) {
       const place = { handler: handler.label(), after: effects.base + next, of: effects.base + effects.count };
       this.position = { node, place, cause };
-      watches.trigger(node, at, moment.what, moment.name);
+      watches.fire(due);
       this.position = undefined;
       if (node.killedBy !== undefined) {
         const by = node.killedBy;

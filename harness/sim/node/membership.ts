@@ -37,6 +37,8 @@ export class Membership {
   private readonly handler: ActiveHandler;
   private readonly setups: readonly ServerSetup[];
   private readonly byName: ReadonlyMap<NodeId, SimNode>;
+  /** Kept, as every restart asks for them. */
+  private readonly peers = new Map<NodeId, readonly NodeId[]>();
   /** The lists of servers that were given to default clients. */
   private readonly addresses: NodeId[][] = [];
 
@@ -70,7 +72,9 @@ export class Membership {
   }
 
   peersOf(node: NodeId): readonly NodeId[] {
-    return Object.freeze(this.members.filter((member) => member !== node));
+    const peers = this.peers.get(node) ?? Object.freeze(this.members.filter((member) => member !== node));
+    this.peers.set(node, peers);
+    return peers;
   }
 
   membersOf(role: string): NodeId[] {

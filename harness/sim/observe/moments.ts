@@ -67,13 +67,37 @@ export type Side = "before" | "after";
 
 /** The watches for one kind of moment: those for a certain name, and those for any. */
 interface WatchesByName {
-  readonly named: Map<string, Watch[]>;
-  any: Watch[];
+  readonly named: Map<string, readonly Watch[]>;
+  any: readonly Watch[];
 }
+
+/** Where the watches for a kind of moment are kept. A switch, as it is several times faster than a map and runs twice for each effect. */
+function slotOf(at: Side, what: MomentWord): number {
+  const side = at === "before" ? 0 : 1;
+  switch (what) {
+    case "send":
+      return side;
+    case "receive":
+      return side + 2;
+    case "effect":
+      return side + 4;
+    case "fact":
+      return side + 6;
+    case "write":
+      return side + 8;
+    case "sync":
+      return side + 10;
+    case "reply":
+      return side + 12;
+    case "timer":
+      return side + 14;
+  }
+}
+const slotCount = 16;
 
 /** All faults that wait for moments. Indexed by kind and name, as almost no event has a fault that waits for it. */
 export class Watches {
-  private readonly sides: Readonly<Record<Side, Map<MomentWord, WatchesByName>>> = { before: new Map(), after: new Map() };
+  private readonly slots = new Array<WatchesByName | undefined>(slotCount).fill(undefined);
   /** The order in which they were added, and in which they fire at the same moment. */
   private readonly turns = new Map<Watch, number>();
   private turn = 0;
@@ -84,9 +108,9 @@ export class Watches {
 
   add(watch: Watch): void {
     const { place, what, name } = watch.moment;
-    const words = this.sides[place === "before" ? "before" : "after"];
-    const waiting = words.get(what) ?? { named: new Map(), any: [] };
-    words.set(what, waiting);
+    const slot = slotOf(place === "before" ? "before" : "after", what);
+    const waiting = this.slots[slot] ?? { named: new Map(), any: [] };
+    this.slots[slot] = waiting;
     if (name === undefined) waiting.any = [...waiting.any, watch];
     else waiting.named.set(name, [...(waiting.named.get(name) ?? []), watch]);
     this.turns.set(watch, this.turn++);
@@ -94,42 +118,33 @@ export class Watches {
 
   clear(): void {
     this.turns.clear();
-    for (const words of Object.values(this.sides)) words.clear();
+    this.slots.fill(undefined);
   }
 
-  /** Whether any fault waits for such a moment, on whatever node. */
-  waits(at: Side, what: MomentWord, name: string): boolean {
-    const words = this.sides[at];
-    const own = words.get(what);
-    if (own !== undefined && (own.any.length > 0 || own.named.has(name))) return true;
-    return isEffect(what) && words.has("effect");
+  /** The moment has come on this node: counts it, and returns the watches that have waited for this one, if any. Pass them to `fire`. */
+  due(node: { readonly id: string }, at: Side, what: MomentWord, name: string): Watch[] | undefined {
+    const due = countMoment(this.slots[slotOf(at, what)], node.id, name, undefined);
+    return isEffect(what) && what !== "effect" ? countMoment(this.slots[slotOf(at, "effect")], node.id, name, due) : due;
+  }
+
+  /** Starts their faults. */
+  fire(due: Watch[]): void {
+    due.sort((one, other) => this.turns.get(one)! - this.turns.get(other)!);
+    for (const watch of due) this.remove(watch);
+    for (const { then } of due) then();
   }
 
   /** The moment has come on this node: starts the faults that wait for it. */
   trigger(node: { readonly id: string }, at: Side, what: MomentWord, name: string): void {
-    if (!this.waits(at, what, name)) return;
-    const words = this.sides[at];
-    const own = words.get(what);
-    const now: Watch[] = [];
-    const ask = (watches: readonly Watch[] = []): void => {
-      for (const watch of watches) if (watch.counts(node.id) && ++watch.seen === watch.moment.nth) now.push(watch);
-    };
-    ask(own?.any);
-    ask(own?.named.get(name));
-    if (isEffect(what) && what !== "effect") {
-      ask(words.get("effect")?.any);
-      ask(words.get("effect")?.named.get(name));
-    }
-    if (now.length === 0) return;
-    now.sort((one, other) => this.turns.get(one)! - this.turns.get(other)!);
-    for (const watch of now) this.remove(watch, words);
-    for (const { then } of now) then();
+    const due = this.due(node, at, what, name);
+    if (due !== undefined) this.fire(due);
   }
 
-  private remove(watch: Watch, words: Map<MomentWord, WatchesByName>): void {
+  private remove(watch: Watch): void {
     this.turns.delete(watch);
-    const { what, name } = watch.moment;
-    const waiting = words.get(what)!;
+    const { place, what, name } = watch.moment;
+    const slot = slotOf(place === "before" ? "before" : "after", what);
+    const waiting = this.slots[slot]!;
     const withoutWatch = (watches: readonly Watch[]): Watch[] => watches.filter((other) => other !== watch);
     if (name === undefined) waiting.any = withoutWatch(waiting.any);
     else {
@@ -137,8 +152,27 @@ export class Watches {
       if (left.length > 0) waiting.named.set(name, left);
       else waiting.named.delete(name);
     }
-    if (waiting.any.length === 0 && waiting.named.size === 0) words.delete(what);
+    if (waiting.any.length === 0 && waiting.named.size === 0) this.slots[slot] = undefined;
   }
+}
+
+/** Counts a moment for the watches that wait for it; returns `due` with those whose count is complete. */
+function countMoment(
+  waiting: WatchesByName | undefined,
+  node: string,
+  name: string,
+  due: Watch[] | undefined,
+): Watch[] | undefined {
+  if (waiting === undefined) return due;
+  const withAny = countFor(waiting.any, node, due);
+  const named = waiting.named.get(name);
+  return named === undefined ? withAny : countFor(named, node, withAny);
+}
+
+function countFor(watches: readonly Watch[], node: string, before: Watch[] | undefined): Watch[] | undefined {
+  let due = before;
+  for (const watch of watches) if (watch.counts(node) && ++watch.seen === watch.moment.nth) due = [...(due ?? []), watch];
+  return due;
 }
 
 /** Receiving a message and the firing of a timer are not effects: they start a handler. */

@@ -285,6 +285,10 @@ export class Monitors {
     this.broke(`${name} threw at ${what}: ${text}`, "monitor-threw", { monitor: name, event: what, error: text });
   }
 
+  hasSelector(name: string): boolean {
+    return this.tracked.has(name);
+  }
+
   /** The node that the selector names now. Undefined also for an unknown selector, which scenarios cannot contain. */
   select(selector: string): NodeId | undefined {
     return this.tracked.get(selector)?.current();
