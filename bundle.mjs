@@ -135,7 +135,8 @@ async function openDoors(root, folder) {
         .replaceAll("\\", "/")
         .replace(/^(?!\.)/, "./"),
     );
-    const lines = [`import loader from ${loader};`];
+    // An import of a CommonJS file would first start Node's lexer to look for its exports.
+    const lines = ['import { createRequire } from "node:module";', `const loader = createRequire(import.meta.url)(${loader});`];
     if (name === "harness/cli.ts") lines.unshift("#!/usr/bin/env node");
     if (name === "harness/vitest.ts") lines.push('import * as vitest from "vitest";', 'loader.give("vitest", vitest);');
     const isWorker = name === "harness/run/worker.ts";

@@ -10,6 +10,7 @@ import { complain, exit, missingParts, paint, takeProblems } from "./cli/termina
 import { UsageError } from "./cli/usage.ts";
 import { usageErrorOf } from "./cli/wrong-words.ts";
 import { argument } from "./report/names.ts";
+import { startThreadEarly } from "./run/threads.ts";
 import { writeStacks } from "./run/written-stacks.ts";
 import { didYouMean } from "./text/suggest.ts";
 
@@ -160,12 +161,20 @@ async function run(args: readonly string[]): Promise<number> {
   }
 }
 
+/** Whether this command line will need a worker thread as soon as it has read its files. */
+function usesWorkers([command = "", ...rest]: readonly string[]): boolean {
+  return (
+    ["run", "replay", "mutants", "mutate", "threshold"].includes(command) && !rest.includes("--help") && !rest.includes("-h")
+  );
+}
+
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
   // The reader of a pipe may stop early (`seedquake replay ... | head`). That is not an error.
   for (const stream of [process.stdout, process.stderr])
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "EPIPE") throw error;
     });
+  if (usesWorkers(process.argv.slice(2))) startThreadEarly();
   // No `await` here: the bundle has modules that Node can load at once.
   void main(process.argv.slice(2)).then((status) => {
     process.exitCode = status;

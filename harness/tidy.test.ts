@@ -76,6 +76,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/run/run-campaign.ts": "time-outs of campaigns",
   "harness/run/endless-handlers.ts": "waits for threads",
   "harness/run/shrink-failures.ts": "waits for threads",
+  "harness/run/threads.ts": "threads",
   "harness/run/worker.ts": "threads",
   "harness/run/load.ts": "files",
   "harness/run/user-modules.ts": "files",

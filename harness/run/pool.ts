@@ -1,12 +1,12 @@
 /** Worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return. */
 
-import { Worker } from "node:worker_threads";
 import type { OwnFiles } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { endlessTrial, type SurveyResult, type SurveyTask, type Trial, type TrialTask } from "./mutate.ts";
-import { beatAt, beatsOf, makePulse } from "./pulse.ts";
+import { beatAt } from "./pulse.ts";
 import type { Run, TracedRun } from "./run.ts";
 import type { BatchTask, FailureAnalysis, FailureTask, Finding, FindTask, FoundFailure, Task, WhyTask } from "./task-runner.ts";
+import { type Thread, takeThread } from "./threads.ts";
 import type { WorkerSetting } from "./worker.ts";
 
 export interface PoolOptions {
@@ -26,11 +26,9 @@ interface Job {
   reject(error: Error): void;
 }
 
-interface WorkerSlot {
-  readonly worker: Worker;
+interface WorkerSlot extends Thread {
   /** The pool that it works for. */
   pool: Pool;
-  readonly beats: Int32Array;
   job: Job | undefined;
   /** The result of its job is no longer needed. */
   unneeded: boolean;
@@ -224,14 +222,13 @@ export class Pool {
   private startWorker(): WorkerSlot {
     const idle = this.idleWorker();
     if (idle !== undefined) return idle;
-    const pulse = makePulse();
-    const setting: WorkerSetting = { registry: this.options.registry, own: this.options.own, pulse };
-    const worker = new Worker(new URL("./worker.js", import.meta.url), { workerData: setting });
-    if (this.hurried) Atomics.store(beatsOf(pulse), beatAt.hurry, 1);
+    const { worker, beats } = takeThread();
+    worker.postMessage({ registry: this.options.registry, own: this.options.own } satisfies WorkerSetting);
+    if (this.hurried) Atomics.store(beats, beatAt.hurry, 1);
     const slot: WorkerSlot = {
       worker,
       pool: this,
-      beats: beatsOf(pulse),
+      beats,
       job: undefined,
       unneeded: false,
       seen: -1,

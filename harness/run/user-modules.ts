@@ -6,8 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Plugin } from "esbuild";
-import { BundleError } from "../app/bundle.ts";
-import { definesApp, type PreparedApp, prepareApp } from "../app/prepare.ts";
+import type { PreparedApp } from "../app/prepare.ts";
 import { CodedError } from "../codes.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol, Selector } from "../protocol.ts";
@@ -114,6 +113,9 @@ type Apps = ReadonlyMap<string, PreparedApp>;
 
 /** The apps among these files, by their paths. */
 async function prepareApps(files: ReadonlyMap<string, string>): Promise<Apps> {
+  // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
+  const { definesApp, prepareApp } = await import("../app/prepare.ts");
+  const { BundleError } = await import("../app/bundle.ts");
   const apps = new Map<string, PreparedApp>();
   for (const [name, path] of files) {
     if (!definesApp(path)) continue;

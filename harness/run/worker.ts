@@ -10,28 +10,30 @@ import type { Run } from "./run.ts";
 import { type Task, TaskRunner } from "./task-runner.ts";
 import { writeStacks } from "./written-stacks.ts";
 
-/** What a worker is started with. */
+/** The first message to a worker. */
 export interface WorkerSetting {
   /** URL of the module that exports `protocols`. */
   readonly registry: string;
   /** What scenarios name by path: the same bundle in every worker. */
   readonly own: OwnFiles | undefined;
-  /** See `Beats`, shared with the pool and its watchdog. */
-  readonly pulse: SharedArrayBuffer;
 }
 
 /** The bundle's entry file uses this to keep the compiled code. */
 export const hooks = { afterBatch(): void {} };
 
-const { registry, own, pulse } = workerData as WorkerSetting;
 const port = parentPort!;
 // Before any protocol is loaded: traces and errors name the lines that somebody wrote.
 writeStacks();
-const beats = beatsOf(pulse);
-// Before any protocol is loaded: whoever keeps Math.random or Date.now for later, keeps the trap.
-setGuards();
-// No `await` here: the bundle has modules that Node can load at once.
-const runner = catalogueFrom(registry, own).then((catalogue) => new TaskRunner(catalogue));
+/** Shared with the pool and its watchdog. */
+const beats = beatsOf(workerData as SharedArrayBuffer);
+
+async function load({ registry, own }: WorkerSetting): Promise<TaskRunner> {
+  // The host of apps keeps the real clock and timers, so it comes before the traps.
+  if (own !== undefined) await import("../app/host.ts");
+  // Before any protocol is loaded: whoever keeps Math.random or Date.now for later, keeps the trap.
+  setGuards();
+  return new TaskRunner(await catalogueFrom(registry, own));
+}
 
 // A protocol that leaves promises running breaks the contract. This is reported as a violation and does not end the process.
 process.on("unhandledRejection", (error) => {
@@ -82,7 +84,7 @@ function addBreach(run: Run, { sentence, code, data }: Breach): Run {
   return { ...run, verdict: "invalid", violation };
 }
 
-port.on("message", async ({ id, task }: { readonly id: number; readonly task: Task }) => {
+async function answer({ id, task }: { readonly id: number; readonly task: Task }, runner: Promise<TaskRunner>): Promise<void> {
   try {
     const tasks = await runner;
     beats[beatAt.shrinkRuns] = 0;
@@ -92,4 +94,9 @@ port.on("message", async ({ id, task }: { readonly id: number; readonly task: Ta
     port.postMessage({ id, error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
   }
   beats[beatAt.busy] = 0;
+}
+
+port.once("message", (setting: WorkerSetting) => {
+  const runner = load(setting);
+  port.on("message", (job) => answer(job, runner));
 });
