@@ -7,6 +7,7 @@ import { faults } from "../harness/faults/index.ts";
 import type { Protocol } from "../harness/protocol.ts";
 import { harshScenario, mutantScenarios } from "../harness/run/mutants.ts";
 import { prepare, prepareSharing } from "../harness/run/prepare.ts";
+import type { Prepared } from "../harness/run/prepared.ts";
 import { runOnce, runTraced } from "../harness/run/simulate.ts";
 import { relay } from "../harness/run/testing/relay.ts";
 import { type Catalogue, loadScenario, loadScenarios } from "../harness/scenario/index.ts";
@@ -28,7 +29,7 @@ function boundOf(last: number | undefined): number {
 }
 
 /**
- * The seed at which a mutant was found last is tried first, where a search takes long: one that is found there is found within.
+ * The seed at which a mutant was found last, or a goal was reached, is tried first, where a search takes long: one that is found there is found within.
  * Rewritten by SEEDQUAKE_UPDATE=1 npx vitest run protocols/contract.test.ts
  */
 const foundFile = join(import.meta.dirname, "testing", "found-at.json");
@@ -41,6 +42,13 @@ afterAll(() => {
 });
 
 const dryRuns: Record<string, object> = {};
+
+/** Makes the dry runs of each case once, whichever mutant is planted in it. */
+function prepareOnce(scenario: Scenario): Prepared {
+  const title = `${scenario.file} ${scenario.case}`;
+  dryRuns[title] ??= {};
+  return prepareSharing(scenario, catalogue, dryRuns[title]);
+}
 
 function read(path: string): readonly Scenario[] {
   const file = join(scenariosFolder, path);
@@ -97,12 +105,27 @@ describe.each(all.map((protocol) => [protocol.name, protocol] as const))("%s", (
     expect(existsSync(join(scenariosFolder, harshScenario(name)))).toBe(true);
   });
 
+  it("reaches every goal in its general scenario, or says there why not", () => {
+    const scenario = read(harshScenario(name)).find(({ mutant }) => mutant === undefined)!;
+    const explained = Object.keys(scenario.outOfReach ?? {});
+    const blind = new Set(protocol.goals?.filter((goal) => !explained.includes(goal)));
+    const prepared = prepareOnce(scenario);
+    const keyOf = (goal: string): string => `${name} reaches ${goal}`;
+    const seeds = Array.from({ length: scenario.runs }, (_, i) => i + 1);
+    for (const seed of new Set([1, ...[...blind].flatMap((goal) => foundAt[keyOf(goal)] ?? []), ...seeds])) {
+      if (blind.size === 0) break;
+      for (const goal of runOnce(prepared, seed).goals) {
+        expect(explained).not.toContain(goal);
+        if (blind.delete(goal) && seed > 1) foundNow.push([keyOf(goal), seed]);
+      }
+    }
+    expect([...blind]).toEqual([]);
+  });
+
   it.each(
     mutantScenarios([protocol], read, within).map((job) => [job.mutant.name, job] as const),
   )("is caught when %s", (_mutant, job) => {
-    const title = `${job.scenario.file} ${job.scenario.case}`;
-    dryRuns[title] ??= {};
-    const prepared = prepareSharing(job.scenario, catalogue, dryRuns[title]);
+    const prepared = prepareOnce(job.scenario);
     const key = `${name} ${job.mutant.name}`;
     const last = foundAt[key];
     if (last !== undefined && last <= within && runOnce(prepared, last).verdict === "invalid") {

@@ -27,5 +27,10 @@ faults:
   - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% } # leases tolerate clocks that differ by 1%
 settle: 15s
 check: [linearizable, invariants]
+out-of-reach:
+  joint consensus: &fixed the servers take no orders to change their members; raft-harsh tests that part of the log
+  members changed: *fixed
+  leader removed itself: *fixed
+  change of members given up: *fixed
 require: { answered: 75% }
 runs: 200

@@ -1,5 +1,6 @@
 description: a load balancer distributes requests evenly while workers crash now and then
 protocol: load-balancer
+options: { policy: least-connections }
 nodes: { balancer: 1, worker: 3 }
 clients: 6
 workload:

@@ -1,5 +1,6 @@
 description: a load balancer that uses connections distributes requests evenly while connections break now and then
 protocol: load-balancer-on-streams
+options: { policy: least-connections }
 nodes: { balancer: 1, worker: 3 }
 clients: 6
 workload:

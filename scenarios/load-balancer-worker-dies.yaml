@@ -1,6 +1,7 @@
 description: one worker crashes, and the balancer must notice it
 aliases: [load-balancer-articles]
 protocol: load-balancer
+options: { policy: least-connections }
 nodes: { balancer: 1, worker: 3 }
 clients: 4
 workload:

@@ -23,5 +23,7 @@ faults:
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
 settle: 4s
 check: [linearizable, invariants]
+out-of-reach:
+  change of members given up: a leader must last for ten election time-outs, and these faults depose it sooner; see raft-newcomer-stays-silent
 require: { answered: 70% }
 runs: 300

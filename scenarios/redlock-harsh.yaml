@@ -22,5 +22,7 @@ faults:
   - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
 settle: 12s
 check: [invariants]
+out-of-reach:
+  silent after a restart: restart-delay is off, and is never drawn, as a safe value depends on the leases; redlock-restart turns it on
 require: { answered: 70% }
 runs: 200

@@ -154,6 +154,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     zones: _zones,
     from: _from,
     regression: _regression,
+    outOfReach: _outOfReach,
     openOptions: _open,
     openWithSteadyTimers: _steady,
     ...own

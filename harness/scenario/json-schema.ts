@@ -58,6 +58,7 @@ function protocolSchema({ name, mutants, options, workloads, invariants, goals }
     workload: { propertyNames: oneOfOrPath(workloads) },
     check: { anyOf: [check, { type: "array", items: check }] },
     reach: { items: oneOf(goals ?? []) },
+    "out-of-reach": { propertyNames: oneOf(goals ?? []) },
   };
   const cases = { additionalProperties: { properties } };
   const consequence = { properties: { ...properties, cases } };

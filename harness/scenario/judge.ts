@@ -1,11 +1,11 @@
-/** The keys that judge a scenario's runs: check, expect, reach, runs. */
+/** The keys that judge a scenario's runs: check, expect, reach, out-of-reach, runs. */
 
 import type { Protocol } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Catalogue } from "./catalogue.ts";
-import type { Report } from "./problems.ts";
-import type { Expectation } from "./scenario.ts";
+import type { Path, Report } from "./problems.ts";
+import type { Expectation, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
 
 const defaultRuns = 100;
@@ -52,17 +52,25 @@ export function compileChecks(
   return named;
 }
 
-/** The goals that the runs must reach. The protocol defines which there are. */
-export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Report): readonly string[] {
+/** The goals that the runs must reach, and those that they are not meant to. The protocol defines which there are. */
+export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Report): Pick<Scenario, "reach" | "outOfReach"> {
   const known = protocol.goals ?? [];
-  const asked = file.reach ?? [];
-  asked.forEach((goal, i) => {
-    if (asked.indexOf(goal) < i) report(["reach", i], "named-twice", `"${goal}" is listed twice; list it once`);
-    else if (known.length === 0) report(["reach", i], "unknown-name", `${protocol.name} has no goals; remove "${goal}"`);
+  const { reach = [], "out-of-reach": outOfReach } = file;
+  const checkName = (path: Path, goal: string): void => {
+    if (known.length === 0) report(path, "unknown-name", `${protocol.name} has no goals; remove "${goal}"`);
     else if (!known.includes(goal))
-      report(["reach", i], "unknown-name", `${protocol.name} has no goal "${goal}"; ${didYouMean(goal, known)}`);
+      report(path, "unknown-name", `${protocol.name} has no goal "${goal}"; ${didYouMean(goal, known)}`);
+  };
+  reach.forEach((goal, i) => {
+    if (reach.indexOf(goal) < i) report(["reach", i], "named-twice", `"${goal}" is listed twice; list it once`);
+    else checkName(["reach", i], goal);
   });
-  return asked;
+  for (const goal of Object.keys(outOfReach ?? {})) {
+    const path = ["out-of-reach", goal];
+    if (reach.includes(goal)) report(path, "does-not-go-together", `"${goal}" is also listed under "reach"; keep one of the two`);
+    else checkName(path, goal);
+  }
+  return outOfReach === undefined ? { reach } : { reach, outOfReach };
 }
 
 export interface ExpectedResult {

@@ -26,6 +26,7 @@ const keys = {
   check: "case",
   expect: "case",
   reach: "case",
+  "out-of-reach": "case",
   require: "case",
   limits: "case",
   runs: "case",

@@ -141,6 +141,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("reach: second leader elected"),
     lines("reach: [second leader elected, second leader elected]"),
   ],
+  "out-of-reach": [
+    lines("out-of-reach: { second leader elected: no leader ever fails }"),
+    lines("out-of-reach: { second leadr elected: no leader ever fails }"),
+    lines("out-of-reach: [second leader elected]"),
+    lines("reach: [second leader elected]", "out-of-reach: { second leader elected: no leader ever fails }"),
+  ],
   require: [
     lines("require: { answered: 80% }"),
     lines("require: { answered: 80 }"),
@@ -279,6 +285,10 @@ test("every key of a file", () => {
       3:9: reach[0]: all has no goal "second leadr elected"; did you mean "second leader elected"?
       3:8: reach: expected a list such as [second leader elected], found the text "second leader elected".
       3:32: reach[1]: "second leader elected" is listed twice; list it once.
+    out-of-reach
+      3:39: out-of-reach.second leadr elected: all has no goal "second leadr elected"; did you mean "second leader elected"?
+      3:15: out-of-reach: expected a map such as { snapshot installed: snapshots are turned off }, found a list.
+      4:40: out-of-reach.second leader elected: "second leader elected" is also listed under "reach"; keep one of the two.
     require
       3:22: require.answered: expected a percentage such as 20% (0% to 100%), found the number 80; write 80%.
       3:10: require: expected a map such as { answered: 80% }, found the text "80%".
@@ -301,7 +311,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, expect, reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

@@ -264,7 +264,7 @@ function compile(
     check,
     ...compileExpectation(file, check, protocol, catalogue, report),
     require: { answeredPpm: file.require?.answered === undefined ? 0 : parseShare(file.require.answered)! },
-    reach: compileGoals(file, protocol, report),
+    ...compileGoals(file, protocol, report),
     limits: compileLimits(file.limits),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),

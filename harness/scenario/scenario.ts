@@ -114,6 +114,8 @@ export interface Scenario {
   readonly require: { readonly answeredPpm: number };
   /** Goals of the protocol that the campaign must have reached. */
   readonly reach: readonly string[];
+  /** By goal: why no run is meant to reach it. It changes no run and no verdict. */
+  readonly outOfReach?: Readonly<Record<string, string>>;
   readonly limits: readonly Limit[];
   readonly runs: number;
   /** How schedules are searched. Absent: the default strategy. */

@@ -154,6 +154,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "Goals of the protocol that at least one run must reach. Otherwise the result is inconclusive.",
       ["second leader elected"],
     ).optional(),
+    "out-of-reach": doc(
+      z.record(z.string(), z.string().min(1, { error: "expected the reason why no run reaches this goal" })),
+      "Goals that these runs are not meant to reach, each with the reason. Reports give the reason instead of listing the goal as a blind spot.",
+      { "snapshot installed": "snapshots are turned off" },
+    ).optional(),
     limits: limits.optional(),
     runs: doc(count, "The number of runs, each with its own seed (default: 100).", 500).optional(),
     strategy: doc(

@@ -29,6 +29,7 @@ export const loadBalancer: Protocol = {
     policy: {
       default: "least-connections",
       choices: policyNames,
+      vary: policyNames.filter((name) => name !== "least-connections"),
       doc: "How a worker is chosen. weighted: the second worker gets twice as many requests as the first, and so on; hash: by the request's key, or its client.",
     },
     "virtual-nodes": { default: 100, min: 1, doc: "hash: the number of positions of each worker on the ring." },

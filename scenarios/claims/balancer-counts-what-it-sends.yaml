@@ -5,6 +5,7 @@ claim:
   only-if: it also subtracts requests that are answered, time out, or are lost with their worker
   because: without subtraction the count shows who received the fewest requests, not who is least busy
 protocol: load-balancer
+options: { policy: least-connections }
 nodes: { balancer: 1, worker: 4 }
 clients: 6
 workload:

@@ -243,7 +243,8 @@ export interface SuiteRow {
   /** In percent of the planned operations, "93.1%"; absent when there were none. */
   readonly answered?: string;
   readonly faults: readonly { readonly id: string; readonly planned: number; readonly effective: number }[];
-  readonly goals: readonly { readonly name: string; readonly runs: number }[];
+  /** `why`: the scenario's reason why no run reaches the goal. */
+  readonly goals: readonly { readonly name: string; readonly runs: number; readonly why?: string }[];
   readonly metrics: CampaignMetrics;
   readonly limits: readonly SuiteLimit[];
   /** In how many runs the faults exceeded what the protocol tolerates; absent if they never did. */

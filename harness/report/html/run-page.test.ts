@@ -200,6 +200,21 @@ describe("the page of a suite", () => {
     expect(notRun?.scenarios.map(({ name, file }) => [name, file])).toEqual([["zab.calm", "scenarios/zab.yaml"]]);
   });
 
+  it("gives the scenario's reason for a goal that no run reached, and none for one that was reached after all", () => {
+    const [campaign] = suite.campaigns;
+    const outOfReach = { "leader elected": "wrongly believed", "second leader elected": "no leader ever fails" };
+    const explained: Campaign = {
+      ...campaign!,
+      scenario: { ...campaign!.scenario, outOfReach },
+      goals: { "leader elected": 3, "second leader elected": 0, "log overwritten": 0 },
+    };
+    expect(suitePage({ ...suite, campaigns: [explained] }, setting).scenarios[0]!.goals).toEqual([
+      { name: "leader elected", runs: 3 },
+      { name: "second leader elected", runs: 0, why: "no leader ever fails" },
+      { name: "log overwritten", runs: 0 },
+    ]);
+  });
+
   it("shows each limited figure, whether it exceeded its limit, and whether the fault model was exceeded", () => {
     const [campaign] = suite.campaigns;
     const limits: Scenario["limits"] = [

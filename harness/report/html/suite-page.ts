@@ -45,6 +45,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
   const { scenario, reason, runs, valid, invalid, unknown, events, virtualUs, operations, metrics } = campaign;
   const { file, description, protocol, mutant } = scenario;
   const [beyond] = beyondLine(campaign);
+  const reasons = new Map(Object.entries(scenario.outOfReach ?? {}));
   return {
     name: fullName(scenario),
     file,
@@ -65,7 +66,10 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     virtualUs,
     ...(operations.asked === 0 ? {} : { answered: percent(operations.ok + operations.fail, operations.asked) }),
     faults: Object.entries(campaign.effects).map(([id, { planned, effective }]) => ({ id, planned, effective })),
-    goals: Object.entries(campaign.goals).map(([name, times]) => ({ name, runs: times })),
+    goals: Object.entries(campaign.goals).map(([name, times]) => {
+      const why = times === 0 ? reasons.get(name) : undefined;
+      return { name, runs: times, ...(why === undefined ? {} : { why: visible(why) }) };
+    }),
     metrics,
     // Limits are not checked if a violation is expected.
     limits: scenario.expect.kind === "valid" ? scenario.limits.map((limit) => limitOf(limit, campaign)) : [],

@@ -149,8 +149,9 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
           <details>
             <summary>each</summary>
             {goals.map((goal) => (
-              <p key={goal.name} class={goal.runs === 0 ? "never" : ""}>
+              <p key={goal.name} class={goal.runs === 0 && goal.why === undefined ? "never" : ""}>
                 {goal.name}: {goal.runs === 0 ? "never" : `${goal.runs} runs`}
+                {goal.why !== undefined && ` (${goal.why})`}
               </p>
             ))}
           </details>

@@ -103,7 +103,11 @@ function Notes({ page: { notRun, scenarios } }: { readonly page: SuitePage }): J
     scenarios.flatMap(({ protocol, goals: own }) => own.map((goal) => ({ ...goal, protocol }))),
     ({ name, protocol }) => `${protocol}: ${name}`,
   );
-  const never = [...goals].filter(([, all]) => all.every(({ runs }) => runs === 0)).map(([name]) => name);
+  const unreached = [...goals]
+    .filter(([, all]) => all.every(({ runs }) => runs === 0))
+    .map(([name, all]) => ({ name, why: all.find(({ why }) => why !== undefined)?.why }));
+  const never = unreached.filter(({ why }) => why === undefined).map(({ name }) => name);
+  const explained = unreached.filter(({ why }) => why !== undefined).map(({ name, why }) => `${name} (${why})`);
   const idle = scenarios.flatMap(({ name, faults }) =>
     faults.filter(({ planned, effective }) => planned > 0 && effective === 0).map(({ id }) => `${id} (${name})`),
   );
@@ -132,6 +136,7 @@ function Notes({ page: { notRun, scenarios } }: { readonly page: SuitePage }): J
       {note(dear, "limit was exceeded", "limits were exceeded", true)}
       {note(idle, "fault never had an effect", "faults never had an effect")}
       {note(never, "goal was never reached", "goals were never reached")}
+      {note(explained, "goal is out of reach, for a stated reason", "goals are out of reach, for a stated reason")}
     </>
   );
 }
