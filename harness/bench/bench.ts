@@ -1,41 +1,24 @@
-/** npm run bench: events and runs a second, each as a ratio to a baseline measured in the same process; and where the time goes. */
+/**
+ * npm run bench: events and runs a second, each as a ratio to a baseline measured in the same run; where the time goes; start-up; workers.
+ * `-- simulation`, `-- start-up` or `-- workers` measures only that section.
+ */
 
-import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
-import { join } from "node:path";
+import { execFileSync } from "node:child_process";
+import { cpus } from "node:os";
 import { performance } from "node:perf_hooks";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
 import { checkLinearizable } from "../check/index.ts";
 import { catalogueFrom } from "../run/load.ts";
-import { Pool } from "../run/pool.ts";
 import { prepare } from "../run/prepare.ts";
-import { runCampaign } from "../run/run-campaign.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { EventQueue } from "../sim/core/queue.ts";
 import { Cluster, roots, setGuards } from "../sim/index.ts";
+import { judged, registry, row } from "./common.ts";
 import { Pinger } from "./ping.ts";
-
-const registry = new URL("../../protocols/index.js", import.meta.url).href;
-
-/** 5 nodes, 4 clients, 60 operations, 10 virtual seconds, faults, settle; drawn as they stand, so that figures of all versions compare. */
-const judged = `
-description: five Raft nodes under faults, judged
-protocol: raft
-options: { heartbeat: 100ms, election-timeout: 300ms..600ms }
-strategy: random
-nodes: 5
-clients: 4
-workload:
-  key-value: { operations: 60, within: 10s, keys: 3, mix: { read: 5, write: 3, cas: 2 } }
-network: lan
-faults:
-  - { partition: leader, at: 1s..3s, for: 1s..2s }
-  - { crash: any, every: 3s..5s, back-after: 200ms..1s }
-settle: 3s
-check: [linearizable, invariants]
-`;
+import { startUp } from "./start-up.ts";
+import { workers } from "./workers.ts";
 
 /** Without faults, and as busy as its clients make it. The options are the defaults, written out so that no others are drawn. */
 const busy = `
@@ -53,10 +36,6 @@ check: invariants
 
 function best(times: number, measure: () => number): number {
   return Math.max(...Array.from({ length: times }, measure));
-}
-
-function row(what: string, value: string, note = ""): void {
-  console.log(`${what.padEnd(44)}${value.padStart(16)}   ${note}`);
 }
 
 function perSecond(value: number): string {
@@ -133,68 +112,9 @@ function alone(part: keyof typeof parts): number {
   return best(3, () => Number(execFileSync(process.execPath, [self, "--part", part], { encoding: "utf8" })));
 }
 
-/** How fast so many workers judge runs, and of which digest. */
-interface Judged {
-  readonly perMinute: number;
-  readonly digest: string;
-}
-
-async function campaigns(workers: number): Promise<Judged> {
+async function simulation(): Promise<void> {
   const catalogue = await catalogueFrom(registry);
-  const scenario = loadScenario(judged, "bench-judged.yaml", catalogue);
-  const pool = new Pool({ workers, registry });
-  await runCampaign(pool, scenario, catalogue, { baseSeed: 1, runs: 400 * workers });
-  let perMinute = 0;
-  let digest = "";
-  for (let i = 0; i < 3; i++) {
-    const start = performance.now();
-    digest = (await runCampaign(pool, scenario, catalogue, { baseSeed: 1, runs: 3_000 })).digest;
-    perMinute = Math.max(perMinute, (3_000 * 60_000) / (performance.now() - start));
-  }
-  await pool.close();
-  return { perMinute, digest };
-}
-
-/** Holds a process to one core: its compiler's, its collector's and its pool's threads share that with its worker. Linux only. */
-const toOneCore = ["taskset", "--cpu-list", "0"] as const;
-
-function canHold(): boolean {
-  try {
-    execFileSync(toOneCore[0], [...toOneCore.slice(1), "true"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-function campaignsAlone(workers: number, before: readonly string[]): Judged {
-  const [command, ...rest] = [...before, process.execPath, self, "--workers", String(workers)];
-  return JSON.parse(execFileSync(command!, rest, { encoding: "utf8" })) as Judged;
-}
-
-function workers(): void {
-  console.log("\nworkers: campaigns of 3,000 judged runs, each in a process of its own");
-  const held = canHold();
-  const rows = [
-    ...(held ? [{ what: "  1 worker, all of it on one core", ...campaignsAlone(1, toOneCore) }] : []),
-    { what: "  1 worker, its helping threads elsewhere", ...campaignsAlone(1, []) },
-    { what: "  2 workers", ...campaignsAlone(2, []) },
-  ];
-  for (const { what, perMinute } of rows) row(what, `${Math.round(perMinute).toLocaleString("en-US")}/min`);
-  const [first, two] = [rows[0]!, rows.at(-1)!];
-  row(
-    held ? "  2 workers on two cores against one core" : "  2 workers against 1 (which cannot be held to one core here)",
-    `${(two.perMinute / first.perMinute).toFixed(2)} times`,
-    new Set(rows.map(({ digest }) => digest)).size === 1 ? "same digest" : "DIFFERENT DIGESTS",
-  );
-}
-
-async function main(): Promise<void> {
-  const catalogue = await catalogueFrom(registry);
-  console.log(
-    `node ${process.version}, ${cpus().length} cores (${cpus()[0]?.model ?? "unknown"}); best of several, one core unless said otherwise`,
-  );
-  console.log("digest, freezing, guards and checks are on throughout\n");
+  console.log("\nsimulation: digest, freezing, guards and checks are on throughout");
 
   const base = alone("base");
   row("bare event loop (the baseline)", perSecond(base), "a callback an event over the same heap, nothing else");
@@ -233,36 +153,6 @@ async function main(): Promise<void> {
     `${Math.round(whole - plans - checking)} us`,
     share(whole - plans - checking, whole),
   );
-
-  startUp();
-  workers();
-}
-
-function startUp(): void {
-  console.log("\nstart-up: a whole process, by the clock");
-  const cli = fileURLToPath(new URL("../cli.js", import.meta.url));
-  const folder = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
-  writeFileSync(join(folder, "right.yaml"), judged);
-  writeFileSync(join(folder, "wrong.yaml"), judged.replace("nodes:", "ndoes:"));
-  // With this variable Node parses a file of certificates before it runs any program, which is not what is measured.
-  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const fastestMs = (status: number, ...args: string[]): number =>
-    -best(7, () => {
-      const start = performance.now();
-      if (spawnSync(process.execPath, args, { cwd: folder, env }).status !== status)
-        throw new Error(`${args.join(" ")} did not end with status ${status}`);
-      return start - performance.now();
-    });
-  const bare = fastestMs(0, "--eval", "0");
-  const commands = {
-    "node alone (the baseline)": bare,
-    "--help": fastestMs(0, cli, "--help"),
-    "a mistake in a scenario file": fastestMs(2, cli, "run", "wrong.yaml"),
-    "one run, with its reports": fastestMs(0, cli, "run", "right.yaml", "--runs", "1", "--workers", "1"),
-  };
-  for (const [what, ms] of Object.entries(commands))
-    row(`  ${what}`, `${Math.round(ms)} ms`, `${(ms / bare).toFixed(1)} times the baseline`);
-  rmSync(folder, { recursive: true });
 }
 
 function timed(times: number, action: (i: number) => unknown): number {
@@ -276,10 +166,15 @@ function share(part: number, whole: number): string {
   return `${((part * 100) / whole).toFixed(0)} %`;
 }
 
-const after = (option: string): string | undefined =>
-  process.argv.includes(option) ? process.argv[process.argv.indexOf(option) + 1] : undefined;
-const part = after("--part");
-const count = after("--workers");
-if (part !== undefined) console.log(await parts[part as keyof typeof parts]());
-else if (count !== undefined) console.log(JSON.stringify(await campaigns(Number(count))));
-else await main();
+const sections: Readonly<Record<string, () => void | Promise<void>>> = { simulation, "start-up": startUp, workers };
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { part: { type: "string" } } });
+if (values.part !== undefined) console.log(await parts[values.part as keyof typeof parts]());
+else {
+  const unknown = positionals.find((name) => !Object.hasOwn(sections, name));
+  if (unknown !== undefined) throw new Error(`there is no section "${unknown}"; expected ${Object.keys(sections).join(", ")}`);
+  console.log(
+    `node ${process.version}, ${cpus().length} cores (${cpus()[0]?.model ?? "unknown"}); best of several, one core unless said otherwise`,
+  );
+  for (const name of positionals.length > 0 ? positionals : Object.keys(sections)) await sections[name]!();
+}
