@@ -1,10 +1,12 @@
 /**
  * npm run bench:forecast: fits the forecast of run/forecast.ts on half of the mutants, and compares it with what happens to the other half.
  * It takes about an hour on two cores, and continues where it was interrupted. Delete its file of finds to measure again.
+ * `--held-out` fits nothing and takes half as long: it tests the coefficients that are in use.
  */
 
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import {
   behaviourOf,
   type Coefficients,
@@ -31,8 +33,13 @@ interface Observation extends QuietCampaign {
 
 const registry = new URL("../../protocols/index.js", import.meta.url).href;
 const catalogue = await catalogueFrom(registry);
-const file = process.argv[2] ?? join(tmpdir(), "seedquake-finds.json");
-const bugs = plantBugs(catalogue).filter(({ scenario }) => canForecast(scenario));
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { "held-out": { type: "boolean", default: false } },
+});
+const onlyTests = values["held-out"];
+const file = positionals[0] ?? join(tmpdir(), "seedquake-finds.json");
+const bugs = plantBugs(catalogue).filter(({ scenario, isHeldOut }) => canForecast(scenario) && (isHeldOut || !onlyTests));
 console.log(`${bugs.length} mutants in scenarios; the finds are kept in ${file}`);
 const pool = new Pool({ workers: availableParallelism(), registry });
 const finds = await findBugs(bugs, { pool, catalogue, runs: Math.max(...lengths) + nextSeeds, file });
@@ -68,10 +75,11 @@ function fitModel(all: readonly Observation[]): Coefficients {
 
 const training = bugs.filter(({ isHeldOut }) => !isHeldOut).flatMap(observe);
 const heldOut = bugs.filter(({ isHeldOut }) => isHeldOut).flatMap(observe);
-const model = fitModel(training);
+const model = onlyTests ? fitted : fitModel(training);
 const formatModel = ({ intercept, novelty }: Coefficients): string =>
   `intercept ${intercept.toFixed(2)}, novelty ${novelty.toFixed(2)}`;
-console.log(`fitted on ${training.length} quiet campaigns: ${formatModel(model)}; in use: ${formatModel(fitted)}\n`);
+if (!onlyTests) console.log(`fitted on ${training.length} quiet campaigns: ${formatModel(model)}`);
+console.log(`in use: ${formatModel(fitted)}\n`);
 
 /** As reports would state it. */
 const predict = (one: Observation): number => statedPercent(forecast(one, model)) / 100;
@@ -87,7 +95,7 @@ printRow("all", () => true);
 for (const length of lengths) printRow(`after ${length} runs`, ({ runs }) => runs === length);
 for (const [third, name] of ["below 33 %", "33 to 67 %", "above 67 %"].entries())
   printRow(`forecast ${name}`, (one) => Math.floor(3 * predict(one)) === third);
-const average = mean(training, ({ isFound }) => Number(isFound));
+const average = mean(onlyTests ? heldOut : training, ({ isFound }) => Number(isFound));
 const brier = (guess: (one: Observation) => number): string =>
   mean(heldOut, (one) => (guess(one) - Number(one.isFound)) ** 2).toFixed(3);
 console.log(`\nBrier score ${brier(predict)}; always guessing the average gives ${brier(() => average)}`);
