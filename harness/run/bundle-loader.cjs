@@ -8,6 +8,7 @@
 const fs = require("node:fs");
 const { createRequire } = require("node:module");
 const path = require("node:path");
+const { setTimeout } = require("node:timers");
 const { pathToFileURL } = require("node:url");
 const v8 = require("node:v8");
 const vm = require("node:vm");
@@ -23,6 +24,9 @@ const requireOrGiven = (name) => given.get(name) ?? nodeRequire(name);
 /** The exit status for a mistake in a file or on the command line. */
 const mistakeStatus = 2;
 
+/** V8 drops the compiled code of functions that have not run for a while. Code that is kept later than this lacks most of the start-up. */
+const freshSeconds = 5;
+
 let rooms;
 
 /** The exports of one of the bundle's entries, by the path of its source. */
@@ -36,7 +40,7 @@ exports.give = (name, module) => void given.set(name, module);
 
 function load(first) {
   const stem = `${file}.${v8.cachedDataVersionTag().toString(16)}-${usedFor(first)}`;
-  // A command that stops at a mistake has compiled only its beginning, so that code serves only until the command gets further.
+  // Of a command that stops at a mistake, or runs for long, only the beginning is kept. That serves until a short one gets to its end.
   const [whole, partial] = [`${stem}.compiled`, `${stem}.partial.compiled`];
   const source = fs.existsSync(whole) ? whole : partial;
   const cachedData = readIfThere(source);
@@ -50,8 +54,11 @@ function load(first) {
     kept = name;
     write(name, script.createCachedData());
   };
-  if (isMainThread) process.once("exit", (status) => keepAs(status === mistakeStatus ? partial : whole));
-  else exports.keepCompiled = () => keepAs(whole);
+  const loadedAt = process.uptime();
+  const isFresh = () => process.uptime() - loadedAt < freshSeconds;
+  if (kept === undefined) setTimeout(() => keepAs(partial), (freshSeconds / 2) * 1_000).unref();
+  if (isMainThread) process.once("exit", (status) => keepAs(status !== mistakeStatus && isFresh() ? whole : partial));
+  else exports.keepCompiled = () => keepAs(isFresh() ? whole : partial);
   return module.exports;
 }
 

@@ -15,9 +15,15 @@ for (const path of ["package.json", "dist/bundle", "dist/harness/report/page", .
   cpSync(join(root, path), join(copy, path), { recursive: true, filter: (file) => !file.includes(".compiled") });
 symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
 
-function statusOf(scenario: string): number | null {
+const right = "protocol: raft\nworkload: { key-value: { operations: 5, within: 1s } }\n";
+
+/** `seconds`: how long the command seems to take, however fast this machine is. */
+function statusOf(scenario: string, seconds = 0): number | null {
   writeFileSync(join(copy, "one.yaml"), scenario);
-  return spawnSync(process.execPath, ["dist/harness/cli.js", "run", "one.yaml", "--runs", "1"], { cwd: copy }).status;
+  const clock = `let now = 0; process.uptime = () => (now += ${seconds}); require("node:timers").setTimeout = () => ({ unref() {} });`;
+  writeFileSync(join(copy, "clock.cjs"), clock);
+  const args = ["--require", "./clock.cjs", "dist/harness/cli.js", "run", "one.yaml", "--runs", "1", "--workers", "1"];
+  return spawnSync(process.execPath, args, { cwd: copy }).status;
 }
 
 /** When each file of compiled code was written, by its use. */
@@ -27,14 +33,17 @@ function kept(): Record<string, number> {
   return Object.fromEntries(files.map((name) => [/-(.*)\.compiled/.exec(name)![1], statSync(join(folder, name)).mtimeMs]));
 }
 
-it("keeps the code of the first complete run, even after a mistake, and then writes no more", () => {
-  const right = "protocol: raft\nworkload: { key-value: { operations: 5, within: 1s } }\n";
+it("keeps the code of the first short and complete run, even after a mistake or a long run, and then writes no more", () => {
   expect(statusOf(`${right}ndoes: 3\n`)).toBe(2);
   expect(Object.keys(kept())).toEqual(["cli-run.partial"]);
 
+  // By its end V8 has dropped the code of the start-up, which every later command would compile again.
+  expect(statusOf(right, 600)).toBe(0);
+  expect(Object.keys(kept()).sort()).toEqual(["cli-run.partial", "worker.partial"]);
+
   expect(statusOf(right)).toBe(0);
   const first = kept();
-  expect(Object.keys(first).sort()).toEqual(["cli-run", "cli-run.partial", "worker"]);
+  expect(Object.keys(first).sort()).toEqual(["cli-run", "cli-run.partial", "worker", "worker.partial"]);
 
   expect(statusOf(right)).toBe(0);
   expect(kept()).toEqual(first);
