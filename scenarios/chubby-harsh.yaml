@@ -28,7 +28,7 @@ faults:
 settle: 15s
 check: [linearizable, invariants]
 out-of-reach:
-  joint consensus: &fixed the servers take no orders to change their members; raft-harsh tests that part of the log
+  joint consensus: &fixed the servers take no orders to change their members; the scenarios of Raft test that
   members changed: *fixed
   leader removed itself: *fixed
   change of members given up: *fixed

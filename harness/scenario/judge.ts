@@ -56,10 +56,10 @@ export function compileChecks(
 export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Report): Pick<Scenario, "reach" | "outOfReach"> {
   const known = protocol.goals ?? [];
   const { reach = [], "out-of-reach": outOfReach } = file;
-  const checkName = (path: Path, goal: string): void => {
-    if (known.length === 0) report(path, "unknown-name", `${protocol.name} has no goals; remove "${goal}"`);
+  const checkName = (path: Path, goal: string, at?: "key"): void => {
+    if (known.length === 0) report(path, "unknown-name", `${protocol.name} has no goals; remove "${goal}"`, at);
     else if (!known.includes(goal))
-      report(path, "unknown-name", `${protocol.name} has no goal "${goal}"; ${didYouMean(goal, known)}`);
+      report(path, "unknown-name", `${protocol.name} has no goal "${goal}"; ${didYouMean(goal, known)}`, at);
   };
   reach.forEach((goal, i) => {
     if (reach.indexOf(goal) < i) report(["reach", i], "named-twice", `"${goal}" is listed twice; list it once`);
@@ -67,8 +67,9 @@ export function compileGoals(file: ScenarioFile, protocol: Protocol, report: Rep
   });
   for (const goal of Object.keys(outOfReach ?? {})) {
     const path = ["out-of-reach", goal];
-    if (reach.includes(goal)) report(path, "does-not-go-together", `"${goal}" is also listed under "reach"; keep one of the two`);
-    else checkName(path, goal);
+    if (reach.includes(goal))
+      report(path, "does-not-go-together", `"${goal}" is also listed under "reach"; keep one of the two`, "key");
+    else checkName(path, goal, "key");
   }
   return outOfReach === undefined ? { reach } : { reach, outOfReach };
 }

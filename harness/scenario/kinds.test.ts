@@ -286,9 +286,9 @@ test("every key of a file", () => {
       3:8: reach: expected a list such as [second leader elected], found the text "second leader elected".
       3:32: reach[1]: "second leader elected" is listed twice; list it once.
     out-of-reach
-      3:39: out-of-reach.second leadr elected: all has no goal "second leadr elected"; did you mean "second leader elected"?
+      3:17: out-of-reach.second leadr elected: all has no goal "second leadr elected"; did you mean "second leader elected"?
       3:15: out-of-reach: expected a map such as { snapshot installed: snapshots are turned off }, found a list.
-      4:40: out-of-reach.second leader elected: "second leader elected" is also listed under "reach"; keep one of the two.
+      4:17: out-of-reach.second leader elected: "second leader elected" is also listed under "reach"; keep one of the two.
     require
       3:22: require.answered: expected a percentage such as 20% (0% to 100%), found the number 80; write 80%.
       3:10: require: expected a map such as { answered: 80% }, found the text "80%".
