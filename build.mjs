@@ -1,7 +1,8 @@
 /** Builds dist/: compiles with tsc, makes the command executable, bundles the pages of the HTML reports, copies the template of `init`, writes the JSON Schemas of scenarios and of summary.json. */
 
-import { execFileSync } from "node:child_process";
-import { chmodSync, cpSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundleProgram } from "./bundle.mjs";
@@ -31,3 +32,15 @@ writeFileSync(here("dist/schema.json"), schema);
 // Where an editor finds it from a project's scenarios: ../node_modules/seedquake/schema.json.
 writeFileSync(here("schema.json"), schema);
 writeFileSync(here("dist/summary.schema.json"), `${JSON.stringify(summaryJsonSchema(), null, 2)}\n`);
+
+// One short run leaves the bundle's compiled code behind, so that the first real command starts as fast as later ones. Its verdict does not matter.
+const scratch = mkdtempSync(join(tmpdir(), "seedquake-build-"));
+const once = [here("dist/harness/cli.js"), "run", here("scenarios/raft-calm.yaml"), "--runs", "1", "--workers", "1"];
+// Without the environment of a CI job, to whose summary the command would add its own.
+spawnSync(process.execPath, once, {
+  cwd: scratch,
+  env: { NODE_OPTIONS: process.env.NODE_OPTIONS },
+  stdio: "ignore",
+  timeout: 20_000,
+});
+rmSync(scratch, { recursive: true, force: true });
