@@ -22,6 +22,7 @@ import { catalogueFrom } from "../run/load.ts";
 import { Pool } from "../run/pool.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce } from "../run/simulate.ts";
+import { registry } from "./common.ts";
 import { findBugs, type HiddenBug, plantBugs } from "./hidden-bugs.ts";
 
 /** The lengths of the quiet campaigns. */
@@ -31,7 +32,6 @@ interface Observation extends QuietCampaign {
   readonly isFound: boolean;
 }
 
-const registry = new URL("../../protocols/index.js", import.meta.url).href;
 const catalogue = await catalogueFrom(registry);
 const { values, positionals } = parseArgs({
   allowPositionals: true,

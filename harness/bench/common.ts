@@ -1,4 +1,4 @@
-/** What the sections of `npm run bench` share. */
+/** What the benches and the soak share. */
 
 export const registry = new URL("../../protocols/index.js", import.meta.url).href;
 

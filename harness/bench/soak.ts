@@ -11,8 +11,8 @@ import { runCampaign } from "../run/run-campaign.ts";
 import { enumerates } from "../run/seeds.ts";
 import { isApp, protocolOf } from "../scenario/catalogue.ts";
 import { fullName, type Scenario } from "../scenario/index.ts";
+import { registry } from "./common.ts";
 
-const registry = new URL("../../protocols/index.js", import.meta.url).href;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {

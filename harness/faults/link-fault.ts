@@ -11,10 +11,10 @@ import {
   type LinkItem,
   type Links,
   linkOptions,
-  linkParams,
   linksDoc,
   onLinks,
   simplerLinks,
+  splitParams,
   withoutLinks,
 } from "./links.ts";
 import { type Target, target, targetDoc } from "./target.ts";
@@ -48,14 +48,6 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
 
 /** An item has its target under the fault's own word. */
 export type LinkFaultItem<W extends string, Item extends object> = LinkItem & Item & Readonly<Record<W, Target>>;
-
-/** Splits a plan's parameters into the links and the fault's own parameters. */
-function splitParams<Own extends Params>(params: Links & Own): { readonly links: Links; readonly own: Own } {
-  const links: Record<string, unknown> = {};
-  const own: Record<string, unknown> = {};
-  for (const key of Object.keys(params)) (linkParams.has(key) ? links : own)[key] = params[key];
-  return { links: links as Links, own: own as Own };
-}
 
 export function linkFault<const W extends string, Item extends object, Own extends Params>(
   kind: LinkKind<W, Item, Own>,

@@ -30,11 +30,14 @@ export type Links =
     });
 
 /** The parameters of a plan that say which links. */
-export const linkParams: ReadonlySet<string> = new Set(["links", "nodes", "select", "direction", "clients"]);
+const linkParams: ReadonlySet<string> = new Set(["links", "nodes", "select", "direction", "clients"]);
 
-/** Keeps only the parameters that select links. */
-export function onlyLinks(params: Params): Params {
-  return Object.fromEntries(Object.entries(params).filter(([key]) => linkParams.has(key)));
+/** Splits a plan's parameters into the links and the fault's own parameters. */
+export function splitParams<Own extends Params>(params: Links & Own): { readonly links: Links; readonly own: Own } {
+  const links: Record<string, unknown> = {};
+  const own: Record<string, unknown> = {};
+  for (const key of Object.keys(params)) (linkParams.has(key) ? links : own)[key] = params[key];
+  return { links: links as Links, own: own as Own };
 }
 
 export const direction = z

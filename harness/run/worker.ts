@@ -30,7 +30,7 @@ const beats = beatsOf(workerData as SharedArrayBuffer);
 async function load({ registry, own }: WorkerSetting): Promise<TaskRunner> {
   // The host of apps keeps the real clock and timers, so it comes before the traps.
   if (own !== undefined) await import("../app/host.ts");
-  // Before any protocol is loaded: whoever keeps Math.random or Date.now for later, keeps the trap.
+  // Before any protocol is loaded: a protocol that saves Math.random or Date.now for later then saves the trap.
   setGuards();
   return new TaskRunner(await catalogueFrom(registry, own));
 }

@@ -1,7 +1,7 @@
 /** Delays, duplicates or drops single messages. They are drawn by type, so that a rare message is hit as often as a heartbeat. */
 
 import type { Params, PlannedFault } from "../../faults/fault.ts";
-import { formatLink, onlyLinks } from "../../faults/links.ts";
+import { formatLink, type Links, splitParams } from "../../faults/links.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Scenario } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
@@ -80,7 +80,8 @@ function delayMessage(site: Site, by: NodeId, item: FaultItem, chance: Chance): 
   if (extraUs === undefined) return undefined;
   for (let i = 0; i < 6; i++) {
     const links = site.source.params(chance.next, item.id);
-    if (mayMeet(links, by)) return { fault: "slow-lane", params: { ...onlyLinks(links), ppm: allPpm, extraUs } };
+    if (mayMeet(links, by))
+      return { fault: "slow-lane", params: { ...splitParams(links as Links & Params).links, ppm: allPpm, extraUs } };
   }
   return undefined;
 }

@@ -71,8 +71,8 @@ interface WatchesByName {
   any: readonly Watch[];
 }
 
-/** Where the watches for a kind of moment are kept. A switch, as it is several times faster than a map and runs twice for each effect. */
-function slotOf(at: Side, what: MomentWord): number {
+/** Where the watches for a kind of moment are kept. A switch instead of a map, as it runs several times for each effect. */
+function slotOf(at: Moment["place"], what: MomentWord): number {
   const side = at === "before" ? 0 : 1;
   switch (what) {
     case "send":
@@ -108,7 +108,7 @@ export class Watches {
 
   add(watch: Watch): void {
     const { place, what, name } = watch.moment;
-    const slot = slotOf(place === "before" ? "before" : "after", what);
+    const slot = slotOf(place, what);
     const waiting = this.slots[slot] ?? { named: new Map(), any: [] };
     this.slots[slot] = waiting;
     if (name === undefined) waiting.any = [...waiting.any, watch];
@@ -143,7 +143,7 @@ export class Watches {
   private remove(watch: Watch): void {
     this.turns.delete(watch);
     const { place, what, name } = watch.moment;
-    const slot = slotOf(place === "before" ? "before" : "after", what);
+    const slot = slotOf(place, what);
     const waiting = this.slots[slot]!;
     const withoutWatch = (watches: readonly Watch[]): Watch[] => watches.filter((other) => other !== watch);
     if (name === undefined) waiting.any = withoutWatch(waiting.any);
