@@ -21,11 +21,11 @@ for (const room of ["harness", "protocols"]) {
 await bundleProgram(here("."));
 chmodSync(here("dist/harness/cli.js"), 0o755);
 execFileSync(process.execPath, [here("harness/report/page/build.mjs"), here("dist")], { stdio: "inherit" });
-cpSync(here("harness/cli/template"), here("dist/harness/cli/template"), { recursive: true });
+cpSync(here("harness/cli/init/template"), here("dist/harness/cli/init/template"), { recursive: true });
 
 const { jsonSchema } = await import("./dist/harness/scenario/index.js");
-const { summaryJsonSchema } = await import("./dist/harness/report/summary-schema.js");
-const { catalogueFrom } = await import("./dist/harness/run/load.js");
+const { summaryJsonSchema } = await import("./dist/harness/report/reporters/summary-schema.js");
+const { catalogueFrom } = await import("./dist/harness/project/load.js");
 const catalogue = await catalogueFrom(new URL("./dist/protocols/index.js", import.meta.url).href);
 const schema = `${JSON.stringify(jsonSchema(catalogue), null, 2)}\n`;
 writeFileSync(here("dist/schema.json"), schema);

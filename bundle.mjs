@@ -13,7 +13,7 @@ import { build } from "esbuild";
 /** What is started, imported by users, or loaded by its address. */
 const doors = [
   "harness/cli.ts",
-  "harness/run/worker.ts",
+  "harness/campaign/executors/worker.ts",
   "harness/index.ts",
   "harness/protocol.ts",
   "harness/vitest.ts",
@@ -139,7 +139,7 @@ async function openDoors(root, folder) {
     const lines = ['import { createRequire } from "node:module";', `const loader = createRequire(import.meta.url)(${loader});`];
     if (name === "harness/cli.ts") lines.unshift("#!/usr/bin/env node");
     if (name === "harness/vitest.ts") lines.push('import * as vitest from "vitest";', 'loader.give("vitest", vitest);');
-    const isWorker = name === "harness/run/worker.ts";
+    const isWorker = name === "harness/campaign/executors/worker.ts";
     lines.push(`const all = loader.room(${JSON.stringify(name)});`);
     if (isWorker) lines.push(keeping);
     // It begins to work as soon as it is loaded.

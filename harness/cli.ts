@@ -4,48 +4,48 @@
 import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { Command, CommanderError } from "commander";
+import { startThreadEarly } from "./campaign/executors/threads.ts";
 import type { Add } from "./cli/command.ts";
 import { ourPackage } from "./cli/package.ts";
 import { complain, exit, missingParts, paint, takeProblems } from "./cli/terminal.ts";
 import { UsageError } from "./cli/usage.ts";
 import { usageErrorOf } from "./cli/wrong-words.ts";
-import { argument } from "./report/names.ts";
-import { startThreadEarly } from "./run/threads.ts";
-import { writeStacks } from "./run/written-stacks.ts";
+import { writeStacks } from "./project/written-stacks.ts";
+import { argument } from "./report/words/names.ts";
 import { didYouMean } from "./text/suggest.ts";
 
 /** In the order of the help, by purpose. Only the typed command is loaded, so that checking a history does not wait for the simulator. */
 const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<{ readonly add: Add }>>>>> = {
   "To start:": {
-    tour: () => import("./cli/tour.ts"),
-    init: () => import("./cli/init.ts"),
+    tour: () => import("./cli/commands/tour.ts"),
+    init: () => import("./cli/init/init.ts"),
   },
   "To find bugs:": {
-    run: () => import("./cli/run.ts"),
-    merge: () => import("./cli/merge.ts"),
+    run: () => import("./cli/run/run.ts"),
+    merge: () => import("./cli/run/merge.ts"),
   },
   "To examine a failure:": {
-    replay: () => import("./cli/replay.ts"),
-    open: () => import("./cli/open.ts"),
-    diff: () => import("./cli/diff.ts"),
-    explain: () => import("./cli/explain.ts"),
+    replay: () => import("./cli/replay/replay.ts"),
+    open: () => import("./cli/commands/open.ts"),
+    diff: () => import("./cli/replay/diff.ts"),
+    explain: () => import("./cli/commands/explain.ts"),
   },
   "To check recorded histories:": {
-    check: () => import("./cli/check.ts"),
+    check: () => import("./cli/check/check.ts"),
   },
   "To write scenarios:": {
-    list: () => import("./cli/list.ts"),
-    why: () => import("./cli/why.ts"),
-    points: () => import("./cli/points.ts"),
-    show: () => import("./cli/show.ts"),
-    fmt: () => import("./cli/fmt.ts"),
-    schema: () => import("./cli/schema.ts"),
+    list: () => import("./cli/commands/list.ts"),
+    why: () => import("./cli/commands/why.ts"),
+    points: () => import("./cli/commands/points.ts"),
+    show: () => import("./cli/commands/show.ts"),
+    fmt: () => import("./cli/commands/fmt.ts"),
+    schema: () => import("./cli/commands/schema.ts"),
   },
   "To measure the tests:": {
-    mutants: () => import("./cli/mutants.ts"),
-    mutate: () => import("./cli/mutate.ts"),
-    threshold: () => import("./cli/threshold.ts"),
-    trend: () => import("./cli/trend.ts"),
+    mutants: () => import("./cli/studies/mutants.ts"),
+    mutate: () => import("./cli/studies/mutate.ts"),
+    threshold: () => import("./cli/studies/threshold.ts"),
+    trend: () => import("./cli/studies/trend.ts"),
   },
 };
 const commands = Object.assign({}, ...Object.values(groups)) as (typeof groups)[string];

@@ -1,22 +1,21 @@
 /** The package's public face: run scenarios, check histories, write protocols, workloads and faults. */
 
-import type { Campaign } from "./run/campaign.ts";
-import { runFiles } from "./run/files.ts";
-import type { InProcessOptions } from "./run/in-process.ts";
+import type { Campaign } from "./campaign/campaign.ts";
+import { runFiles } from "./campaign/files.ts";
+import type { InProcessOptions } from "./campaign/in-process.ts";
 
+export { type Shrunk, shrink } from "./analysis/shrink/shrink.ts";
+export type { Campaign, Failure, Suite } from "./campaign/campaign.ts";
+export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
+export { exitStatus } from "./campaign/verdict.ts";
 export * from "./check/index.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
 export * from "./protocol.ts";
-export type { Campaign, Failure, Suite } from "./run/campaign.ts";
-export { exitStatus } from "./run/campaign-verdict.ts";
-export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./run/in-process.ts";
 export { prepare } from "./run/prepare.ts";
 export type { Prepared } from "./run/prepared.ts";
 export type { RecordedOperation, Run, TracedRun, Violation } from "./run/run.ts";
-export { type Shrunk, shrink } from "./run/shrink.ts";
 export { runOnce, runTraced } from "./run/simulate.ts";
-export { type DrawnFault, faultArbitrary, operationsArbitrary } from "./scenario/arbitraries.ts";
 export {
   type Catalogue,
   jsonSchema,
@@ -26,6 +25,7 @@ export {
   ScenarioError,
   writeExplicit,
 } from "./scenario/index.ts";
+export { type DrawnFault, faultArbitrary, operationsArbitrary } from "./scenario/plan/arbitraries.ts";
 export type { Expectation, Plan, Scenario } from "./scenario/scenario.ts";
 export type { TraceRecord } from "./sim/model/trace.ts";
 export { workloads } from "./workloads/index.ts";

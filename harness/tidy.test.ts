@@ -34,6 +34,9 @@ const harness = sources("harness");
 const protocols = sources("protocols");
 const shipped = [...harness, ...protocols].filter((source) => !isTest(source));
 
+const lower = ["scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"];
+const middle = ["observe", "worlds", "checkers", "run", "analysis", "project", "campaign", "studies", "compat"];
+
 /** Folders, with the folders that each may import. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   text: [],
@@ -43,10 +46,10 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   workloads: ["check", "text", "protocol.ts"],
   scenario: ["workloads", "faults", "check", "sim", "text", "protocol.ts"],
   app: ["sim", "text", "protocol.ts"],
-  run: ["app", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
-  report: ["run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
-  cli: ["app", "report", "run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
-  bench: ["app", "report", "run", "scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"],
+  ...Object.fromEntries(middle.map((room) => [room, [...middle, "app", ...lower]])),
+  report: [...middle, ...lower],
+  cli: ["app", "report", ...middle, ...lower],
+  bench: ["app", "report", ...middle, ...lower],
 };
 
 /** The simulator's subfolders, each with those that it may import. Files directly in sim/ may import all of them. */
@@ -72,20 +75,20 @@ const doors: Readonly<Record<string, string>> = {
   // With harness/cli/, the files of its commands.
   "harness/cli.ts": "process and terminal",
   "harness/vitest.ts": "vitest's own",
-  "harness/run/pool.ts": "threads",
-  "harness/run/run-campaign.ts": "time-outs of campaigns",
-  "harness/run/endless-handlers.ts": "waits for threads",
-  "harness/run/shrink-failures.ts": "waits for threads",
-  "harness/run/threads.ts": "threads",
-  "harness/run/worker.ts": "threads",
-  "harness/run/load.ts": "files",
-  "harness/run/user-modules.ts": "files",
-  "harness/run/written-stacks.ts": "source maps",
-  "harness/run/file-places.ts": "files",
-  "harness/run/files.ts": "files",
-  "harness/run/histories.ts": "files",
-  "harness/run/journal.ts": "files",
-  "harness/run/nondeterminism-probe.ts": "watches what protocol code reads from outside",
+  "harness/campaign/executors/pool.ts": "threads",
+  "harness/campaign/run-campaign.ts": "time-outs of campaigns",
+  "harness/campaign/endless-handlers.ts": "waits for threads",
+  "harness/campaign/shrink-failures.ts": "waits for threads",
+  "harness/campaign/executors/threads.ts": "threads",
+  "harness/campaign/executors/worker.ts": "threads",
+  "harness/project/load.ts": "files",
+  "harness/project/user-modules.ts": "files",
+  "harness/project/written-stacks.ts": "source maps",
+  "harness/project/file-places.ts": "files",
+  "harness/campaign/files.ts": "files",
+  "harness/project/histories.ts": "files",
+  "harness/campaign/journal/journal.ts": "files",
+  "harness/analysis/nondeterminism-probe.ts": "watches what protocol code reads from outside",
   "harness/report/write.ts": "files",
 };
 
@@ -100,8 +103,10 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     instead: "integer tables: V8 may change the last bit",
     // Pixels, measured means and a forecast in steps of 5 %: no run depends on them.
     allowed: [
-      ...["compare.ts", "page/draw.ts", "page/draw-messages.ts", "page/labels.ts"].map((file) => `harness/report/${file}`),
-      "harness/run/forecast.ts",
+      ...["studies/compare.ts", "page/draw/draw.ts", "page/draw/messages.ts", "page/draw/labels.ts"].map(
+        (file) => `harness/report/${file}`,
+      ),
+      "harness/campaign/forecast.ts",
     ],
   },
   {
@@ -114,7 +119,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     what: /\b(setTimeout|setInterval|setImmediate|queueMicrotask)\b/,
     instead: "the event queue, or ctx.setTimer",
     // A reader's browser has real time.
-    allowed: ["harness/sim/contract/guards.ts", "harness/report/page/use-address.ts"],
+    allowed: ["harness/sim/contract/guards.ts", "harness/report/page/ui/use-address.ts"],
   },
   {
     what: /\brandomUUID\b/,

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { faults } from "../harness/faults/index.ts";
 import type { Protocol } from "../harness/protocol.ts";
-import { harshScenario, mutantScenarios } from "../harness/run/mutants.ts";
 import { prepare, prepareSharing } from "../harness/run/prepare.ts";
 import type { Prepared } from "../harness/run/prepared.ts";
 import { runOnce, runTraced } from "../harness/run/simulate.ts";
 import { relay } from "../harness/run/testing/relay.ts";
 import { type Catalogue, loadScenario, loadScenarios } from "../harness/scenario/index.ts";
 import type { Scenario } from "../harness/scenario/scenario.ts";
+import { harshScenario, mutantScenarios } from "../harness/studies/mutants.ts";
 import { workloads } from "../harness/workloads/index.ts";
 import { protocols } from "./index.ts";
 

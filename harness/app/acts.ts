@@ -6,8 +6,8 @@
 import { type Act, actOfOperator, type Mutation, matchesAct } from "../sim/mutation/mutation.ts";
 import type { MutationSeen } from "../sim/mutation/mutator.ts";
 import type { Survey } from "../sim/mutation/survey.ts";
+import type { AppProcess } from "./app-process.ts";
 import { afterRun } from "./leftovers.ts";
-import type { Life } from "./life.ts";
 import { keepLines, lineNow } from "./places.ts";
 
 /** The delay between reporting a late write or sync as done and applying it. */
@@ -35,9 +35,9 @@ export function watchActs(survey: Survey | undefined, mutation: Mutation | undef
  * Whether the caller must skip this act because of the mutation. A mutation that delays the act calls `later` to
  * perform it.
  */
-export function isMutated(life: Life, word: Act["word"], later?: () => void): boolean {
-  if (watcher === undefined || life.dead || life.host.isClient) return false;
-  const line = lineNow() ?? life.origin;
+export function isMutated(proc: AppProcess, word: Act["word"], later?: () => void): boolean {
+  if (watcher === undefined || proc.dead || proc.host.isClient) return false;
+  const line = lineNow() ?? proc.origin;
   if (line === undefined) return false;
   const { survey, mutation } = watcher;
   const act = { word, name: "" };
@@ -46,7 +46,7 @@ export function isMutated(life: Life, word: Act["word"], later?: () => void): bo
     return false;
   watcher.executed++;
   const isLate = later !== undefined && mutation.operator.startsWith("late-");
-  life.host.log(`mutation: this ${word} ${isLate ? `takes effect ${lateMs} ms late` : "is left out"}`);
-  if (isLate) life.after(lateMs, later);
+  proc.host.log(`mutation: this ${word} ${isLate ? `takes effect ${lateMs} ms late` : "is left out"}`);
+  if (isLate) proc.after(lateMs, later);
   return true;
 }

@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { runFiles } from "../run/files.ts";
-import { catalogueFor, readCases } from "../run/load.ts";
-import { mutationsOf, survey, trial } from "../run/mutate.ts";
+import { runFiles } from "../campaign/files.ts";
+import { catalogueFor, readCases } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
+import { mutationsOf, survey, trial } from "../studies/mutate.ts";
 import { inMacrotask } from "./drain.ts";
 import { writeFiles } from "./testing/project.ts";
 

@@ -3,8 +3,8 @@
 import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
 import type { App, Operation } from "./define.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
-import { notice } from "./notices.ts";
 import type { Segment } from "./tcp.ts";
+import { notice } from "./telling/notices.ts";
 
 /** How long a client waits after an error before it goes on, in ms. */
 const pauseMs = 50;
@@ -36,23 +36,23 @@ export class ClientMachine extends Machine {
   }
 
   private operate(request: Request): void {
-    const { life, client } = this;
+    const { proc, client } = this;
     const app = (this.exports as { readonly default?: App } | undefined)?.default;
-    if (life === undefined || app === undefined) {
+    if (proc === undefined || app === undefined) {
       client.fail(request, "the client's process is down");
       return;
     }
     const number = ++this.open;
     this.request = request;
     const answer = (say: () => void): void => {
-      if (this.open !== number || life.dead) return;
+      if (this.open !== number || proc.dead) return;
       this.open++;
       this.request = undefined;
       timer.cancel();
       say();
     };
     const controller = new AbortController();
-    const timer = life.after(this.policy.timeoutMs, () => {
+    const timer = proc.after(this.policy.timeoutMs, () => {
       answer(() => client.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`));
       controller.abort(new DOMException("The client has given up", "TimeoutError"));
     });
@@ -63,7 +63,7 @@ export class ClientMachine extends Machine {
       const why = explain(error);
       // Pause before the next request. Otherwise the client would send thousands while a server is down, and loop
       // forever if no time passes.
-      life.after(pauseMs, () =>
+      proc.after(pauseMs, () =>
         answer(() =>
           isSurelyNotDone(error, this.tcp.writes > writes) ? client.fail(request, why) : client.giveUp(request, why),
         ),

@@ -6,7 +6,7 @@
 
 import { createHook } from "node:async_hooks";
 import { AmbientError } from "../sim/contract/guards.ts";
-import type { Life } from "./life.ts";
+import type { AppProcess } from "./app-process.ts";
 import { lineNow } from "./places.ts";
 
 const pool = "use the synchronous function, or another package";
@@ -69,12 +69,12 @@ export function permit<T>(work: () => T): T {
 }
 
 /** Watches the processes until the returned function is called. */
-export function watchEscapes(running: () => Life | undefined): () => void {
+export function watchEscapes(running: () => AppProcess | undefined): () => void {
   const hook = createHook({
     init(_id, type) {
       if (!Object.hasOwn(escapes, type) || permits > 0) return;
-      const life = running();
-      if (life !== undefined && !life.dead) life.host.escaped(new EscapeError(type, lineNow() ?? life.origin));
+      const proc = running();
+      if (proc !== undefined && !proc.dead) proc.host.escaped(new EscapeError(type, lineNow() ?? proc.origin));
     },
   }).enable();
   return () => void hook.disable();

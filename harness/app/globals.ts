@@ -5,13 +5,13 @@
 
 import crypto from "node:crypto";
 import zlib from "node:zlib";
+import { type AppProcess, currentProcess } from "./app-process.ts";
 import { localMethods } from "./builtins/date.ts";
 import { closeParsers } from "./builtins/parsers.ts";
 import { compileHere, webAssembly } from "./builtins/webassembly.ts";
 import { zlibStreams } from "./builtins/zlib.ts";
 import { watchEscapes } from "./escapes.ts";
 import { removeLeftovers, watchLanguage } from "./leftovers.ts";
-import { currentProcess, type Life } from "./life.ts";
 import { nameLines } from "./places.ts";
 
 type Call = (this: unknown, ...args: unknown[]) => unknown;
@@ -20,8 +20,8 @@ type Call = (this: unknown, ...args: unknown[]) => unknown;
 const published = new Set<PropertyKey>();
 
 /** Exposes a property of a program's globalThis as a global variable. Each process sees its own value. */
-export function publish(life: Life, name: PropertyKey, value: unknown): void {
-  life.published.set(name, value);
+export function publish(proc: AppProcess, name: PropertyKey, value: unknown): void {
+  proc.published.set(name, value);
   if (name in globalThis) return;
   published.add(name);
   Object.defineProperty(globalThis, name, {
@@ -70,18 +70,18 @@ function installRedirects(warns: boolean): () => void {
     Object.defineProperty(holder, name, { value, writable: true, configurable: true, enumerable: before?.enumerable ?? true });
   };
   /** `find` returns the running process's replacement for the function. */
-  const dispatch = (holder: object, name: string, find: (globals: Life["globals"]) => unknown): void => {
+  const dispatch = (holder: object, name: string, find: (globals: AppProcess["globals"]) => unknown): void => {
     const real = Reflect.get(holder, name) as Call | undefined;
     if (typeof real !== "function") return;
     const call: Call = function (...args) {
-      const life = currentProcess();
-      return life === undefined ? real.apply(this, args) : (find(life.globals) as Call)(...args);
+      const proc = currentProcess();
+      return proc === undefined ? real.apply(this, args) : (find(proc.globals) as Call)(...args);
     };
     put(holder, name, Object.assign(call, real));
   };
   const member =
     (global: string, name: string) =>
-    (globals: Life["globals"]): unknown =>
+    (globals: AppProcess["globals"]): unknown =>
       Reflect.get(globals[global] as object, name);
   for (const name of ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "setImmediate", "clearImmediate", "fetch"]) {
     dispatch(globalThis, name, (globals) => globals[name]);
@@ -115,22 +115,22 @@ function installRedirects(warns: boolean): () => void {
   // An exception in a program's tick must not end the real process.
   const tick = process.nextTick.bind(process);
   put(process, "nextTick", (run: Call, ...args: unknown[]) => {
-    const life = currentProcess();
-    if (life === undefined) tick(run, ...args);
-    else tick(() => life.dead || life.attempt(() => void run.apply(undefined, args)));
+    const proc = currentProcess();
+    if (proc === undefined) tick(run, ...args);
+    else tick(() => proc.dead || proc.attempt(() => void run.apply(undefined, args)));
   });
   const microtask = globalThis.queueMicrotask;
   put(globalThis, "queueMicrotask", (run: () => void) => {
-    const life = currentProcess();
-    microtask(life === undefined ? run : () => life.attempt(run));
+    const proc = currentProcess();
+    microtask(proc === undefined ? run : () => proc.attempt(run));
   });
 
   // A program's unhandled rejections go only to that program, not to the real process's listeners.
   const listeners = process.rawListeners("unhandledRejection") as ((...args: unknown[]) => void)[];
   process.removeAllListeners("unhandledRejection");
   const rejected = (reason: unknown, ...rest: unknown[]): void => {
-    const life = currentProcess();
-    if (life !== undefined) life.threw(reason, true);
+    const proc = currentProcess();
+    if (proc !== undefined) proc.threw(reason, true);
     else for (const listener of listeners) listener(reason, ...rest);
   };
   process.on("unhandledRejection", rejected);

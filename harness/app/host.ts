@@ -4,19 +4,19 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ClientContext, Context, Protocol } from "../protocol.ts";
+import { starts } from "./bundling/starts.ts";
 import { ClientMachine } from "./client.ts";
 import type { App, AppNode, AppRole } from "./define.ts";
-import { readDefinition } from "./describe.ts";
 import { canDrain } from "./drain.ts";
 import { selectorOf } from "./facts.ts";
 import { leadGlobals } from "./globals.ts";
 import { makeImage, type StartFiles } from "./image.ts";
 import { Machine, type MachineOptions, usualFolders } from "./machine.ts";
-import { warnOfMissed } from "./missed.ts";
-import { dropNotices, printNotices } from "./notices.ts";
 import { loadProgram, type Program } from "./program.ts";
-import { starts } from "./starts.ts";
 import type { Segment } from "./tcp.ts";
+import { readDefinition } from "./telling/describe.ts";
+import { warnOfMissed } from "./telling/missed.ts";
+import { dropNotices, printNotices } from "./telling/notices.ts";
 
 /** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
 export interface HostedApp {

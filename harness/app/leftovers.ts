@@ -3,8 +3,8 @@
  * simulated. This happens after each run, so that runs are independent.
  */
 
-import { notice } from "./notices.ts";
 import { lineOfAssignment } from "./places.ts";
+import { notice } from "./telling/notices.ts";
 
 interface Snapshot {
   readonly name: string;

@@ -2,16 +2,16 @@
 
 import type { Context, Node, NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
+import { AppProcess, exit, type Host } from "./app-process.ts";
+import { cannotStart, failedStart } from "./bundling/starts.ts";
 import type { Facts } from "./define.ts";
 import { findFacts } from "./facts.ts";
 import { Files } from "./files.ts";
 import type { Image } from "./image.ts";
-import { exit, type Host, Life } from "./life.ts";
 import { EventLoop } from "./loop.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { makeScope } from "./scope.ts";
-import { cannotStart, failedStart } from "./starts.ts";
 import { type Segment, TcpStack } from "./tcp.ts";
 
 /** When the virtual world begins: 2026-01-01T00:00:00Z. */
@@ -36,7 +36,7 @@ export interface MachineOptions {
   /** The path of its entry on the simulated disk. */
   readonly entry?: string;
   /** Called for each file or module that the program does not find. */
-  readonly missed?: Life["missed"];
+  readonly missed?: AppProcess["missed"];
   /** The initial contents of the disk. */
   readonly image: Image;
   readonly timeoutMs?: number;
@@ -49,7 +49,7 @@ export class Machine implements Node<Segment>, Host {
   readonly tcp: TcpStack;
   protected readonly ctx: Context<Segment>;
   protected readonly options: MachineOptions;
-  protected life: Life | undefined;
+  protected proc: AppProcess | undefined;
   /** What the program's entry exports. */
   protected exports: object | undefined;
   private readonly kernel: EventLoop;
@@ -120,14 +120,14 @@ export class Machine implements Node<Segment>, Host {
     return at >= 0 ? `10.0.0.${at + 1}` : `10.0.1.${Number(/\d+$/.exec(id)?.[0] ?? 0) % 256}`;
   }
 
-  exited(life: Life, code: number, error?: unknown): void {
-    if (life !== this.life) return;
+  exited(proc: AppProcess, code: number, error?: unknown): void {
+    if (proc !== this.proc) return;
     this.stop();
     // The source line is kept out of the fact, because a run must not depend on the project's location.
     const line = lineOfError(error);
-    life.origin = line;
+    proc.origin = line;
     this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
-    if (this.elapsed() - life.startedMs < startingMs) this.failedStarts++;
+    if (this.elapsed() - proc.startedMs < startingMs) this.failedStarts++;
     else this.failedStarts = 0;
     if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };
     else if (error !== undefined && this.failedStarts >= mostFailedStarts) {
@@ -135,7 +135,7 @@ export class Machine implements Node<Segment>, Host {
     }
     const { min, max } = restartMs;
     this.kernel.after(min + (this.draw() % (max - min)), () => {
-      if (this.life === undefined && !this.isKilled) this.boot();
+      if (this.proc === undefined && !this.isKilled) this.boot();
     });
   }
 
@@ -176,7 +176,7 @@ export class Machine implements Node<Segment>, Host {
         this.stop();
       } else if (what === "start") {
         this.isKilled = false;
-        if (this.life === undefined) this.boot();
+        if (this.proc === undefined) this.boot();
       } else this.act(() => this.breakConnections(peer!, what === "reset"));
     });
   }
@@ -187,7 +187,7 @@ export class Machine implements Node<Segment>, Host {
   }
 
   inspect(): unknown {
-    return { process: this.life === undefined ? "down" : "up", connections: this.tcp.open };
+    return { process: this.proc === undefined ? "down" : "up", connections: this.tcp.open };
   }
 
   /** Runs `work` and all due tasks, then sets the timer for the next task. */
@@ -196,12 +196,12 @@ export class Machine implements Node<Segment>, Host {
     leaveHandler();
     work();
     for (;;) {
-      const task = this.kernel.takeDue() ?? this.life?.loop.takeDue();
+      const task = this.kernel.takeDue() ?? this.proc?.loop.takeDue();
       if (task === undefined) break;
       const { run } = task;
       if (run !== undefined) this.act(run);
     }
-    const next = Math.min(this.kernel.next ?? Number.POSITIVE_INFINITY, this.life?.loop.next ?? Number.POSITIVE_INFINITY);
+    const next = Math.min(this.kernel.next ?? Number.POSITIVE_INFINITY, this.proc?.loop.next ?? Number.POSITIVE_INFINITY);
     if (next < this.armedMs) {
       this.armedMs = next;
       this.ctx.setTimer("", Math.max(0, next - this.elapsed()));
@@ -212,8 +212,8 @@ export class Machine implements Node<Segment>, Host {
   }
 
   protected act(work: () => void): void {
-    if (this.life === undefined) work();
-    else this.life.act(work);
+    if (this.proc === undefined) work();
+    else this.proc.act(work);
   }
 
   protected boot(): void {
@@ -222,24 +222,24 @@ export class Machine implements Node<Segment>, Host {
     const loop = new EventLoop(() => this.elapsed());
     // Drawn, so that a pid file from before a power cut does not name the new process.
     const pid = 100 + (this.draw() % 4_000_000);
-    const life = new Life(this, loop, { NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }, pid);
-    if (missed !== undefined) life.missed = missed;
+    const proc = new AppProcess(this, loop, { NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }, pid);
+    if (missed !== undefined) proc.missed = missed;
     this.files.home = home;
-    this.life = life;
+    this.proc = proc;
     this.exports = undefined;
-    life.act(() => {
-      const { values } = makeScope(life, ["/usr/local/bin/node", entry, ...argv], (module) => {
+    proc.act(() => {
+      const { values } = makeScope(proc, ["/usr/local/bin/node", entry, ...argv], (module) => {
         this.exports = module;
       });
-      void Promise.resolve(program.start(values)).catch((error: unknown) => life.threw(error, false));
+      void Promise.resolve(program.start(values)).catch((error: unknown) => proc.threw(error, false));
     });
   }
 
   protected stop(): void {
-    const { life } = this;
-    if (life === undefined) return;
-    this.life = undefined;
-    life.die();
+    const { proc } = this;
+    if (proc === undefined) return;
+    this.proc = undefined;
+    proc.die();
     this.tcp.closeAll();
   }
 }

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { catalogueFor } from "../run/load.ts";
+import { catalogueFor } from "../project/load.ts";
 import { prepareApp } from "./prepare.ts";
 
 const registry = new URL("../../protocols/index.ts", import.meta.url).href;

@@ -5,13 +5,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../text/suggest.ts";
-import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "./bundle.ts";
+import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "./bundling/bundle.ts";
 import type { App, AppRole } from "./define.ts";
-import { readDefinition } from "./describe.ts";
 import { inMacrotask } from "./drain.ts";
 import { defaultClientMs, type HostedApp } from "./host.ts";
 import type { StartFiles } from "./image.ts";
 import { loadProgram } from "./program.ts";
+import { readDefinition } from "./telling/describe.ts";
 
 export interface PreparedApp {
   /** The text of a module that exports `protocol`. It imports "seedquake:app", which is host.ts. */

@@ -2,6 +2,7 @@
 
 import { isBuiltin } from "node:module";
 import nodeTimers from "node:timers";
+import type { AppProcess } from "./app-process.ts";
 import { makeDate, makeIntl } from "./builtins/date.ts";
 import { makeFetch } from "./builtins/fetch.ts";
 import { like } from "./builtins/like.ts";
@@ -10,9 +11,8 @@ import { makeProcess } from "./builtins/process.ts";
 import { refuseAddOn } from "./builtins/refused.ts";
 import { makeTimers } from "./builtins/timers.ts";
 import { makeWebSocket } from "./builtins/websocket.ts";
+import { makeModules } from "./bundling/modules.ts";
 import { publish } from "./globals.ts";
-import type { Life } from "./life.ts";
-import { makeModules } from "./modules.ts";
 import { parameters } from "./program.ts";
 
 /** Reassigns one of the program's global variables. */
@@ -40,12 +40,12 @@ class SilentRegistry {
   }
 }
 
-export function makeScope(life: Life, argv: readonly string[], exports: (module: object) => void): Scope {
-  const { timers, promises: timerPromises } = makeTimers(life);
-  const OwnDate = makeDate(life);
-  const { process, console } = makeProcess(life, argv);
-  const { performance, module: perfModule } = makePerformance(life);
-  const { builtin, require, offer, http, webCrypto } = makeModules(life, {
+export function makeScope(proc: AppProcess, argv: readonly string[], exports: (module: object) => void): Scope {
+  const { timers, promises: timerPromises } = makeTimers(proc);
+  const OwnDate = makeDate(proc);
+  const { process, console } = makeProcess(proc, argv);
+  const { performance, module: perfModule } = makePerformance(proc);
+  const { builtin, require, offer, http, webCrypto } = makeModules(proc, {
     timers: () => like(nodeTimers, { ...timers, promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,
@@ -68,8 +68,8 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
     console,
     ...timers,
     Date: OwnDate,
-    Math: like(Math, { random: () => life.random() }),
-    Intl: makeIntl(life),
+    Math: like(Math, { random: () => proc.random() }),
+    Intl: makeIntl(proc),
     // reflect-metadata keeps its state there.
     Reflect: like(Reflect, {}),
     performance,
@@ -84,15 +84,15 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
     BroadcastChannel: undefined,
     MessageChannel: messageChannel(timers.setImmediate),
   };
-  life.globals = globals;
+  proc.globals = globals;
   let rebind: Rebind = () => {};
-  const world = ownGlobal(life, globals, (name, value) => rebind(name, value));
+  const world = ownGlobal(proc, globals, (name, value) => rebind(name, value));
   const special: Readonly<Record<string, unknown>> = {
     __seedquake: {
       builtin,
       offer,
       refuseAddOn,
-      exports: (module: object) => life.dead || exports(module),
+      exports: (module: object) => proc.dead || exports(module),
       rebindWith(given: Rebind) {
         rebind = given;
       },
@@ -105,7 +105,7 @@ export function makeScope(life: Life, argv: readonly string[], exports: (module:
 }
 
 /** The program's `globalThis`. Its properties become global variables for this process only. */
-function ownGlobal(life: Life, globals: Readonly<Record<string, unknown>>, rebind: Rebind): object {
+function ownGlobal(proc: AppProcess, globals: Readonly<Record<string, unknown>>, rebind: Rebind): object {
   const target = { ...globals };
   // Symbol keys are not inherited. They hold Node's internal state, such as the dispatcher for the real network.
   const isInherited = (name: PropertyKey): boolean => typeof name === "string" && !Object.hasOwn(target, name);
@@ -114,7 +114,7 @@ function ownGlobal(life: Life, globals: Readonly<Record<string, unknown>>, rebin
     has: (own, name) => (isInherited(name) ? Reflect.get(globalThis, name) !== undefined : name in own),
     defineProperty(own, name, descriptor) {
       if (typeof name === "string" && "value" in descriptor) {
-        publish(life, name, descriptor.value);
+        publish(proc, name, descriptor.value);
         rebind(name, descriptor.value);
       }
       return Reflect.defineProperty(own, name, descriptor);

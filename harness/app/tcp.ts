@@ -6,7 +6,7 @@
 
 import type { NodeId } from "../protocol.ts";
 import type { EventLoop, Task } from "./loop.ts";
-import { nameTraffic } from "./traffic.ts";
+import { nameTraffic } from "./telling/traffic.ts";
 
 /**
  * A TCP segment. `c` identifies the connection: a number that the client drew, negated from server to client. `n`

@@ -7,6 +7,7 @@
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { Pool } from "../campaign/executors/pool.ts";
 import {
   behaviourOf,
   type Coefficients,
@@ -17,9 +18,8 @@ import {
   noveltyOf,
   type QuietCampaign,
   statedPercent,
-} from "../run/forecast.ts";
-import { catalogueFrom } from "../run/load.ts";
-import { Pool } from "../run/pool.ts";
+} from "../campaign/forecast.ts";
+import { catalogueFrom } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce } from "../run/simulate.ts";
 import { registry } from "./common.ts";

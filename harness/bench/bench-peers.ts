@@ -40,7 +40,7 @@ function ownSeconds(): number {
       roots: roots(seed),
       servers: Array.from({ length: followers + 1 }, (_, i) => ({ id: `n${i}`, role: "server" })),
       clients: [],
-      weather: { latency: { kind: "uniform", minUs: 1_000, maxUs: 5_000 }, lossPpm: 0, duplicatePpm: 0 },
+      conditions: { latency: { kind: "uniform", minUs: 1_000, maxUs: 5_000 }, lossPpm: 0, duplicatePpm: 0 },
       policy: { target: "any", tryMs: 100, timeoutMs: 1_000, retry: false },
       create: (ctx) => new Server(ctx),
       invariants: [],

@@ -9,7 +9,7 @@ import { performance } from "node:perf_hooks";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { checkLinearizable } from "../check/index.ts";
-import { catalogueFrom } from "../run/load.ts";
+import { catalogueFrom } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
 import { loadScenario } from "../scenario/index.ts";
@@ -67,7 +67,7 @@ function ping(): number {
     roots: roots(1),
     servers: ["n1", "n2"].map((id) => ({ id, role: "server" })),
     clients: [],
-    weather: { latency: { kind: "uniform", minUs: 1_000, maxUs: 5_000 }, lossPpm: 0, duplicatePpm: 0 },
+    conditions: { latency: { kind: "uniform", minUs: 1_000, maxUs: 5_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 100, timeoutMs: 1_000, retry: false },
     create: (ctx) => new Pinger(ctx),
     invariants: [],

@@ -1,15 +1,15 @@
 /** Mutants in scenarios that were not written for them, with the run that finds each: the observations on which the forecast is calibrated. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { findScenarioFiles, readCases } from "../run/load.ts";
-import { harshScenario } from "../run/mutants.ts";
-import type { Pool } from "../run/pool.ts";
+import type { Pool } from "../campaign/executors/pool.ts";
+import { runCampaign } from "../campaign/run-campaign.ts";
+import { thoroughnessOf } from "../campaign/thoroughness.ts";
+import { findScenarioFiles, readCases } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
-import { runCampaign } from "../run/run-campaign.ts";
 import { runOnce } from "../run/simulate.ts";
-import { thoroughnessOf } from "../run/thoroughness.ts";
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
 import { finish, hashText } from "../sim/index.ts";
+import { harshScenario } from "../studies/mutants.ts";
 
 /** One mutant in one scenario. */
 export interface HiddenBug {

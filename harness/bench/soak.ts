@@ -5,9 +5,9 @@
 
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { catalogueFor, findScenarioFiles, readCases } from "../run/load.ts";
-import { Pool } from "../run/pool.ts";
-import { runCampaign } from "../run/run-campaign.ts";
+import { Pool } from "../campaign/executors/pool.ts";
+import { runCampaign } from "../campaign/run-campaign.ts";
+import { catalogueFor, findScenarioFiles, readCases } from "../project/load.ts";
 import { enumerates } from "../run/seeds.ts";
 import { isApp, protocolOf } from "../scenario/catalogue.ts";
 import { fullName, type Scenario } from "../scenario/index.ts";

@@ -3,9 +3,9 @@
 import { execFile, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { catalogueFrom } from "../run/load.ts";
-import { Pool } from "../run/pool.ts";
-import { runCampaign } from "../run/run-campaign.ts";
+import { Pool } from "../campaign/executors/pool.ts";
+import { runCampaign } from "../campaign/run-campaign.ts";
+import { catalogueFrom } from "../project/load.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { judged, registry, row } from "./common.ts";
 

@@ -13,5 +13,5 @@ export {
   register,
   type Scalar,
 } from "./models.ts";
-export { HistoryError } from "./order.ts";
 export { type Asked, DidNotHappen, type HistoryEvent, HistoryRecorder, type OpenOperation } from "./recorder.ts";
+export { HistoryError } from "./search/order.ts";

@@ -5,8 +5,8 @@ import { HistoryReader, initialState, type Reading, type RecordedHistory } from 
 import { judgeRecorded } from "./judge-recorded.ts";
 import type { Model } from "./model.ts";
 import { models } from "./models/registry.ts";
-import { findLikelyCause } from "./near-cause.ts";
 import { remarks } from "./remarks.ts";
+import { findLikelyCause } from "./search/near-cause.ts";
 import { asEdn, asJsonLines, events } from "./testing/shorthand.ts";
 
 function read(text: string, model: string, reading: Partial<Reading> = {}): RecordedHistory {

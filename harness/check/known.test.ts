@@ -1,10 +1,10 @@
 /** Small histories with verdicts that are known from the literature or can be seen by hand: for each checker and for brute force. */
 
 import { expect, it } from "vitest";
-import { bruteForce } from "./brute-force.ts";
 import { HistoryReader } from "./formats/index.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import { models } from "./models/registry.ts";
+import { bruteForce } from "./search/brute-force.ts";
 import { asJsonLines, events } from "./testing/shorthand.ts";
 
 const valid = true;

@@ -1,16 +1,16 @@
 /** The checker of linearizability: a history and a model in, a verdict and its reason out. */
 
-import { type Contradiction, explainByForm, explainBySearch } from "./contradiction.ts";
 import type { Form } from "./forms/form.ts";
 import { groupByKey, judgeClosed } from "./forms/judge.ts";
 import { formOf } from "./forms/registry.ts";
-import { Frontier, type Limits } from "./frontier.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
-import { sortByInvocation } from "./order.ts";
 import { plainModel } from "./plain-model.ts";
+import { type Contradiction, explainByForm, explainBySearch } from "./search/contradiction.ts";
+import { Frontier, type Limits } from "./search/frontier.ts";
+import { sortByInvocation } from "./search/order.ts";
+import { witnessOrder } from "./search/witness.ts";
 import { countOf, formatOperation } from "./sentences.ts";
-import { witnessOrder } from "./witness.ts";
 
 /** How much work each independent part of a history may take. Work is counted, so that verdicts are the same on every machine. */
 export interface LinearizabilityBudget {

@@ -1,10 +1,10 @@
 /** Each model accepts what a correct object does, rejects the rest, and describes its operations. */
 
 import { describe, expect, it } from "vitest";
-import { bruteForce } from "./brute-force.ts";
 import { checkLinearizable } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { type CasRegisterInput, casRegister, keyValue, register } from "./models.ts";
+import { bruteForce } from "./search/brute-force.ts";
 import { drawHistory } from "./testing/drawing.ts";
 import { chance } from "./testing/simulated.ts";
 import { subjects } from "./testing/subjects.ts";

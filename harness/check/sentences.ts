@@ -1,8 +1,8 @@
 /** What the verdicts say: whole sentences about real operations. */
 
-import { fingerprint } from "./fingerprint.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
+import { fingerprint } from "./search/fingerprint.ts";
 
 /** "process 3, "read x -> 4" in [812.000 ms, 830.000 ms]", or "(lines 7-8)" where there are no times. */
 export function formatOperation(operation: Operation, model: Model): string {

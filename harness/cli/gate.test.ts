@@ -9,7 +9,7 @@ import { baselineText } from "../report/baseline.ts";
 import { reporters } from "../report/index.ts";
 import { scenario } from "../report/testing/sample.ts";
 import { command, environment, type Said, type } from "../testing/command.ts";
-import { Gate } from "./baseline.ts";
+import { Gate } from "./run/baseline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-gate-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

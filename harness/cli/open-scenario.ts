@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
-import { argument } from "../report/names.ts";
-import { findScenarioFiles, LoadError } from "../run/load.ts";
+import { findScenarioFiles, LoadError } from "../project/load.ts";
+import { argument } from "../report/words/names.ts";
 import { isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";
 

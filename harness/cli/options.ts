@@ -2,8 +2,8 @@
 
 import { availableParallelism } from "node:os";
 import { InvalidArgumentError, Option } from "commander";
+import type { Shrinking } from "../campaign/shrink-failures.ts";
 import { logLevels } from "../report/reporter.ts";
-import type { Shrinking } from "../run/shrink-failures.ts";
 import { isStrategy, type Scenario, type StrategyName, strategyNames, usualStrategy } from "../scenario/index.ts";
 import { nearCount, nearDurations } from "../text/near-miss.ts";
 import { didYouMean } from "../text/suggest.ts";

@@ -1,8 +1,8 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
+import type { Suite } from "../campaign/campaign.ts";
+import { holders } from "../observe/holders.ts";
 import type { Setting } from "../report/index.ts";
-import type { Suite } from "../run/campaign.ts";
-import { holders } from "../run/holders.ts";
 import { prepare } from "../run/prepare.ts";
 import type { TracedRun } from "../run/run.ts";
 import { runTraced } from "../run/simulate.ts";

@@ -1,13 +1,13 @@
 /** Errors that are the user's mistakes. Their message is printed as it is; any other error is a bug in seedquake. */
 
 import { CodedError } from "../codes.ts";
+import { HistoryFileError } from "../project/histories.ts";
+import { LoadError } from "../project/load.ts";
+import { UserModuleError } from "../project/user-modules.ts";
 import { BaselineError } from "../report/baseline.ts";
-import { SummaryError } from "../report/summary-schema.ts";
-import { TrendError } from "../report/trend.ts";
+import { SummaryError } from "../report/reporters/summary-schema.ts";
+import { TrendError } from "../report/studies/trend.ts";
 import { ReportError } from "../report/write.ts";
-import { HistoryFileError } from "../run/histories.ts";
-import { LoadError } from "../run/load.ts";
-import { UserModuleError } from "../run/user-modules.ts";
 import { problemLine, ScenarioError } from "../scenario/index.ts";
 import { complain } from "./terminal.ts";
 import { UsageError } from "./usage.ts";

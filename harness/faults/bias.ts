@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import type { Toward } from "../sim/model/world.ts";
+import type { Toward } from "../sim/model/fault-target.ts";
 import { linkFault } from "./link-fault.ts";
 
 interface Options {

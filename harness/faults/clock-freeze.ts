@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { Clocks } from "../sim/model/world.ts";
+import type { Clocks } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import {
   checkTarget,

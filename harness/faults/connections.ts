@@ -3,7 +3,7 @@
 import type * as fc from "fast-check";
 import { constant } from "fast-check";
 import type { NodeId } from "../protocol.ts";
-import type { World } from "../sim/model/world.ts";
+import type { FaultTarget } from "../sim/model/fault-target.ts";
 import type { Cluster, Problem } from "./fault.ts";
 import { nodesOf, oneOrList, shrinkList } from "./links.ts";
 import {
@@ -124,7 +124,7 @@ export function withoutConnections(params: Connections, gone: ReadonlySet<NodeId
 }
 
 /** Calls `act` once per connection. `first` is the end that is named first, or the target. */
-export function onConnections(world: World, params: Connections, act: (first: NodeId, second: NodeId) => void): () => void {
+export function onConnections(world: FaultTarget, params: Connections, act: (first: NodeId, second: NodeId) => void): () => void {
   if ("connections" in params) {
     for (const text of params.connections) act(...endsOf(text)!);
     return () => {};

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import type { NodeId } from "../protocol.ts";
-import type { World } from "../sim/model/world.ts";
+import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs, parseRange } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
@@ -73,7 +73,7 @@ function fewerTimes(times: number): readonly number[] {
 }
 
 /** Only the crash that found the node up restarts it; a node that another fault has stopped is left to that fault. */
-function loop(world: World, id: string, node: NodeId, { times, upUs, firstUs, mostUs }: Loop): () => void {
+function loop(world: FaultTarget, id: string, node: NodeId, { times, upUs, firstUs, mostUs }: Loop): () => void {
   let left = times;
   let downUs = firstUs;
   let down = false;

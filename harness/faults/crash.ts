@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import { below } from "../sim/core/chance.ts";
-import type { CutCondition, CutPlace, ProcessOnly, World } from "../sim/model/world.ts";
+import type { CutCondition, CutPlace, FaultTarget, ProcessOnly } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, drawBySize, drawUs } from "./amount.ts";
@@ -191,7 +191,7 @@ function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): re
 }
 
 /** Calls `act` after a delay. Returns a function that cancels or undoes it. */
-function runAfterDelay(world: World, us: number, act: () => () => void): () => void {
+function runAfterDelay(world: FaultTarget, us: number, act: () => () => void): () => void {
   if (us === 0) return act();
   let over = false;
   let undo: (() => void) | undefined;
@@ -209,7 +209,7 @@ function runAfterDelay(world: World, us: number, act: () => () => void): () => v
  * restart it early.
  */
 function crashOne(
-  world: World,
+  world: FaultTarget,
   id: string,
   node: NodeId,
   { where, disk, beyond }: How,

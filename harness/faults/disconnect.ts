@@ -1,7 +1,7 @@
 /** disconnect: a connection breaks, and both ends, one end or neither notices. */
 
 import { z } from "zod";
-import type { Heard } from "../sim/model/world.ts";
+import type { Heard } from "../sim/model/fault-target.ts";
 import {
   type Connections,
   checkConnections,

@@ -36,7 +36,7 @@ function happens(item: Item, others: Item = {}, { busy = true, bears }: { busy?:
   const cluster: Cluster = new Cluster({
     roots: roots(1),
     ...known,
-    weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
+    conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 50, timeoutMs: 200, retry: false },
     create: (ctx, node) => ({
       onStart() {

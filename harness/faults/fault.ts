@@ -4,7 +4,7 @@ import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Code } from "../codes.ts";
 import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
-import type { CutPlace, World } from "../sim/model/world.ts";
+import type { CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
 import type { MomentWord } from "../sim/observe/moments.ts";
 
 /** The cluster as it is known before a run: what targets and shapes are drawn from. */
@@ -146,6 +146,6 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   /** For a crash between two effects: parameters that name the place where it fell, so that a counterexample is exact. */
   pin?(params: P, place: CutPlace): P;
   /** Called once before the run, so that the world can start recording what the fault needs. */
-  prepare?(world: World, params: P): void;
-  begin(world: World, id: string, params: P, forUs?: number): () => void;
+  prepare?(world: FaultTarget, params: P): void;
+  begin(world: FaultTarget, id: string, params: P, forUs?: number): () => void;
 }

@@ -1,11 +1,11 @@
 /** full-disk: nothing can be written for a while. */
 
-import { ailmentFault } from "./ailment.ts";
+import { diskFault } from "./disk-fault.ts";
 
-export const fullDisk = ailmentFault({
+export const fullDisk = diskFault({
   word: "full-disk",
   doc: "Every write and append to a node's disk fails. A node that does not catch the error dies and is restarted. Reads, truncates and syncs work.",
   effect: "a write or an append failed",
   whose: "whose disks are full",
-  ailment: () => ({ kind: "full" }),
+  defect: () => ({ kind: "full" }),
 });

@@ -6,10 +6,10 @@ import { forget, happens, heard, known, type world } from "./testing/talkers.ts"
 
 beforeEach(forget);
 
-type World = ReturnType<typeof world>;
+type FaultTarget = ReturnType<typeof world>;
 const truth = [11, 12, 13, 14, 15];
 
-const crashReceivers = (cluster: World): void => {
+const crashReceivers = (cluster: FaultTarget): void => {
   for (const node of ["n2", "n3"]) cluster.at(104_000, () => void cluster.crash("c", node));
 };
 
@@ -77,7 +77,7 @@ describe.each([
   });
 
   test("ends with the heal", () => {
-    const heals = (cluster: World): void => cluster.at(107_000, () => cluster.heal());
+    const heals = (cluster: FaultTarget): void => cluster.at(107_000, () => cluster.heal());
     expect(happens(item, true, "datagram", heals)).toBe(0);
     expect(heard("n2", "n1", 105, 155)).toEqual(truth);
   });

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
-import type { FaultId, Link, World } from "../sim/model/world.ts";
+import type { FaultId, FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import {
   checkLinks,
@@ -42,8 +42,8 @@ export interface LinkKind<W extends string, Item extends object, Own extends Par
   milder?(own: Own): readonly Own[];
   /** Another fault that does less, to the same links and with no options of its own. */
   readonly instead?: string;
-  begin(world: World, id: FaultId, link: Link, own: Own): void;
-  end(world: World, id: FaultId, link: Link): void;
+  begin(world: FaultTarget, id: FaultId, link: Link, own: Own): void;
+  end(world: FaultTarget, id: FaultId, link: Link): void;
 }
 
 /** An item has its target under the fault's own word. */

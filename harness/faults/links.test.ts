@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import type { World } from "../sim/model/world.ts";
+import type { FaultTarget } from "../sim/model/fault-target.ts";
 import type { Cluster, Params } from "./fault.ts";
 import { faults } from "./index.ts";
 import { formatLink, onLinks } from "./links.ts";
@@ -76,7 +76,7 @@ test("a fault of some nodes' links acts once on each link that begins or ends th
       .filter(({ from, to }) => (links.direction !== "in" && isEnd(from, to)) || (links.direction !== "out" && isEnd(to, from)));
     const acted: string[] = [];
     onLinks(
-      world as unknown as World,
+      world as unknown as FaultTarget,
       links,
       (link) => acted.push(formatLink(link)),
       () => {},

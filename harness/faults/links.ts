@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { Link, World } from "../sim/model/world.ts";
+import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Params, Problem } from "./fault.ts";
 import {
@@ -182,7 +182,7 @@ export function keptLinks(links: readonly string[], gone: ReadonlySet<NodeId>): 
 }
 
 /** Calls `act` for each link, now or once the selector resolves. Returns an undo function. */
-export function onLinks(world: World, links: Links, act: (link: Link) => void, undo: (link: Link) => void): () => void {
+export function onLinks(world: FaultTarget, links: Links, act: (link: Link) => void, undo: (link: Link) => void): () => void {
   const applyToAll = (list: readonly Link[]): (() => void) => {
     for (const link of list) act(link);
     return () => {
@@ -194,7 +194,7 @@ export function onLinks(world: World, links: Links, act: (link: Link) => void, u
 }
 
 /** All links of these nodes in a direction, each once. Clients have none among themselves. */
-function linksOf(world: World, nodes: readonly NodeId[], way: Direction, clients: boolean): readonly Link[] {
+function linksOf(world: FaultTarget, nodes: readonly NodeId[], way: Direction, clients: boolean): readonly Link[] {
   const links: Link[] = [];
   const done: NodeId[] = [];
   for (const node of nodes) {

@@ -3,7 +3,7 @@
 import type * as fc from "fast-check";
 import { z } from "zod";
 import type { Byzantine } from "../protocol.ts";
-import type { Lie } from "../sim/model/world.ts";
+import type { Lie } from "../sim/model/fault-target.ts";
 import { type Beyond, beyondOf } from "./durable.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import { type NodeFaultKind, nodeFault, onEach } from "./node-fault.ts";

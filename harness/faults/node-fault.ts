@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { FaultId, World } from "../sim/model/world.ts";
+import type { FaultId, FaultTarget } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import {
   type Chosen,
@@ -61,7 +61,7 @@ export interface NodeFaultKind<W extends string, Item extends object, Own extend
   exact?(item: NodeFaultItem<W, Item>): NodeFaultItem<W, Item>;
   pin?: Fault<never, Chosen & Own>["pin"];
   /** Called when the nodes are known: at once, or when the selector points at one. Returns what undoes it. */
-  begin(world: World, id: FaultId, nodes: readonly NodeId[], own: Own, forUs?: number): () => void;
+  begin(world: FaultTarget, id: FaultId, nodes: readonly NodeId[], own: Own, forUs?: number): () => void;
   /** How long a selector that points at no node is waited for, in microseconds; default: until the fault ends. */
   waitUs?(forUs: number | undefined): number | undefined;
 }

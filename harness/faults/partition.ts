@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { Link, World } from "../sim/model/world.ts";
+import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster, Fault, Params, Problem } from "./fault.ts";
 import { type Direction, direction, formatLink, keptLinks, oneOrList, parseLink, shrinkList } from "./links.ts";
 import { checkPlacement, clientsOnSide, drawPlacement, type Placement, placementOptions } from "./placement.ts";
@@ -127,7 +127,7 @@ function defaultAppPlacement(item: Item, { isApp, clients }: Cluster): Partial<I
   return shapes.some((shape) => shape === item.partition) ? { clients: "split" } : { against: [...clients] };
 }
 
-function cutAll(world: World, id: string, links: readonly Link[]): () => void {
+function cutAll(world: FaultTarget, id: string, links: readonly Link[]): () => void {
   for (const link of links) world.cut(id, link);
   return () => {
     for (const link of links) world.uncut(id, link);

@@ -1,11 +1,11 @@
 /** read-error: a disk cannot be read for a while. */
 
-import { ailmentFault } from "./ailment.ts";
+import { diskFault } from "./disk-fault.ts";
 
-export const readError = ailmentFault({
+export const readError = diskFault({
   word: "read-error",
   doc: "Every read from a node's disk fails. A node that does not catch the error dies and is restarted until it can read. Writes work.",
   effect: "a read failed",
   whose: "whose reads fail",
-  ailment: () => ({ kind: "unreadable" }),
+  defect: () => ({ kind: "unreadable" }),
 });

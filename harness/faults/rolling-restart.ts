@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import type { NodeId } from "../protocol.ts";
-import type { World } from "../sim/model/world.ts";
+import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
@@ -44,7 +44,7 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
 });
 
 /** A node that is down already is skipped: the fault that stopped it restarts it. */
-function restartInTurn(world: World, id: string, nodes: readonly NodeId[], { downUs, paceUs }: Pace): () => void {
+function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[], { downUs, paceUs }: Pace): () => void {
   let down: NodeId | undefined;
   let over = false;
   const restartNode = (): void => {

@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import type { NodeId } from "../protocol.ts";
-import type { Link } from "../sim/model/world.ts";
+import type { Link } from "../sim/model/fault-target.ts";
 import type { Cluster } from "./fault.ts";
 import { type Direction, formatLink, resolveLinks, writtenLinks } from "./links.ts";
 import { drawChoice, findNameProblem, parseTarget, type Target } from "./target.ts";

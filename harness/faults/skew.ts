@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { FaultId, World } from "../sim/model/world.ts";
+import type { FaultId, FaultTarget } from "../sim/model/fault-target.ts";
 import { shrinkAmount } from "./amount.ts";
 import type { Cluster, Fault, Problem } from "./fault.ts";
 import {
@@ -46,8 +46,8 @@ export interface SkewKind<W extends string> extends Amounts, Pick<Fault, "doc" |
   readonly howMuch: string;
   /** What an amount looks like. */
   readonly amount: z.ZodString;
-  act(world: World, id: FaultId, node: NodeId, by: number): void;
-  undo(world: World, id: FaultId, node: NodeId, by: number): void;
+  act(world: FaultTarget, id: FaultId, node: NodeId, by: number): void;
+  undo(world: FaultTarget, id: FaultId, node: NodeId, by: number): void;
 }
 
 /** An item has its target under the fault's own word. */
@@ -159,7 +159,7 @@ function withoutSkew(skew: Skew, gone: ReadonlySet<NodeId>): Skew | undefined {
 
 /** Calls `act` for each clock, now or once the selector resolves. Returns an undo function. */
 function onClocks(
-  world: World,
+  world: FaultTarget,
   skew: Skew,
   act: (node: NodeId, by: number) => void,
   undo: (node: NodeId, by: number) => void,

@@ -1,6 +1,6 @@
 /** The shared implementation of faults that slow down one kind of work on some nodes. */
 
-import type { FaultId, World } from "../sim/model/world.ts";
+import type { FaultId, FaultTarget } from "../sim/model/fault-target.ts";
 import { formatUs } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
 import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
@@ -21,8 +21,8 @@ export interface SlownessKind<W extends string>
   readonly howLong: string;
   /** The default for `extra`. */
   readonly usual: string;
-  begin(world: World, id: FaultId, node: string, extraUs: number): void;
-  end(world: World, id: FaultId, node: string): void;
+  begin(world: FaultTarget, id: FaultId, node: string, extraUs: number): void;
+  end(world: FaultTarget, id: FaultId, node: string): void;
 }
 
 export function slownessFault<const W extends string>({ howLong, usual, begin, end, ...kind }: SlownessKind<W>): Fault {

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { Link, World } from "../sim/model/world.ts";
+import type { FaultTarget, Link } from "../sim/model/fault-target.ts";
 import type { Cluster } from "./fault.ts";
 import { formatLink } from "./links.ts";
 import { drawInOrder, drawPermutation, nodeFault } from "./node-fault.ts";
@@ -61,7 +61,7 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
 
 /** A link waits while either of its ends is clogged. */
 function clogInTurn(
-  world: World,
+  world: FaultTarget,
   id: string,
   nodes: readonly NodeId[],
   release: readonly NodeId[],
@@ -98,7 +98,7 @@ function clogInTurn(
 }
 
 /** All links of a node, both ways. Clients have none among themselves. */
-function linksOf(world: World, node: NodeId): readonly Link[] {
+function linksOf(world: FaultTarget, node: NodeId): readonly Link[] {
   const others = world.clients.includes(node) ? world.servers : [...world.servers, ...world.clients];
   return others
     .filter((other) => other !== node)

@@ -3,7 +3,7 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
-import type { World } from "../sim/model/world.ts";
+import type { FaultTarget } from "../sim/model/fault-target.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Problem } from "./fault.ts";
 
@@ -144,7 +144,7 @@ export function withoutNodes(chosen: Chosen, gone: ReadonlySet<NodeId>): Chosen 
  * the waiting, which ends after `waitUs` anyway, or undoes what `act` did.
  */
 export function whenChosen(
-  world: World,
+  world: FaultTarget,
   chosen: Chosen,
   act: (nodes: readonly NodeId[]) => () => void,
   waitUs = Number.POSITIVE_INFINITY,
@@ -169,7 +169,7 @@ export function whenChosen(
 
 /** As `whenChosen`, for what is done to each of the nodes and undone again. */
 export function onNodes(
-  world: World,
+  world: FaultTarget,
   chosen: Chosen,
   act: (node: NodeId) => void,
   undo: (node: NodeId) => void,

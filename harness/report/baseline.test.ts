@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Campaign, Failure } from "../run/campaign.ts";
+import type { Campaign, Failure } from "../campaign/campaign.ts";
 import {
   type BaselineEntry,
   baselineText,

@@ -2,21 +2,21 @@
  * All reporters, and all files in the folder of a failure: a new one is a file and a line here. Other folders import reports from here.
  */
 
-import { consoleReporter } from "./console.ts";
-import { dotsReporter } from "./dots.ts";
-import { githubReporter } from "./github.ts";
-import { gitlabJunitReporter, gitlabReporter } from "./gitlab.ts";
-import { historyFile } from "./history.ts";
+import { historyFile } from "./failure/history.ts";
+import { logFile } from "./failure/log.ts";
+import { storyFile } from "./failure/story.ts";
+import { timelineFile } from "./failure/timeline.ts";
+import { traceFile } from "./failure/trace.ts";
 import { htmlFile, htmlReporter } from "./html/index.ts";
-import { junitReporter } from "./junit.ts";
-import { logFile } from "./log.ts";
-import { markdownReporter } from "./markdown.ts";
 import type { Reporter, RunFile } from "./reporter.ts";
-import { storyFile } from "./story.ts";
-import { failureFile, summaryReporter } from "./summary.ts";
-import { tapReporter } from "./tap.ts";
-import { timelineFile } from "./timeline.ts";
-import { traceFile } from "./trace.ts";
+import { consoleReporter } from "./reporters/console.ts";
+import { dotsReporter } from "./reporters/dots.ts";
+import { githubReporter } from "./reporters/github.ts";
+import { gitlabJunitReporter, gitlabReporter } from "./reporters/gitlab.ts";
+import { junitReporter } from "./reporters/junit.ts";
+import { markdownReporter } from "./reporters/markdown.ts";
+import { failureFile, summaryReporter } from "./reporters/summary.ts";
+import { tapReporter } from "./reporters/tap.ts";
 
 /** The smallest scenario that still fails, for `seedquake replay`. */
 const counterexampleFile: RunFile = {
@@ -50,10 +50,9 @@ export const runFiles: readonly RunFile[] = [
   htmlFile,
 ];
 
-export { failureLines, lookAt, nameWidth, whyLines } from "./console.ts";
-export { prettyLog } from "./log.ts";
-export { markdown } from "./markdown.ts";
-export { folderName, inFolder, replayCommand } from "./names.ts";
+export { prettyLog } from "./failure/log.ts";
+export { timeline } from "./failure/timeline.ts";
+export { traceLines } from "./failure/trace.ts";
 export { reportedFailures, reportedRun } from "./reported-run.ts";
 export {
   type LogLevel,
@@ -63,6 +62,7 @@ export {
   type Reporter,
   type Setting,
 } from "./reporter.ts";
-export { tableLines } from "./table.ts";
-export { timeline } from "./timeline.ts";
-export { traceLines } from "./trace.ts";
+export { failureLines, lookAt, nameWidth, whyLines } from "./reporters/console.ts";
+export { markdown } from "./reporters/markdown.ts";
+export { folderName, inFolder, replayCommand } from "./words/names.ts";
+export { tableLines } from "./words/table.ts";

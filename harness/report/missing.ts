@@ -1,6 +1,6 @@
 /** Tracks parts of a report that failed to render, so that one failure does not affect the other parts. */
 
-import { visible } from "./text.ts";
+import { visible } from "./words/text.ts";
 
 export interface MissingPart {
   /** "raft-harsh-408/report.html", or a part of it: "raft-harsh-408/report.html, history". */

@@ -1,7 +1,7 @@
 /** Reads what a report of an earlier command is about, for the list in index.html. */
 
 import type { OtherReport } from "./html/model.ts";
-import { visible } from "./text.ts";
+import { visible } from "./words/text.ts";
 
 /** The fields that are read from a failure.json of any version. */
 interface FailureFields {

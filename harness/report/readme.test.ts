@@ -3,9 +3,9 @@ import { expect, it } from "vitest";
 import { failuresOf } from "./baseline.ts";
 import { reporters, runFiles } from "./index.ts";
 import { reportedFailures } from "./reported-run.ts";
-import { readSummary } from "./summary-schema.ts";
+import { readSummary } from "./reporters/summary-schema.ts";
+import { trendLine } from "./studies/trend.ts";
 import { failure, setting, suite, trace } from "./testing/sample.ts";
-import { trendLine } from "./trend.ts";
 
 const readme = readFileSync(new URL("../../docs/report-files.md", import.meta.url), "utf8");
 

@@ -1,12 +1,12 @@
 /** A run with what reports need beside it: its scenario, its origin, and the folder of its report. */
 
-import type { Campaign, Failure } from "../run/campaign.ts";
+import type { Campaign, Failure } from "../campaign/campaign.ts";
 import type { TracedRun } from "../run/run.ts";
 import { fullName, type Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
-import { argument, folderName, inFolder, replayCommand } from "./names.ts";
-import { endedEarly, sizes } from "./sizes.ts";
-import { count, visible } from "./text.ts";
+import { argument, folderName, inFolder, replayCommand } from "./words/names.ts";
+import { endedEarly, sizes } from "./words/sizes.ts";
+import { count, visible } from "./words/text.ts";
 
 export type Why = Pick<Failure, "necessity" | "noReturn">;
 

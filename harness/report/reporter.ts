@@ -1,16 +1,16 @@
 /** What a report is: a pure function from what happened to text. One file = one reporter or one file of a failure's folder. */
 
-import type { Campaign, Failure, Suite } from "../run/campaign.ts";
-import type { HolderPeriod } from "../run/holders.ts";
+import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
+import type { HolderPeriod } from "../observe/holders.ts";
 import type { TracedRun } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { BaselineComparison } from "./baseline.ts";
-import type { Detection, Scored } from "./confidence.ts";
 import type { OtherReport } from "./html/model.ts";
 import type { MissingPartSink } from "./missing.ts";
 import type { ReportedRun } from "./reported-run.ts";
+import type { Detection, Scored } from "./reporters/confidence.ts";
 
 /**
  * The parts of a workload that reports need: how to format its operations in histories and sentences, and its model.

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSyn
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Suite } from "../run/campaign.ts";
+import type { Suite } from "../campaign/campaign.ts";
 import { pageIn } from "./html/document.ts";
 import type { OtherReport } from "./html/model.ts";
 import type { MissingPart } from "./missing.ts";

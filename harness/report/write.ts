@@ -15,8 +15,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import type { Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
-import type { Suite } from "../run/campaign.ts";
 import { withOthers } from "./html/index.ts";
 import type { OtherReport } from "./html/model.ts";
 import { reporters, runFiles } from "./index.ts";

@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, "..", "..");
 const copy = mkdtempSync(join(tmpdir(), "seedquake-compiled-"));
 afterAll(() => rmSync(copy, { recursive: true }));
 
-const doors = ["dist/harness/cli.js", "dist/harness/run/worker.js", "dist/protocols/index.js"];
+const doors = ["dist/harness/cli.js", "dist/harness/campaign/executors/worker.js", "dist/protocols/index.js"];
 for (const path of ["package.json", "dist/bundle", "dist/harness/report/page", ...doors])
   cpSync(join(root, path), join(copy, path), { recursive: true, filter: (file) => !file.includes(".compiled") });
 symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");

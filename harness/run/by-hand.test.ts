@@ -7,14 +7,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import { shrink } from "../analysis/shrink/shrink.ts";
 import { faults } from "../faults/index.ts";
 import { type Catalogue, loadScenario, loadScenarios } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { mutantScenarios } from "../studies/mutants.ts";
 import { workloads } from "../workloads/index.ts";
-import { mutantScenarios } from "./mutants.ts";
 import { prepare } from "./prepare.ts";
 import type { Run } from "./run.ts";
-import { shrink } from "./shrink.ts";
 import { runOnce } from "./simulate.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };

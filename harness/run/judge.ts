@@ -1,14 +1,14 @@
 /** Judges a run that has ended: its violation, or why there can be no verdict, and the figures that reports and limits need. */
 
 import { checkLinearizable } from "../check/index.ts";
+import { figuresOf } from "../observe/figures.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { formatUs } from "../text/units.ts";
 import type { Op } from "../workloads/workload.ts";
-import { figuresOf } from "./figures.ts";
+import type { Settled } from "../worlds/settle.ts";
 import { memberCount, type Prepared, toleranceDuring } from "./prepared.ts";
 import type { RecordedOperation, Run, Violation } from "./run.ts";
-import type { Settled } from "./settle.ts";
 import { givesOrders } from "./strategies/orders.ts";
 
 /** Steps that the linearizability checker may take for one run. */
@@ -102,7 +102,7 @@ function exceededTolerance(prepared: Prepared, plan: Plan, cluster: Cluster): st
   return `more durable state was destroyed than ${prepared.protocol.name} states that it tolerates: of ${count} member${count === 1 ? "" : "s"}, ${destroyed}`;
 }
 
-/** When each fault first had an effect; faults that belong to ordinary weather do not count. */
+/** When each fault first had an effect; faults that belong to ordinary network do not count. */
 function firstEffects({ faults }: Prepared, plan: Plan, cluster: Cluster): readonly number[] {
   const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary).map(({ id }) => id));
   return [...cluster.firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs);

@@ -1,12 +1,12 @@
 /** Byzantine faults: a protocol must survive those that it claims to tolerate. Others are rejected, or reported as beyond its tolerance. */
 
 import { describe, expect, test } from "vitest";
+import type { Campaign } from "../campaign/campaign.ts";
+import { runInProcess } from "../campaign/in-process.ts";
 import { faults } from "../faults/index.ts";
 import { summedRegister } from "../faults/testing/summed.ts";
 import { type Catalogue, loadScenario, ScenarioError } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
-import type { Campaign } from "./campaign.ts";
-import { runInProcess } from "./in-process.ts";
 import { prepare } from "./prepare.ts";
 import { runTraced } from "./simulate.ts";
 

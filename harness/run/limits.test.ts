@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import type { Campaign } from "../campaign/campaign.ts";
+import { runInProcess } from "../campaign/in-process.ts";
+import { isExpected } from "../campaign/verdict.ts";
 import { faults } from "../faults/index.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
-import type { Campaign } from "./campaign.ts";
-import { isExpected } from "./campaign-verdict.ts";
-import { runInProcess } from "./in-process.ts";
 import { prepare } from "./prepare.ts";
 import type { Violation } from "./run.ts";
 import { runOnce } from "./simulate.ts";

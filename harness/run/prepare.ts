@@ -55,7 +55,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
       shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), drawn);
       return shared.profile;
     },
-    dry: (seed, plan, scout) => void runOnce(withoutLemmas(prepared), seed, { plan, scout }),
+    dry: (seed, plan, observer) => void runOnce(withoutLemmas(prepared), seed, { plan, observer }),
   };
   const plans: Planner = planner(strategyOf(scenario), site, drawn);
   return prepared;
@@ -78,7 +78,7 @@ function takeProfile(prepared: Prepared, drawn: (seed: number) => Plan): Profile
   const census = new Census();
   for (let i = 0; i < dryRuns; i++) {
     const seed = firstDrySeed - i;
-    runOnce(prepared, seed, { plan: drawn(seed), scout: census.begin() });
+    runOnce(prepared, seed, { plan: drawn(seed), observer: census.begin() });
   }
   return census.profile();
 }

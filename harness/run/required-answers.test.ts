@@ -2,11 +2,11 @@
 
 import { expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import { emptyTotals } from "../campaign/totals.ts";
+import { judgeCampaign } from "../campaign/verdict.ts";
 import { faults } from "../faults/index.ts";
 import { loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
-import { emptyTotals } from "./campaign-totals.ts";
-import { judgeCampaign } from "./campaign-verdict.ts";
 import { prepare } from "./prepare.ts";
 import { runOnce } from "./simulate.ts";
 

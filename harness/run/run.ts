@@ -2,12 +2,12 @@
 
 import type { Operation } from "../check/history.ts";
 import type { Code } from "../codes.ts";
+import type { Figures } from "../observe/figures.ts";
 import type { NodeId, ViolationData } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
 import type { Op } from "../workloads/workload.ts";
-import type { Figures } from "./figures.ts";
 
 /** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
 export interface Violation {
@@ -43,7 +43,7 @@ export interface RecordedOperation extends Operation<Op, unknown> {
 export interface MessageFates {
   readonly sent: number;
   readonly delivered: number;
-  /** By the ordinary weather or by a fault. */
+  /** By the ordinary network or by a fault. */
   readonly lost: number;
   /** By a partition, a broken connection, or because the receiver was down. */
   readonly cut: number;

@@ -4,7 +4,7 @@ import { type StrategyName, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { strategyRoot } from "./strategies/index.ts";
 
-/** Seeds of one enumeration share their plan and their weather; each tries the fault at another effect. */
+/** Seeds of one enumeration share their plan and their network; each tries the fault at another effect. */
 const enumerationSize = 1_000;
 
 /** Whether a fault of the scenario is tried at every effect, one run each. */

@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import type { Campaign } from "../campaign/campaign.ts";
+import { runInProcess } from "../campaign/in-process.ts";
 import { faults } from "../faults/index.ts";
 import type { Invariant } from "../protocol.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
-import type { Campaign } from "./campaign.ts";
-import { runInProcess } from "./in-process.ts";
 
 const register = protocols.find(({ name }) => name === "abd-register")!;
 const waitsFor = (name: string, fact: string): Invariant => ({

@@ -1,7 +1,7 @@
 /** Simulates one run of a scenario: start, faults, heal, settle, verdict. Pure and synchronous: the same seed gives the same run. */
 
 import { watchActs } from "../app/acts.ts";
-import { withTranscript } from "../app/transcript.ts";
+import { withTranscript } from "../app/telling/transcript.ts";
 import type { ClusterView } from "../protocol.ts";
 import { isApp } from "../scenario/catalogue.ts";
 import type { Plan } from "../scenario/scenario.ts";
@@ -10,17 +10,17 @@ import {
   Cluster,
   type Mutation,
   type MutationSeen,
+  type Observer,
   roots,
-  type Scout,
   type Survey,
   setGuards,
 } from "../sim/index.ts";
+import { scheduleFaults } from "../worlds/schedule-faults.ts";
+import { type Settled, settle } from "../worlds/settle.ts";
 import { judgeRun, recordedOperation } from "./judge.ts";
 import { type Prepared, toleranceDuring } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
-import { scheduleFaults } from "./schedule-faults.ts";
 import { rootSeed } from "./seeds.ts";
-import { type Settled, settle } from "./settle.ts";
 
 export interface RunOptions {
   /** Instead of the seed's own. */
@@ -30,11 +30,13 @@ export interface RunOptions {
   readonly sites?: boolean;
   /** Whether a trace keeps what nodes show of their state; default true. */
   readonly states?: boolean;
-  readonly beat?: Beat;
+  readonly beat?: Heartbeat;
   /** Called before each handler, with the cluster; it may change the cluster's chance from there on. */
   readonly step?: (event: number, cluster: Cluster) => void;
   /** Called after each handler, also when no trace is kept. */
-  readonly scout?: Scout;
+  readonly observer?: Observer;
+  /** @deprecated Use `observer`. */
+  readonly scout?: Observer;
   /** Records what the nodes send, write and set, as places where bugs can be planted. */
   readonly survey?: Survey;
   /** The bug that is planted in the nodes, instead of the scenario's own, if any. */
@@ -42,8 +44,8 @@ export interface RunOptions {
 }
 
 /** Called before each event, for the watchdog in another thread. */
-export type Beat = (event: number, node: number, atUs: number) => void;
-export type Beating = Pick<RunOptions, "beat">;
+export type Heartbeat = (event: number, node: number, atUs: number) => void;
+export type Watched = Pick<RunOptions, "beat">;
 
 /** Runs a seed and keeps no trace: the fast way. */
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
@@ -108,7 +110,7 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
   const servers = mutant ?? protocol;
   // A mutant of the servers keeps the protocol's own clients.
   const clients = mutant?.createClient === undefined ? protocol : mutant;
-  const { step } = options;
+  const { step, observer = options.scout } = options;
   const beat =
     step === undefined
       ? options.beat
@@ -121,7 +123,7 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
     roots: roots(rootSeed(scenario, seed)),
     servers: scenario.servers,
     clients: scenario.clients,
-    weather: scenario.weather,
+    conditions: scenario.weather,
     ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
     policy: scenario.policy,
     transport: protocol.transport,
@@ -144,7 +146,7 @@ function createCluster(prepared: Prepared, seed: number, plan: Plan, options: Ru
     ...(options.states === undefined ? {} : { states: options.states }),
     ...(options.budgets === undefined ? {} : { budgets: options.budgets }),
     ...(beat === undefined ? {} : { beat }),
-    ...(options.scout === undefined ? {} : { scout: options.scout }),
+    ...(observer === undefined ? {} : { observer }),
     ...(options.survey === undefined || isApp(protocol) ? {} : { survey: options.survey }),
     ...(mutation === undefined || isApp(protocol) ? {} : { mutation }),
   });

@@ -2,7 +2,7 @@
 
 import { didYouMean } from "../text/suggest.ts";
 import { caseKeys, fileKeys } from "./keys.ts";
-import { describeValue, type Path, type Report } from "./problems.ts";
+import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import { whenWords } from "./words.ts";
 
 type Keys = Readonly<Record<string, unknown>>;

@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import type { Protocol } from "../protocol.ts";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario } from "./load.ts";
-import { drawPlan } from "./plan.ts";
-import { ScenarioError } from "./problems.ts";
+import { drawPlan } from "./plan/plan.ts";
+import { ScenarioError } from "./problems/problems.ts";
 import { catalogue as small } from "./testing/catalogue.ts";
 import { source } from "./testing/source.ts";
-import { why } from "./why.ts";
-import { writeExplicit } from "./write.ts";
+import { why } from "./text/why.ts";
+import { writeExplicit } from "./text/write.ts";
 
 const [paxos] = small.protocols;
 /** As paxos, with one role that takes spares behind one that does not. */

@@ -3,7 +3,7 @@
 import type { ClientPolicy, NodeId, Protocol, Role } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { formatUs, parseDuration } from "../text/units.ts";
-import { describeValue, type Path, type Report } from "./problems.ts";
+import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
 

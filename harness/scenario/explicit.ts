@@ -5,12 +5,12 @@ import type { Params } from "../faults/fault.ts";
 import { parseDuration } from "../text/units.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "./catalogue.ts";
-import { flow } from "./flow.ts";
-import { healAt } from "./plan.ts";
-import { describeValue, type Path, type Report } from "./problems.ts";
-import { randomFrom } from "./random.ts";
+import { healAt } from "./plan/plan.ts";
+import { randomFrom } from "./plan/random.ts";
+import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { FaultItem, Plan, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { flow } from "./text/flow.ts";
 
 /** Keys that only explicit scenarios have. */
 const keys = ["seed", "heal", "plan"] as const;

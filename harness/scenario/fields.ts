@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { duration, durations, share } from "../text/units-schema.ts";
-import { presets } from "./presets.ts";
+import { presets } from "./values/presets.ts";
 
 /** `schema` with its description and examples, for editors and the reference. */
 export function doc<T extends z.ZodType>(schema: T, description: string, ...examples: unknown[]): T {
@@ -98,7 +98,7 @@ const latency = doc(
   { exponential: { min: "20ms", mean: "30ms" } },
 );
 
-const weather = z.strictObject({
+const conditions = z.strictObject({
   latency: latency.optional(),
   loss: doc(
     share,
@@ -127,7 +127,7 @@ const weather = z.strictObject({
 const presetNames = Object.keys(presets);
 
 export const network = doc(
-  z.union([z.enum(presetNames), weather], {
+  z.union([z.enum(presetNames), conditions], {
     error: `expected one of ${presetNames.join(", ")}, or a map such as { latency: 1ms..15ms, loss: 1% }`,
   }),
   "The normal conditions on every link: a preset (default: lan), or a map of latency, loss and so on.",

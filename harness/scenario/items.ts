@@ -4,13 +4,13 @@ import { unfit } from "../faults/apps.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 import { formatUs } from "../text/units.ts";
-import { type Hint, matchSchema } from "./match-schema.ts";
-import { misplacedAmount } from "./misplaced-amount.ts";
-import { compileMoment, type WrittenMoment } from "./moments.ts";
-import { describeValue, type Path, type Report } from "./problems.ts";
-import { compileRange } from "./ranges.ts";
+import { type Hint, matchSchema } from "./problems/match-schema.ts";
+import { misplacedAmount } from "./problems/misplaced-amount.ts";
+import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { FaultItem, RangeUs, When } from "./scenario.ts";
 import { envelope, faultSchema, ownOptions } from "./schema.ts";
+import { compileMoment, type WrittenMoment } from "./values/moments.ts";
+import { compileRange } from "./values/ranges.ts";
 import { everyEffect, places, whenWords } from "./words.ts";
 
 /** An item that fits its schema. */

@@ -4,7 +4,7 @@ import type { Protocol } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Catalogue } from "./catalogue.ts";
-import type { Path, Report } from "./problems.ts";
+import type { Path, Report } from "./problems/problems.ts";
 import type { Expectation, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
 

@@ -7,7 +7,7 @@ import { workloads } from "../workloads/index.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { caseKeys, topLevelKeys } from "./keys.ts";
 import { loadScenarios } from "./load.ts";
-import { ScenarioError } from "./problems.ts";
+import { ScenarioError } from "./problems/problems.ts";
 import { scenarioSchema } from "./schema.ts";
 import { catalogue as small } from "./testing/catalogue.ts";
 import { type OwnModules, withOwn } from "./user-modules.ts";

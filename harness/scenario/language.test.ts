@@ -3,12 +3,12 @@
 import { expect, test } from "vitest";
 import { asExplicit } from "./explicit.ts";
 import { loadScenario, loadScenarios } from "./load.ts";
-import { planDrawer } from "./plan.ts";
-import { ScenarioError } from "./problems.ts";
+import { planDrawer } from "./plan/plan.ts";
+import { ScenarioError } from "./problems/problems.ts";
 import { fullName, type Scenario } from "./scenario.ts";
 import { catalogue } from "./testing/catalogue.ts";
 import { source } from "./testing/source.ts";
-import { writeExplicit } from "./write.ts";
+import { writeExplicit } from "./text/write.ts";
 
 const minimal = `protocol: paxos
 workload:

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { loadScenario } from "./load.ts";
-import { ScenarioError } from "./problems.ts";
+import { ScenarioError } from "./problems/problems.ts";
 import { catalogue } from "./testing/catalogue.ts";
 
 const minimal = `protocol: paxos

@@ -8,24 +8,31 @@ import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, isApp } from "./catalogue.ts";
-import { checkClaim } from "./claims.ts";
 import { checkNames, compileClients, compilePolicy, compileServers, compileSpares, compileZones } from "./cluster.ts";
-import { compileEnvironment } from "./environment.ts";
+import { checkClaim } from "./docs/claims.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
-import { keyLocations, otherFileKeys } from "./hints.ts";
 import { compileItems, type ReadItem, readItem } from "./items.ts";
 import { compileChecks, compileExpectation, compileGoals } from "./judge.ts";
 import { topLevelKeys } from "./keys.ts";
-import { compileLimits } from "./limits.ts";
-import { matchSchema } from "./match-schema.ts";
 import { findMutant, suggestMutant } from "./mutant-names.ts";
-import { compileWeather, streamTimeout } from "./network.ts";
-import { compileOptions, openOptions } from "./options.ts";
-import { describeValue, formatProblem, type Path, type Report, ScenarioError, type ScenarioProblem } from "./problems.ts";
+import { keyLocations, otherFileKeys } from "./problems/hints.ts";
+import { matchSchema } from "./problems/match-schema.ts";
+import {
+  describeValue,
+  formatProblem,
+  type Path,
+  type Report,
+  ScenarioError,
+  type ScenarioProblem,
+} from "./problems/problems.ts";
 import { fullName, type Scenario, type ScenarioName } from "./scenario.ts";
 import { type ScenarioFile, scenarioSchema } from "./schema.ts";
+import { readYaml, type Yaml } from "./text/yaml.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
-import { readYaml, type Yaml } from "./yaml.ts";
+import { compileEnvironment } from "./values/environment.ts";
+import { compileLimits } from "./values/limits.ts";
+import { compileNetwork, streamTimeout } from "./values/network.ts";
+import { compileOptions, openOptions } from "./values/options.ts";
 
 /** For a text that is not the id of a mutation. */
 export const mutationExpected = `expected the id of a mutation, as \`seedquake mutate\` prints it, such as no-sync@mine/queue.ts:88 (${operators.join(", ")})`;
@@ -257,7 +264,7 @@ function compile(
     options,
     ...(explicit ? {} : openOptions(file.options, protocol)),
     workload: { name: serving, settings },
-    weather: compileWeather(file.network, cluster, protocol.transport, report),
+    weather: compileNetwork(file.network, cluster, protocol.transport, report),
     ...streamTimeout(file.network, protocol.transport, report),
     faults,
     settleUs,

@@ -11,7 +11,7 @@ import { parseDuration } from "../text/units.ts";
 import { workloads } from "../workloads/index.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { loadScenarios } from "./load.ts";
-import { ScenarioError } from "./problems.ts";
+import { ScenarioError } from "./problems/problems.ts";
 import type { Scenario } from "./scenario.ts";
 import { source } from "./testing/source.ts";
 

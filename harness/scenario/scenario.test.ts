@@ -101,7 +101,7 @@ test("a short timeout shortens the tries, where these are not stated", () => {
   expect(and("clients: { timeout: 100ms, try: 50ms }").policy).toMatchObject({ tryMs: 50, timeoutMs: 100 });
 });
 
-test("the weather is a preset or its parts", () => {
+test("the network is a preset or its parts", () => {
   const weather = (line: string) => and(`network: ${line}`).weather;
   const none = { lossPpm: 0, duplicatePpm: 0 };
   expect(weather("lan")).toEqual(load(minimal).weather);

@@ -2,7 +2,7 @@
 
 import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
-import type { Weather } from "../sim/model/world.ts";
+import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
 import type { StrategyName } from "./strategies.ts";
 
@@ -101,7 +101,8 @@ export interface Scenario {
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
   readonly policy: ClientPolicy;
   readonly workload: { readonly name: string; readonly settings: unknown };
-  readonly weather: Weather;
+  /** The key `network`: latency, loss and duplication without faults. Released programs read it under this name. */
+  readonly weather: NetworkConditions;
   /** For protocols on streams: after how long without traffic a connection breaks. */
   readonly streamTimeoutUs?: number;
   readonly faults: readonly FaultItem[];

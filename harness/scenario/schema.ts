@@ -6,12 +6,12 @@ import { didYouMean } from "../text/suggest.ts";
 import { duration, durations, share } from "../text/units-schema.ts";
 import { caseName } from "./cases.ts";
 import type { Catalogue } from "./catalogue.ts";
-import { claim } from "./claims.ts";
+import { claim } from "./docs/claims.ts";
 import { check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
-import { limits } from "./limits.ts";
-import { everyMoment, moment } from "./moments.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
+import { limits } from "./values/limits.ts";
+import { everyMoment, moment } from "./values/moments.ts";
 import { whenWords } from "./words.ts";
 
 /** Caches schemas: creating one takes longer than using it, and many files are read with one catalogue. */

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
+import { runInProcess } from "../campaign/in-process.ts";
 import { faults } from "../faults/index.ts";
-import { runInProcess } from "../run/in-process.ts";
 import { workloads } from "../workloads/index.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { loadScenario } from "./load.ts";

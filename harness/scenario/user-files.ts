@@ -1,6 +1,6 @@
 /** The user's own files that scenarios name by path, such as "./x.ts". */
 
-import { readYaml } from "./yaml.ts";
+import { readYaml } from "./text/yaml.ts";
 
 /** All of them in one bundle. Plain data, as it is sent to every worker. */
 export interface OwnFiles {

@@ -5,7 +5,7 @@ import type { Fault, Params } from "../faults/fault.ts";
 import type { Invariant, Protocol, Selector } from "../protocol.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { type Catalogue, isApp } from "./catalogue.ts";
-import type { Path } from "./problems.ts";
+import type { Path } from "./problems/problems.ts";
 import type { OwnFiles } from "./user-files.ts";
 
 export interface OwnModules {

@@ -8,21 +8,21 @@ import { type CurrentRoots, drawForFault, hashText, type Roots } from "./core/ch
 import { EventLoop } from "./core/loop.ts";
 import { createDriver } from "./create-driver.ts";
 import { defaultBudgets, type Stop } from "./model/budgets.ts";
-import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
 import type {
-  Ailment,
   Clocks,
   CutCondition,
   CutPlace,
+  DiskFault,
   FaultId,
+  FaultTarget,
   Gate,
   Heard,
   Lie,
   Link,
   LinkChange,
   ProcessOnly,
-  World,
-} from "./model/world.ts";
+} from "./model/fault-target.ts";
+import type { NodeState, Sample, TraceRecord } from "./model/trace.ts";
 import { type MutationSeen, Mutator } from "./mutation/mutator.ts";
 import { defaultStreamTimeoutUs } from "./network/streams.ts";
 import { Transport } from "./network/transport.ts";
@@ -48,7 +48,7 @@ import type { ClusterOptions } from "./options.ts";
 /** How often it is checked whether monitors still wait for something. */
 const lookEveryUs = 20_000;
 
-export class Cluster implements World {
+export class Cluster implements FaultTarget {
   healed = false;
   private readonly hasStreams: boolean;
   private readonly random: CurrentRoots;
@@ -73,7 +73,7 @@ export class Cluster implements World {
 
   /** Creates the parts from the bottom up. Where a lower part calls a higher one, it is given a callback. */
   constructor(options: ClusterOptions) {
-    const { servers, mutation, survey, scout } = options;
+    const { servers, mutation, survey, observer } = options;
     const random = { roots: options.roots };
     const loop = new EventLoop(options.budgets ?? defaultBudgets);
     const recorder = new Recorder(loop, options.trace === true);
@@ -99,7 +99,7 @@ export class Cluster implements World {
       recorder,
       faultEffects,
       nodes,
-      weather: options.weather,
+      conditions: options.conditions,
       streamTimeoutUs: options.transport === "stream" ? (options.streamTimeoutUs ?? defaultStreamTimeoutUs) : undefined,
       deliver: (event) => inbox.receive(event),
     });
@@ -159,7 +159,7 @@ export class Cluster implements World {
       operations,
       mutation: mutator,
       states,
-      scout,
+      observer,
     });
     const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
     const contextDependencies = { loop, random, recorder, handler, membership, clockFaults, diskFaults };
@@ -282,7 +282,7 @@ export class Cluster implements World {
   /** Makes all later draws from other roots. What was drawn already stays. */
   reroot(roots: Roots): void {
     this.random.roots = roots;
-    this.transport.reroot(roots.weather);
+    this.transport.reroot(roots.network);
   }
 
   /** Drops the operations that no client has begun. */
@@ -391,7 +391,7 @@ export class Cluster implements World {
     return this.recorder.digestText();
   }
 
-  // What faults call: see World
+  // What faults call: see FaultTarget
 
   get servers(): readonly NodeId[] {
     return this.membership.servers;
@@ -490,8 +490,8 @@ export class Cluster implements World {
     this.diskFaults.wipe(id, this.find(node), beyond);
   }
 
-  ail(id: FaultId, node: NodeId, ailment: Ailment): void {
-    this.diskFaults.ail(id, this.find(node), ailment);
+  ail(id: FaultId, node: NodeId, defect: DiskFault): void {
+    this.diskFaults.ail(id, this.find(node), defect);
   }
 
   cure(id: FaultId, node: NodeId): void {

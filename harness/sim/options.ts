@@ -2,10 +2,10 @@
 
 import type { ClientContext, ClientPolicy, Context, Invariant, Node, NodeId, Selector, Tolerance } from "../protocol.ts";
 import type { Driver } from "./contract/driver.ts";
-import type { Scout } from "./contract/scout.ts";
+import type { Observer } from "./contract/observer.ts";
 import type { Roots } from "./core/chance.ts";
 import type { Budgets } from "./model/budgets.ts";
-import type { Weather } from "./model/world.ts";
+import type { NetworkConditions } from "./model/fault-target.ts";
 import type { Mutation } from "./mutation/mutation.ts";
 import type { Survey } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
@@ -15,7 +15,7 @@ export interface ClusterOptions {
   /** Members first, then spares. */
   readonly servers: readonly ServerSetup[];
   readonly clients: readonly NodeId[];
-  readonly weather: Weather;
+  readonly conditions: NetworkConditions;
   /** How the default client behaves. */
   readonly policy: ClientPolicy;
   /** How servers exchange messages; default: datagrams. */
@@ -42,7 +42,7 @@ export interface ClusterOptions {
   /** Whether to keep, beside a trace, what nodes report through `inspect()` after each handler. Default: true. */
   readonly states?: boolean;
   /** Called after each handler, before its effects are applied. */
-  readonly scout?: Scout;
+  readonly observer?: Observer;
   /** The bug to plant in the nodes. */
   readonly mutation?: Mutation;
   /** Collects the places that a mutation could change. */

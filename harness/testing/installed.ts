@@ -46,8 +46,8 @@ describe("the package", () => {
       "dist/summary.schema.json",
     ])
       expect(files).toContain(path);
-    const template = files.filter((path) => path.startsWith("dist/harness/cli/template/"));
-    expect(template).toContain("dist/harness/cli/template/scenarios/mirror.test.ts");
+    const template = files.filter((path) => path.startsWith("dist/harness/cli/init/template/"));
+    expect(template).toContain("dist/harness/cli/init/template/scenarios/mirror.test.ts");
     const rest = files.filter((path) => !template.includes(path));
     expect(rest.filter((path) => /\.test\.|\/testing\/|\/bench\/|vitest\.config|tsbuildinfo|^harness\//.test(path))).toEqual([]);
   });

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { readTrend, trendText } from "../report/trend.ts";
+import { readTrend, trendText } from "../report/studies/trend.ts";
 import { type } from "./command.ts";
 
 let folder: string;

@@ -6,11 +6,11 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { signature } from "../analysis/signature.ts";
+import type { Campaign } from "../campaign/campaign.ts";
+import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../project/load.ts";
 import { isKnown, readBaseline } from "../report/baseline.ts";
-import type { Campaign } from "../run/campaign.ts";
-import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../run/load.ts";
 import { prepare } from "../run/prepare.ts";
-import { signature } from "../run/signature.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
 import { loadScenario } from "../scenario/index.ts";
 

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { bruteForce } from "../check/brute-force.ts";
 import type { Operation } from "../check/history.ts";
 import { checkLinearizable } from "../check/index.ts";
+import { bruteForce } from "../check/search/brute-force.ts";
 import { type Balances, type BankOp, bank, bankModel, initialBalance, type Transfer } from "./bank.ts";
 import type { PlannedOperation } from "./workload.ts";
 

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { runInProcess } from "../../harness/campaign/in-process.ts";
 import { faults } from "../../harness/faults/index.ts";
-import { runInProcess } from "../../harness/run/in-process.ts";
 import { loadScenario } from "../../harness/scenario/index.ts";
 import { workloads } from "../../harness/workloads/index.ts";
 import { raft } from "./index.ts";

@@ -1,9 +1,9 @@
 /** Raft as a part of another node: two groups in one cluster, run under faults and judged. */
 
 import { describe, expect, it } from "vitest";
+import { runInProcess } from "../../harness/campaign/in-process.ts";
 import { faults } from "../../harness/faults/index.ts";
 import type { Protocol } from "../../harness/protocol.ts";
-import { runInProcess } from "../../harness/run/in-process.ts";
 import { prepare } from "../../harness/run/prepare.ts";
 import { runTraced } from "../../harness/run/simulate.ts";
 import { loadScenario } from "../../harness/scenario/index.ts";

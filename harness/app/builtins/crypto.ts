@@ -3,8 +3,8 @@
  */
 
 import crypto, { webcrypto } from "node:crypto";
+import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
-import type { Life } from "../life.ts";
 import { like } from "./like.ts";
 import { refuseRandomness } from "./refused.ts";
 import { makeSubtle } from "./subtle.ts";
@@ -12,17 +12,17 @@ import { makeSubtle } from "./subtle.ts";
 type Done = (error: Error | null, value?: unknown) => void;
 type Sync = (...args: unknown[]) => unknown;
 
-export function makeCrypto(life: Life): { module(): object; readonly web: object } {
+export function makeCrypto(proc: AppProcess): { module(): object; readonly web: object } {
   const bytesOf = (view: ArrayBufferView | ArrayBuffer): Uint8Array =>
     ArrayBuffer.isView(view) ? new Uint8Array(view.buffer, view.byteOffset, view.byteLength) : new Uint8Array(view);
   const fill = <T extends ArrayBufferView | ArrayBuffer>(view: T, offset = 0, size?: number): T => {
     const bytes = bytesOf(view);
-    life.fill(bytes.subarray(offset, size === undefined ? undefined : offset + size));
+    proc.fill(bytes.subarray(offset, size === undefined ? undefined : offset + size));
     return view;
   };
   const answer = (done: Done | undefined, value: unknown): unknown => {
     if (typeof done !== "function") return value;
-    life.soon(() => done(null, value));
+    proc.soon(() => done(null, value));
     return undefined;
   };
   const randomBytes = (size: number, done?: Done): unknown => answer(done, fill(Buffer.alloc(size)));
@@ -35,12 +35,12 @@ export function makeCrypto(life: Life): { module(): object; readonly web: object
   };
   const randomInt = (min: number, max?: number | Done, done?: Done): unknown => {
     if (typeof max !== "number") return randomInt(0, min, max);
-    return answer(done, min + Math.floor(life.random() * (max - min)));
+    return answer(done, min + Math.floor(proc.random() * (max - min)));
   };
   const randomFill = (view: ArrayBufferView, ...rest: unknown[]): void => {
     const done = rest.pop() as Done;
     fill(view, ...(rest as number[]));
-    life.soon(() => done(null, view));
+    proc.soon(() => done(null, view));
   };
   /** Wraps a synchronous function in a callback API, without using the thread pool. */
   const here =
@@ -51,12 +51,12 @@ export function makeCrypto(life: Life): { module(): object; readonly web: object
       try {
         value = permit(() => work(...args));
       } catch (error) {
-        life.soon(() => done(error as Error));
+        proc.soon(() => done(error as Error));
         return;
       }
-      life.soon(() => done(null, value));
+      proc.soon(() => done(null, value));
     };
-  const subtle = makeSubtle(life);
+  const subtle = makeSubtle(proc);
   const web = new Proxy(webcrypto, {
     get: (target, name) => {
       if (name === "getRandomValues") return (view: ArrayBufferView) => fill(view);

@@ -1,6 +1,6 @@
 /** Date and Intl on the wall clock of the machine. Its time zone is UTC and its locale en-US, whatever the real machine has. */
 
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 
 const RealDate = Date;
@@ -15,8 +15,8 @@ function parse(given: unknown): number {
   return RealDate.parse(/\dT\d/i.test(text) ? `${text}Z` : `${text} UTC`);
 }
 
-export function makeDate(life: Life): DateConstructor {
-  const now = (): number => Math.floor(life.host.now());
+export function makeDate(proc: AppProcess): DateConstructor {
+  const now = (): number => Math.floor(proc.host.now());
   function SimulatedDate(this: unknown, ...args: unknown[]): string | object {
     if (new.target === undefined) return new RealDate(now()).toString();
     const type = new.target === (SimulatedDate as unknown) ? RealDate : new.target;
@@ -40,12 +40,12 @@ const inUtc = (options?: Intl.DateTimeFormatOptions): Intl.DateTimeFormatOptions
   timeZone: options?.timeZone ?? "UTC",
 });
 
-export function makeIntl(life: Life): object {
+export function makeIntl(proc: AppProcess): object {
   const dateFormat = ([locales = locale, options]: unknown[]): object => {
     const made = new Intl.DateTimeFormat(locales as string, inUtc(options as object));
     for (const name of ["format", "formatToParts"] as const) {
       const real = made[name].bind(made);
-      Object.defineProperty(made, name, { value: (date = life.host.now()) => real(date) });
+      Object.defineProperty(made, name, { value: (date = proc.host.now()) => real(date) });
     }
     return made;
   };

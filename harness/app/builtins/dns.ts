@@ -2,7 +2,7 @@
 
 import dns from "node:dns";
 import { callbackify, promisify } from "node:util";
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 import { unknownHost } from "./net.ts";
 import { refuse } from "./refused.ts";
@@ -12,8 +12,11 @@ interface Options {
 }
 type Done = (error: Error | null, address?: unknown, family?: number) => void;
 
-export function makeDns(life: Life): { readonly module: Record<string, unknown>; readonly promises: Record<string, unknown> } {
-  const { host } = life;
+export function makeDns(proc: AppProcess): {
+  readonly module: Record<string, unknown>;
+  readonly promises: Record<string, unknown>;
+} {
+  const { host } = proc;
   const find = (name: string): string => {
     if (/^[\d.]+$/.test(name)) return name;
     const id = host.resolve(name);
@@ -23,7 +26,7 @@ export function makeDns(life: Life): { readonly module: Record<string, unknown>;
   const lookup = (name: string, given: Options | number | Done, last?: Done): void => {
     const done = last ?? (given as Done);
     const all = typeof given === "object" && given?.all === true;
-    life.soon(() => {
+    proc.soon(() => {
       let address: string;
       try {
         address = find(name);
@@ -37,7 +40,7 @@ export function makeDns(life: Life): { readonly module: Record<string, unknown>;
   };
   const later = <T>(work: () => T): Promise<T> =>
     new Promise((resolve, reject) =>
-      life.soon(() => {
+      proc.soon(() => {
         try {
           resolve(work());
         } catch (error) {

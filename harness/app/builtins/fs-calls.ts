@@ -3,9 +3,9 @@
 import { constants, type Stats } from "node:fs";
 import { DiskError } from "../../protocol.ts";
 import { isMutated } from "../acts.ts";
+import type { AppProcess } from "../app-process.ts";
 import { FileError } from "../files.ts";
 import type { Entry } from "../image.ts";
-import type { Life } from "../life.ts";
 import {
   type Bytes,
   bytesOf,
@@ -50,8 +50,8 @@ function shortName(path: string): string {
   return path.slice(path.lastIndexOf("/", path.length - 2) + 1);
 }
 
-export function makeFileCalls(life: Life) {
-  const { host } = life;
+export function makeFileCalls(proc: AppProcess) {
+  const { host } = proc;
   const { files } = host;
   const open = new Map<number, Descriptor>();
   // Higher than any real descriptor, so one that leaks into Node's own code cannot reach a real file.
@@ -60,12 +60,12 @@ export function makeFileCalls(life: Life) {
   /** Runs `work`, and converts disk errors to Node's system call errors. */
   const call = <T>(syscall: string, path: string | undefined, work: () => T, dest?: string): T => {
     // A dead process must neither write nor see a call succeed.
-    if (life.dead) throw fileError("EIO", syscall, path, dest);
+    if (proc.dead) throw fileError("EIO", syscall, path, dest);
     try {
       return work();
     } catch (error) {
       if (error instanceof FileError && error.code === "ENOENT" && path !== undefined)
-        life.missed("file", `/${files.split(path).join("/")}`);
+        proc.missed("file", `/${files.split(path).join("/")}`);
       if (error instanceof FileError) throw fileError(error.code, syscall, path, dest);
       if (error instanceof DiskError) throw fileError(error.kind === "full" ? "ENOSPC" : "EIO", syscall, path, dest);
       throw error;
@@ -153,7 +153,7 @@ export function makeFileCalls(life: Life) {
         at = position;
       }
       if (isOutput(fd)) {
-        life.print(bytes.toString());
+        proc.print(bytes.toString());
         return bytes.length;
       }
       if (typeof at === "number" && at < 0) at = null;
@@ -167,7 +167,7 @@ export function makeFileCalls(life: Life) {
             host.state(`writes ${shortName(file.path)}`);
           };
           // The program may use its buffer again before a late write happens.
-          if (isMutated(life, "write", write)) bytes = Buffer.from(bytes);
+          if (isMutated(proc, "write", write)) bytes = Buffer.from(bytes);
           else write();
           if (file.syncs) sync.fsync(fd);
         }
@@ -191,7 +191,7 @@ export function makeFileCalls(life: Life) {
         files.sync(file.entry);
         host.state(`syncs ${shortName(file.path)}`);
       };
-      if (!isMutated(life, "sync", flush)) call("fsync", undefined, flush);
+      if (!isMutated(proc, "sync", flush)) call("fsync", undefined, flush);
     },
     fdatasync(fd: number): void {
       sync.fsync(fd);
@@ -371,7 +371,7 @@ export function makeFileCalls(life: Life) {
     },
     mkdtemp(prefix: string): string {
       const letters = "abcdefghijklmnopqrstuvwxyz0123456789";
-      const name = prefix + Array.from({ length: 6 }, () => letters[Math.floor(life.random() * letters.length)]).join("");
+      const name = prefix + Array.from({ length: 6 }, () => letters[Math.floor(proc.random() * letters.length)]).join("");
       sync.mkdir(name);
       return name;
     },

@@ -3,7 +3,7 @@
  * and fills it later, and other work of the process may fall in between.
  */
 
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import type { FileCalls } from "./fs-calls.ts";
 import { type Bytes, bytesOf, encodingOf, optionsOf, type PathLike } from "./fs-values.ts";
 
@@ -11,7 +11,7 @@ import { type Bytes, bytesOf, encodingOf, optionsOf, type PathLike } from "./fs-
 type Steps = Generator<void, unknown>;
 
 export function callLater(
-  life: Life,
+  proc: AppProcess,
   calls: FileCalls,
   name: keyof FileCalls,
   args: readonly unknown[],
@@ -27,9 +27,9 @@ export function callLater(
       return;
     }
     if (step.done === true) done(null, step.value);
-    else life.soon(next);
+    else proc.soon(next);
   };
-  life.soon(next);
+  proc.soon(next);
 }
 
 function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknown[]): Steps {

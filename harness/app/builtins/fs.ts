@@ -2,7 +2,7 @@
 
 import fs from "node:fs";
 import { callbackify, promisify } from "node:util";
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import { makeFileCalls } from "./fs-calls.ts";
 import { type AsyncCall, Directory, FileHandle } from "./fs-handles.ts";
 import { callLater } from "./fs-later.ts";
@@ -22,15 +22,15 @@ const withBuffers: Readonly<Record<string, readonly [string, string]>> = {
 /** With promises, these are methods of a FileHandle. */
 const onDescriptor = /^(?:f(?:sync|datasync|stat|truncate|chmod|chown|utimes)|close|readv?|writev?|exists)$/;
 
-export function makeFs(life: Life): { readonly module: Module; readonly promises: Module } {
-  const calls = makeFileCalls(life);
+export function makeFs(proc: AppProcess): { readonly module: Module; readonly promises: Module } {
+  const calls = makeFileCalls(proc);
   const module: Module = {};
   const promises: Module = { constants: fs.constants };
   const promised: AsyncCall = (name, ...given) =>
     new Promise((resolve, reject) => {
       const args = name === "read" ? readArguments(given) : given;
       const fields = withBuffers[name];
-      callLater(life, calls, name, args, (error, value) => {
+      callLater(proc, calls, name, args, (error, value) => {
         if (error !== null) reject(error);
         else resolve(fields === undefined ? value : { [fields[0]]: value, [fields[1]]: args[1] });
       });
@@ -44,7 +44,7 @@ export function makeFs(life: Life): { readonly module: Module; readonly promises
         throw Object.assign(new TypeError('The "cb" argument must be of type function.'), { code: "ERR_INVALID_ARG_TYPE" });
       }
       const args = name === "read" ? readArguments(given) : given;
-      callLater(life, calls, name, args, (error, value) => {
+      callLater(proc, calls, name, args, (error, value) => {
         if (name === "exists") done(value);
         else if (error !== null || value === undefined) done(error);
         else if (name in withBuffers) done(null, value, args[1]);

@@ -5,8 +5,8 @@ import type { Duplex } from "node:stream";
 import { clearInterval } from "node:timers";
 import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
+import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
-import type { Life } from "../life.ts";
 import { callable, like } from "./like.ts";
 import type { NetModule } from "./net.ts";
 
@@ -48,7 +48,7 @@ function objectIn(body: string): object | undefined {
   }
 }
 
-export function makeHttp(life: Life, net: NetModule): HttpModule {
+export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
   class Agent extends http.Agent {
     override createConnection(options: object, listener?: unknown): Duplex {
       return net.connect(options, ...(listener === undefined ? [] : [listener]));
@@ -78,17 +78,17 @@ export function makeHttp(life: Life, net: NetModule): HttpModule {
     }
     override writeHead(...args: Parameters_): this {
       if (!this.headersSent && !this.hasHeader("date")) {
-        const OwnDate = life.globals["Date"] as DateConstructor;
+        const OwnDate = proc.globals["Date"] as DateConstructor;
         this.setHeader("Date", new OwnDate().toUTCString());
       }
       return super.writeHead(...(args as [number]));
     }
     override end(...args: Parameters_): this {
-      if (isMutated(life, "reply")) return this;
+      if (isMutated(proc, "reply")) return this;
       const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
-      if (!this.writableEnded && !life.dead) {
-        life.host.state(`${method} ${originalUrl.replace(/\?.*/, "")} -> ${this.statusCode}`, objectIn(said));
-        life.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
+      if (!this.writableEnded && !proc.dead) {
+        proc.host.state(`${method} ${originalUrl.replace(/\?.*/, "")} -> ${this.statusCode}`, objectIn(said));
+        proc.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
       }
       return super.end(...(args as [unknown, BufferEncoding]));
     }

@@ -4,9 +4,9 @@ import net from "node:net";
 import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { isMutated } from "../acts.ts";
-import type { Life } from "../life.ts";
-import { notice } from "../notices.ts";
+import type { AppProcess } from "../app-process.ts";
 import type { Connection } from "../tcp.ts";
+import { notice } from "../telling/notices.ts";
 import { callable, like } from "./like.ts";
 import { noteClosed, noteOpened } from "./parsers.ts";
 import { refuse } from "./refused.ts";
@@ -78,8 +78,8 @@ export interface NetModule {
   connect(...args: unknown[]): Duplex;
 }
 
-export function makeNet(life: Life): NetModule {
-  const { host } = life;
+export function makeNet(proc: AppProcess): NetModule {
+  const { host } = proc;
   const { tcp } = host;
 
   class Socket extends Duplex {
@@ -140,14 +140,14 @@ export function makeNet(life: Life): NetModule {
       const name = options.host || "localhost";
       const port = Number(options.port);
       if (options.path) refuse(`a socket to the path ${options.path} is not simulated; connect to a port of localhost`);
-      if (life.dead) return this;
+      if (proc.dead) return this;
       if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
       this.connecting = true;
       if (options.timeout !== undefined) this.setTimeout(options.timeout);
       const peer = host.resolve(name);
       if (peer === undefined) {
         notice(`there is no host "${name}" in the simulated network; use the name of a node, or add a role of that name`);
-        life.soon(() => {
+        proc.soon(() => {
           const error = unknownHost(name);
           this.emit("lookup", error, undefined, undefined, name);
           this.connecting = false;
@@ -158,7 +158,7 @@ export function makeNet(life: Life): NetModule {
       const address = name === "localhost" ? "127.0.0.1" : host.address(peer);
       this.remotePort = port;
       const connection = tcp.connect(peer, port, {
-        connected: life.inContext(() => {
+        connected: proc.inContext(() => {
           if (this.destroyed) return;
           this.connecting = false;
           this.setAddresses(peer, address, port, connection.localPort);
@@ -195,7 +195,7 @@ export function makeNet(life: Life): NetModule {
 
     private receiver(address: string, port: number) {
       return {
-        data: life.inContext((bytes: Buffer) => {
+        data: proc.inContext((bytes: Buffer) => {
           this.bytesRead += bytes.length;
           this.touch();
           this.push(bytes);
@@ -237,7 +237,7 @@ export function makeNet(life: Life): NetModule {
         this.waiting.push(() => this.send(chunks, done));
         return;
       }
-      if (this.connection === undefined || life.dead) {
+      if (this.connection === undefined || proc.dead) {
         done(socketError("EPIPE", "write"));
         return;
       }
@@ -246,7 +246,7 @@ export function makeNet(life: Life): NetModule {
       this.written += bytes.length;
       // An HTTP response is mutated separately, as a "reply".
       const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
-      if ((!isAnswer && isMutated(life, "send")) || this.connection.write(bytes)) done();
+      if ((!isAnswer && isMutated(proc, "send")) || this.connection.write(bytes)) done();
       else this.full = done;
     }
 
@@ -255,7 +255,7 @@ export function makeNet(life: Life): NetModule {
         this.waiting.push(() => this._final(done));
         return;
       }
-      if (!life.dead) this.connection?.finish();
+      if (!proc.dead) this.connection?.finish();
       done();
     }
 
@@ -266,7 +266,7 @@ export function makeNet(life: Life): NetModule {
       this.connection = undefined;
       this.full = undefined;
       this.waiting = [];
-      if (!life.dead) connection?.close();
+      if (!proc.dead) connection?.close();
       full?.(error);
       done(error);
       process.nextTick(() => {
@@ -286,7 +286,7 @@ export function makeNet(life: Life): NetModule {
 
     private watch(): void {
       this.idle?.cancel();
-      this.idle = life.after(this.timeout ?? 0, () => {
+      this.idle = proc.after(this.timeout ?? 0, () => {
         this.idle = undefined;
         this.emit("timeout");
       });
@@ -310,7 +310,7 @@ export function makeNet(life: Life): NetModule {
     setKeepAlive(enable = false, delayMs = 0): this {
       // Linux counts it in seconds, and takes two hours where it is 0.
       this.keepAliveMs = enable ? Math.floor(delayMs / 1_000) * 1_000 || 7_200_000 : undefined;
-      if (!this.connecting && !life.dead) this.connection?.keepAlive(this.keepAliveMs);
+      if (!this.connecting && !proc.dead) this.connection?.keepAlive(this.keepAliveMs);
       return this;
     }
     ref(): this {
@@ -339,7 +339,7 @@ export function makeNet(life: Life): NetModule {
     const [options, listener] = readArguments(args);
     if (listener !== null) server.once("listening", listener);
     if (options.path) refuse(`a server at the path ${options.path} is not simulated; let it listen on a port`);
-    if (life.dead) return server;
+    if (proc.dead) return server;
     const port = Number(options.port) || tcp.freePort();
     const accept = (connection: Connection): void => {
       if (server.maxConnections !== undefined && server._connections >= server.maxConnections) {

@@ -1,11 +1,11 @@
 /** node:os: the same small machine everywhere. */
 
 import os from "node:os";
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 
-export function makeOs(life: Life): Record<string, unknown> {
-  const { host } = life;
+export function makeOs(proc: AppProcess): Record<string, unknown> {
+  const { host } = proc;
   const cpu = { model: "simulated", speed: 1000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } };
   return like(os, {
     hostname: () => host.id,

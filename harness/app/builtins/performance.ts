@@ -1,7 +1,7 @@
 /** node:perf_hooks and the global `performance`, on the stopwatch of the machine. */
 
 import perfHooks from "node:perf_hooks";
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 
 /** Reports nothing, because events such as garbage collection happen in real time. */
@@ -13,8 +13,8 @@ class SilentObserver {
   }
 }
 
-export function makePerformance(life: Life): { readonly performance: object; readonly module: object } {
-  const now = (): number => life.host.elapsed() - life.startedMs;
+export function makePerformance(proc: AppProcess): { readonly performance: object; readonly module: object } {
+  const now = (): number => proc.host.elapsed() - proc.startedMs;
   const marks = new Map<string, number>();
   const entry = (name: string, entryType: string, startTime: number, duration: number): object => ({
     name,
@@ -25,7 +25,7 @@ export function makePerformance(life: Life): { readonly performance: object; rea
   });
   const performance = Object.create(perfHooks.performance, {
     now: { value: now, writable: true, configurable: true },
-    timeOrigin: { value: life.host.now() },
+    timeOrigin: { value: proc.host.now() },
     mark: {
       value: (name: string) => {
         marks.set(name, now());
@@ -45,7 +45,7 @@ export function makePerformance(life: Life): { readonly performance: object; rea
     getEntries: { value: () => [] },
     getEntriesByName: { value: () => [] },
     getEntriesByType: { value: () => [] },
-    toJSON: { value: () => ({ timeOrigin: life.host.now() }) },
+    toJSON: { value: () => ({ timeOrigin: proc.host.now() }) },
   }) as object;
   const histogram = {
     enable: () => true,

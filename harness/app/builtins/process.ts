@@ -3,7 +3,7 @@
 import { EventEmitter } from "node:events";
 import { Readable, Writable } from "node:stream";
 import { format, inspect, parseEnv } from "node:util";
-import { exit, type Life } from "../life.ts";
+import { type AppProcess, exit } from "../app-process.ts";
 import { fileError } from "./fs-values.ts";
 import { refuse, refuseAddOn } from "./refused.ts";
 
@@ -26,10 +26,10 @@ const emitting = [
   "getMaxListeners",
 ] as const;
 
-export function makeProcess(life: Life, argv: readonly string[]): { readonly process: object; readonly console: object } {
-  const { host } = life;
+export function makeProcess(proc: AppProcess, argv: readonly string[]): { readonly process: object; readonly console: object } {
+  const { host } = proc;
   const bus = new EventEmitter();
-  life.uncaught = (error, isRejection) => {
+  proc.uncaught = (error, isRejection) => {
     if (isRejection && bus.listenerCount("unhandledRejection") > 0)
       return bus.emit("unhandledRejection", error, Promise.resolve());
     return (
@@ -37,12 +37,12 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
       bus.emit("uncaughtException", error, isRejection ? "unhandledRejection" : "uncaughtException")
     );
   };
-  const now = (): number => host.elapsed() - life.startedMs + 1_000_000;
+  const now = (): number => host.elapsed() - proc.startedMs + 1_000_000;
   const hrtime = (before?: readonly [number, number]): [number, number] => {
     const ns = Math.round(now() * 1e6) - (before === undefined ? 0 : before[0] * 1e9 + before[1]);
     return [Math.floor(ns / 1e9), ns % 1e9];
   };
-  const say = (text: string): void => life.print(text);
+  const say = (text: string): void => proc.print(text);
   const output = (fd: number): Writable =>
     Object.assign(
       new Writable({
@@ -55,9 +55,9 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
       { fd, isTTY: false, columns: 80, rows: 24, getColorDepth: () => 1, hasColors: () => false },
     );
   const leave = (code: number): never => {
-    if (!life.dead) {
+    if (!proc.dead) {
       bus.emit("exit", code);
-      host.exited(life, code);
+      host.exited(proc, code);
     }
     throw exit;
   };
@@ -65,24 +65,24 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
   const refused = (name: string) => () =>
     refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`);
   const own: Record<string, unknown> = {
-    env: { ...life.env },
+    env: { ...proc.env },
     argv: [...argv],
     argv0: "node",
     execArgv: [],
     execPath: "/usr/local/bin/node",
     title: "node",
-    pid: life.pid,
+    pid: proc.pid,
     ppid: 1,
     platform: "linux",
     arch: "x64",
     exitCode: undefined,
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.round(now() * 1e6)) }),
-    uptime: () => (host.elapsed() - life.startedMs) / 1000,
+    uptime: () => (host.elapsed() - proc.startedMs) / 1000,
     cwd: () => host.files.home,
     chdir: (path: string) => {
       const { files } = host;
       if (files.find(files.split(path))?.kind !== "directory") throw fileError("ENOENT", "chdir", path);
-      if (!life.dead) files.home = files.realPath(path);
+      if (!proc.dead) files.home = files.realPath(path);
     },
     stdout: output(1),
     stderr: output(2),
@@ -92,7 +92,7 @@ export function makeProcess(life: Life, argv: readonly string[]): { readonly pro
     abort: () => leave(134),
     kill: (pid: number, signal: string | number = "SIGTERM") => {
       // There is no other process on the machine.
-      if (Number(pid) !== life.pid) throw fileError("ESRCH", "kill");
+      if (Number(pid) !== proc.pid) throw fileError("ESRCH", "kill");
       if (signal === 0) return true;
       return bus.emit(String(signal), signal) || leave(143);
     },

@@ -4,7 +4,7 @@
  */
 
 import { createRequire } from "node:module";
-import { notice } from "../notices.ts";
+import { notice } from "../telling/notices.ts";
 
 const require = createRequire(import.meta.url);
 

@@ -5,8 +5,8 @@
 
 import { createHash, type webcrypto } from "node:crypto";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
+import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
-import type { Life } from "../life.ts";
 import { refuseRandomness } from "./refused.ts";
 
 type Algorithm = string | { readonly name: string; readonly length?: number; readonly hash?: Algorithm };
@@ -29,10 +29,10 @@ const randomized: ReadonlySet<string> = new Set(["sign ECDSA", "sign RSA-PSS", "
 
 const nameOf = (algorithm: unknown): string => String((algorithm as { name?: string } | null)?.name ?? algorithm).toUpperCase();
 
-export function makeSubtle(life: Life): object {
+export function makeSubtle(proc: AppProcess): object {
   const later = (outcome: Outcome): Promise<unknown> =>
     new Promise((resolve, reject) =>
-      life.soon(() => ("value" in outcome ? resolve(outcome.value) : reject(new DOMException(outcome.message, outcome.name)))),
+      proc.soon(() => ("value" in outcome ? resolve(outcome.value) : reject(new DOMException(outcome.message, outcome.name)))),
     );
   const call = async (method: string, ...args: unknown[]): Promise<unknown> => {
     const algorithm = nameOf(args[method === "wrapKey" ? 3 : 0]);
@@ -50,7 +50,7 @@ export function makeSubtle(life: Life): object {
         refuseRandomness(`crypto.subtle.generateKey with ${nameOf(algorithm)}`);
       const blockBits = /384|512/.test(nameOf(algorithm.hash)) ? 1_024 : 512;
       const bytes = new Uint8Array((algorithm.length ?? blockBits) / 8);
-      life.fill(bytes);
+      proc.fill(bytes);
       return call("importKey", "raw", bytes, algorithm, ...rest);
     },
   };

@@ -2,7 +2,7 @@
 
 import { promisify } from "node:util";
 import { isMutated } from "../acts.ts";
-import type { Life } from "../life.ts";
+import type { AppProcess } from "../app-process.ts";
 import type { Task } from "../loop.ts";
 
 const longest = 2 ** 31 - 1;
@@ -21,7 +21,7 @@ type Callback = (...args: unknown[]) => void;
 
 /** What setTimeout and setInterval return. */
 export class Timeout {
-  private readonly life: Life;
+  private readonly proc: AppProcess;
   private readonly ms: number;
   private readonly run: () => void;
   private readonly repeats: boolean;
@@ -31,17 +31,17 @@ export class Timeout {
   private hasReference = true;
   private number: number | undefined;
 
-  constructor(life: Life, numbers: Numbers, ms: number, run: () => void, repeats: boolean) {
-    this.life = life;
+  constructor(proc: AppProcess, numbers: Numbers, ms: number, run: () => void, repeats: boolean) {
+    this.proc = proc;
     this.numbers = numbers;
     this.ms = ms;
-    this.run = life.inContext(run);
+    this.run = proc.inContext(run);
     this.repeats = repeats;
     this.set();
   }
 
   private set(): void {
-    this.task = this.life.loop.after(this.ms, () => {
+    this.task = this.proc.loop.after(this.ms, () => {
       this.task = undefined;
       if (this.repeats) this.set();
       else this.forget();
@@ -108,14 +108,14 @@ interface WaitOptions {
   readonly signal?: AbortSignal;
 }
 
-export function makeTimers(life: Life): { readonly timers: Timers; readonly promises: object } {
+export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonly promises: object } {
   const numbers = Object.assign(new Map<number, Timeout>(), { last: 0 });
   const make = (run: Callback, ms: number, args: unknown[], repeats: boolean): Timeout => {
     if (typeof run !== "function") {
       throw Object.assign(new TypeError('The "callback" argument must be of type function.'), { code: "ERR_INVALID_ARG_TYPE" });
     }
-    const timer = new Timeout(life, numbers, ms, args.length === 0 ? run : () => run(...args), repeats);
-    return ms > 0 && isMutated(life, "timer") ? timer.close() : timer;
+    const timer = new Timeout(proc, numbers, ms, args.length === 0 ? run : () => run(...args), repeats);
+    return ms > 0 && isMutated(proc, "timer") ? timer.close() : timer;
   };
   let lastImmediateMs = Number.NEGATIVE_INFINITY;
   let inARow = 0;
@@ -124,7 +124,7 @@ export function makeTimers(life: Life): { readonly timers: Timers; readonly prom
    * it.
    */
   const immediateMs = (): number => {
-    const now = life.host.elapsed();
+    const now = proc.host.elapsed();
     inARow = now - lastImmediateMs < 0.01 ? inARow + 1 : 0;
     const ms = inARow > freeImmediates ? 1 : 0;
     lastImmediateMs = now + ms;

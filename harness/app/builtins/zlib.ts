@@ -1,8 +1,8 @@
 /** node:zlib without the thread pool: streams compress at once, and call back in a tick. */
 
 import zlib from "node:zlib";
+import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
-import type { Life } from "../life.ts";
 import { like } from "./like.ts";
 
 interface Handle {
@@ -82,7 +82,7 @@ export const zlibStreams = new Map(
   streams.flatMap((name) => (real[name] === undefined ? [] : [[name, inThisThread(name, real[name])] as const])),
 );
 
-export function makeZlib(life: Life): Record<string, unknown> {
+export function makeZlib(proc: AppProcess): Record<string, unknown> {
   const replaced: Record<string, unknown> = {};
   for (const [name, make] of zlibStreams) {
     replaced[name] = make;
@@ -103,10 +103,10 @@ export function makeZlib(life: Life): Record<string, unknown> {
       try {
         value = permit(() => work(data, typeof options === "function" ? undefined : options));
       } catch (error) {
-        life.soon(() => answer(error));
+        proc.soon(() => answer(error));
         return;
       }
-      life.soon(() => answer(null, value));
+      proc.soon(() => answer(null, value));
     };
   }
   return like(zlib, replaced);

@@ -61,7 +61,7 @@ export function host(
         roots: roots(seed),
         servers: Object.keys(programs).map((id) => ({ id, role: id })),
         clients: [],
-        weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
+        conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
         policy: { target: "any", tryMs: 80, timeoutMs: 400, retry: false },
         create: (ctx) => new Machine(ctx as Context<Segment>, { program: programOf(programs[ctx.id]!), env: () => ({}), image }),
         invariants: [],

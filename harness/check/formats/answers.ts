@@ -1,6 +1,6 @@
 /** Answers as databases and other languages write them: yes and no as words or digits, and equal objects. */
 
-import { fingerprint } from "../fingerprint.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 
 const words: ReadonlyMap<string, boolean> = new Map([
   ["true", true],

@@ -1,7 +1,7 @@
 /** Turns operations into columns: dense ranks of their events, small numbers for their values. */
 
-import { fingerprint } from "../fingerprint.ts";
 import type { Operation } from "../history.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 import type { Columns, Form } from "./form.ts";
 
 export type Ranks = Pick<Columns, "inv" | "ret" | "end" | "events">;

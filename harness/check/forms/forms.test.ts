@@ -1,12 +1,12 @@
 /** Stories for every closed form: what it accepts and refuses by itself; and the forms against brute force and the search. */
 
 import { describe, expect, it } from "vitest";
-import { bruteForce } from "../brute-force.ts";
-import { Frontier } from "../frontier.ts";
 import type { Operation } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";
 import { models } from "../models/registry.ts";
+import { bruteForce } from "../search/brute-force.ts";
+import { Frontier } from "../search/frontier.ts";
 import { atoms } from "../testing/atoms.ts";
 import { compared, comparedSearches, modes } from "../testing/comparing.ts";
 import { drawHistory } from "../testing/drawing.ts";

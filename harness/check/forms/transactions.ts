@@ -3,9 +3,9 @@
  * appends, and with real time that says which transaction comes before which. There is an order exactly when these do not go round in a circle.
  */
 
-import { fingerprint } from "../fingerprint.ts";
 import type { Operation } from "../history.ts";
 import type { ListAppendStep } from "../models/transactions.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 import { rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, uncovered, VALID } from "./form.ts";
 import { Precedence } from "./precedence.ts";

@@ -1,7 +1,7 @@
 /** The sequential models of what is put in and taken out again: queue, stack, priority queue. */
 
-import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 import { byKey, formatCall, isSameData, type Keyed, type Value } from "./shared.ts";
 
 export type QueueInput = Keyed & ({ readonly f: "enqueue"; readonly value: Value } | { readonly f: "dequeue" });

@@ -1,7 +1,7 @@
 /** The sequential models of counters, and of what hands out identifiers. */
 
-import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 import { byKey, formatCall, type Keyed } from "./shared.ts";
 
 export type CounterInput = Keyed & ({ readonly f: "add"; readonly value: number } | { readonly f: "read" });

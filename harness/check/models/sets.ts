@@ -1,7 +1,7 @@
 /** The sequential models of sets: with removal, and grow-only. */
 
-import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 import { byKey, formatCall, type Keyed, type Value } from "./shared.ts";
 
 export type GrowOnlySetInput = Keyed & ({ readonly f: "add"; readonly value: Value } | { readonly f: "read" });

@@ -1,7 +1,7 @@
 /** The sequential models of transactions, whose steps take effect all at once: on registers, and on lists that are appended to. */
 
-import { fingerprint } from "../fingerprint.ts";
 import type { Model } from "../model.ts";
+import { fingerprint } from "../search/fingerprint.ts";
 import { isSameData, type Value } from "./shared.ts";
 
 /** ["read", key, the value read, null before that] or ["write", key, value] */

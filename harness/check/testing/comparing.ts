@@ -1,13 +1,13 @@
 /** Compares closed forms, their explanations, and each pruning of the search with brute force. */
 
-import { bruteForce } from "../brute-force.ts";
-import { judgeFew } from "../few.ts";
 import { judgeClosed } from "../forms/judge.ts";
 import { formOf } from "../forms/registry.ts";
-import { type EscalationThreshold, Frontier } from "../frontier.ts";
 import type { Operation } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";
+import { bruteForce } from "../search/brute-force.ts";
+import { judgeFew } from "../search/few.ts";
+import { type EscalationThreshold, Frontier } from "../search/frontier.ts";
 import { drawHistory, type Shape } from "./drawing.ts";
 import { objection, upTo } from "./explains.ts";
 import { chance } from "./simulated.ts";

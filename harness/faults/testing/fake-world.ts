@@ -2,18 +2,18 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type {
-  Ailment,
   Clocks,
   CutCondition,
   CutPlace,
+  DiskFault,
   FaultId,
+  FaultTarget,
   Gate,
   Heard,
   Lie,
   Link,
   LinkChange,
-  World,
-} from "../../sim/model/world.ts";
+} from "../../sim/model/fault-target.ts";
 import type { Cluster } from "../fault.ts";
 
 interface Armed {
@@ -38,7 +38,7 @@ const ends: Readonly<Record<string, string>> = {
   restart: "crash",
 };
 
-export class FakeWorld implements World {
+export class FakeWorld implements FaultTarget {
   nowUs = 0;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
@@ -188,8 +188,8 @@ export class FakeWorld implements World {
     this.offsets.set(this.known(node), (this.offsets.get(node) ?? 0) + byUs);
     this.calls.push(`jumpClock ${node} ${byUs}`);
   }
-  ail(id: FaultId, node: NodeId, ailment: Ailment): void {
-    this.note("ail", id, node, ` ${JSON.stringify(ailment)}`);
+  ail(id: FaultId, node: NodeId, defect: DiskFault): void {
+    this.note("ail", id, node, ` ${JSON.stringify(defect)}`);
   }
   cure(id: FaultId, node: NodeId): void {
     this.note("cure", id, node);

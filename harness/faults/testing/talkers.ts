@@ -43,7 +43,7 @@ export function world(talks: boolean, transport: "datagram" | "stream" = "datagr
   const cluster: Cluster = new Cluster({
     roots: roots(1),
     ...known,
-    weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
+    conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy,
     transport,
     streamTimeoutUs: 40_000,

@@ -2,9 +2,9 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { messageName } from "../messages.ts";
 import type { Words } from "../reporter.ts";
-import { visible, wordsOf } from "../text.ts";
+import { messageName } from "../words/messages.ts";
+import { visible, wordsOf } from "../words/text.ts";
 import { type Changes, chooseSteps } from "./choose-steps.ts";
 import { headline, openOperations } from "./headline.ts";
 import { missedMessages } from "./missed.ts";

@@ -2,11 +2,11 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isHandshake } from "../messages.ts";
-import { operationWords } from "../operations.ts";
+import { type Causes, rank, type StoryLine, storyLine } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
-import { type Causes, rank, type StoryLine, storyLine } from "../story-lines.ts";
-import { wordsOf } from "../text.ts";
+import { isHandshake } from "../words/messages.ts";
+import { operationWords } from "../words/operations.ts";
+import { wordsOf } from "../words/text.ts";
 import { handlerOf } from "./slice.ts";
 import { isSignificant, type StateChange } from "./state-changes.ts";
 import { type CauseStep, mergeWithEnd, stepOf } from "./step.ts";

@@ -1,7 +1,7 @@
 /** Source excerpts for a cause, each with the relevant line marked. */
 
 import type { SourceLines } from "../reporter.ts";
-import { visible } from "../text.ts";
+import { visible } from "../words/text.ts";
 import type { Cause } from "./cause.ts";
 import type { Mark } from "./step.ts";
 

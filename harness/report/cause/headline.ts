@@ -2,9 +2,9 @@
 
 import { checkLinearizable } from "../../check/index.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
-import { type OperationWords, operationWords } from "../operations.ts";
 import type { Words } from "../reporter.ts";
-import { formatData, formatRoughDuration, visible } from "../text.ts";
+import { type OperationWords, operationWords } from "../words/operations.ts";
+import { formatData, formatRoughDuration, visible } from "../words/text.ts";
 import { describeRepeat, findRepeats } from "./repeats.ts";
 
 export interface Headline {

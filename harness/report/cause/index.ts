@@ -4,7 +4,7 @@ import type { TracedRun } from "../../run/run.ts";
 import { partOf } from "../missing.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
-import { visible } from "../text.ts";
+import { visible } from "../words/text.ts";
 import { type Cause, causeOf } from "./cause.ts";
 
 export type { Cause } from "./cause.ts";

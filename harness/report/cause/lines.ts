@@ -1,8 +1,8 @@
 /** A cause as text: for terminals, story.txt and summaries. */
 
 import type { Paint, Style } from "../reporter.ts";
-import { ms, visible } from "../text.ts";
-import { wrapped } from "../wrap.ts";
+import { ms, visible } from "../words/text.ts";
+import { wrapped } from "../words/wrap.ts";
 import type { Cause } from "./cause.ts";
 import type { Departure } from "./right-code.ts";
 import type { CauseStep } from "./step.ts";

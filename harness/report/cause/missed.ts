@@ -1,8 +1,8 @@
 /** Finds messages that never arrived and were not resent. Such a loss can be a cause, but leaves no other trace. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { messageName } from "../messages.ts";
-import { visible } from "../text.ts";
+import { messageName } from "../words/messages.ts";
+import { visible } from "../words/text.ts";
 import type { CauseStep } from "./step.ts";
 
 type Send = Extract<TraceRecord, { kind: "send" }>;

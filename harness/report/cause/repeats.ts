@@ -2,8 +2,8 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isBookkeeping, isHandshake, messageName } from "../messages.ts";
-import { count, fields, formatData, visible } from "../text.ts";
+import { isBookkeeping, isHandshake, messageName } from "../words/messages.ts";
+import { count, fields, formatData, visible } from "../words/text.ts";
 
 export interface Repeat {
   readonly who: string;

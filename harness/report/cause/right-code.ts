@@ -1,10 +1,10 @@
 /** Finds where a mutant's run first differs from the correct code's run, and what each does there. */
 
-import { places } from "../../run/diff.ts";
+import { places } from "../../analysis/diff.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { messageName } from "../messages.ts";
-import { cut, formatData, json, ms, visible } from "../text.ts";
+import { messageName } from "../words/messages.ts";
+import { cut, formatData, json, ms, visible } from "../words/text.ts";
 
 export interface Departure {
   /** The record of the wrong run whose handler does something else. */

@@ -1,8 +1,8 @@
 /** What each event changed in the state of its node, and which earlier event had set what it changed. */
 
-import { places } from "../../run/diff.ts";
+import { places } from "../../analysis/diff.ts";
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
-import { cut, formatData, visible } from "../text.ts";
+import { cut, formatData, visible } from "../words/text.ts";
 
 export interface StateChange {
   readonly node: string;

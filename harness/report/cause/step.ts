@@ -1,9 +1,9 @@
 /** One event of a cause: what happened, and what it changed. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isBookkeeping, isSegment, messageDetail } from "../messages.ts";
-import { rank, type StoryLine } from "../story-lines.ts";
-import { formatRoughDuration, ms, visible, wordsOf } from "../text.ts";
+import { rank, type StoryLine } from "../failure/story-lines.ts";
+import { isBookkeeping, isSegment, messageDetail } from "../words/messages.ts";
+import { formatRoughDuration, ms, visible, wordsOf } from "../words/text.ts";
 import { describeChange, isSignificant, type StateChange } from "./state-changes.ts";
 
 /** A line of the source, and what happened there. */

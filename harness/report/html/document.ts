@@ -1,7 +1,7 @@
 /** A page as one HTML file: its data, one script, one style, and nothing from anywhere else. */
 
 import type { PageParts } from "../reporter.ts";
-import { json } from "../text.ts";
+import { json } from "../words/text.ts";
 import { type Page, pageFormat } from "./model.ts";
 
 /** Nothing in the data may end the script that holds it. */

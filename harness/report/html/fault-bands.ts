@@ -3,7 +3,7 @@
 import { faults } from "../../faults/index.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { visible } from "../text.ts";
+import { visible } from "../words/text.ts";
 import type { FaultBand } from "./model.ts";
 
 /** More links than this are not named. */

@@ -4,7 +4,7 @@ import { checkLinearizable, type LinearizabilityResult, type Model, type Operati
 import type { TracedRun } from "../../run/run.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Words } from "../reporter.ts";
-import { cut, formatData, visible } from "../text.ts";
+import { cut, formatData, visible } from "../words/text.ts";
 import type { PageHistory, PageJudgement, PageOperation } from "./model.ts";
 
 /** The checker gets no larger budget for the page than it had for the run. */

@@ -1,7 +1,7 @@
 /** Packs a trace for a page, and unpacks it there: each text and each content once, each record a row of small numbers. */
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
-import { json } from "../text.ts";
+import { json } from "../words/text.ts";
 import type { PackedState, PackedTrace } from "./model.ts";
 
 type Kind = TraceRecord["kind"];

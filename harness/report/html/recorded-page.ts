@@ -4,7 +4,7 @@ import type { FileOperation, RecordedFault } from "../../check/formats/index.ts"
 import { faultIntervals } from "../../check/formats/nemesis.ts";
 import type { LinearizabilityResult, Model } from "../../check/index.ts";
 import { describeOperation } from "../../check/sentences.ts";
-import { count, cut, formatData, visible } from "../text.ts";
+import { count, cut, formatData, visible } from "../words/text.ts";
 import { judgement, startOf } from "./history-part.ts";
 import { type FaultBand, type PageHistory, type PageOperation, pageFormat, type RunPage } from "./model.ts";
 

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { Campaign } from "../../campaign/campaign.ts";
 import { register } from "../../check/models.ts";
-import type { Campaign } from "../../run/campaign.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
@@ -12,7 +12,7 @@ import { workloads } from "../../workloads/index.ts";
 import { reportedFailures, reportedRun } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
 import { failure, run, scenario, setting, suite, trace, traceOf, words } from "../testing/sample.ts";
-import { json } from "../text.ts";
+import { json } from "../words/text.ts";
 import { htmlDocument } from "./document.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";

@@ -1,16 +1,16 @@
 /** The data for the page of one run. */
 
-import type { Failure } from "../../run/campaign.ts";
-import { metricsOf } from "../../run/metrics.ts";
+import type { Failure } from "../../campaign/campaign.ts";
+import { metricsOf } from "../../observe/metrics.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { causeFor } from "../cause/index.ts";
-import { curve, noReturnSentence } from "../lost.ts";
+import { curve, noReturnSentence } from "../failure/lost.ts";
+import { storySteps } from "../failure/story.ts";
 import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
-import { storySteps } from "../story.ts";
-import { count, visible } from "../text.ts";
+import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
 import { faultBands } from "./fault-bands.ts";
 import { runHistory } from "./history-part.ts";

@@ -1,7 +1,7 @@
 /** The steps of a page's story: those of the text, with the same fact at several nodes as one step. */
 
-import type { Step } from "../story.ts";
-import { type Rank, rank } from "../story-lines.ts";
+import type { Step } from "../failure/story.ts";
+import { type Rank, rank } from "../failure/story-lines.ts";
 import type { StoryStep } from "./model.ts";
 
 const weights: ReadonlyMap<Rank, StoryStep["weight"]> = new Map<Rank, StoryStep["weight"]>([

@@ -1,16 +1,16 @@
 /** The page of a suite: every scenario with its result, and a link to each failure's page. */
 
-import type { Campaign, Failure, Suite } from "../../run/campaign.ts";
-import { amount } from "../../run/figures.ts";
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { amount } from "../../observe/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName, type Limit, type Scenario } from "../../scenario/scenario.ts";
 import { headlineFor } from "../cause/index.ts";
-import { forecastSentence, thoroughnessSentence } from "../confidence.ts";
 import { type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
-import { beyondLine, isGood, runsUntil, standing, whyNotRun } from "../sentences.ts";
-import { sizes } from "../sizes.ts";
-import { count, percent, visible } from "../text.ts";
+import { forecastSentence, thoroughnessSentence } from "../reporters/confidence.ts";
+import { beyondLine, isGood, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
+import { sizes } from "../words/sizes.ts";
+import { count, percent, visible } from "../words/text.ts";
 import { pageFormat, type SuiteFailure, type SuiteLimit, type SuitePage, type SuiteRow } from "./model.ts";
 
 export function suitePage(suite: Suite, setting: Setting): SuitePage {

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { PageCause, SourceFile } from "../html/model.ts";
-import { ms } from "../text.ts";
+import { ms } from "../words/text.ts";
 import { Source } from "./source.tsx";
 
 interface Props {

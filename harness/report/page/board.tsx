@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type Axes, moveWindow, type Window, zoomWindow } from "./axis.ts";
-import { type Colours, colours, type Theme } from "./theme.ts";
+import { type Axes, moveWindow, type Window, zoomWindow } from "./draw/axis.ts";
+import { type Colours, colours, type Theme } from "./draw/theme.ts";
 
 export interface Surface {
   readonly pen: CanvasRenderingContext2D;

@@ -2,9 +2,9 @@
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { PageOperation } from "../html/model.ts";
-import { messageName } from "../messages.ts";
-import { orderText } from "../order-text.ts";
-import { cut, fields, formatData } from "../text.ts";
+import { messageName } from "../words/messages.ts";
+import { orderText } from "../words/order-text.ts";
+import { cut, fields, formatData } from "../words/text.ts";
 import { clockText, type MessageFate, type View } from "./view.ts";
 
 export type Operations = ReadonlyMap<string, PageOperation>;

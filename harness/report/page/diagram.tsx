@@ -4,14 +4,14 @@ import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { FaultBand, StoryStep } from "../html/model.ts";
-import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } from "./axis.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { contentOf, recordOf } from "./causes.ts";
 import { describeRecord, type Operations, rows } from "./describe.ts";
-import { drawDiagram, layout } from "./draw.ts";
+import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } from "./draw/axis.ts";
+import { drawDiagram, layout } from "./draw/draw.ts";
+import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
-import { Keys } from "./keys.tsx";
-import type { Theme } from "./theme.ts";
+import { Keys } from "./ui/keys.tsx";
 import type { View } from "./view.ts";
 
 interface Props {

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { PageOperation } from "../html/model.ts";
-import { ms } from "../text.ts";
+import { ms } from "../words/text.ts";
 import { type OperationTrail, recordOf } from "./causes.ts";
 import { describeRecord, type Operations } from "./describe.ts";
 import type { View } from "./view.ts";

@@ -3,12 +3,12 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { FaultBand, PageHistory } from "../html/model.ts";
-import { ms } from "../text.ts";
-import { type Axes, clockAxis, convertWindow, eventAxis, scrollIntoWindow, type Window } from "./axis.ts";
+import { ms } from "../words/text.ts";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
-import { drawHistory, historyHeight } from "./draw-history.ts";
+import { type Axes, clockAxis, convertWindow, eventAxis, scrollIntoWindow, type Window } from "./draw/axis.ts";
+import { drawHistory, historyHeight } from "./draw/history.ts";
+import type { Theme } from "./draw/theme.ts";
 import { historyRows, orderPoints, partsOf } from "./history-rows.ts";
-import type { Theme } from "./theme.ts";
 
 interface Props {
   readonly history: PageHistory;

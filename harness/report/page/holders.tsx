@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import type { FaultBand, RunPage } from "../html/model.ts";
-import { AsTable, Bands, figure, Times } from "./chart-marks.tsx";
+import { AsTable, Bands, figure, Times } from "./measures/chart-marks.tsx";
 
 const [rowHigh, nameWide, below] = [22, 60, 18];
 

@@ -2,8 +2,8 @@
 
 import type { JSX } from "preact";
 import type { FaultBand, NoReturnCurve } from "../html/model.ts";
-import { ms } from "../text.ts";
-import { Bands, Times } from "./chart-marks.tsx";
+import { ms } from "../words/text.ts";
+import { Bands, Times } from "./measures/chart-marks.tsx";
 
 interface Props {
   readonly lost: NoReturnCurve;

@@ -3,10 +3,10 @@
 import { type JSX, render } from "preact";
 import { useState } from "preact/hooks";
 import { type Page, pageFormat } from "../html/model.ts";
-import { show } from "./fold.tsx";
+import type { Theme } from "./draw/theme.ts";
 import { RunView } from "./run.tsx";
-import { SuiteView } from "./suite.tsx";
-import type { Theme } from "./theme.ts";
+import { SuiteView } from "./suite/suite.tsx";
+import { show } from "./ui/fold.tsx";
 
 const sections = [
   ["story", "story"],

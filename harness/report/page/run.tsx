@@ -3,21 +3,21 @@
 import type { JSX } from "preact";
 import { useCallback, useMemo, useState } from "preact/hooks";
 import type { RunPage, StoryStep } from "../html/model.ts";
-import { readAddress } from "./address.ts";
-import { clockAxis, storyAxis, type Window } from "./axis.ts";
 import { causesOf, effectsOf, followOperation } from "./causes.ts";
 import { DiagramSection } from "./diagram.tsx";
+import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
+import type { Theme } from "./draw/theme.ts";
 import { type Filter, nothingHidden } from "./filter.ts";
-import { Fold, show } from "./fold.tsx";
 import { FollowSection } from "./follow.tsx";
 import { HistorySection } from "./history.tsx";
-import { MeasuresSection } from "./measures.tsx";
+import { MeasuresSection } from "./measures/measures.tsx";
 import { EventPanel, FlightPanel, StatesPanel } from "./panels.tsx";
-import { Parts } from "./parts.tsx";
 import { statesOf } from "./states.ts";
 import { StorySection } from "./story.tsx";
-import type { Theme } from "./theme.ts";
-import { useAddress } from "./use-address.ts";
+import { readAddress } from "./ui/address.ts";
+import { Fold, show } from "./ui/fold.tsx";
+import { Parts } from "./ui/parts.tsx";
+import { useAddress } from "./ui/use-address.ts";
 import { prominenceOf, viewOf } from "./view.ts";
 
 const verdicts = { valid: "✓", invalid: "✗", unknown: "?" } as const;

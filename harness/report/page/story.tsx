@@ -2,9 +2,9 @@
 
 import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
-import { ms } from "../text.ts";
+import { ms } from "../words/text.ts";
 import { CodeComparison } from "./beside.tsx";
-import { Copyable } from "./copy.tsx";
+import { Copyable } from "./ui/copy.tsx";
 
 interface Props {
   readonly page: RunPage;

@@ -3,7 +3,7 @@
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram, Lane } from "../html/model.ts";
 import { unpack } from "../html/pack.ts";
-import { isBookkeeping, messageName } from "../messages.ts";
+import { isBookkeeping, messageName } from "../words/messages.ts";
 
 /** The fate of a message. Late: it took far longer than most. Dropped: it reached the receiver, but was not delivered. */
 export type MessageFate = "delivered" | "late" | "held" | "doubled" | "lost" | "cut" | "dropped" | "flying";

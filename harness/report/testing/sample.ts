@@ -3,7 +3,7 @@
  * read, a follower that crashes meanwhile. Long enough that every kind of record occurs.
  */
 
-import type { Campaign, Failure, Suite } from "../../run/campaign.ts";
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { RecordedOperation, TracedRun, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";

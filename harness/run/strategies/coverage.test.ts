@@ -35,13 +35,13 @@ function news(those: readonly Step[], these: readonly Step[]): number {
       profile: () => {
         throw new Error("nobody asks for a profile");
       },
-      dry: (_seed, _plan, scout) => {
+      dry: (_seed, _plan, observer) => {
         for (const [id, handler, state] of steps) {
           const inspected = <T>(read: (state: unknown) => T): T => {
             if (state instanceof Error) throw state;
             return read(state);
           };
-          scout({ id, isClient: false }, handler, new Effects(), { atUs: 0, subject: undefined, inspected });
+          observer({ id, isClient: false }, handler, new Effects(), { atUs: 0, subject: undefined, inspected });
         }
       },
     };

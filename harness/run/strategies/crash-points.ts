@@ -46,7 +46,7 @@ export const crashPoints: Strategy = (site) => {
 /** Interleaves the kinds of trials, and repeats exposed points. Only nodes that the scenario may crash are used. */
 function trials(site: Site, base: Plan, seed: number, others: boolean, chance: Chance): readonly Trial[] {
   const recorder = new Recorder();
-  site.dry(seed, base, recorder.scout);
+  site.dry(seed, base, recorder.observer);
   const fall = new Map<NodeId, boolean>();
   const may = ({ node }: { readonly node: NodeId }): boolean => {
     if (!fall.has(node)) fall.set(node, briefest(site, node, chance) !== undefined);

@@ -4,7 +4,7 @@ import { atBegin } from "../../faults/crash.ts";
 import type { Params, PlannedFault, Traits } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Plan } from "../../scenario/scenario.ts";
-import { effectKind, momentOf, type Scout } from "../../sim/index.ts";
+import { effectKind, momentOf, type Observer } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
 import { groupFaults, withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
@@ -74,7 +74,7 @@ export class Recorder {
   /** The nodes with unsynced writes. "exposed": the node has sent a message since such a write. */
   private readonly unsynced = new Map<NodeId, "written" | "exposed">();
 
-  readonly scout: Scout = (node, handler, { count, kinds, subjects, details, numbers }, { atUs, subject }) => {
+  readonly observer: Observer = (node, handler, { count, kinds, subjects, details, numbers }, { atUs, subject }) => {
     if (handler === "start" && !this.booted.has(node.id)) {
       this.booted.add(node.id);
       return;

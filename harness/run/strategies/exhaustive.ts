@@ -39,7 +39,7 @@ export function exhaustive(site: Site, base: () => Plan): Exhaustive {
 /** All possible deviations from the base run: crashes, then late messages, each in the order of that run. */
 function deviations(site: Site, base: Plan): readonly PlannedFault[] {
   const recorder = new Recorder();
-  site.dry(exhaustiveRoot, base, recorder.scout);
+  site.dry(exhaustiveRoot, base, recorder.observer);
   const chance = new Chance("exhaustive", exhaustiveRoot);
   const id = (i: number): string => `${deviationName}.${i + 1}`;
   const crashes = recorder.points.map((point) => crashAt(site, point, "", chance));

@@ -43,7 +43,7 @@ export function planner(name: StrategyName, site: Site, drawn: (seed: number) =>
 
 /**
  * The seed from which a run's randomness derives. Variations of one base run share it, and so share their plan and
- * weather.
+ * network.
  */
 export function strategyRoot(name: StrategyName, seed: number): number {
   if (name === "exhaustive") return exhaustiveRoot;

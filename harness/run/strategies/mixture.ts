@@ -24,9 +24,9 @@ export const mixture: Strategy = (site) => {
     let made = crowds(site, plan, chance, chance.odds(25) ? long : briefly);
     if (chance.odds(60)) made = fated(made, chance, seed);
     if (chance.odds(65)) made = placed(made, chance, seed);
-    const weather = chance.between(0, 99);
-    if (weather < 15) made = chains(made, chance, seed);
-    else if (weather < 25) made = races(made, chance, seed);
+    const share = chance.between(0, 99);
+    if (share < 15) made = chains(made, chance, seed);
+    else if (share < 25) made = races(made, chance, seed);
     if (chance.odds(15)) made = extendOutage(site, made, chance);
     if (chance.odds(40)) made = addOrders(site, made, chance);
     if (chance.odds(30)) made = keepServersAway(site, made, chance);

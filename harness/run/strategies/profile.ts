@@ -2,7 +2,7 @@
 
 import type { PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
-import { type Effects, effectKind, type MomentWord, momentOf, type Scout } from "../../sim/index.ts";
+import { type Effects, effectKind, type MomentWord, momentOf, type Observer } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
 
 /** A kind of event: a named effect, a message arriving, or a timer firing. */
@@ -45,7 +45,7 @@ export class Census {
   private longestTimerUs = 0;
 
   /** Starts counting another run. */
-  begin(): Scout {
+  begin(): Observer {
     this.runs++;
     return (node, handler, effects, { atUs }) => {
       if (!node.isClient) this.timers(effects, atUs);

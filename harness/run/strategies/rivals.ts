@@ -103,7 +103,7 @@ function choosePair(
   const [elder, younger] = rival === undefined ? [input, input] : inOrder(input, rival);
   const untilUs = Math.min(younger.atUs + nearUs, plan.healAtUs);
   const recorder = new Recorder();
-  site.dry(seed, plan, recorder.scout);
+  site.dry(seed, plan, recorder.observer);
   const asked = recorder.inputs.filter(hasSender).filter((one) => {
     const isNear = one.atUs >= elder.sending.atUs && one.atUs < untilUs;
     return isNear && one.node === input.node && one.handler === input.handler;

@@ -4,14 +4,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
+import { TaskRunner } from "../../campaign/executors/task-runner.ts";
 import { faults } from "../../faults/index.ts";
 import { type Catalogue, loadScenarios, type Scenario } from "../../scenario/index.ts";
+import { mutantScenarios } from "../../studies/mutants.ts";
 import { workloads } from "../../workloads/index.ts";
-import { mutantScenarios } from "../mutants.ts";
 import { prepare } from "../prepare.ts";
 import type { Run } from "../run.ts";
 import { runOnce } from "../simulate.ts";
-import { TaskRunner } from "../task-runner.ts";
 import { pointsOfARun } from "./crash-points.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
@@ -32,7 +32,7 @@ function against(protocol: string, mutant: string, strategy: Scenario["strategy"
 }
 
 describe("crash-points", () => {
-  /** How many seeds it takes with the plan and the weather of each of these runs, counted from 0. */
+  /** How many seeds it takes with the plan and the network of each of these runs, counted from 0. */
   const runsToFind = (protocol: string, mutant: string, bases: readonly number[], most: number) => {
     const prepared = prepare(against(protocol, mutant, "crash-points"), catalogue);
     return bases.map((base) => {

@@ -44,7 +44,7 @@ export function crashWithJitter(
   };
   const plan = withFaults(base, [bias, ...base.faults]);
   const recorder = new Recorder();
-  site.dry(seed, plan, recorder.scout);
+  site.dry(seed, plan, recorder.observer);
   const apartUs = ({ atUs }: CrashPoint): number => Math.abs(atUs - point.atUs);
   const [nearest] = recorder.points
     .filter(({ node, kind }) => node === point.node && kind === point.kind)

@@ -112,7 +112,7 @@ describe("inspecting the state after every handler", () => {
     const plan = prepared.plan(1);
     const looked = runOnce(prepared, 1, {
       plan,
-      scout: ({ id }, _handler, _effects, handled) => void seen.add(classes.of(handled, id)),
+      observer: ({ id }, _handler, _effects, handled) => void seen.add(classes.of(handled, id)),
     });
     expect(looked).toEqual(runOnce(prepared, 1, { plan }));
     expect(seen.size).toBeGreaterThan(10);

@@ -30,7 +30,7 @@ faults:
   - { name: skew, clock-drift: any, every: 500ms..700ms, for: 200ms..400ms }
 `;
 
-/** What a message's fate may be: what the weather or a hold of the scenario lets come. */
+/** What a message's fate may be: what the network or a hold of the scenario lets come. */
 const mayBefall = ["slow-lane", "bias", "duplicate", "loss"];
 
 function scenario(strategy: Scenario["strategy"]): Scenario {
@@ -38,7 +38,7 @@ function scenario(strategy: Scenario["strategy"]): Scenario {
   return strategy === undefined ? loaded : { ...loaded, strategy };
 }
 
-/** What a fault may be in this scenario; the items that a strategy adds are within the weather. */
+/** What a fault may be in this scenario; the items that a strategy adds are within the network. */
 const word: Readonly<Record<string, string>> = {
   scripted: "pause",
   named: "hold",

@@ -10,7 +10,7 @@ import type { Traits } from "../../faults/fault.ts";
 import type { Order } from "../../protocol.ts";
 import type { PlanSource } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
-import type { Scout } from "../../sim/index.ts";
+import type { Observer } from "../../sim/index.ts";
 import type { Chance } from "./chance.ts";
 import type { Profile } from "./profile.ts";
 
@@ -27,8 +27,8 @@ export interface Site {
   readonly orders: Readonly<Record<string, Order>>;
   /** The protocol's handlers and effects. Computed on the first call, from a few dry runs of the correct protocol. */
   profile(): Profile;
-  /** Runs a plan under a seed's weather, with the code that is under test. */
-  dry(seed: number, plan: Plan, scout: Scout): void;
+  /** Runs a plan under a seed's network, with the code that is under test. */
+  dry(seed: number, plan: Plan, observer: Observer): void;
 }
 
 /** Transforms the plan that the scenario draws for this seed. */

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { Catalogue } from "../catalogue.ts";
 import { loadScenarios } from "../load.ts";
-import { ScenarioError } from "../problems.ts";
+import { ScenarioError } from "../problems/problems.ts";
 
 /** Whether it loads; when not, every problem has its place in the text and is one sentence. */
 export function survives(text: string, catalogue: Catalogue): boolean {

@@ -16,7 +16,7 @@ function hosted(main: (io: Io) => Promise<void>, servers: readonly NodeId[], see
     roots: roots(seed),
     servers: servers.map((id) => ({ id, role: "server" })),
     clients: ["c1", "c2"],
-    weather: { latency: { kind: "uniform", minUs: 500, maxUs: 9_000 }, lossPpm: 10_000, duplicatePpm: 10_000 },
+    conditions: { latency: { kind: "uniform", minUs: 500, maxUs: 9_000 }, lossPpm: 10_000, duplicatePpm: 10_000 },
     policy: { target: "any", tryMs: 80, timeoutMs: 400, retry: true },
     create: () => {
       throw new Error("these nodes have a driver");
@@ -235,7 +235,7 @@ describe("a driver", () => {
       roots: roots(1),
       servers: ["n1", "n2"].map((id) => ({ id, role: "server" })),
       clients: ["c1"],
-      weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
+      conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
       policy: { target: "any", tryMs: 80, timeoutMs: 400, retry: true },
       create: () => {
         throw new Error("these nodes have a driver");

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import type { CutCondition, CutPlace } from "../model/world.ts";
+import type { CutCondition, CutPlace } from "../model/fault-target.ts";
 import { at, boot, build, type Handlers, listener, ms, records, type Setup, traceLines } from "../testing/world.ts";
 import { Effects } from "./effects.ts";
 

@@ -32,8 +32,8 @@ describe("golden values: a change here changes what every seed means", () => {
   });
 
   it("of the streams and the roots", () => {
-    const { plan, weather, nodes, disks, faults } = roots(1);
-    expect({ weather, nodes, disks, faults, plan: [plan(), plan()] }).toMatchInlineSnapshot(`
+    const { plan, network, nodes, disks, faults } = roots(1);
+    expect({ network, nodes, disks, faults, plan: [plan(), plan()] }).toMatchInlineSnapshot(`
       {
         "disks": 1295530506,
         "faults": 535907210,
@@ -42,7 +42,7 @@ describe("golden values: a change here changes what every seed means", () => {
           113003681,
           4257247598,
         ],
-        "weather": 2634430883,
+        "network": 2634430883,
       }
     `);
     const next = stream("fault", "crash-1", 3);
@@ -66,9 +66,9 @@ describe("streams", () => {
 
   it("of neighbouring seeds have nothing in common", () => {
     const roots1000 = Array.from({ length: 1_000 }, (_, seed) => roots(seed));
-    expect(new Set(roots1000.map(({ weather }) => weather)).size).toBe(1_000);
+    expect(new Set(roots1000.map(({ network }) => network)).size).toBe(1_000);
     let agreeing = 0;
-    for (let seed = 1; seed < 1_000; seed++) agreeing += bits(~(roots1000[seed]!.weather ^ roots1000[seed - 1]!.weather));
+    for (let seed = 1; seed < 1_000; seed++) agreeing += bits(~(roots1000[seed]!.network ^ roots1000[seed - 1]!.network));
     expect(agreeing / 999).toBeGreaterThan(15.5);
     expect(agreeing / 999).toBeLessThan(16.5);
   });

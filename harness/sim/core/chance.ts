@@ -48,7 +48,7 @@ export interface Roots {
   /** For the plan of operations and faults, which fast-check draws. */
   readonly plan: () => number;
   /** For delays and losses of messages. */
-  readonly weather: number;
+  readonly network: number;
   /** For ctx.random. */
   readonly nodes: number;
   /** For what survives on a disk after a crash. */
@@ -59,11 +59,11 @@ export interface Roots {
 
 export function roots(seed: number): Roots {
   const root = stream("seedquake", 1, seed);
-  const weather = root();
+  const network = root();
   const nodes = root();
   const disks = root();
   const faults = root();
-  return { plan: root, weather, nodes, disks, faults };
+  return { plan: root, network, nodes, disks, faults };
 }
 
 /** Uniform in 0..n-1 from one unsigned 32-bit draw, with a bias of at most n / 2^32. */

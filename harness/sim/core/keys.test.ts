@@ -3,10 +3,10 @@
 import { describe, expect, it } from "vitest";
 import type { Context } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import type { Weather } from "../model/world.ts";
+import type { NetworkConditions } from "../model/fault-target.ts";
 import { boot, type Handlers, ms, records, type Setup } from "../testing/world.ts";
 
-const weather: Partial<Weather> = {
+const conditions: Partial<NetworkConditions> = {
   lossPpm: 200_000,
   duplicatePpm: 100_000,
   latency: { kind: "heavy-tail", minUs: 500, medianUs: 2_000, maxUs: 50_000 },
@@ -42,7 +42,7 @@ function fatesOn(cluster: Cluster, from: string, to: string): unknown[] {
 }
 
 function run(nodes: Parameters<typeof boot>[0], setup: Setup = {}, with_: (cluster: Cluster) => void = () => undefined): Cluster {
-  const cluster = boot(nodes, { weather, ...setup });
+  const cluster = boot(nodes, { conditions, ...setup });
   with_(cluster);
   cluster.runUntil(ms(500));
   return cluster;
@@ -95,7 +95,7 @@ describe("a message keeps its fate", () => {
           },
           n2: {},
         },
-        { weather: { ...weather, lossPpm: 0 } },
+        { conditions: { ...conditions, lossPpm: 0 } },
       );
       if (cut) cluster.at(ms(10), () => cluster.cut("f", { from: "n1", to: "n2" }));
       cluster.at(ms(10.5), () => cluster.uncut("f", { from: "n1", to: "n2" }));
@@ -295,7 +295,7 @@ describe("a new fact, goal or log line", () => {
   ): { readonly records: readonly unknown[]; readonly crashes: number } {
     const node = gossip(comment);
     const nodes = { n1: node, n2: node, n3: node };
-    const cluster = boot(nodes, { seed, weather, clients: 1, goals: ["commented"], policy: { target: "any", timeoutMs: 30 } });
+    const cluster = boot(nodes, { seed, conditions, clients: 1, goals: ["commented"], policy: { target: "any", timeoutMs: 30 } });
     for (let i = 0; i < 30; i++) cluster.offer(ms(i * 10), "c1", `o${i}`, i);
     cluster.slow("slow", "n3", 700);
     for (let i = 0; i < 12; i++) {

@@ -1,4 +1,4 @@
-/** A biased draw is one that the weather could have drawn by itself. */
+/** A biased draw is one that the network could have drawn by itself. */
 
 import { expect, test } from "vitest";
 import { finish } from "../core/chance.ts";
@@ -6,12 +6,12 @@ import { applyBias } from "./bias.ts";
 import { delayUs } from "./latency.ts";
 
 const draws = Array.from({ length: 2_000 }, (_, i) => finish(i * 7_919));
-const weather = { kind: "heavy-tail", minUs: 1_000, medianUs: 6_000, maxUs: 400_000 } as const;
-const usual = draws.map((draw) => delayUs(weather, draw)).sort((a, b) => a - b);
+const conditions = { kind: "heavy-tail", minUs: 1_000, medianUs: 6_000, maxUs: 400_000 } as const;
+const usual = draws.map((draw) => delayUs(conditions, draw)).sort((a, b) => a - b);
 
 test("late messages are slower than nearly all others, early ones faster than half of them, and none is beyond the range", () => {
-  const late = draws.map((draw, i) => delayUs(weather, applyBias(draw, "late", draws.at(-1 - i)!)));
-  const early = draws.map((draw, i) => delayUs(weather, applyBias(draw, "early", draws.at(-1 - i)!)));
+  const late = draws.map((draw, i) => delayUs(conditions, applyBias(draw, "late", draws.at(-1 - i)!)));
+  const early = draws.map((draw, i) => delayUs(conditions, applyBias(draw, "early", draws.at(-1 - i)!)));
   expect(Math.min(...late)).toBeGreaterThanOrEqual(usual[Math.floor(usual.length * 0.92)]!);
   expect(Math.max(...late)).toBeLessThanOrEqual(400_000);
   expect(Math.max(...early)).toBeLessThanOrEqual(6_000);

@@ -1,6 +1,6 @@
-/** Moves the draw of a delay towards one end of its range. The result is one that the weather could have drawn by itself. */
+/** Moves the draw of a delay towards one end of its range. The result is one that the network could have drawn by itself. */
 
-import type { Toward } from "../model/world.ts";
+import type { Toward } from "../model/fault-target.ts";
 
 /** Late draws come from the slowest sixteenth of all, early ones from the fastest half. */
 const lateFrom = 15 * 2 ** 28;

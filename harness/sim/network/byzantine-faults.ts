@@ -3,8 +3,8 @@
 import { type CurrentRoots, finish, hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, type ScheduledEvent } from "../model/events.ts";
+import type { FaultId, Lie } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
-import type { FaultId, Lie } from "../model/world.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import { linkHash } from "../observe/recorder.ts";
 import { falsifyMessage } from "./falsify.ts";

@@ -1,8 +1,8 @@
 /** The state of a stream: its two ends, what each knows of the connection, and the messages that are on their way. */
 
 import { channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
+import type { FaultId } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
-import type { FaultId } from "../model/world.ts";
 import type { ForgedMessage } from "./byzantine-faults.ts";
 
 /** Why an end gives its connection up: the other end crashed, nothing was received for too long, or a fault closed it. */

@@ -4,7 +4,7 @@
  */
 
 import { below, finish, mix } from "../core/chance.ts";
-import type { FaultId, Gate } from "../model/world.ts";
+import type { FaultId, Gate } from "../model/fault-target.ts";
 
 export type { Gate };
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { finish, mix } from "../core/chance.ts";
-import type { Latency } from "../model/world.ts";
+import type { Latency } from "../model/fault-target.ts";
 import { delayUs } from "./latency.ts";
 
 const lowest = 0;

@@ -1,6 +1,6 @@
 /** Draws delays from integer tables, as Math.log may differ between machines in the last bit. */
 
-import type { Latency } from "../model/world.ts";
+import type { Latency } from "../model/fault-target.ts";
 
 const cells = 1024;
 

@@ -1,10 +1,10 @@
-/** Links with a latency of their own: each in one direction, the others keep the weather's. */
+/** Links with a latency of their own: each in one direction, the others keep the network's. */
 
 import { expect, it } from "vitest";
-import type { Weather } from "../model/world.ts";
+import type { NetworkConditions } from "../model/fault-target.ts";
 import { Network } from "./network.ts";
 
-const weather: Weather = {
+const conditions: NetworkConditions = {
   latency: { kind: "constant", us: 1_000 },
   lossPpm: 0,
   duplicatePpm: 0,
@@ -16,11 +16,11 @@ it("only the named direction of the named link is slow, also when other nodes ar
     ["n1", "n2", "n3"],
     ["n0", "n1", "n2"],
   ]) {
-    const network = new Network(1, names, weather);
+    const network = new Network(1, names, conditions);
     const delay = (from: string, to: string): number =>
       network.draw(network.index(names.indexOf(from), names.indexOf(to)), 0, true, true).delayUs;
     expect(delay("n1", "n2")).toBe(50_000);
     expect(delay("n2", "n1")).toBe(1_000);
   }
-  expect(new Network(1, ["n2", "n3"], weather).draw(1, 0, true, true).delayUs).toBe(1_000);
+  expect(new Network(1, ["n2", "n3"], conditions).draw(1, 0, true, true).delayUs).toBe(1_000);
 });

@@ -1,8 +1,8 @@
-/** The network: what the weather does by itself, and what faults do to single links. */
+/** The network: what the network does by itself, and what faults do to single links. */
 
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../cluster.ts";
-import type { Weather } from "../model/world.ts";
+import type { NetworkConditions } from "../model/fault-target.ts";
 import { at, boot, type Handlers, ms, records, type Setup } from "../testing/world.ts";
 import { Network } from "./network.ts";
 
@@ -39,15 +39,15 @@ function fates(cluster: Cluster): Record<string, number> {
   return counts;
 }
 
-describe("the weather", () => {
+describe("the network", () => {
   const draws = 40_000;
 
-  function shares(weather: Partial<Weather>, perMs: number): { lost: number; doubled: number; lostTwice: number } {
+  function shares(conditions: Partial<NetworkConditions>, perMs: number): { lost: number; doubled: number; lostTwice: number } {
     const network = new Network(42, ["n1", "n2"], {
       latency: { kind: "constant", us: 1 },
       lossPpm: 0,
       duplicatePpm: 0,
-      ...weather,
+      ...conditions,
     });
     let lost = 0;
     let doubled = 0;
@@ -79,7 +79,7 @@ describe("the weather", () => {
   });
 
   it("delays within its bounds, so that messages overtake each other", () => {
-    const cluster = chatter({ weather: { latency: { kind: "uniform", minUs: 1_000, maxUs: 9_000 } } });
+    const cluster = chatter({ conditions: { latency: { kind: "uniform", minUs: 1_000, maxUs: 9_000 } } });
     cluster.runUntil(ms(2_000));
     const arrived = records(cluster, "deliver").map(({ message, atUs }) => {
       const sentMs = Number((message as { type: string }).type);
@@ -92,7 +92,9 @@ describe("the weather", () => {
   });
 
   it("duplicates a message so that it arrives twice, each copy with a delay of its own", () => {
-    const cluster = chatter({ weather: { duplicatePpm: 1_000_000, latency: { kind: "uniform", minUs: 1_000, maxUs: 900_000 } } });
+    const cluster = chatter({
+      conditions: { duplicatePpm: 1_000_000, latency: { kind: "uniform", minUs: 1_000, maxUs: 900_000 } },
+    });
     cluster.runUntil(ms(1));
     cluster.runUntil(ms(950));
     const first = records(cluster, "deliver").filter(({ message }) => (message as { type: string }).type === "1");
@@ -104,7 +106,7 @@ describe("the weather", () => {
   it("spares messages to oneself, but lets them travel", () => {
     const cluster = boot(
       { n1: { onStart: (ctx) => [1, 2, 3].forEach((n) => void ctx.send("n1", { type: String(n) })) }, n2: {} },
-      { weather: { lossPpm: 1_000_000, duplicatePpm: 1_000_000 } },
+      { conditions: { lossPpm: 1_000_000, duplicatePpm: 1_000_000 } },
     );
     cluster.cut("f", { from: "n1", to: "n1" });
     cluster.hold("f", { from: "n1", to: "n1" });
@@ -114,10 +116,10 @@ describe("the weather", () => {
     expect(cluster.effectCounts.size).toBe(0);
   });
 
-  it("never duplicates on a client's link, in the weather or in a worse one", () => {
+  it("never duplicates on a client's link, in the network or in a worse one", () => {
     const cluster = boot(
       { n1: { onRequest: (ctx, request) => ctx.reply(request, "done") } },
-      { clients: 1, weather: { duplicatePpm: 1_000_000 } },
+      { clients: 1, conditions: { duplicatePpm: 1_000_000 } },
     );
     for (const link of [
       { from: "c1", to: "n1" },
@@ -132,7 +134,7 @@ describe("the weather", () => {
   });
 
   it("is as before after the heal, but loses and duplicates nothing", () => {
-    const cluster = chatter({ weather: { lossPpm: 500_000, duplicatePpm: 500_000 } });
+    const cluster = chatter({ conditions: { lossPpm: 500_000, duplicatePpm: 500_000 } });
     cluster.runUntil(ms(100));
     expect(Object.keys(fates(cluster)).sort()).toEqual(["doubled", "lost", "sent"]);
     cluster.heal();
@@ -241,7 +243,7 @@ describe("a held link", () => {
 });
 
 describe("a worsened link", () => {
-  it("loses and delays in addition to its weather, and says which fault had a hand in it", () => {
+  it("loses and delays in addition to its network, and says which fault had a hand in it", () => {
     const cluster = chatter();
     cluster.worsen("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
     cluster.worsen("lossy", link12, { lossPpm: 300_000 });
@@ -275,11 +277,11 @@ describe("a worsened link", () => {
     expect(cluster.effectCounts.get("f")).toBe(doubled);
   });
 
-  it.each(["weather", "another fault"])("delays both copies of a message that is duplicated by %s", (by) => {
-    const cluster = chatter(by === "weather" ? { weather: { duplicatePpm: 1_000_000 } } : {});
-    if (by !== "weather") cluster.worsen("before", link12, { duplicatePpm: 1_000_000 });
+  it.each(["conditions", "another fault"])("delays both copies of a message that is duplicated by %s", (by) => {
+    const cluster = chatter(by === "conditions" ? { conditions: { duplicatePpm: 1_000_000 } } : {});
+    if (by !== "conditions") cluster.worsen("before", link12, { duplicatePpm: 1_000_000 });
     cluster.worsen("slow", link12, { extraLatency: { kind: "constant", us: 5_000 } });
-    if (by !== "weather") cluster.worsen("after", link12, { duplicatePpm: 1_000_000 });
+    if (by !== "conditions") cluster.worsen("after", link12, { duplicatePpm: 1_000_000 });
     cluster.runUntil(ms(8));
     expect(got(cluster)).toEqual(["1 at 7", "1 at 7", "2 at 8", "2 at 8"]);
   });

@@ -1,7 +1,7 @@
 /** The links between nodes: draws the delay and loss of each message, and keeps what faults have changed about a link. */
 
 import { finish, hashText, mix } from "../core/chance.ts";
-import type { FaultId, Latency, LinkChange, Weather } from "../model/world.ts";
+import type { FaultId, Latency, LinkChange, NetworkConditions } from "../model/fault-target.ts";
 import { applyBias } from "./bias.ts";
 import { type Gate, isBlocked, type Queue } from "./gates.ts";
 import { delayUs } from "./latency.ts";
@@ -56,14 +56,14 @@ export class Network<M> {
   private readonly counts: Int32Array;
   private readonly flags: Uint8Array;
   private readonly faults = new Map<number, LinkFaults<M>>();
-  private readonly weather: Weather;
-  /** By link, if it has another latency than the weather. */
+  private readonly conditions: NetworkConditions;
+  /** By link, if it has another latency than the network. */
   private readonly own = new Map<number, Latency>();
   private lossBelow: number;
   private duplicateBelow: number;
   private readonly fate: Fate = { lost: false, delayUs: 0, secondUs: -1, by: undefined, copies: undefined };
 
-  constructor(root: number, names: readonly string[], weather: Weather) {
+  constructor(root: number, names: readonly string[], conditions: NetworkConditions) {
     const size = names.length;
     this.size = size;
     this.keys = new Int32Array(size * size);
@@ -72,13 +72,13 @@ export class Network<M> {
     this.flags = new Uint8Array(size * size);
     this.hashes = names.map(hashText);
     this.reroot(root);
-    this.weather = weather;
-    for (const { from, to, latency } of weather.links ?? []) {
+    this.conditions = conditions;
+    for (const { from, to, latency } of conditions.links ?? []) {
       const [a, b] = [names.indexOf(from), names.indexOf(to)];
       if (a >= 0 && b >= 0) this.own.set(this.index(a, b), latency);
     }
-    this.lossBelow = threshold(weather.lossPpm);
-    this.duplicateBelow = threshold(weather.duplicatePpm);
+    this.lossBelow = threshold(conditions.lossPpm);
+    this.duplicateBelow = threshold(conditions.duplicatePpm);
   }
 
   /** Draws the fate of later messages from another root. */
@@ -89,7 +89,7 @@ export class Network<M> {
     }
   }
 
-  /** From now on the weather loses and duplicates nothing. Delays stay as they are. */
+  /** From now on the network loses and duplicates nothing. Delays stay as they are. */
   calm(): void {
     this.lossBelow = 0;
     this.duplicateBelow = 0;
@@ -136,7 +136,7 @@ export class Network<M> {
   }
 
   private latency(link: number): Latency {
-    return this.own.size === 0 ? this.weather.latency : (this.own.get(link) ?? this.weather.latency);
+    return this.own.size === 0 ? this.conditions.latency : (this.own.get(link) ?? this.conditions.latency);
   }
 
   /** A draw for something on a link that is no message, keyed by the link, the millisecond and the purpose. */

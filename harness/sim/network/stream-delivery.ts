@@ -1,7 +1,7 @@
 /** Delivers messages over a connection in order, and sends again what the network loses, until nothing has arrived for too long. */
 
 import type { ScheduledEvent } from "../model/events.ts";
-import type { FaultId } from "../model/world.ts";
+import type { FaultId } from "../model/fault-target.ts";
 import {
   addSegment,
   type Connection,
@@ -50,7 +50,7 @@ export class StreamDelivery {
     const link = pair.links[side];
     const { lost, delayUs, by } = network.draw(link, host.now(), true, false);
     for (const id of by ?? noFaults) host.effect(id);
-    // What the ordinary weather loses is sent again without a trace of it; a loss by a fault is recorded.
+    // What the ordinary network loses is sent again without a trace of it; a loss by a fault is recorded.
     const isLate = network.isHeld(link) || (lost && by !== undefined);
     this.travel(this.add(connection, side, outgoing, host.sent(outgoing, isLate ? "held" : "sent", by)), lost, delayUs, by);
   }

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Context, NodeId } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
-import type { Latency } from "../model/world.ts";
+import type { Latency } from "../model/fault-target.ts";
 import { at, boot, type Handlers, ms, records, type Setup, traceLines } from "../testing/world.ts";
 
 /** Sends every peer a number every so often, connected or not, and none after `untilMs`. */
@@ -153,7 +153,7 @@ describe("a connection", () => {
   it("delivers everything once and in order, whatever the latency, the losses and the duplicates", () => {
     fc.assert(
       fc.property(latencies, fc.integer({ min: 0, max: 300_000 }), fc.nat(), (latency, lossPpm, seed) => {
-        const cluster = pair({ seed, weather: { latency, lossPpm, duplicatePpm: 200_000 } }, 1_500);
+        const cluster = pair({ seed, conditions: { latency, lossPpm, duplicatePpm: 200_000 } }, 1_500);
         cluster.runUntil(ms(1_500));
         cluster.runUntil(ms(9_000));
         const [connected] = records(cluster, "connect", "n1");
@@ -168,8 +168,8 @@ describe("a connection", () => {
     );
   });
 
-  it("sends again what the weather lost, later and later, and holds back what came after it", () => {
-    const cluster = pair({ weather: { lossPpm: 50_000 } });
+  it("sends again what the network lost, later and later, and holds back what came after it", () => {
+    const cluster = pair({ conditions: { lossPpm: 50_000 } });
     cluster.runUntil(ms(4_000));
     expect(numbers(cluster, "n2", "n1")).toEqual(range(11, 200));
     const delays = delivered(cluster, "n2", "n1").map(({ n, atMs }) => atMs - 10 * n);
@@ -276,7 +276,7 @@ describe("the heal", () => {
   it("sends at once what was lost, and it takes as long as any message", () => {
     const cluster = boot(
       { n1: { onConnect: (ctx) => ctx.send("n2", { type: "hello" }) }, n2: {} },
-      { transport: "stream", weather: { latency: { kind: "constant", us: 100_000 } } },
+      { transport: "stream", conditions: { latency: { kind: "constant", us: 100_000 } } },
     );
     cluster.worsen("loss", { from: "n1", to: "n2" }, { lossPpm: 1_000_000 });
     // Connected, and lost, at 200 ms; it would be tried again at 400.
@@ -298,7 +298,7 @@ describe("the heal", () => {
 
 describe("a crash", () => {
   it("is heard by the other end after a link's delay; what was under way is gone", () => {
-    const cluster = pair({ weather: { latency: { kind: "constant", us: 4_000 } } });
+    const cluster = pair({ conditions: { latency: { kind: "constant", us: 4_000 } } });
     at(cluster, 501, () => cluster.crash("crash", "n1"));
     at(cluster, 700, () => cluster.restart("crash", "n1"));
     cluster.runUntil(ms(1_000));
@@ -596,7 +596,7 @@ describe("whatever happens", () => {
         seed,
         trace,
         transport: "stream",
-        weather: {
+        conditions: {
           latency: { kind: "heavy-tail", minUs: 300, medianUs: 3_000, maxUs: 200_000 },
           lossPpm: 10_000,
           duplicatePpm: 50_000,
@@ -685,9 +685,9 @@ describe("whatever happens", () => {
   });
 
   it("a pair's connections do not depend on who else is there", () => {
-    const weather = { latency: { kind: "uniform", minUs: 100, maxUs: 90_000 } } as const;
+    const conditions = { latency: { kind: "uniform", minUs: 100, maxUs: 90_000 } } as const;
     const lines = (names: readonly NodeId[]): string[] => {
-      const cluster = boot(Object.fromEntries(names.map((name) => [name, sender(1_000)])), { transport: "stream", weather });
+      const cluster = boot(Object.fromEntries(names.map((name) => [name, sender(1_000)])), { transport: "stream", conditions });
       at(cluster, 505, () => cluster.disconnect("gone", "n1", "n3", "one"));
       cluster.runUntil(ms(5_000));
       return news(cluster).filter((line) => !line.includes("n2"));

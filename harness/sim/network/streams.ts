@@ -8,8 +8,8 @@
 
 import { below } from "../core/chance.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
+import type { FaultId, Heard } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
-import type { FaultId, Heard } from "../model/world.ts";
 import {
   type Break,
   type Connection,

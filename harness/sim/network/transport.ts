@@ -1,10 +1,10 @@
-/** Carries messages from node to node: over datagram links or streams, where weather and faults delay, lose, copy or hold them. */
+/** Carries messages from node to node: over datagram links or streams, where network and faults delay, lose, copy or hold them. */
 
 import type { CurrentRoots } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNames, channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
+import type { FaultId, Gate, Heard, Lie, LinkChange, NetworkConditions } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
-import type { FaultId, Gate, Heard, Lie, LinkChange, Weather } from "../model/world.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import { digestKind, linkHash, type Recorder } from "../observe/recorder.ts";
 import { ByzantineFaults, type ForgedMessage } from "./byzantine-faults.ts";
@@ -20,7 +20,7 @@ interface Dependencies {
   readonly faultEffects: FaultEffects;
   /** All nodes, by their index. */
   readonly nodes: readonly NodeIdentity[];
-  readonly weather: Weather;
+  readonly conditions: NetworkConditions;
   /** How long a stream survives without traffic; undefined when servers exchange datagrams. */
   readonly streamTimeoutUs: number | undefined;
   /** Hands a message that has arrived to its receiver. */
@@ -41,11 +41,11 @@ export class Transport {
 
   constructor(deps: Dependencies) {
     this.deps = deps;
-    const { loop, random, faultEffects, nodes, weather, streamTimeoutUs, deliver } = deps;
+    const { loop, random, faultEffects, nodes, conditions, streamTimeoutUs, deliver } = deps;
     const network = new Network<ScheduledEvent>(
-      random.roots.weather,
+      random.roots.network,
       nodes.map(({ id }) => id),
-      weather,
+      conditions,
     );
     this.network = network;
     this.gates = new LinkGates({

@@ -1,7 +1,7 @@
 /** Reads the clocks of nodes, changes them for faults, and counts the faults that a node could notice. */
 
 import type { EventLoop } from "../core/loop.ts";
-import type { Clocks, FaultId } from "../model/world.ts";
+import type { Clocks, FaultId } from "../model/fault-target.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import { digestKind, type Recorder } from "../observe/recorder.ts";
 import { standsStill } from "./clock.ts";

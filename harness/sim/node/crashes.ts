@@ -4,7 +4,7 @@ import type { DiskError } from "../../protocol.ts";
 import { below, type CurrentRoots, finish, hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
-import type { FaultId } from "../model/world.ts";
+import type { FaultId } from "../model/fault-target.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Monitors } from "../observe/monitors.ts";
 import { digestKind, type Recorder } from "../observe/recorder.ts";

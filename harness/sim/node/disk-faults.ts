@@ -3,8 +3,8 @@
 import { DiskError, type NodeId, type Tolerance } from "../../protocol.ts";
 import { type CurrentRoots, drawForFault, finish, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
+import type { DiskFault, FaultId } from "../model/fault-target.ts";
 import { completeTolerance } from "../model/tolerance.ts";
-import type { Ailment, FaultId } from "../model/world.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import type { Monitors } from "../observe/monitors.ts";
 import { digestKind, type Recorder } from "../observe/recorder.ts";
@@ -49,19 +49,19 @@ export class DiskFaults {
     this.deps = deps;
   }
 
-  ail(id: FaultId, { disk }: SimNode, ailment: Ailment): void {
-    disk.ails.set(id, ailment);
+  ail(id: FaultId, { disk }: SimNode, defect: DiskFault): void {
+    disk.defects.set(id, defect);
     disk.updateSound();
   }
 
   cure(id: FaultId, { disk }: SimNode): void {
-    disk.ails.delete(id);
+    disk.defects.delete(id);
     disk.updateSound();
   }
 
   /** Errors are over; what is destroyed stays so. */
   heal({ disk }: SimNode): void {
-    disk.ails.clear();
+    disk.defects.clear();
     disk.updateSound();
   }
 
@@ -69,18 +69,18 @@ export class DiskFaults {
 
   /** Before anything is read. */
   checkRead({ disk }: SimNode, record: string): void {
-    this.throwFor(disk.ails, "unreadable", record);
+    this.throwFor(disk.defects, "unreadable", record);
   }
 
   /** Before anything is written. */
   checkWrite({ disk }: SimNode, record: string): void {
-    this.throwFor(disk.ails, "full", record);
+    this.throwFor(disk.defects, "full", record);
   }
 
-  private throwFor(ails: ReadonlyMap<FaultId, Ailment>, kind: "unreadable" | "full", record: string): void {
+  private throwFor(defects: ReadonlyMap<FaultId, DiskFault>, kind: "unreadable" | "full", record: string): void {
     let by: FaultId | undefined;
-    for (const [id, ailment] of ails) {
-      if (ailment.kind !== kind) continue;
+    for (const [id, defect] of defects) {
+      if (defect.kind !== kind) continue;
       by ??= id;
       this.deps.faultEffects.count(id);
     }
@@ -101,16 +101,16 @@ export class DiskFaults {
   syncDelayUs({ disk }: SimNode): number {
     if (disk.unsynced === 0) return 0;
     let us = 0;
-    for (const [id, ailment] of disk.ails) {
-      if (ailment.kind !== "slow") continue;
-      us += ailment.extraUs;
+    for (const [id, defect] of disk.defects) {
+      if (defect.kind !== "slow") continue;
+      us += defect.extraUs;
       this.deps.faultEffects.count(id);
     }
     return us;
   }
 
   sync({ disk }: SimNode, name?: string): void {
-    const liars = [...disk.ails].flatMap(([id, ailment]) => (ailment.kind === "lies" ? [{ id, beyond: ailment.beyond }] : []));
+    const liars = [...disk.defects].flatMap(([id, defect]) => (defect.kind === "lies" ? [{ id, beyond: defect.beyond }] : []));
     if (liars.length === 0) disk.sync(this.deps.loop.nowUs, name);
     for (const { id, beyond } of liars) disk.pretendSync(id, beyond, name);
   }
@@ -147,9 +147,9 @@ export class DiskFaults {
   private tearingFault(node: SimNode): FaultId | undefined {
     const write = node.disk.tearable;
     if (write === undefined) return undefined;
-    for (const [id, ailment] of node.disk.ails) {
-      if (ailment.kind !== "tears") continue;
-      if (write.kind === "write" && !this.mayTear(id, node, write, ailment.beyond)) continue;
+    for (const [id, defect] of node.disk.defects) {
+      if (defect.kind !== "tears") continue;
+      if (write.kind === "write" && !this.mayTear(id, node, write, defect.beyond)) continue;
       this.deps.faultEffects.count(id);
       return id;
     }

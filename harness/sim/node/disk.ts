@@ -3,7 +3,7 @@
 import type { Torn } from "../../protocol.ts";
 import { TORN } from "../../protocol.ts";
 import { finish, hashText, mix } from "../core/chance.ts";
-import type { Ailment, FaultId } from "../model/world.ts";
+import type { DiskFault, FaultId } from "../model/fault-target.ts";
 
 /** A write to a disk. */
 export type DiskWrite =
@@ -79,7 +79,7 @@ export class SimDisk {
   private view = empty();
   private pending: DiskWrite[] = [];
   /** What faults do to it now: see disk-faults.ts. */
-  readonly ails = new Map<FaultId, Ailment>();
+  readonly defects = new Map<FaultId, DiskFault>();
   /** No fault affects it, and nothing on it is damaged: reads and syncs need no further checks. */
   sound = true;
   /** Those of `pending` that a sync has only pretended to make durable, by which faults, and whether those may exceed the tolerance. */
@@ -305,9 +305,9 @@ export class SimDisk {
     return new Damaged(by);
   }
 
-  /** Updates `sound`. To be called after `ails` has changed. */
+  /** Updates `sound`. To be called after `defects` has changed. */
   updateSound(): void {
-    this.sound = this.ails.size === 0 && !this.damaged;
+    this.sound = this.defects.size === 0 && !this.damaged;
   }
 }
 

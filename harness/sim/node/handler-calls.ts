@@ -5,7 +5,7 @@ import { breachFromResult } from "../contract/breach.ts";
 import type { Driver } from "../contract/driver.ts";
 import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
-import type { Scout } from "../contract/scout.ts";
+import type { Observer } from "../contract/observer.ts";
 import { hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNames, channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
@@ -35,7 +35,7 @@ interface Dependencies {
   readonly operations: OperationHooks;
   readonly mutation: MutationHooks | undefined;
   readonly states: StateHistory | undefined;
-  readonly scout: Scout | undefined;
+  readonly observer: Observer | undefined;
 }
 
 export class HandlerCalls {
@@ -271,14 +271,14 @@ export class HandlerCalls {
   }
 
   private finish(node: SimNode, result: unknown, cause: number): void {
-    const { loop, handler, effectRunner, faultEffects, mutation, states, scout } = this.deps;
+    const { loop, handler, effectRunner, faultEffects, mutation, states, observer } = this.deps;
     handler.context = undefined;
     if (result !== undefined) handler.reportBreach(breachFromResult(node.id, handler.label(), result));
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
     if (states !== undefined) states.record(node, () => inspect(node, toDisplayValue));
-    if (scout !== undefined) {
-      scout(node, handler.label(), handler.effects, {
+    if (observer !== undefined) {
+      observer(node, handler.label(), handler.effects, {
         atUs: loop.nowUs,
         subject: handler.subject,
         inspected: (read) => inspect(node, read),

@@ -6,7 +6,7 @@ import { handlerKind } from "../contract/handler-kinds.ts";
 import { hashText } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind } from "../model/events.ts";
-import type { FaultId } from "../model/world.ts";
+import type { FaultId } from "../model/fault-target.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import type { Monitors } from "../observe/monitors.ts";

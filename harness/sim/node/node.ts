@@ -5,8 +5,8 @@ import type { Driver } from "../contract/driver.ts";
 import type { Effects } from "../contract/effects.ts";
 import { hashText } from "../core/chance.ts";
 import type { ScheduledEvent } from "../model/events.ts";
+import type { Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
-import type { Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/world.ts";
 import { NodeClock } from "./clock.ts";
 import { SimDisk } from "./disk.ts";
 

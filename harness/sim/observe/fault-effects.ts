@@ -1,7 +1,7 @@
 /** Counts how often each fault had an effect: a message really cut, a skewed clock really read. */
 
 import type { EventLoop } from "../core/loop.ts";
-import type { FaultId } from "../model/world.ts";
+import type { FaultId } from "../model/fault-target.ts";
 
 export class FaultEffects {
   readonly counts = new Map<FaultId, number>();

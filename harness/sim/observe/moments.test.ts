@@ -39,7 +39,7 @@ function world(): Cluster {
     roots: roots(1),
     servers: ["n1", "n2", "n3", "n4"].map((id) => ({ id, role: "server" })),
     clients: [],
-    weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
+    conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 100, timeoutMs: 1_000, retry: false },
     create: (ctx) => new Broadcaster(ctx),
     invariants: [],

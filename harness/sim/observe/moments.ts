@@ -1,7 +1,7 @@
 /** Moments in the execution of nodes at which a fault can begin, such as "before the second send of commit" or "after a sync". */
 
 import { effectKind, type SkippedEffect } from "../contract/effects.ts";
-import type { FaultId } from "../model/world.ts";
+import type { FaultId } from "../model/fault-target.ts";
 
 /** What happens at a node. "effect" stands for any effect that a crash can fall before. */
 export type MomentWord = "send" | "receive" | "write" | "sync" | "reply" | "timer" | "fact" | "effect";

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import type { Context, Node } from "../../protocol.ts";
 import { Cluster } from "../cluster.ts";
-import type { Scout } from "../contract/scout.ts";
+import type { Observer } from "../contract/observer.ts";
 import { roots } from "../core/chance.ts";
 import { stormy } from "../testing/stormy.ts";
 import { records } from "../testing/world.ts";
@@ -42,13 +42,13 @@ class Counter implements Node {
 
 function counting(
   look: (node: Counter) => unknown,
-  options: { readonly trace?: boolean; readonly states?: boolean; readonly scout?: Scout } = {},
+  options: { readonly trace?: boolean; readonly states?: boolean; readonly observer?: Observer } = {},
 ): Cluster {
   const cluster = new Cluster({
     roots: roots(1),
     servers: [{ id: "n1", role: "server" }],
     clients: [],
-    weather: { latency: { kind: "constant", us: 1000 }, lossPpm: 0, duplicatePpm: 0 },
+    conditions: { latency: { kind: "constant", us: 1000 }, lossPpm: 0, duplicatePpm: 0 },
     policy: { target: "any", tryMs: 10, timeoutMs: 10, retry: false },
     create: (ctx) => new Counter(ctx, look),
     invariants: [],
@@ -115,17 +115,17 @@ describe("the states in a trace", () => {
   });
 });
 
-describe("a scout", () => {
+describe("a observer", () => {
   const heard = (look: (node: Counter) => unknown, read: (state: unknown) => unknown, trace = false) => {
     const states: unknown[] = [];
-    const scout: Scout = (_node, handler, _effects, { inspected }) => {
+    const observer: Observer = (_node, handler, _effects, { inspected }) => {
       try {
         states.push([handler, inspected(read)]);
       } catch (error) {
         states.push([handler, (error as Error).message]);
       }
     };
-    const cluster = counting(look, { trace, scout });
+    const cluster = counting(look, { trace, observer });
     cluster.runUntil(15_000);
     return { cluster, states };
   };

@@ -1,4 +1,4 @@
-/** A run with everything in it: weather, clients, disks, timers, chance and every fault of the world. For digests. */
+/** A run with everything in it: network, clients, disks, timers, chance and every fault of the world. For digests. */
 
 import type { Context, NodeId, Request } from "../../protocol.ts";
 import type { Cluster } from "../cluster.ts";
@@ -58,7 +58,7 @@ export function stormy(
         trace,
         clients: 2,
         goals: ["learned"],
-        weather: {
+        conditions: {
           latency: { kind: "heavy-tail", minUs: 300, medianUs: 1_000, maxUs: 40_000 },
           lossPpm: 30_000,
           duplicatePpm: 20_000,

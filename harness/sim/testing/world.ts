@@ -4,8 +4,8 @@ import type { ClientPolicy, Context, Invariant, Monitor, Node, NodeId, Request, 
 import { Cluster } from "../cluster.ts";
 import { roots } from "../core/chance.ts";
 import type { Budgets } from "../model/budgets.ts";
+import type { NetworkConditions } from "../model/fault-target.ts";
 import type { TraceRecord } from "../model/trace.ts";
-import type { Weather } from "../model/world.ts";
 import type { Mutation } from "../mutation/mutation.ts";
 
 /** What tests send about. */
@@ -30,7 +30,7 @@ export interface Setup {
   /** How many: c1, c2 ... */
   readonly clients?: number;
   /** Default: every message takes exactly 1 ms, none is lost. */
-  readonly weather?: Partial<Weather>;
+  readonly conditions?: Partial<NetworkConditions>;
   readonly policy?: Partial<ClientPolicy>;
   readonly invariants?: readonly Invariant[];
   readonly selectors?: Readonly<Record<string, Selector>>;
@@ -70,7 +70,7 @@ export function buildWith(create: (ctx: Context, id: NodeId) => Node, servers: r
     roots: roots(setup.seed ?? 1),
     servers: servers.map((id) => ({ id, role: setup.roles?.[id] ?? "server", spare: setup.spares?.includes(id) === true })),
     clients: Array.from({ length: setup.clients ?? 0 }, (_, i) => `c${i + 1}`),
-    weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0, ...setup.weather },
+    conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0, ...setup.conditions },
     policy: { target: "sticky", tryMs: 100, timeoutMs: 500, retry: false, ...setup.policy },
     create,
     transport: setup.transport ?? "datagram",

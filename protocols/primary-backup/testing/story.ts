@@ -13,7 +13,7 @@ export class Story {
     roots: roots(1),
     servers,
     clients: ["c1", "c2"],
-    weather: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
+    conditions: { latency: { kind: "constant", us: 1_000 }, lossPpm: 0, duplicatePpm: 0 },
     // Retried, so that a client whose links are cut comes to the server that it can reach.
     policy: { ...primaryBackup.client, tryMs: 20, timeoutMs: 1_000, retry: true },
     create: (ctx) => primaryBackup.create(ctx, { heartbeat: 50, failover: 200 }),

@@ -9,8 +9,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { installNode } from "../../../testing/install-node.ts";
+import { statelessPackages } from "../../bundling/stateless.ts";
 import type { AppRole } from "../../define.ts";
-import { statelessPackages } from "../../stateless.ts";
 import { printedBy, writeFiles } from "../project.ts";
 
 const root = join(import.meta.dirname, "../../../..");

@@ -1,0 +1,94 @@
+/** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report draws. */
+
+import type { Failure } from "../campaign/campaign.ts";
+import { prepare } from "../run/prepare.ts";
+import { asCounterexample, type Prepared } from "../run/prepared.ts";
+import type { Run, TracedRun } from "../run/run.ts";
+import { rootSeed } from "../run/seeds.ts";
+import { runTraced, type Watched } from "../run/simulate.ts";
+import { asExplicit, type Catalogue } from "../scenario/index.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import { necessity } from "./necessity.ts";
+import { fewFutures, futuresOf, noReturn } from "./no-return.ts";
+import type { Watch } from "./shrink/search.ts";
+import { shrink, sizes } from "./shrink/shrink.ts";
+import { signature } from "./signature.ts";
+import { violationShape } from "./violation-shape.ts";
+
+export interface FailureTask {
+  readonly kind: "failure";
+  readonly scenario: Scenario;
+  readonly run: Run;
+  /** Runs that shrinking may take; 0 leaves the plan as it is. */
+  readonly budget: number;
+  /** How many futures are played from each side of the point of no return, instead of the usual number. */
+  readonly futures?: number;
+}
+
+export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;
+export type FoundFailure = Omit<Failure, "otherSeeds">;
+
+export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, watch: Watch): FoundFailure {
+  const { run, budget, futures } = task;
+  const watched: Watched = watch.beat === undefined ? {} : { beat: watch.beat };
+  const violation = run.violation!;
+  // What is not repeatable, or happened after the run, cannot be searched for.
+  if (budget === 0 || violation.check === "determinism" || violation.check === "async") {
+    const plan = prepared.plan(run.seed);
+    const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
+    const scenario = asCounterexample(prepared, explicit, violation);
+    const traced = runTraced(prepared, run.seed, watched);
+    const size = sizes(prepared.scenario, plan, run);
+    return {
+      seed: run.seed,
+      foundDigest: run.digest,
+      violation,
+      scenario,
+      run: traced,
+      before: size,
+      after: size,
+      shrinkRuns: 0,
+      minimal: false,
+      signature: violationShape(violation),
+    };
+  }
+  const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
+  const left = prepare(small.scenario, catalogue);
+  const traced = runTraced(left, small.scenario.explicit!.seed, watched);
+  if (traced.digest !== small.run.digest)
+    throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
+  return {
+    seed: run.seed,
+    foundDigest: run.digest,
+    violation: traced.violation!,
+    scenario: small.scenario,
+    run: traced,
+    before: small.before,
+    after: small.after,
+    shrinkRuns: small.runs,
+    minimal: small.minimal,
+    cutShort: small.cutShort,
+    // Whoever interrupts wants what there is.
+    ...(watch.interrupted?.() === true ? {} : why(left, catalogue, traced, futures, watched)),
+    signature: signature(small.scenario, traced),
+  };
+}
+
+/** `traced` is the run of this prepared explicit scenario; without a violation there is nothing to say. */
+export function why(
+  prepared: Prepared,
+  catalogue: Catalogue,
+  traced: TracedRun,
+  futures: number | undefined,
+  watched: Watched,
+): FailureAnalysis {
+  if (traced.violation === undefined) return {};
+  const { operations, faults } = prepared.plan(traced.seed);
+  // Where nothing is left, nothing decided it: it fails always.
+  const isBare = operations.length === 0 && faults.length === 0;
+  const lost = isBare ? undefined : noReturn(prepared, traced, futures === undefined ? fewFutures : futuresOf(futures), watched);
+  return {
+    necessity: necessity(prepared, catalogue, traced.violation, watched),
+    ...(lost === undefined ? {} : { noReturn: lost }),
+  };
+}

@@ -1,0 +1,96 @@
+/** A bundled program does what its files do in Node. What it cannot do there is named with file and line. */
+
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
+
+const project = mkdtempSync(join(tmpdir(), "bundle-"));
+afterAll(() => rmSync(project, { recursive: true }));
+
+writeFiles(project, {
+  "package.json": '{ "type": "module", "version": "1.2.3" }',
+  "settings.json": "{}",
+  "src/library.cjs": "exports.isMain = [require.main === module, !module.parent];",
+  "src/plugins/one.js": 'export default class Plugin { static self = Plugin; }; export const word = "one";',
+  "src/words/two.json": '"two"',
+  "src/fast.node": "",
+});
+
+const programs: Readonly<Record<string, string>> = {
+  "knows-that-it-is-main.cjs": 'console.log(require.main === module, !module.parent, require("./library.cjs").isMain);',
+  "knows-that-it-is-main.js": `import { realpathSync } from "node:fs"; import { pathToFileURL } from "node:url";
+    console.log(import.meta.url === pathToFileURL(realpathSync(process.argv[1])).href, "import.meta.url", typeof module);`,
+  "makes-its-own-require.js": `import { createRequire } from "node:module";
+    const require = createRequire(import.meta.url);
+    console.log(require("../package.json").version, createRequire(import.meta.url)("./library.cjs").isMain[0]);`,
+  "computes-its-imports.js": `import { readdirSync } from "node:fs";
+    const folder = new URL("./plugins/", import.meta.url);
+    for (const name of readdirSync(folder)) {
+      const relative = ["./plugins", name].join("/");
+      console.log((await import(new URL(name, folder))).default.name, (await import(relative)).word);
+    }`,
+  "leaves-out-the-extension.cjs": 'for (const name of ["two"]) console.log(require("./words/" + name));',
+  "parses-its-arguments.cjs": 'console.log(require("node:util").parseArgs({ strict: false }).values.port);',
+  "replaces-globals.js": `globalThis.fetch = () => "own"; globalThis.WebSocket = 5;
+    Object.defineProperty(globalThis, Symbol.for("state"), { value: 1, configurable: false });
+    console.log(fetch(), WebSocket, globalThis[Symbol.for("state")], "later" in globalThis);`,
+  "is-the-main-thread.js": 'import { isMainThread, threadId } from "node:worker_threads"; console.log(isMainThread, threadId);',
+};
+
+it.each(Object.entries(programs))("%s prints what it prints in Node", async (name, text) => {
+  writeFiles(project, { [`src/${name}`]: text });
+  const { stdout } = spawnSync(process.execPath, [join(project, "src", name), "--port=1"], { encoding: "utf8", env: {} });
+  expect(await printedBy(project, { entry: `./src/${name}`, args: ["--port=1"], modules: ["./src/plugins"] })).toEqual([
+    stdout.trim(),
+  ]);
+});
+
+it("says what is wrong with the modules of a role", async () => {
+  const entry = "./src/library.cjs";
+  await expect(printedBy(project, { entry, modules: ["src/plugins"] })).rejects.toThrow(
+    '`modules` names "src/plugins", and there is no such package',
+  );
+  await expect(printedBy(project, { entry, modules: "ejs" as never })).rejects.toThrow('found "ejs"; write ["ejs"]');
+});
+
+describe("the command", () => {
+  const run = (lines: readonly string[]) => {
+    writeFiles(project, { "src/server.cjs": lines.join("\n") });
+    const args = ["run", writeIdleScenario(project, { entry: "./src/server.cjs" }), "--shrink", "none", "--workers", "2"];
+    return spawnSync(process.execPath, [join(import.meta.dirname, "..", "..", "..", "dist", "harness", "cli.js"), ...args], {
+      cwd: project,
+      encoding: "utf8",
+    });
+  };
+
+  it("warns once of what a program misses and hides, and of state that would leak into the next run", () => {
+    const { stderr, stdout } = run([
+      'try { require("./fast.node"); } catch {}',
+      'try { require("node:child_process").execSync("true"); } catch {}',
+      'try { require("node:fs").readFileSync("settings.json"); } catch {}',
+      'try { require(require("node:path").join(__dirname, "library.cjs")); } catch {}',
+      'const events = require("node:events"); events.starts = (events.starts ?? 0) + 1;',
+      'if (events.starts > 1) throw new Error("it has leaked");',
+      'try { require("node:fs").readFileSync("nowhere"); } catch {}',
+    ]);
+    expect(stderr.match(/^warning.*/gm)?.sort()).toEqual([
+      expect.stringMatching(/^warning: src.server.cjs:1: src.fast.node is a native add-on/),
+      expect.stringMatching(/^warning: src.server.cjs:2: node:child_process cannot run/),
+      expect.stringMatching(/^warning: src.server.cjs:3: .* add files: \[".\/settings.json"\] to the role app$/),
+      expect.stringMatching(/^warning: src.server.cjs:4: .* add modules: \[".\/src\/library.cjs"\] to the role app$/),
+      expect.stringMatching(/^warning: src.server.cjs:5: "starts" is kept in node:events/),
+    ]);
+    expect(stdout).not.toMatch(/leaked|invalid/);
+  });
+
+  it.each([
+    ["a real timer", 'Function("return process")().getBuiltinModule("timers").setTimeout(() => {}, 1);'],
+    ["work in Node's thread pool", 'require("node:crypto").checkPrime(7n, () => {});'],
+  ])("names the line that reaches %s", (what, line) => {
+    const { stdout, status } = run(["", line]);
+    expect([status, stdout]).toEqual([1, expect.stringContaining(`src/server.cjs:2 reaches ${what}`)]);
+  });
+});

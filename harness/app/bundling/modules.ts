@@ -1,0 +1,191 @@
+/** What `require` and `import` give a hosted program: Node's builtins, simulated or not, and modules whose names it computes. */
+
+import hooks from "node:async_hooks";
+import channels from "node:diagnostics_channel";
+import { builtinModules, createRequire, isBuiltin } from "node:module";
+import { Duplex } from "node:stream";
+import { fileURLToPath } from "node:url";
+import util from "node:util";
+import v8 from "node:v8";
+import type { AppProcess } from "../app-process.ts";
+import { makeCrypto } from "../builtins/crypto.ts";
+import { makeDns } from "../builtins/dns.ts";
+import { makeFs } from "../builtins/fs.ts";
+import { type HttpModule, makeHttp } from "../builtins/http.ts";
+import { like } from "../builtins/like.ts";
+import { makeNet } from "../builtins/net.ts";
+import { makeOs } from "../builtins/os.ts";
+import { makeRefused, refuseAddOn } from "../builtins/refused.ts";
+import { makeZlib } from "../builtins/zlib.ts";
+import { afterRun, watchShared } from "../leftovers.ts";
+
+const nodeRequire = createRequire(import.meta.url);
+
+/** Builtins that are passed through unchanged, because they use no time, randomness, network or disk. */
+const passed =
+  /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util\/types|vm)(?:\/|$)/;
+
+type Loaders = Readonly<Record<string, () => unknown>>;
+
+export interface Modules {
+  /** By its name without "node:". */
+  builtin(name: string): unknown;
+  require(name: string): unknown;
+  /** Takes the modules that the role lists under `modules`, by package name or by path on the simulated disk. */
+  offer(loaders: Loaders): void;
+  http(): HttpModule;
+  webCrypto(): object;
+}
+
+function once<T>(make: () => T): () => T {
+  let made: T | undefined;
+  return () => (made ??= make());
+}
+
+/** `ofGlobals`: the modules that are made together with the program's globals. */
+export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
+  const crypto = once(() => makeCrypto(proc));
+  const net = once(() => makeNet(proc));
+  const http = once(() => makeHttp(proc, net()));
+  const fs = once(() => makeFs(proc));
+  const dns = once(() => makeDns(proc));
+  const simulated: Loaders = {
+    ...ofGlobals,
+    net: () => net().module,
+    http: () => http().module,
+    https: () => makeHttps(http()),
+    tls: makeTls,
+    util: () =>
+      like(util, {
+        parseArgs: (config?: util.ParseArgsConfig) =>
+          util.parseArgs({ ...config, args: config?.args ?? (proc.globals["process"] as NodeJS.Process).argv.slice(2) }),
+      }),
+    fs: () => fs().module,
+    "fs/promises": () => fs().promises,
+    crypto: () => crypto().module(),
+    zlib: () => makeZlib(proc),
+    os: () => makeOs(proc),
+    dns: () => dns().module,
+    "dns/promises": () => dns().promises,
+    async_hooks: () => makeAsyncHooks(proc),
+    diagnostics_channel: makeChannels,
+    tty: () => ({ ...makeRefused("tty"), isatty: () => false }),
+    // A run may take place in a worker of ours, and must be the same there.
+    worker_threads: () => ({
+      ...makeRefused("worker_threads"),
+      isMainThread: true,
+      threadId: 0,
+      parentPort: null,
+      workerData: null,
+      MessageChannel: proc.globals["MessageChannel"],
+      markAsUncloneable() {},
+    }),
+    module: () => ({ ...makeRefused("module"), builtinModules, isBuiltin, createRequire: () => require }),
+    v8: () => {
+      const { serialize, deserialize, Serializer, Deserializer, DefaultSerializer, DefaultDeserializer } = v8;
+      const getHeapStatistics = () => ({ heap_size_limit: 2e9, total_heap_size: 2e7, used_heap_size: 1e7 });
+      const own = { serialize, deserialize, Serializer, Deserializer, DefaultSerializer, DefaultDeserializer };
+      return { ...makeRefused("v8"), ...own, getHeapStatistics, getHeapSpaceStatistics: () => [], setFlagsFromString() {} };
+    },
+  };
+  const made = new Map<string, unknown>();
+  const builtin = (name: string): unknown => {
+    if (passed.test(name)) return watchShared(`node:${name}`, nodeRequire(`node:${name}`));
+    if (!made.has(name)) made.set(name, simulated[name]?.() ?? makeRefused(name));
+    return made.get(name);
+  };
+
+  let offered: Loaders = {};
+  const require = (given: string | URL): unknown => {
+    const name = String(given).startsWith("file:") ? fileURLToPath(given) : String(given);
+    if (isBuiltin(name)) return builtin(name.replace(/^node:/, ""));
+    if (name.endsWith(".node")) refuseAddOn(name);
+    const found = findOffered(Object.keys(offered), name);
+    if (found !== undefined) return offered[found]!();
+    const { files } = proc.host;
+    const data = /^\/.*\.json$/.test(name) ? files.find(files.split(name)) : undefined;
+    if (data !== undefined) return JSON.parse(files.read(data).toString());
+    proc.missed("module", name);
+    const sentence = `Cannot find module '${name}': its name is computed, so it was not bundled; add it to \`modules\` of the role`;
+    throw Object.assign(new Error(sentence), { code: "MODULE_NOT_FOUND" });
+  };
+  Object.assign(require, { resolve: (name: string) => name, cache: {}, extensions: {}, main: undefined });
+  const offer = (loaders: Loaders): void => {
+    offered = loaders;
+  };
+  return { builtin, require, offer, http, webCrypto: () => crypto().web };
+}
+
+/**
+ * A relative path resolves to the only module whose path ends with it, because a bundle does not know the importing
+ * file.
+ */
+function findOffered(paths: readonly string[], name: string): string | undefined {
+  if (paths.includes(name)) return name;
+  const stem = (path: string): string => path.replace(/\.(?:[cm]?[jt]sx?|json)$/, "").replace(/\/index$/, "");
+  const wanted = stem(name.replace(/^(?:\.\.?\/)+/, "/"));
+  const fitting = paths.filter((path) => (name.startsWith(".") ? stem(path).endsWith(wanted) : stem(path) === wanted));
+  if (fitting.length > 1) throw new Error(`'${name}' may mean ${fitting.join(" or ")}; list only one of them under \`modules\``);
+  return fitting[0];
+}
+
+/** HTTP clients make an agent for https whether they need it or not. */
+function makeHttps({ module }: HttpModule): object {
+  const refused = makeRefused("https");
+  class Agent extends (module["Agent"] as new () => object) {
+    readonly createConnection = refused["request"];
+  }
+  return { ...refused, Agent, globalAgent: new Agent() };
+}
+
+/** got creates a TLSSocket when it is loaded, only to look at its handle. So such a socket is refused when it is used. */
+function makeTls(): object {
+  const refused = makeRefused("tls");
+  const use = refused["TLSSocket"] as () => never;
+  class TLSSocket extends Duplex {
+    readonly _handle = { _parentWrap: {} };
+    readonly connect = use;
+    constructor() {
+      super({ read: use, write: use });
+    }
+  }
+  return { ...refused, TLSSocket };
+}
+
+/** Node keeps every storage and hook until it is disabled, and with it the whole process. */
+function makeAsyncHooks(proc: AppProcess): object {
+  class AsyncLocalStorage extends hooks.AsyncLocalStorage<unknown> {
+    constructor(...args: []) {
+      super(...args);
+      proc.hasContexts = true;
+      afterRun(() => this.disable());
+    }
+  }
+  const createHook: typeof hooks.createHook = (callbacks) => {
+    const hook = hooks.createHook(callbacks);
+    proc.hasContexts = true;
+    afterRun(() => hook.disable());
+    return hook;
+  };
+  return like(hooks, { AsyncLocalStorage, createHook });
+}
+
+/** Gives each simulated process its own channel names, because Node's are global to the real process. */
+function makeChannels(): object {
+  const names = new Map<unknown, symbol>();
+  const own = (name: unknown): symbol => names.get(name) ?? names.set(name, Symbol(String(name))).get(name)!;
+  const subscribe = (name: unknown, listener: channels.ChannelListener): void => {
+    channels.subscribe(own(name), listener);
+    afterRun(() => channels.unsubscribe(own(name), listener));
+  };
+  const channel = (name: unknown): channels.Channel => channels.channel(own(name));
+  const stages = ["start", "end", "asyncStart", "asyncEnd", "error"];
+  const ofStages = (name: string) => Object.fromEntries(stages.map((stage) => [stage, channel(`tracing:${name}:${stage}`)]));
+  return like(channels, {
+    channel,
+    subscribe,
+    unsubscribe: (name: unknown, listener: channels.ChannelListener) => channels.unsubscribe(own(name), listener),
+    hasSubscribers: (name: unknown) => channels.hasSubscribers(own(name)),
+    tracingChannel: (given: unknown) => channels.tracingChannel((typeof given === "string" ? ofStages(given) : given) as never),
+  });
+}

@@ -1,0 +1,60 @@
+/**
+ * Warnings about errors that only the simulation causes, such as a refused call or a project file missing from the
+ * disk. The program may catch such an error and hide the cause from the user. A warning does not affect the run.
+ */
+
+import { createHash } from "node:crypto";
+import { writeFileSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { currentProcess } from "../app-process.ts";
+import { lineNow } from "../places.ts";
+
+/** A program that makes up names must not fill the memory or the terminal. */
+const mostRemembered = 1_000;
+const mostPrinted = 10;
+
+const seen = new Set<string>();
+let waiting: { readonly line: string | undefined; readonly sentence: () => string | undefined }[] = [];
+let printed = 0;
+
+/** Warns once, with the line that is running. */
+export function notice(sentence: string, line?: string): void {
+  // A higher limit than in `noticeLater`, so that many missing files cannot crowd out these warnings.
+  if (seen.size < 2 * mostRemembered) keep(sentence, () => sentence, line);
+}
+
+/**
+ * Like `notice`, for warnings that must inspect the real machine. `sentence` is called after the run; undefined means
+ * no warning.
+ */
+export function noticeLater(key: string, sentence: () => string | undefined): void {
+  if (seen.size < mostRemembered) keep(key, sentence);
+}
+
+function keep(key: string, sentence: () => string | undefined, line?: string): void {
+  if (seen.has(key)) return;
+  seen.add(key);
+  waiting.push({ line: line ?? lineNow() ?? currentProcess()?.origin, sentence });
+}
+
+/** Called before a run, to discard warnings raised outside of it. */
+export function dropNotices(): void {
+  if (waiting.length > 0) seen.clear();
+  waiting = [];
+}
+
+/** Called after a run. All threads share `folder`, and the one that creates a warning's file there prints it. */
+export function printNotices(folder: string): void {
+  const due = waiting;
+  waiting = [];
+  for (const { line, sentence } of due) {
+    const text = sentence();
+    if (text === undefined || printed++ >= mostPrinted) continue;
+    try {
+      writeFileSync(join(folder, `${createHash("sha256").update(text).digest("hex")}.said`), "", { flag: "wx" });
+      writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${text}\n`);
+    } catch {
+      // Another thread was first, or stderr is closed.
+    }
+  }
+}

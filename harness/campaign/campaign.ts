@@ -1,0 +1,104 @@
+/** The result of all runs of a scenario, with its failures, and of a whole suite. Plain data. */
+
+import type { Need } from "../analysis/necessity.ts";
+import type { NoReturn } from "../analysis/no-return.ts";
+import type { Code } from "../codes.ts";
+import type { CampaignMetrics } from "../observe/metrics.ts";
+import type { TracedRun, Violation } from "../run/run.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { Distinct } from "./distinct.ts";
+
+/** What a story counts before and after shrinking. */
+export interface Sizes {
+  readonly nodes: number;
+  readonly clients: number;
+  readonly operations: number;
+  readonly faults: number;
+  readonly events: number;
+}
+
+/** One failure of a campaign, shrunk. */
+export interface Failure {
+  readonly seed: number;
+  /** Digest of the run of that seed as it was found, before anything was taken away. */
+  readonly foundDigest: string;
+  readonly violation: Violation;
+  /** The explicit scenario (format 1) that replays it: the minimal one, or the original plan when shrinking was off. */
+  readonly scenario: Scenario;
+  readonly run: TracedRun;
+  readonly before: Sizes;
+  readonly after: Sizes;
+  /** Runs that shrinking took, and whether it came to its end (1-minimal) or its budget ran out. */
+  readonly shrinkRuns: number;
+  readonly minimal: boolean;
+  /** Whether the budget ended the search for fewer parts: no single one can go where `minimal` is true, and several together may. */
+  readonly cutShort?: boolean;
+  /** What becomes of the violation without each part that is left; absent when nothing was taken away. */
+  readonly necessity?: readonly Need[];
+  /** From when on it was lost; absent when nothing was taken away, or nothing led to it. */
+  readonly noReturn?: NoReturn;
+  /** Equal for failures that are the same bug, as far as their stories tell. */
+  readonly signature: string;
+  /** Other seeds of this campaign with the same bug, ascending; the lowest thousand. */
+  readonly otherSeeds: readonly number[];
+  /** How many more there are. */
+  readonly moreSeeds?: number;
+}
+
+/** What came of one scenario. */
+export interface Campaign {
+  readonly scenario: Scenario;
+  readonly baseSeed: number;
+  readonly verdict: "as expected" | "violation" | "not found" | "inconclusive" | "unknown" | "interrupted";
+  /** Why, as `seedquake explain` knows it. */
+  readonly code?: Code;
+  /** Further codes that the reason names, such as why a run could not be judged. */
+  readonly moreCodes?: readonly Code[];
+  /** Why, in a sentence. */
+  readonly reason: string;
+  readonly runs: number;
+  readonly valid: number;
+  readonly invalid: number;
+  readonly unknown: number;
+  readonly events: number;
+  readonly virtualUs: number;
+  readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };
+  /** By the fault item's id (not the planned fault's): planned how often, with an effect how often, effects in all. */
+  readonly effects: Readonly<Record<string, { readonly planned: number; readonly effective: number; readonly effects: number }>>;
+  /** Every goal of the protocol, and in how many runs it was reached. */
+  readonly goals: Readonly<Record<string, number>>;
+  /** What the limited figures came to, by the limit's name: microseconds, or messages. */
+  readonly figures: Readonly<Record<string, number>>;
+  readonly metrics: CampaignMetrics;
+  readonly failures: readonly Failure[];
+  /** Invariants whose monitors observed no fact, message or answer in any run; absent when there is none. */
+  readonly silent?: readonly string[];
+  /** In how many runs more durable state was destroyed than the protocol tolerates, and what was in the first of them. */
+  readonly exceeded?: { readonly runs: number; readonly seed: number; readonly sentence: string };
+  /**
+   * A bug that fails one in so many runs, or more, would have shown in this campaign with this certainty. Only of runs without a violation that are
+   * drawn independently.
+   */
+  readonly thoroughness?: { readonly oneIn: number; readonly certaintyPercent: number } | undefined;
+  /** If a bug is still hidden, so many further seeds find it with this chance. Only beside `thoroughness`. */
+  readonly forecast?: { readonly seeds: number; readonly findPercent: number; readonly behaviours: number } | undefined;
+  /** How many different runs there were, by their digests. */
+  readonly distinct: Distinct;
+  /** The digests of all runs with their seeds, added up: the same however the seeds were divided among machines. */
+  readonly digest: string;
+  /** The only place for wall-clock time. */
+  readonly timing: { readonly wallMs: number; readonly workers: number };
+}
+
+/** A whole invocation of `seedquake run`. */
+export interface Suite {
+  readonly campaigns: readonly Campaign[];
+  readonly baseSeed: number;
+  readonly interrupted: boolean;
+  /** From the begin of the first campaign to the end of the last; less than their sum, as the next one begins while failures are made small. */
+  readonly wallMs?: number;
+  /** Scenarios that were asked for and did not get their turn: the suite was interrupted, or ended early. Absent: none. */
+  readonly notRun?: readonly Scenario[];
+  /** sha256 of the code of the user's own files, when scenarios name some. */
+  readonly own?: string;
+}

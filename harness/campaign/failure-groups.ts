@@ -1,0 +1,61 @@
+/** Which failing runs of a campaign are shrunk, and which shrunk failures are reported as one bug. */
+
+import { kindOf } from "../analysis/violation-shape.ts";
+import type { Failure } from "./campaign.ts";
+import { type FailureGroup, mostSeeds } from "./totals.ts";
+
+/** How many shapes of one check are shrunk; the runs of the others are counted to the first. */
+const mostShrunk = 12;
+
+/** The failing runs that are shrunk: the lowest seed of each shape, and only a few shapes of one check. */
+export function failuresToShrink(groups: ReadonlyMap<string, FailureGroup>): FailureGroup[] {
+  const all = [...groups.values()].sort((a, b) => a.first.seed - b.first.seed);
+  const byCheck = new Map<string, FailureGroup[]>();
+  for (const group of all) {
+    const check = kindOf(group.first.violation!);
+    const list = byCheck.get(check) ?? [];
+    byCheck.set(check, list);
+    if (list.length < mostShrunk) {
+      list.push(group);
+      continue;
+    }
+    const [{ first, others, count }] = list as [FailureGroup];
+    list[0] = { first, others: lowestSeeds([...others, group.first.seed, ...group.others]), count: count + group.count };
+  }
+  return [...byCheck.values()].flat().sort((a, b) => a.first.seed - b.first.seed);
+}
+
+function lowestSeeds(seeds: readonly number[]): number[] {
+  return [...seeds].sort((a, b) => a - b).slice(0, mostSeeds);
+}
+
+/** One failure for each signature: that of the lowest seed, with the seeds of the others. `failures` must be in the order of their seeds. */
+export function distinctBugs(failures: readonly Failure[]): Failure[] {
+  const bugs = new Map<string, Failure>();
+  for (const failure of failures) {
+    const known = bugs.get(failure.signature);
+    if (known === undefined) {
+      bugs.set(failure.signature, failure);
+      continue;
+    }
+    const otherSeeds = lowestSeeds([...known.otherSeeds, failure.seed, ...failure.otherSeeds]);
+    const more = seedsOf(known) + seedsOf(failure) - 1 - otherSeeds.length;
+    const { moreSeeds: _more, ...rest } = known;
+    bugs.set(failure.signature, { ...rest, otherSeeds, ...(more === 0 ? {} : { moreSeeds: more }) });
+  }
+  return [...bugs.values()];
+}
+
+/** How many failing seeds a failure stands for, its own included. */
+export function seedsOf({ otherSeeds, moreSeeds = 0 }: Pick<Failure, "otherSeeds" | "moreSeeds">): number {
+  return 1 + otherSeeds.length + moreSeeds;
+}
+
+/** The other seeds of a group, as a failure lists them. */
+export function otherSeedsOf({
+  others,
+  count,
+}: Pick<FailureGroup, "others" | "count">): Pick<Failure, "otherSeeds" | "moreSeeds"> {
+  const more = count - 1 - others.length;
+  return { otherSeeds: others, ...(more === 0 ? {} : { moreSeeds: more }) };
+}

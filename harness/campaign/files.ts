@@ -1,0 +1,26 @@
+/** Runs scenario files for tests that use the library: like `seedquake run`, but in the calling thread and without reports. */
+
+import { fileURLToPath } from "node:url";
+import { inMacrotask } from "../app/drain.ts";
+import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../project/load.ts";
+import type { Campaign } from "./campaign.ts";
+import { type InProcessOptions, runInProcess } from "./in-process.ts";
+
+/**
+ * Runs all scenarios of a file, a folder or a glob, with what they name by path: one campaign for each case, in order.
+ * `registry` is the module that exports `protocols`.
+ * @throws ScenarioError, LoadError or UserModuleError, with a sentence about the file
+ */
+export async function runFiles(
+  registry: string,
+  path: string | URL,
+  options: InProcessOptions = {},
+): Promise<readonly Campaign[]> {
+  const files = findScenarioFiles([typeof path === "string" ? path : fileURLToPath(path)]);
+  const catalogue = await catalogueFor(registry, files);
+  const campaigns: Campaign[] = [];
+  for (const scenario of inOrder(files).flatMap((file) => readAny(file, catalogue))) {
+    campaigns.push(await inMacrotask(() => runInProcess(scenario, catalogue, options)));
+  }
+  return campaigns;
+}

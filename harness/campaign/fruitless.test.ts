@@ -1,0 +1,21 @@
+/** A campaign gives up early only if nothing has ever succeeded in it. */
+
+import { expect, it } from "vitest";
+import type { Run } from "../run/run.ts";
+import { fruitlessEnd } from "./fruitless.ts";
+
+const run = (ok: number, check?: string): Run =>
+  ({ operations: { asked: 20, ok, fail: 0, info: 20 - ok }, violation: check && { check } }) as unknown as Run;
+const nothing = run(0, "liveness");
+
+/** At which run the campaign ends. */
+const endOf = (...runs: readonly Run[]): number => runs.findIndex(fruitlessEnd()) + 1;
+
+it.each([
+  ["ends after three runs without a success", [nothing, nothing, nothing, nothing], 3],
+  ["goes on once an operation has succeeded", [nothing, run(1, "liveness"), nothing, nothing, nothing], 0],
+  ["goes on if clients are answered when the faults are over", [nothing, nothing, run(0), nothing], 0],
+  ["goes on where another check is violated", [run(0, "linearizable"), nothing, nothing, nothing], 0],
+])("%s", (_, runs, end) => {
+  expect(endOf(...runs)).toBe(end);
+});

@@ -1,0 +1,22 @@
+/** Campaigns in which nothing works from the start, such as an app whose clients ask for a path that it does not have. */
+
+import type { Run } from "../run/run.ts";
+
+/** A campaign ends after so many runs without a single success: further ones would show the same, and take long. */
+export const fruitlessRuns = 3;
+
+/** Whether no operation succeeded, neither under faults nor after them. */
+export function isFruitless({ operations, violation }: Run): boolean {
+  return operations.asked > 0 && operations.ok === 0 && violation?.check === "liveness";
+}
+
+/** Returns a function to call with each run in order. It returns true when the campaign should stop. */
+export function fruitlessEnd(): (run: Run) => boolean {
+  let runs = 0;
+  let fruitless = 0;
+  return (run) => {
+    runs++;
+    if (isFruitless(run)) fruitless++;
+    return runs === fruitlessRuns && fruitless === runs;
+  };
+}

@@ -1,0 +1,44 @@
+/** Journals of several machines put together: whether they belong together, and what they hold of each campaign. Pure. */
+
+import { LoadError } from "../../project/load.ts";
+import type { Asked, JournalFile } from "./journal.ts";
+import { askedOtherwise } from "./journal.ts";
+import type { Entry } from "./slices.ts";
+
+export interface MergeResult {
+  readonly asked: Asked;
+  readonly entries: ReadonlyMap<string, readonly Entry[]>;
+}
+
+/** @throws LoadError with a sentence when they are not of one suite, or a shard is there twice or not at all. */
+export function mergeJournals(files: readonly JournalFile[]): MergeResult {
+  const [first] = files;
+  if (first === undefined) throw new LoadError("expected the reports of at least one shard, found none", "merge");
+  const by = new Map<number, JournalFile>();
+  for (const file of files) {
+    const otherwise = askedOtherwise(first.head, file.head);
+    if (otherwise !== undefined)
+      throw new LoadError(`${first.path} and ${file.path} belong to different runs; the difference is ${otherwise}`, "merge");
+    const [one, other] = [first.head.shard, file.head.shard];
+    if (one?.of !== other?.of)
+      throw new LoadError(
+        `${first.path} and ${file.path} belong to different runs: one has ${one?.of ?? 1} shards, the other ${other?.of ?? 1}`,
+        "merge",
+      );
+    const index = other?.index ?? 1;
+    const before = by.get(index);
+    if (before !== undefined)
+      throw new LoadError(`${before.path} and ${file.path} both contain shard ${index}; remove one of them`, "merge");
+    by.set(index, file);
+  }
+  const of = first.head.shard?.of ?? 1;
+  const lacking = Array.from({ length: of }, (_, i) => i + 1).filter((index) => !by.has(index));
+  if (lacking.length > 0) {
+    const which = lacking.length === 1 ? `shard ${lacking[0]} of ${of} is` : `shards ${lacking.join(", ")} of ${of} are`;
+    throw new LoadError(`${which} missing; name the reports of all shards`, "merge");
+  }
+  const entries = new Map<string, Entry[]>();
+  for (const file of files) for (const [key, all] of file.entries) entries.set(key, [...(entries.get(key) ?? []), ...all]);
+  const { journal: _journal, shard: _shard, ...asked } = first.head;
+  return { asked, entries };
+}

@@ -1,0 +1,290 @@
+/** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
+
+import { shapeKey } from "../analysis/violation-shape.ts";
+import type { Code } from "../codes.ts";
+import { type FiguresData, FigureTotals } from "../observe/figures.ts";
+import { type MetricsData, MetricsTotals } from "../observe/metrics.ts";
+import type { Prepared } from "../run/prepared.ts";
+import type { Run } from "../run/run.ts";
+import { itemOf } from "../run/strategies/groups.ts";
+import type { Limit } from "../scenario/scenario.ts";
+import { finish, mix, type SilentCheck } from "../sim/index.ts";
+import type { Campaign } from "./campaign.ts";
+import { DistinctCount, type DistinctData } from "./distinct.ts";
+import { behaviourOf } from "./forecast.ts";
+
+/** So many seeds of each kind of violation are kept; the rest is counted. */
+export const mostSeeds = 1_000;
+
+/** Failing runs of one shape: see `violationShape`. */
+export interface FailureGroup {
+  /** The run of the lowest seed. */
+  readonly first: Run;
+  /** The lowest other seeds, ascending, at most `mostSeeds`. */
+  readonly others: readonly number[];
+  /** How many there are in all. */
+  readonly count: number;
+}
+
+interface Unjudged {
+  readonly seed: number;
+  readonly sentence: string;
+  /** Absent in journals of the first release. */
+  readonly code?: Code | undefined;
+}
+
+/** Runs in which more durable state was destroyed than the protocol tolerates: how many, and what was in the first. */
+export type Exceeded = Unjudged & { readonly runs: number };
+
+type Effects = { planned: number; effective: number; effects: number };
+type Operations = { asked: number; ok: number; fail: number; info: number };
+type Answers = { runs: number; asked: number; answered: number };
+
+/** Totals as plain data, for the journal. */
+export interface TotalsData {
+  readonly runs: number;
+  readonly counts: { readonly valid: number; readonly invalid: number; readonly unknown: number };
+  readonly events: number;
+  readonly virtualUs: number;
+  readonly operations: Readonly<Operations>;
+  readonly effects: readonly (readonly [string, Readonly<Effects>])[];
+  readonly goals: readonly (readonly [string, number])[];
+  readonly figures: FiguresData;
+  readonly metrics: MetricsData;
+  readonly distinct: DistinctData;
+  readonly digest: string;
+  readonly kinds: readonly (readonly [string, FailureGroup])[];
+  readonly unjudged?: Unjudged;
+  readonly exceeded?: Exceeded;
+  /** Absent in journals of the first release. */
+  readonly silent?: readonly (readonly [string, SilentRuns])[];
+  readonly facts?: readonly string[];
+  /** Absent in journals of the first release. */
+  readonly behaviours?: DistinctData;
+  readonly withoutExtras?: Readonly<Answers>;
+}
+
+/** In how many runs a monitor observed nothing, and for which facts and messages it waited. */
+interface SilentRuns {
+  readonly runs: number;
+  readonly waitsFor: readonly string[];
+}
+
+export class CampaignTotals {
+  runs = 0;
+  readonly counts = { valid: 0, invalid: 0, unknown: 0 };
+  events = 0;
+  virtualUs = 0;
+  readonly operations: Operations = { asked: 0, ok: 0, fail: 0, info: 0 };
+  /** Of the runs without `hasExtras`. */
+  readonly withoutExtras: Answers = { runs: 0, asked: 0, answered: 0 };
+  readonly effects = new Map<string, Effects>();
+  readonly goals = new Map<string, number>();
+  readonly figures: FigureTotals;
+  readonly metrics = new MetricsTotals();
+  readonly distinct = new DistinctCount();
+  /** See `behaviourOf`. Undefined once a part without them was merged. */
+  behaviours: DistinctCount | undefined = new DistinctCount();
+  /** By the shape's key. */
+  readonly kinds = new Map<string, FailureGroup>();
+  /** The lowest seed that could not be judged. */
+  unjudged: Unjudged | undefined;
+  exceeded: Exceeded | undefined;
+  /** By the invariant's name. */
+  private readonly silentRuns = new Map<string, SilentRuns>();
+  /** Names of facts that were stated in runs with a silent monitor. */
+  readonly facts = new Set<string>();
+  private high = 0;
+  private low = 0;
+
+  /** `items`: the ids of the fault items; `goals`: those of the protocol. All are listed, also those with 0. */
+  constructor(limits: readonly Limit[], items: readonly string[], goals: readonly string[]) {
+    this.figures = new FigureTotals(limits);
+    for (const id of items) this.effects.set(id, { planned: 0, effective: 0, effects: 0 });
+    for (const goal of goals) this.goals.set(goal, 0);
+  }
+
+  add(run: Run): void {
+    this.runs++;
+    this.counts[run.verdict]++;
+    this.events += run.events;
+    this.virtualUs += run.virtualUs;
+    for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += run.operations[key];
+    const { asked, ok, fail } = run.operations;
+    if (run.hasExtras !== true) this.addAnswers({ runs: 1, asked, answered: ok + fail });
+    for (const [id, effects] of Object.entries(run.effects)) {
+      const sum = this.effects.get(id) ?? this.effects.get(itemOf(id));
+      if (sum === undefined) continue;
+      sum.planned++;
+      sum.effects += effects;
+      if (effects > 0) sum.effective++;
+    }
+    for (const goal of run.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
+    this.figures.add(run.seed, run.figures);
+    this.metrics.add(run);
+    this.distinct.add(run.digest);
+    this.behaviours?.add(behaviourOf(run));
+    this.addDigest(digestAt(run.seed, run.digest));
+    if (run.verdict === "unknown") this.noteUnjudged({ seed: run.seed, sentence: run.unknown!, code: run.unknownCode });
+    if (run.exceeded !== undefined) this.addExceeded({ runs: 1, seed: run.seed, sentence: run.exceeded });
+    for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });
+    for (const fact of run.facts ?? []) this.facts.add(fact);
+    if (run.violation !== undefined) this.addFailures(shapeKey(run.violation), { first: run, others: [], count: 1 });
+  }
+
+  merge(part: TotalsData): void {
+    this.runs += part.runs;
+    for (const key of ["valid", "invalid", "unknown"] as const) this.counts[key] += part.counts[key];
+    this.events += part.events;
+    this.virtualUs += part.virtualUs;
+    for (const key of ["asked", "ok", "fail", "info"] as const) this.operations[key] += part.operations[key];
+    if (part.withoutExtras !== undefined) this.addAnswers(part.withoutExtras);
+    for (const [id, { planned, effective, effects }] of part.effects) {
+      const sum = this.effects.get(id);
+      if (sum === undefined) this.effects.set(id, { planned, effective, effects });
+      else {
+        sum.planned += planned;
+        sum.effective += effective;
+        sum.effects += effects;
+      }
+    }
+    for (const [goal, times] of part.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + times);
+    this.figures.merge(part.figures);
+    this.metrics.merge(part.metrics);
+    this.distinct.merge(part.distinct);
+    if (part.behaviours === undefined) this.behaviours = undefined;
+    else this.behaviours?.merge(part.behaviours);
+    this.addDigest([Number.parseInt(part.digest.slice(0, 8), 16), Number.parseInt(part.digest.slice(8), 16)]);
+    if (part.unjudged !== undefined) this.noteUnjudged(part.unjudged);
+    if (part.exceeded !== undefined) this.addExceeded(part.exceeded);
+    for (const [check, silent] of part.silent ?? []) this.addSilent(check, silent);
+    for (const fact of part.facts ?? []) this.facts.add(fact);
+    for (const [name, kind] of part.kinds) this.addFailures(name, kind);
+  }
+
+  data(): TotalsData {
+    const { runs, counts, events, virtualUs, operations, figures, metrics, distinct, unjudged, exceeded } = this;
+    return {
+      runs,
+      counts: { ...counts },
+      events,
+      virtualUs,
+      operations: { ...operations },
+      withoutExtras: { ...this.withoutExtras },
+      effects: [...this.effects],
+      goals: [...this.goals],
+      figures: figures.data(),
+      metrics: metrics.data(),
+      distinct: distinct.data(),
+      ...(this.behaviours && { behaviours: this.behaviours.data() }),
+      digest: this.digest,
+      kinds: [...this.kinds],
+      ...(unjudged === undefined ? {} : { unjudged }),
+      ...(exceeded === undefined ? {} : { exceeded }),
+      ...(this.silentRuns.size === 0 ? {} : { silent: [...this.silentRuns], facts: [...this.facts] }),
+    };
+  }
+
+  /** Invariants whose monitors observed nothing in any run. */
+  get silent(): readonly SilentCheck[] {
+    return [...this.silentRuns]
+      .filter(([, { runs }]) => runs === this.runs)
+      .map(([check, { waitsFor }]) => ({ check, waitsFor }));
+  }
+
+  /** 16 hexadecimal digits: a sum over all runs, each with its seed, so that it does not depend on how they are divided. */
+  get digest(): string {
+    return [this.high, this.low].map((lane) => lane.toString(16).padStart(8, "0")).join("");
+  }
+
+  /** The part of a campaign's result that is added up from its runs. */
+  results(): Pick<
+    Campaign,
+    | "runs"
+    | "valid"
+    | "invalid"
+    | "unknown"
+    | "events"
+    | "virtualUs"
+    | "operations"
+    | "effects"
+    | "goals"
+    | "figures"
+    | "metrics"
+    | "distinct"
+    | "digest"
+    | "exceeded"
+    | "silent"
+  > {
+    const silent = this.silent.map(({ check }) => check);
+    return {
+      runs: this.runs,
+      ...this.counts,
+      events: this.events,
+      virtualUs: this.virtualUs,
+      operations: { ...this.operations },
+      effects: Object.fromEntries(this.effects),
+      goals: Object.fromEntries(this.goals),
+      figures: this.figures.figures(),
+      metrics: this.metrics.metrics(),
+      distinct: this.distinct.result(),
+      digest: this.digest,
+      ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
+      ...(silent.length === 0 ? {} : { silent }),
+    };
+  }
+
+  private addAnswers(more: Readonly<Answers>): void {
+    for (const key of ["runs", "asked", "answered"] as const) this.withoutExtras[key] += more[key];
+  }
+
+  private addDigest([high, low]: readonly [number, number]): void {
+    this.high = (this.high + high) >>> 0;
+    this.low = (this.low + low) >>> 0;
+  }
+
+  private addSilent(check: string, { runs, waitsFor }: SilentRuns): void {
+    this.silentRuns.set(check, { runs: (this.silentRuns.get(check)?.runs ?? 0) + runs, waitsFor });
+  }
+
+  private noteUnjudged(one: Unjudged): void {
+    if (this.unjudged === undefined || one.seed < this.unjudged.seed) this.unjudged = one;
+  }
+
+  private addExceeded(one: Exceeded): void {
+    const { exceeded } = this;
+    if (exceeded === undefined) this.exceeded = one;
+    else this.exceeded = { ...(one.seed < exceeded.seed ? one : exceeded), runs: exceeded.runs + one.runs };
+  }
+
+  private addFailures(name: string, more: FailureGroup): void {
+    const kind = this.kinds.get(name);
+    if (kind === undefined) {
+      this.kinds.set(name, more);
+      return;
+    }
+    const [first, later] = kind.first.seed < more.first.seed ? [kind.first, more.first] : [more.first, kind.first];
+    const count = kind.count + more.count;
+    // Runs usually come in the order of their seeds: when the list is full, later seeds are only counted.
+    if (kind.others.length >= mostSeeds && more.first.seed > kind.others.at(-1)!) {
+      this.kinds.set(name, { ...kind, count });
+      return;
+    }
+    const others = [...kind.others, ...more.others, later.seed].sort((a, b) => a - b).slice(0, mostSeeds);
+    this.kinds.set(name, { first, others, count });
+  }
+}
+
+/** The totals of no runs. */
+export function emptyTotals({ scenario, protocol }: Prepared): CampaignTotals {
+  const items = [...scenario.faults, ...(scenario.explicit?.plan.faults ?? [])].map(({ id }) => id);
+  return new CampaignTotals(scenario.limits, items, protocol.goals ?? []);
+}
+
+/** A run's digest with its place: the same digest under another seed adds something else. */
+function digestAt(seed: number, digest: string): readonly [number, number] {
+  const high = Number.parseInt(digest.slice(0, 8), 16);
+  const low = Number.parseInt(digest.slice(8, 16), 16);
+  const place = mix(mix(0x6b79d38b, seed >>> 0), Math.floor(seed / 2 ** 32));
+  return [finish(mix(mix(place, high), low)) >>> 0, finish(mix(mix(high, low), place)) >>> 0];
+}

@@ -1,0 +1,230 @@
+/** Whether the runs of a scenario show what the scenario expects. Pure. */
+
+import { type Code, codes } from "../codes.ts";
+import type { Prepared } from "../run/prepared.ts";
+import type { Run, Violation } from "../run/run.ts";
+import { enumerates, strategyOf } from "../run/seeds.ts";
+import { replacesFaults } from "../run/strategies/index.ts";
+import type { Scenario, When } from "../scenario/scenario.ts";
+import { closest } from "../text/suggest.ts";
+import { formatShare } from "../text/units.ts";
+import type { Campaign, Failure } from "./campaign.ts";
+import { canForecast, forecastOf } from "./forecast.ts";
+import { thoroughnessOf } from "./thoroughness.ts";
+import type { CampaignTotals } from "./totals.ts";
+
+/** Whether a violation is the one that the scenario expects. */
+export function isExpected({ expect }: Scenario, violation: Violation): boolean {
+  if (expect.kind !== "violation") return false;
+  const { family, check } = violation;
+  switch (expect.check) {
+    case "any":
+      return true;
+    case "invariants":
+      return family === "invariant";
+    case "contract":
+      return family === "contract";
+    default:
+      return expect.check === check;
+  }
+}
+
+/** How many seeds a campaign starts at most, unless an option says otherwise, and whether it ends at its first violation. */
+export function extent(scenario: Scenario): { readonly runs: number; readonly bail: boolean } {
+  const { expect } = scenario;
+  if (scenario.regression === true) return { runs: scenario.runs, bail: true };
+  if (scenario.explicit !== undefined) return { runs: 1, bail: expect.kind === "violation" };
+  const stated = expect.kind === "violation" ? expect.within : scenario.runs;
+  // An enumeration ends by itself, when there is no further effect.
+  return { runs: enumerates(scenario) ? Math.max(stated, 1_000) : stated, bail: expect.kind === "violation" };
+}
+
+/** Whether an enumeration ends with this run: the enumerated faults found no further effect to fall on. */
+export function endsEnumeration({ faults }: Scenario, { effects }: Run): boolean {
+  const enumerated = faults.filter(({ when }) => "enumerate" in when);
+  return enumerated.length > 0 && enumerated.every(({ id }) => (effects[id] ?? 0) === 0);
+}
+
+/** What was run, apart from its totals. */
+export interface CampaignEnd {
+  readonly baseSeed: number;
+  readonly failures: readonly Failure[];
+  /** Runs are missing, as the campaign was interrupted. */
+  readonly interrupted: boolean;
+  readonly timing: Campaign["timing"];
+}
+
+/** The campaign's result, with its verdict. */
+export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: CampaignEnd): Campaign {
+  const { scenario } = prepared;
+  const { baseSeed, failures, interrupted, timing } = end;
+  const { verdict, code, cause, reason } = verdictOf(prepared, totals, baseSeed, interrupted);
+  const exceeded = exceededFaultModel(prepared, totals);
+  const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
+  const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
+  const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
+  return {
+    scenario,
+    baseSeed,
+    verdict,
+    ...(code === undefined ? {} : { code }),
+    ...(moreCodes.length === 0 ? {} : { moreCodes }),
+    reason: `${reason}${exceeded}`,
+    ...totals.results(),
+    ...(thoroughness === undefined ? {} : { thoroughness }),
+    ...(forecast === undefined ? {} : { forecast }),
+    failures,
+    timing,
+  };
+}
+
+type Verdict = Pick<Campaign, "verdict" | "code" | "reason"> & { readonly cause?: Code | undefined };
+
+function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number, interrupted: boolean): Verdict {
+  const { scenario } = prepared;
+  const { runs, counts, unjudged } = totals;
+  const { expect } = scenario;
+  const found = [...totals.kinds.values()].map((kind) => kind.first).sort((a, b) => a.seed - b.seed);
+  const unexpected = found.find((run) => !isExpected(scenario, run.violation!));
+  if (unexpected !== undefined) {
+    const instead = expect.kind === "violation" ? `expected a violation of ${expect.check}, but ` : "";
+    const { check, sentence } = unexpected.violation!;
+    const code = expect.kind === "violation" ? "other-violation" : codeOf(unexpected.violation!);
+    const reason = `${instead}seed ${unexpected.seed} violates ${check}: ${sentence}`;
+    return {
+      verdict: "violation",
+      ...(code === undefined ? {} : { code }),
+      cause: expect.kind === "violation" ? codeOf(unexpected.violation!) : undefined,
+      reason,
+    };
+  }
+  const [first] = found;
+  if (first !== undefined) {
+    const after = `${runs} ${runs === 1 ? "run" : "runs"}`;
+    const reason = `${first.violation!.check} is violated, as expected: found at seed ${first.seed}, after ${after}`;
+    return { verdict: "as expected", code: "found-as-expected", reason };
+  }
+  if (interrupted) {
+    const reason = `interrupted after ${runs} of ${scenario.runs} runs, without a violation until then`;
+    return { verdict: "interrupted", code: "interrupted", reason };
+  }
+  if (expect.kind === "violation") {
+    const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${runs} ${runs === 1 ? "run" : "runs"} found none`;
+    return { verdict: "not found", code: "violation-not-found", reason };
+  }
+  const exceeded = totals.figures.exceeded();
+  if (exceeded !== undefined) return { verdict: "violation", code: "limit-exceeded", reason: `a limit is exceeded: ${exceeded}` };
+  if (unjudged !== undefined) {
+    const reason = `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged.seed}: ${unjudged.sentence}`;
+    return { verdict: "unknown", code: "not-judged", cause: unjudged.code, reason };
+  }
+  const shortfall = shortfallOf(prepared, totals);
+  if (shortfall !== undefined) return { verdict: "inconclusive", ...shortfall };
+  const covered = prepared.covered(baseSeed, runs);
+  const reason = `${runs} ${runs === 1 ? "run" : "runs"} without a violation${covered === undefined ? "" : `; ${covered}`}`;
+  return { verdict: "as expected", code: "green", reason };
+}
+
+/** What `seedquake explain` explains of a violation. */
+export function codeOf({ family, code }: Violation): Code | undefined {
+  if (family !== "contract") return family;
+  return codes.find((one) => one === code);
+}
+
+const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.floor((part * 1_000_000) / whole));
+
+/** Fewer runs may answer enough by luck. */
+const fewestWithoutExtras = 10;
+
+/** A scenario's author chose the required share for the scenario's own options and faults, so the strategy's extras cannot make it fail. */
+function answersWithoutExtras({ require }: Scenario, { withoutExtras: { runs, asked, answered } }: CampaignTotals): boolean {
+  return runs >= fewestWithoutExtras && ppmOf(answered, asked) >= require.answeredPpm;
+}
+
+/** Why runs without a violation prove too little: too few answers, a goal that was not reached, a fault without effect. */
+function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign, "code" | "reason"> | undefined {
+  const { scenario } = prepared;
+  const { asked, ok, fail } = totals.operations;
+  const answeredPpm = ppmOf(ok + fail, asked);
+  if (answeredPpm < scenario.require.answeredPpm && !answersWithoutExtras(scenario, totals)) {
+    const wanted = formatShare(scenario.require.answeredPpm);
+    const reason = `only ${ok + fail} of ${asked} operations (${formatShare(answeredPpm)}) were answered, and the scenario requires ${wanted}`;
+    return { code: "not-answered", reason };
+  }
+  const missed = scenario.reach.filter((goal) => (totals.goals.get(goal) ?? 0) === 0);
+  if (missed.length > 0) {
+    const runs = `${totals.runs} ${totals.runs === 1 ? "run" : "runs"}`;
+    const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;
+    const reason = `${runs} never reached the ${goals}, which the scenario is to reach`;
+    return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
+  }
+  if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
+  const unchecked = uncheckedOf(prepared, totals);
+  if (unchecked !== undefined) return { code: "nothing-checked", reason: unchecked };
+  // Such a strategy puts other faults in the place of those that recur.
+  const replaced = replacesFaults(strategyOf(scenario));
+  for (const [id, { planned, effective }] of totals.effects) {
+    if (effective > 0 || (replaced && scenario.faults.some((item) => item.id === id && "every" in item.when))) continue;
+    const hint = missedMoment(scenario.faults.find((item) => item.id === id)?.when);
+    const why =
+      planned === 0 ? "was never planned" : `was planned ${planned === 1 ? "once" : `${planned} times`}, but never had an effect`;
+    const more = planned === 0 && totals.runs < fewRuns ? "; try more runs, as each draws its own times" : "";
+    return { code: "no-effect", reason: `the fault ${id} ${why}: the campaign shows nothing about it${hint}${more}` };
+  }
+  return undefined;
+}
+
+/** In so few runs a repeated fault may not have had its turn. */
+const fewRuns = 10;
+
+/** The moment that a fault waits for, as it may never have come. */
+function missedMoment(when: When | undefined): string {
+  if (when === undefined || !("moment" in when)) return "";
+  const { what, name } = when.moment;
+  return `; it waits for { ${what}: ${name ?? "any"} }, and \`seedquake points\` shows which moments there are`;
+}
+
+/** That nothing was checked, or that a check which the scenario names observed nothing. */
+function uncheckedOf({ scenario, invariants, linearizable, workload }: Prepared, totals: CampaignTotals): string | undefined {
+  const { silent } = totals;
+  const named = silent.filter(({ check }) => scenario.check.includes(check));
+  const [first] = named.length > 0 ? named : silent;
+  const nothing = !linearizable && scenario.limits.length === 0 && silent.length === invariants.length;
+  if (named.length === 0 && !nothing) return undefined;
+  const runs = `${totals.runs} ${totals.runs === 1 ? "run" : "runs"}`;
+  if (first === undefined) {
+    return `nothing was checked in ${runs}: there is no invariant to check, and the workload ${workload.name} has no model to judge histories by`;
+  }
+  const { check, waitsFor } = first;
+  const facts = [...totals.facts].sort();
+  const waits = waitsFor.length === 0 ? "answers of clients" : waitsFor.map((name) => `"${name}"`).join(", ");
+  const near = waitsFor.flatMap((name) => closest(name, facts) ?? []);
+  const stated =
+    facts.length === 0
+      ? "the nodes stated no fact"
+      : near.length > 0
+        ? `did you mean "${near[0]}"? The nodes stated ${facts.join(", ")}`
+        : `the nodes stated ${facts.join(", ")}`;
+  const others = silent.length > 1 && named.length === 0 ? `, and neither did the other ${silent.length - 1}` : "";
+  return `the check "${check}" observed nothing in ${runs}${others}: it waits for ${waits}; ${stated}`;
+}
+
+/** Names the byzantine faults that had an effect and that the protocol does not claim to tolerate: a failure may be due to them. */
+function exceededFaultModel({ scenario, protocol, faults }: Prepared, totals: CampaignTotals): string {
+  const beyond = scenario.faults
+    .filter(({ fault }) => {
+      const byzantine = faults.get(fault)?.traits?.byzantine;
+      return byzantine !== undefined && !(protocol.bears ?? []).includes(byzantine);
+    })
+    .filter(({ id }) => (totals.effects.get(id)?.effective ?? 0) > 0)
+    .map(({ id }) => id);
+  if (beyond.length === 0) return "";
+  const what = beyond.length === 1 ? `the fault ${beyond[0]} was` : `the faults ${beyond.join(", ")} were`;
+  return `; the fault model was exceeded: ${what} beyond what ${protocol.name} claims to tolerate`;
+}
+
+/** Exit status of a set of campaigns: the first of 1, 3, 0 that applies. */
+export function exitStatus(campaigns: readonly Campaign[]): 0 | 1 | 3 {
+  if (campaigns.some(({ verdict }) => verdict === "violation" || verdict === "not found")) return 1;
+  return campaigns.every(({ verdict }) => verdict === "as expected") ? 0 : 3;
+}

@@ -1,0 +1,218 @@
+/** Recognises an invalid verdict that probably comes from a mistake in the recording, not in the system. */
+
+import { type FileOperation, initialState, type RecordedHistory } from "../formats/index.ts";
+import { checkLinearizable, type LinearizabilityResult } from "../linearizable.ts";
+import type { Model } from "../model.ts";
+import { formatOperation } from "../sentences.ts";
+
+const STEPS = 100_000;
+/** At most this many operations that did not happen are tried one by one, and fewer in a long history. */
+const TRIED = 50;
+
+/** An invalid history, for the search of its cause. */
+interface Invalid {
+  readonly history: RecordedHistory;
+  readonly model: Model;
+  /** One of our models; "" for one of the user's own. */
+  readonly modelName: string;
+  /** How the user says what the object holds at first, given as JSON: "--initial 0". */
+  initially(value: string): string;
+}
+
+/**
+ * A sentence about the likeliest cause, or undefined: all would be explained if an operation had happened that is recorded as
+ * not having happened; the answer is a value that was written in another type or spelling; or the object held something from the start.
+ */
+export function findLikelyCause(
+  result: LinearizabilityResult<FileOperation>,
+  history: RecordedHistory,
+  model: Model,
+  modelName: string,
+  initially: (value: string) => string,
+): string | undefined {
+  const { culprit, core = [], verdict } = result;
+  if (verdict !== "invalid" || culprit === undefined) return undefined;
+  const invalid: Invalid = { history, model, modelName, initially };
+  const suspects = [...new Set([culprit, ...core])];
+  const firstOf = (causeOf: typeof explainByLostWrite): string | undefined => {
+    for (const suspect of suspects) {
+      const cause = causeOf(suspect, invalid);
+      if (cause !== undefined) return cause;
+    }
+    return undefined;
+  };
+  return (
+    firstOf(explainByLostWrite) ??
+    firstOf(explainBySpelling) ??
+    explainByLostEffect(culprit, invalid) ??
+    firstOf(explainByInitialValue) ??
+    explainByBooleanTokens(invalid)
+  );
+}
+
+/** The operations on the same object up to the return of one, where those that had not returned by then are open. */
+function beforeReturn(suspect: FileOperation, operations: readonly FileOperation[], model: Model): readonly FileOperation[] {
+  const part = model.partition?.(suspect.input);
+  return operations.flatMap((one) => {
+    if (one.invoked > suspect.returned || model.partition?.(one.input) !== part) return [];
+    return one.returned <= suspect.returned ? [one] : [open(one)];
+  });
+}
+
+function open(operation: FileOperation): FileOperation {
+  return { ...operation, outcome: "info", output: undefined, returned: Infinity };
+}
+
+function isExplained(operations: readonly FileOperation[], model: Model): boolean {
+  try {
+    return checkLinearizable(operations, model, { steps: STEPS }).verdict === "valid";
+  } catch {
+    return false; // a model of the user's own need not understand what is tried here
+  }
+}
+
+/** The operations on the same object, invoked before one returned, that are recorded as not having happened. */
+function lostBefore(suspect: FileOperation, { history, model }: Invalid): readonly FileOperation[] {
+  const part = model.partition?.(suspect.input);
+  return [...history.failed, ...history.refused].filter(
+    (one) => one.invoked < suspect.returned && model.partition?.(one.input) === part,
+  );
+}
+
+function lostSentence(lost: FileOperation, { history, model }: Invalid): string {
+  const what = `${formatOperation(lost, model)} would explain that answer, but`;
+  return history.failed.includes(lost)
+    ? `${what} it is recorded as failed: it did not happen. After a time-out or a lost connection, record "info" instead.`
+    : `${what} it answered false: it did not happen.`;
+}
+
+/** The answer shows a value that only an operation wrote that did not happen. */
+function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
+  const lost = lostBefore(suspect, invalid);
+  if (lost.length === 0) return undefined;
+  const written = valuesBefore(suspect, invalid);
+  for (const value of seenBy(suspect)) {
+    const writer = written.has(value) ? undefined : lost.find((one) => writtenBy(one).includes(value));
+    if (writer !== undefined) return lostSentence(writer, invalid);
+  }
+  return undefined;
+}
+
+/** An order explains all answers up to this one if an operation took effect that did not happen. */
+function explainByLostEffect(suspect: FileOperation, invalid: Invalid): string | undefined {
+  const { history, model } = invalid;
+  const lost = lostBefore(suspect, invalid).filter(({ input }) => model.readOnly?.(input) !== true);
+  if (lost.length === 0) return undefined;
+  const before = beforeReturn(suspect, history.operations, model);
+  const tried = lost.slice(-Math.ceil(TRIED / Math.max(1, before.length / 1000)));
+  const found = tried.findLast((one) => {
+    // Its process went on, so it gets one of its own.
+    const operations = [...before, { ...open(one), process: -1 }];
+    return isExplained(
+      operations.sort((a, b) => a.invoked - b.invoked),
+      model,
+    );
+  });
+  return found && lostSentence(found, invalid);
+}
+
+function valuesBefore(suspect: FileOperation, { history, model }: Invalid): ReadonlySet<unknown> {
+  const part = model.partition?.(suspect.input);
+  const isNear = (one: FileOperation): boolean => one.invoked < suspect.returned && model.partition?.(one.input) === part;
+  return new Set(history.operations.filter(isNear).flatMap(writtenBy));
+}
+
+/** The answer shows a value that was written in another type or spelling. */
+function explainBySpelling(suspect: FileOperation, invalid: Invalid): string | undefined {
+  const written = valuesBefore(suspect, invalid);
+  for (const value of seenBy(suspect)) {
+    if (written.has(value)) continue;
+    for (const other of written) {
+      const difference = differenceOf(value, other);
+      if (difference === undefined) continue;
+      const [answer, what] = [JSON.stringify(value), JSON.stringify(other)];
+      return `${formatOperation(suspect, invalid.model)} answers ${answer}, but what was written is ${what}: ${difference}`;
+    }
+  }
+  return undefined;
+}
+
+/** What distinguishes two values that look alike. */
+function differenceOf(value: unknown, other: unknown): string | undefined {
+  if (typeof value !== typeof other)
+    return isOneNumber(value, other) || String(value) === String(other)
+      ? `one is a ${typeof value}, the other a ${typeof other}. Record both in one type.`
+      : undefined;
+  if (typeof value !== "string" || typeof other !== "string") return undefined;
+  if (value.normalize() === other.normalize()) return "the same letters in two Unicode forms. Normalize both (NFC).";
+  if (collapseSpaces(value) === collapseSpaces(other)) return "they differ in white space only.";
+  return value.toLowerCase() === other.toLowerCase() ? "they differ only in letter case." : undefined;
+}
+
+/** 1, "1" and "01" */
+function isOneNumber(value: unknown, other: unknown): boolean {
+  const isNumeral = (one: unknown): boolean => typeof one === "number" || (typeof one === "string" && /^-?\d/.test(one));
+  return isNumeral(value) && isNumeral(other) && Number(value) === Number(other);
+}
+
+function collapseSpaces(text: string): string {
+  return text.trim().replace(/\s+/g, " ");
+}
+
+/** The initial value that explains all answers up to this one. */
+function explainByInitialValue(suspect: FileOperation, invalid: Invalid): string | undefined {
+  const { history, model, modelName, initially } = invalid;
+  const candidates = initialCandidates(suspect, invalid);
+  const before = candidates.length === 0 ? [] : beforeReturn(suspect, history.operations, model);
+  for (const candidate of candidates) {
+    const text = JSON.stringify(candidate);
+    const first = text === undefined ? undefined : initialState(modelName, text);
+    if (first === undefined || "expected" in first || !isExplained(before, { ...model, init: first.state })) continue;
+    return modelName === "mutex" || modelName === "lock"
+      ? `If it was held from the start, add ${initially(text!)}.`
+      : `Nothing wrote ${text} before that. If the object held it from the start, add ${initially(text!)}.`;
+  }
+  return undefined;
+}
+
+function initialCandidates(suspect: FileOperation, invalid: Invalid): readonly unknown[] {
+  if (invalid.modelName === "mutex") return ["locked"];
+  if (invalid.modelName === "lock") return [(suspect.input as { readonly owner: unknown }).owner];
+  const written = valuesBefore(suspect, invalid);
+  const value = seenBy(suspect).find((one) => !written.has(one));
+  return value === undefined ? [] : [suspect.output, value, [value]];
+}
+
+/** Fencing tokens that are all 0 or 1, where these may mean no and yes. */
+function explainByBooleanTokens({ history, modelName }: Invalid): string | undefined {
+  const tokens = history.operations.map(({ output }) => output).filter((output) => typeof output === "number");
+  if (modelName !== "lock" || tokens.length === 0 || tokens.some((token) => token > 1)) return undefined;
+  return "A number returned by an acquire is its fencing token, and each must be greater than the last. If 0 and 1 mean no and yes here, record false and true.";
+}
+
+interface Fields {
+  readonly f?: string;
+  readonly value?: unknown;
+  readonly to?: unknown;
+}
+
+/** The values that an operation puts in. */
+function writtenBy({ input }: FileOperation): readonly unknown[] {
+  const { f, value, to } = (typeof input === "object" && input !== null ? input : {}) as Fields;
+  if (f === "cas") return [to];
+  if (f === "txn" && Array.isArray(value))
+    return (value as readonly (readonly unknown[])[]).flatMap(([kind, , one]) => (kind === "write" ? [one] : []));
+  return f === "contains" || f === "remove" || value === undefined || value === null ? [] : [value];
+}
+
+/** The values that an answer shows to have been there. */
+function seenBy({ input, output, outcome }: FileOperation): readonly unknown[] {
+  if (outcome !== "ok") return [];
+  const { f, value } = (typeof input === "object" && input !== null ? input : {}) as Fields & { readonly from?: unknown };
+  if (f === "cas") return output === true ? [(input as { readonly from: unknown }).from] : [];
+  if (f === "contains") return output === true ? [value] : [];
+  if (f === "txn" && Array.isArray(output))
+    return (output as readonly (readonly unknown[])[]).flatMap(([kind, , one]) => (kind === "read" && one !== null ? [one] : []));
+  if (Array.isArray(output)) return output;
+  return output === null || typeof output === "boolean" || output === undefined ? [] : [output];
+}

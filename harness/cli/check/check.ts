@@ -1,0 +1,216 @@
+/** seedquake check: judges recorded histories. */
+
+import { InvalidArgumentError, Option } from "commander";
+import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role, roles } from "../../check/formats/index.ts";
+import type { LinearizabilityBudget, Model } from "../../check/index.ts";
+import { judgeRecorded } from "../../check/judge-recorded.ts";
+import { modelName, models } from "../../check/models/registry.ts";
+import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
+import { didYouMean } from "../../text/suggest.ts";
+import type { Add } from "../command.ts";
+import { duration } from "../options.ts";
+import { pageParts } from "../page-parts.ts";
+import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+import { explanation, type Judged, jsonLine, verdictLine } from "./check-lines.ts";
+
+/** Eight words, and as many again while the tables grow. */
+const bytesOfConfiguration = 64;
+
+interface CheckFlags {
+  readonly model: string;
+  readonly format: "auto" | (typeof formatNames)[number];
+  readonly initial?: string;
+  readonly columns?: ChosenFields;
+  readonly nil?: "absent" | "unknown";
+  readonly order?: OrderedBy;
+  readonly json?: boolean;
+  readonly timeout: number;
+  readonly memory: number;
+  readonly engine: "auto" | "closed" | "search";
+  readonly witness?: boolean;
+  readonly html?: string;
+}
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("check")
+    .description("judge recorded histories: could one correct object have given every answer?")
+    .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
+    .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
+    .addOption(new Option("--format <name>", "the format of the files").choices(["auto", ...formatNames]).default("auto"))
+    .option("--initial <value>", "the object's initial value (default: the model's)")
+    .addOption(
+      new Option("--columns <role=name,...>", "the meaning of fields or columns whose names are not recognised").argParser(
+        chosenFields,
+      ),
+    )
+    .addOption(
+      new Option("--nil <meaning>", "what a read of nil means: absent (there was no value) or unknown (not judged)").choices([
+        "absent",
+        "unknown",
+      ]),
+    )
+    .addOption(
+      new Option(
+        "--order <source>",
+        "where the real-time order comes from; default: the first of these that all events have",
+      ).choices(["index", "time", "lines"]),
+    )
+    .option("--json", "print only JSON, one object per file")
+    .addOption(
+      new Option("--timeout <duration>", "after this time the verdict on a file is unknown")
+        .argParser(duration)
+        .default(60_000, "60s"),
+    )
+    .addOption(new Option("--memory <size>", "how much memory a search may use").argParser(parseBytes).default(2e9, "2GB"))
+    .addOption(
+      new Option("--engine <which>", "use only the closed form, or only the search")
+        .choices(["auto", "closed", "search"])
+        .default("auto"),
+    )
+    .option("--witness", "print the order that explains a valid history")
+    .option("--html <file>", "draw the history and its faults as one HTML page")
+    .addHelpText(
+      "after",
+      `
+Models: ${Object.keys(models).join(", ")}
+Exit status: 0 valid, 1 invalid, 3 unknown, 2 unreadable
+
+Examples:
+  seedquake check history.jsonl --model cas-register
+  seedquake check etcd.log jepsen.edn --model cas-register --initial 0 --json
+  seedquake check history.jsonl --model cas-register --html history.html
+  seedquake check calls.csv --model fifo-queue --columns f=action,process=host
+  seedquake check - --model ./bank.ts < history.jsonl
+
+The forms of a history, the models and what is judged: docs/checking-histories.md`,
+    )
+    .action(async (files: string[], { model, ...flags }: Omit<CheckFlags, "model"> & { readonly model?: string }) => {
+      // Not a required option of commander, which would ask for it before it names a misspelt --modle.
+      if (model === undefined) {
+        const all = Object.keys(models).join(", ");
+        throw new UsageError(
+          `expected the option --model <name>, found none; the models are ${all}, or a file of your own`,
+          "command-line",
+        );
+      }
+      return end(await check(files, { ...flags, model }));
+    });
+};
+
+const unitBytes: Readonly<Record<string, number>> = { KB: 1e3, MB: 1e6, GB: 1e9 };
+
+function parseBytes(text: string): number {
+  const [, number, unit] = /^(\d{1,6}(?:\.\d{1,3})?)\s?(KB|MB|GB)$/i.exec(text) ?? [];
+  const found = Number(number) * (unitBytes[unit?.toUpperCase() ?? ""] ?? 0);
+  if (!(found > 0)) throw new InvalidArgumentError(`--memory takes a size such as 500MB or 2GB; found "${text}".`);
+  return found;
+}
+
+function chosenFields(text: string): ChosenFields {
+  const chosen: Partial<Record<Role, string>> = {};
+  for (const pair of text.split(",")) {
+    const [, role, name] = /^\s*([a-z]+)\s*=\s*(.+?)\s*$/.exec(pair) ?? [];
+    if (!roles.includes(role as Role))
+      throw new InvalidArgumentError(
+        `--columns takes pairs such as f=action,process=who; found "${pair}". The possible keys are: ${roles.join(", ")}.`,
+      );
+    chosen[role as Role] = name!;
+  }
+  return chosen;
+}
+
+async function modelOf({ model: name, initial }: CheckFlags): Promise<Model> {
+  const model = isModelFile(name) ? await importModel(name) : models[modelName(name) ?? ""];
+  if (model === undefined)
+    throw new UsageError(`--model ${name}: there is no such model; ${didYouMean(name, Object.keys(models))}`, "unknown-name");
+  if (initial === undefined) return model;
+  const first = initialState(isModelFile(name) ? "" : modelName(name)!, initial);
+  if ("expected" in first)
+    throw new UsageError(`--initial ${initial}: expected ${first.expected} for the model ${name}`, "option-value");
+  return { ...model, init: first.state };
+}
+
+async function check(files: string[], flags: CheckFlags): Promise<number> {
+  if (flags.html !== undefined && files.length > 1)
+    throw new UsageError(
+      `--html ${flags.html}: expected one history, which fills a page, found ${files.length}`,
+      "two-to-compare",
+    );
+  const model = await modelOf(flags);
+  const statuses: number[] = [];
+  for (const file of files) {
+    try {
+      statuses.push(await checkFile(file, model, flags));
+    } catch (error) {
+      if (!(error instanceof HistoryFileError)) throw error;
+      complain(error.message, error.code);
+      statuses.push(exit.usage);
+    }
+  }
+  return [exit.usage, exit.violation, exit.undecided].find((status) => statuses.includes(status)) ?? exit.asExpected;
+}
+
+async function checkFile(file: string, model: Model, flags: CheckFlags): Promise<number> {
+  const own = isModelFile(flags.model);
+  const known = own ? "" : modelName(flags.model)!;
+  // Elle's name for it, with Elle's meaning of nil: the initial value.
+  const nilReads = flags.nil ?? (flags.model === "rw-register" ? "absent" : undefined);
+  const history = await readHistory(file, {
+    format: flags.format,
+    model: known,
+    ...(flags.columns && { columns: flags.columns }),
+    ...(nilReads && { nilReads }),
+    ...(flags.order && { order: flags.order }),
+  });
+  const start = performance.now();
+  const budget: LinearizabilityBudget = {
+    steps: Number.MAX_SAFE_INTEGER,
+    configurations: Math.floor(flags.memory / 2 / bytesOfConfiguration),
+    stateBytes: flags.memory / 2,
+    engine: flags.engine,
+    stop: () => performance.now() - start > flags.timeout,
+  };
+  let judged: Judged;
+  try {
+    judged = { judgement: judgeRecorded(history, model, budget), history, model, modelName: known };
+  } catch (error) {
+    if (!own) throw error;
+    throw new HistoryFileError(
+      `${flags.model}: expected the model to judge ${file}, found that it throws: ${String(error)}`,
+      "own-model",
+    );
+  }
+  const took = performance.now() - start;
+  const { judgement } = judged;
+  const { verdict } = judgement;
+  if (verdict !== "valid")
+    noteProblem(
+      verdict === "invalid"
+        ? "linearizable"
+        : history.operations.some(({ outcome }) => outcome === "ok")
+          ? "too-hard-to-check"
+          : "not-answered",
+    );
+  if (flags.json === true) {
+    out(jsonLine(file, took, judged, flags.witness === true));
+  } else {
+    out(verdictLine(file === "-" ? "standard input" : file, model, took, judgement, paint));
+    for (const line of explanation(judged, flags.witness === true)) out(line);
+  }
+  if (flags.html !== undefined) {
+    // Loaded only here: whoever wants a verdict does not wait for the pages.
+    const [{ historyHtml }, { writePage }] = await Promise.all([
+      import("../../report/html/index.ts"),
+      import("../../report/write.ts"),
+    ]);
+    const page = historyHtml(
+      { file, model, operations: history.operations, faults: history.faults, result: judgement },
+      pageParts(),
+    );
+    const path = writePage(flags.html, page);
+    if (flags.json !== true) out(`  ${path}`);
+  }
+  return { valid: exit.asExpected, invalid: exit.violation, unknown: exit.undecided }[verdict];
+}

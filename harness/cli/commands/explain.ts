@@ -1,0 +1,79 @@
+/** seedquake explain: what a message of seedquake means, its usual causes, and what to do. */
+
+import { codesOf, type Explanation, explanations, groups } from "../../report/explain/index.ts";
+import { wrapped } from "../../report/words/wrap.ts";
+import { closest } from "../../text/suggest.ts";
+import type { Add } from "../command.ts";
+import { exit, out, paint } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+
+const width = 96;
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("explain")
+    .description("explain a message: its meaning, its usual causes, and what to do")
+    .argument("[codes or sentence...]", "codes, or a pasted message (default: list all codes)")
+    .addHelpText(
+      "after",
+      `
+Examples:
+  seedquake explain                         every code, with one line each
+  seedquake explain no-effect
+  seedquake explain not-answered no-effect
+  seedquake explain "the fault cut was never planned: the campaign shows nothing about it"`,
+    )
+    .action((words: readonly string[]) => end(explain(words)));
+};
+
+function explain(words: readonly string[]): number {
+  if (words.length === 0) {
+    for (const line of listCodes()) out(line);
+    return exit.asExpected;
+  }
+  out(findExplanations(words).map(formatExplanation).join("\n\n"));
+  return exit.asExpected;
+}
+
+/** The codes that were named, or those that match a pasted message. */
+function findExplanations(words: readonly string[]): readonly Explanation[] {
+  const known = words.map((word) => explanations.find(({ code }) => code === word.toLowerCase()));
+  const named = known.filter((one) => one !== undefined);
+  if (named.length === words.length) return named;
+  const sentence = words.join(" ");
+  const pasted = codesOf(sentence);
+  const found = explanations.filter(({ code }) => pasted.includes(code));
+  if (found.length > 0) return found;
+  const names = explanations.map(({ code }) => code);
+  const meant = words.length > 1 || /\s/.test(sentence) ? undefined : closest(sentence, names);
+  throw new UsageError(
+    meant === undefined
+      ? `expected a code or a message of seedquake, found "${sentence}"; \`seedquake explain\` lists the codes`
+      : `expected a code or a message of seedquake, found "${sentence}"; did you mean "${meant}"?`,
+    "unknown-name",
+  );
+}
+
+function listCodes(): string[] {
+  const longest = Math.max(...explanations.map(({ code }) => code.length));
+  return groups.flatMap((group, i) => [
+    ...(i === 0 ? [] : [""]),
+    paint("bold", group.title),
+    ...group.explanations.map(({ code, title }) => `  ${code.padEnd(longest)}  ${title}`),
+  ]);
+}
+
+function formatExplanation({ code, title, means, causes = [], todo, example }: Explanation): string {
+  const items = (head: string, all: readonly string[]): string[] =>
+    all.length === 0 ? [] : ["", head, ...all.flatMap((one) => wrapped(one, "  - ", "    ", width))];
+  return [
+    `${paint("bold", code)}: ${title}`,
+    "",
+    ...wrapped(means, "", "", width),
+    ...items("Usual causes", causes),
+    ...items("What to do", todo),
+    "",
+    "For example",
+    ...wrapped(example, "  ", "  ", width).map((line) => paint("dim", line)),
+  ].join("\n");
+}

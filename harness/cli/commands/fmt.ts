@@ -1,0 +1,30 @@
+/** seedquake fmt: formats scenario files. */
+
+import { readText, writeText } from "../../project/load.ts";
+import { argument } from "../../report/words/names.ts";
+import { formatScenario } from "../../scenario/index.ts";
+import type { Add } from "../command.ts";
+import { openScenarios } from "../open-scenario.ts";
+import { exit, out } from "../terminal.ts";
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("fmt")
+    .description("format scenario files")
+    .argument("<paths...>", "files, folders or globs")
+    .option("--check", "change nothing; exit with 1 if a file is not formatted")
+    .addHelpText("after", "\nExamples:\n  seedquake fmt scenarios\n  seedquake fmt scenarios --check")
+    .action((paths: string[], flags: { check?: boolean }) => end(fmt(paths, flags)));
+};
+
+function fmt(paths: string[], flags: { check?: boolean }): number {
+  const changed = openScenarios(paths).files.filter((file) => {
+    const text = readText(file);
+    const tidy = formatScenario(text, file);
+    if (tidy !== text && flags.check !== true) writeText(file, tidy);
+    return tidy !== text;
+  });
+  for (const file of changed)
+    out(flags.check === true ? `${file}: not formatted; run \`seedquake fmt ${argument(file)}\`` : file);
+  return flags.check === true && changed.length > 0 ? exit.violation : exit.asExpected;
+}

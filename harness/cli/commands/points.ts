@@ -1,0 +1,39 @@
+/** seedquake points: lists the moments of a run that a fault can name under when, before and after. */
+
+import { Option } from "commander";
+import { pointLines, points } from "../../analysis/points.ts";
+import { inMacrotask } from "../../app/drain.ts";
+import { catalogueFor, readScenario } from "../../project/load.ts";
+import { prepare } from "../../run/prepare.ts";
+import { runTraced } from "../../run/simulate.ts";
+import { type Add, registry } from "../command.ts";
+import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import { caseOption, count, usualSeed } from "../options.ts";
+import { exit, out } from "../terminal.ts";
+
+interface PointsFlags {
+  readonly case?: string;
+  readonly seed: number;
+}
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("points")
+    .description("list the moments of a run at which a fault can strike")
+    .argument("<scenario>", scenarioDoc)
+    .addOption(caseOption())
+    .addOption(new Option("--seed <n>", "the seed of the run").argParser(count(0)).default(usualSeed))
+    .addHelpText("after", "\nExamples:\n  seedquake points scenarios/raft-calm.yaml")
+    .action(async (file: string, flags: PointsFlags) => end(await pointsOf(file, flags)));
+};
+
+async function pointsOf(what: string, flags: PointsFlags): Promise<number> {
+  const { file, case: own = flags.case } = openScenario(what);
+  const catalogue = await catalogueFor(registry, [file]);
+  const scenario = readScenario(file, catalogue, own);
+  const seed = scenario.explicit?.seed ?? flags.seed;
+  // The faults are left out, as the list helps to place them.
+  const { trace } = await inMacrotask(() => runTraced(prepare({ ...scenario, faults: [] }, catalogue), seed));
+  for (const line of pointLines(points(trace), [...scenario.servers.map(({ id }) => id), ...scenario.clients])) out(line);
+  return exit.asExpected;
+}

@@ -1,0 +1,10 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { stops } from "./tour.ts";
+
+it("shows files that exist, so that the tour works in every checkout", () => {
+  const files = stops.flatMap(({ args }) => args.filter((word) => word.startsWith("scenarios/")));
+  expect(files).toHaveLength(stops.length);
+  for (const file of files) expect(existsSync(join(import.meta.dirname, "..", "..", "..", file)), file).toBe(true);
+});

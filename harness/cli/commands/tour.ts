@@ -1,0 +1,103 @@
+/** seedquake tour: shows within a minute what the product does, by running a few of its commands. */
+
+import { existsSync } from "node:fs";
+import { relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Command } from "commander";
+import { catalogueFor, findScenarioFiles, readScenarios } from "../../project/load.ts";
+import { count } from "../../report/words/text.ts";
+import { wrapped } from "../../report/words/wrap.ts";
+import { add as addCheck } from "../check/check.ts";
+import { type Add, registry } from "../command.ts";
+import { outOption } from "../options.ts";
+import { packageFolder } from "../package.ts";
+import { add as addRun } from "../run/run.ts";
+import { exit, out, paint, takeProblems } from "../terminal.ts";
+
+export interface Stop {
+  readonly title: string;
+  /** One or two sentences for a first-time user. */
+  readonly says: string;
+  /** The command line, as a user types it in the folder with the scenarios. */
+  readonly args: readonly string[];
+  /** The exit status that the command must have here. */
+  readonly status: number;
+}
+
+/** Each shows another use of the product, and takes a few seconds. */
+export const stops: readonly Stop[] = [
+  {
+    title: "A correct protocol passes",
+    says: "Raft replicates a key-value store on five servers, and its leader is cut off together with one of the clients. Every run draws different times and operations from its seed, and every history is checked for linearizability.",
+    args: ["run", "scenarios/raft-partitioned-leader.yaml", "--case", "right", "--runs", "40"],
+    status: exit.asExpected,
+  },
+  {
+    title: "A planted bug is found, and explained in a few steps",
+    says: "This variant of Raft keeps its vote in memory only. A crash makes a server vote twice, so one term gets two leaders. The run that showed it is reduced to the few events that matter, and one command repeats it.",
+    args: ["run", "scenarios/mutants/raft-vote-not-persisted.yaml", "--seed", "100"],
+    status: exit.asExpected,
+  },
+  {
+    title: "A recorded history is checked",
+    says: "The history can come from any system, also from Jepsen. Here one client reads a value that had been replaced before it asked.",
+    args: ["check", "scenarios/histories/stale-read.jsonl", "--model", "register"],
+    status: exit.violation,
+  },
+  {
+    title: "Node programs run unchanged in the simulator",
+    says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note is stored twice. A worker that was asleep does a job that another one has done. The fixed version of each program passes.",
+    args: ["run", "scenarios/apps"],
+    status: exit.asExpected,
+  },
+];
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("tour")
+    .description("show what seedquake does, in about half a minute")
+    .addOption(outOption().default("reports/tour"))
+    .addHelpText("after", "\nExamples:\n  seedquake tour")
+    .action(async (flags: { readonly out: string }) => end(await tour(flags.out)));
+};
+
+const width = 96;
+
+async function tour(folder: string): Promise<number> {
+  // An installed package brings the scenarios along.
+  const home = existsSync(stops[0]!.args[1]!) ? "" : `${relative(process.cwd(), fileURLToPath(packageFolder))}/`;
+  let status: number = exit.asExpected;
+  for (const [i, { title, says, args, status: expected }] of stops.entries()) {
+    const typed = args.map((word) => (word.startsWith("scenarios/") ? `${home}${word}` : word));
+    out(paint("bold", `${i === 0 ? "" : "\n"}${i + 1}. ${title}`));
+    for (const line of wrapped(says, "", "", width)) out(line);
+    out(`\n${paint("cyan", `$ npx seedquake ${typed.join(" ")}`)}`);
+    const came = await runCommand(typed[0] === "run" ? [...typed, "--out", folder] : typed);
+    if (came !== expected) status = came === exit.asExpected ? exit.violation : came;
+  }
+  // They belong to the output above; only a tour that fails needs an explanation.
+  if (status === exit.asExpected) takeProblems();
+  out(`\n${await describeFullSuite(`${home}scenarios`)}`);
+  return status;
+}
+
+/** Runs a command line in this process; returns its exit status. */
+async function runCommand(args: readonly string[]): Promise<number> {
+  let status: number = exit.asExpected;
+  const cli = new Command("seedquake").exitOverride();
+  for (const add of [addRun, addCheck])
+    add(cli, (code) => {
+      status = code;
+    });
+  await cli.parseAsync(args, { from: "user" });
+  return status;
+}
+
+/** What a full run adds. */
+async function describeFullSuite(folder: string): Promise<string> {
+  const files = findScenarioFiles([folder]);
+  const { scenarios } = readScenarios(files, await catalogueFor(registry, files));
+  const runs = scenarios.reduce((sum, scenario) => sum + scenario.runs, 0);
+  const protocols = new Set(scenarios.map(({ protocol }) => protocol)).size;
+  return `The whole suite is ${count(scenarios.length, "scenario")} of ${protocols} protocols and apps with up to ${runs} runs: \`npx seedquake run ${folder}\` takes some minutes.`;
+}

@@ -1,0 +1,184 @@
+/** seedquake replay: repeats one run with its trace and judges it like `run`. */
+
+import { Option } from "commander";
+import { inMacrotask } from "../../app/drain.ts";
+import { Pool } from "../../campaign/executors/pool.ts";
+import { codeOf, isExpected } from "../../campaign/verdict.ts";
+import { metricsOf } from "../../observe/metrics.ts";
+import { catalogueFor, readRecorded, readScenario } from "../../project/load.ts";
+import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
+import { runCosts } from "../../report/reporters/costs.ts";
+import { ensureWritable, writeRun } from "../../report/write.ts";
+import { prepare } from "../../run/prepare.ts";
+import type { Run } from "../../run/run.ts";
+import { rootSeed } from "../../run/seeds.ts";
+import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName } from "../../scenario/index.ts";
+import { parseMutation } from "../../sim/index.ts";
+import { type Add, registry } from "../command.ts";
+import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
+import { saveRegression } from "../run/save.ts";
+import { setting } from "../setting.ts";
+import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+import { replayUntil } from "./until.ts";
+
+interface ReplayFlags {
+  readonly seed?: number;
+  readonly case?: string;
+  readonly strategy?: StrategyName;
+  readonly mutation?: string;
+  readonly out: string;
+  /** Alternative continuations on each side of the point of no return. */
+  readonly futures?: number;
+  readonly logLevel?: LogLevel;
+  readonly until?: string;
+  readonly inspectBrk?: string | true;
+  readonly save?: string;
+}
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("replay")
+    .description("repeat one run and show what happened")
+    .argument("<scenario>", scenarioDoc)
+    .addOption(new Option("--seed <n>", "the seed (a counterexample carries its own)").argParser(count(0)))
+    .addOption(caseOption())
+    .addOption(strategyOption())
+    .option("--save <name>", "save a violation as scenarios/regressions/<name>.yaml, which `run` runs first from then on")
+    .option("--mutation <id>", "plant a bug, by the id that `seedquake mutate` prints")
+    .addOption(futuresOption())
+    .addOption(outOption())
+    .addOption(logLevelOption("show the nodes' log from this level on instead of the timeline; it also applies to run.log"))
+    .option(
+      "--until <moment>",
+      "stop at a record of trace.jsonl (812) or at a virtual time (812ms), and show the state of every node",
+    )
+    .option("--inspect-brk [address]", "with --until: wait for a debugger and pause before the handler of that moment")
+    .addHelpText(
+      "after",
+      `
+Examples:
+  seedquake replay scenarios/mutants/raft-vote-not-persisted.yaml --seed 408
+  seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3
+  seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3 --log-level warn
+  seedquake replay reports/raft-harsh-408/counterexample.yaml --until 386.2ms
+  seedquake replay reports/raft-harsh-408/counterexample.yaml --until 812 --inspect-brk
+  seedquake replay reports/mutants-raft-vote-not-persisted-408/counterexample.yaml`,
+    )
+    .action(async (file: string, flags: ReplayFlags) => end(await replay(file, flags)));
+};
+
+/** Whether the violation can be analysed: only in an explicit scenario, and only when the run is deterministic. */
+function canAnalyse({ explicit }: Scenario, { violation }: Run): boolean {
+  const { check } = violation ?? {};
+  return explicit !== undefined && check !== undefined && check !== "determinism" && check !== "async";
+}
+
+function withMutation(scenario: Scenario, mutation: string | undefined): Scenario {
+  if (mutation === undefined) return scenario;
+  if (parseMutation(mutation) === undefined) throw new UsageError(`--mutation ${mutation}: ${mutationExpected}`, "mutation-id");
+  return { ...scenario, mutation };
+}
+
+async function replay(what: string, flags: ReplayFlags): Promise<number> {
+  const { file, case: own = flags.case } = openScenario(what);
+  const catalogue = await catalogueFor(registry, [file]);
+  const scenario = withStrategy(withMutation(readScenario(file, catalogue, own), flags.mutation), flags.strategy);
+  const seed = scenario.explicit?.seed ?? flags.seed;
+  if (seed === undefined)
+    throw new UsageError(
+      `${file}: expected --seed <n>, which chooses the run, found none; add for example --seed 1`,
+      "seed-needed",
+    );
+  if (scenario.explicit !== undefined && flags.seed !== undefined && flags.seed !== seed) {
+    throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
+  }
+  if (flags.until !== undefined) return await replayUntil(scenario, seed, catalogue, flags.until, flags.inspectBrk);
+  if (flags.inspectBrk !== undefined)
+    throw new UsageError(
+      "--inspect-brk: expected --until <moment> beside it, which says where the debugger pauses, found none",
+      "until",
+    );
+  ensureWritable(flags.out);
+  const pool = new Pool({ workers: 1, registry, own: catalogue.own });
+  try {
+    const bare = await pool.run(scenario, seed);
+    const traced = await pool.trace(scenario, seed);
+    const { logLevel } = flags;
+    const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
+    const alone = reportedRun(scenario, traced);
+    const futures = flags.futures === undefined ? {} : { futures: flags.futures };
+    const why = canAnalyse(scenario, bare) ? await pool.why({ kind: "why", scenario, ...futures }) : {};
+    // The folder gets its own name, so that the campaign's report is not overwritten.
+    const reported = { ...alone, folder: `${alone.folder}.replay`, why };
+    const shown =
+      logLevel === undefined
+        ? timeline(traced, scenario, how.words(scenario.workload.name))
+        : prettyLog(traced, logLevel, how.paint);
+    for (const line of shown) out(line);
+    out("");
+    const { violation } = bare;
+    noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
+    if (violation !== undefined) out(`${paint("red", `${violation.check} is violated`)}: ${violation.sentence}`);
+    else
+      out(
+        bare.verdict === "valid"
+          ? `${paint("green", "valid")}: nothing was violated`
+          : `${paint("yellow", "unknown")}: ${bare.unknown}`,
+      );
+    for (const line of whyLines(why, traced)) out(line);
+    if (flags.save !== undefined) {
+      if (violation === undefined)
+        throw new UsageError(
+          `--save ${flags.save}: expected a run with a violation, found none at seed ${seed}`,
+          "nothing-to-save",
+        );
+      const root = rootSeed(scenario, seed);
+      const explicit =
+        scenario.explicit === undefined
+          ? asExplicit(scenario, root, await inMacrotask(() => prepare(scenario, catalogue).plan(seed)), catalogue)
+          : scenario;
+      const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
+      const saved = saveRegression(flags.save, explicit, { violation, goals: traced.goals, was }, catalogue);
+      out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);
+    }
+    out(`seed ${seed}, digest ${bare.digest}, ${bare.events} events, ${traced.trace.length} records`);
+    out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
+    writeRun(flags.out, reported, how);
+    out(`report ${inFolder(how.out, reported.folder, "report.html")}`);
+    if (traced.digest !== bare.digest) {
+      complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
+      return exit.ours;
+    }
+    const mutation = flags.mutation === undefined ? undefined : parseMutation(flags.mutation);
+    if (mutation !== undefined && violation === undefined) {
+      const { executed } = await pool.trial({ kind: "trial", scenario, mutation, seeds: [seed], digests: [bare.digest] });
+      if (executed === 0) {
+        complain(
+          `--mutation ${flags.mutation}: this run never reached the mutated line, so the mutation had no effect; try another seed, or copy the current id from score.md, as line numbers change`,
+          "mutation-id",
+        );
+        return exit.undecided;
+      }
+    }
+    // An earlier report describes the run without the mutation.
+    const recorded = flags.mutation === undefined ? readRecorded(file, scenario, seed, flags.out) : undefined;
+    if (recorded !== undefined && recorded.digest !== bare.digest) {
+      complain(
+        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario or seedquake has changed; a counterexample.yaml keeps its plan despite such changes`,
+        "other-digest",
+      );
+      return exit.undecided;
+    }
+    if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
+    if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
+    if (scenario.expect.kind === "violation") {
+      complain(`expected a violation of ${scenario.expect.check}, found none in this run`, "violation-not-found");
+      return exit.violation;
+    }
+    return bare.verdict === "valid" ? exit.asExpected : exit.undecided;
+  } finally {
+    await pool.close();
+  }
+}

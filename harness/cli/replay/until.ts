@@ -1,0 +1,108 @@
+/** replay --until: shows a run up to a moment with the state of every node, or pauses a debugger there. */
+
+import inspector from "node:inspector";
+import { inMacrotask } from "../../app/drain.ts";
+import { timeline } from "../../report/index.ts";
+import { prepare } from "../../run/prepare.ts";
+import type { TracedRun } from "../../run/run.ts";
+import { type Heartbeat, runTraced } from "../../run/simulate.ts";
+import type { Catalogue } from "../../scenario/index.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { formatUs, parseDuration } from "../../text/units.ts";
+import { setting } from "../setting.ts";
+import { complain, exit, out, paint } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+
+/** The moment to stop at. */
+interface Moment {
+  readonly atUs: number;
+  /** The number of the last trace record before it. */
+  readonly last: number;
+}
+
+/** "812" is a record's number; "812ms" is a virtual time. */
+function momentOf(text: string, { trace, virtualUs }: TracedRun): Moment {
+  if (/^\d+$/.test(text)) {
+    const record = trace.find(({ n }) => n === Number(text));
+    if (record === undefined)
+      throw new UsageError(
+        `--until ${text}: expected a record from 1 to ${trace.at(-1)?.n ?? 0}, the last one of this run`,
+        "until",
+      );
+    return { atUs: record.atUs, last: record.n };
+  }
+  const us = parseDuration(text);
+  if (us === undefined)
+    throw new UsageError(
+      `--until ${text}: expected the number of a record in trace.jsonl, such as 812, or a time, such as 812ms`,
+      "option-value",
+    );
+  if (us > virtualUs)
+    throw new UsageError(`--until ${text}: expected a time before ${formatUs(virtualUs)}, when the run ends`, "until");
+  const first = trace.findIndex(({ atUs }) => atUs > us);
+  return { atUs: us, last: first === -1 ? (trace.at(-1)?.n ?? 0) : (trace[first - 1]?.n ?? 0) };
+}
+
+/** Runs in this thread, so that a debugger can attach. */
+export async function replayUntil(
+  scenario: Scenario,
+  seed: number,
+  catalogue: Catalogue,
+  until: string,
+  inspect: string | true | undefined,
+): Promise<number> {
+  const prepared = prepare(scenario, catalogue);
+  const whole = await inMacrotask(() => runTraced(prepared, seed));
+  const moment = momentOf(until, whole);
+  if (inspect !== undefined)
+    return inMacrotask(() => pauseInDebugger(inspect, (beat) => runTraced(prepared, seed, { beat }), moment, whole));
+  const trace = whole.trace.filter(({ n }) => n <= moment.last);
+  const words = setting(catalogue, "").words(scenario.workload.name);
+  const { violation: _later, ...before } = whole;
+  for (const line of timeline({ ...before, trace }, scenario, words)) out(line);
+  out("");
+  out(`states at ${formatUs(moment.atUs)}, after record ${moment.last} of ${whole.trace.length}`);
+  for (const { id } of scenario.servers) out(`  ${id}  ${JSON.stringify(stateOf(whole, id, moment.last))}`);
+  return exit.asExpected;
+}
+
+/** The state of a node at that moment. */
+function stateOf({ states }: TracedRun, node: string, last: number): Readonly<Record<string, unknown>> {
+  let state: Record<string, unknown> = {};
+  for (const change of states) {
+    if (change.node !== node || change.n > last) continue;
+    if (change.first) state = {};
+    Object.assign(state, change.changed);
+    for (const field of change.gone ?? []) delete state[field];
+  }
+  return state;
+}
+
+/** Compiled from text, so that a debugger shows this comment wherever it pauses. */
+const pause = new Function("// Step out until handle(). Its next call is the handler of this moment.\ndebugger;") as () => void;
+
+function pauseInDebugger(address: string | true, run: (beat: Heartbeat) => TracedRun, moment: Moment, whole: TracedRun): number {
+  const [, host, port] = /^(?:(.+):)?(\d+)$/.exec(address === true ? "9229" : address) ?? [];
+  if (port === undefined || Number(port) > 65_535)
+    throw new UsageError(
+      `--inspect-brk ${String(address)}: expected a port, or host:port, such as 127.0.0.1:9229`,
+      "option-value",
+    );
+  complain(
+    `waiting for a debugger; it will pause at ${formatUs(moment.atUs)} (chrome://inspect, or: node inspect ${host ?? "127.0.0.1"}:${port})`,
+    "waiting-for-debugger",
+  );
+  inspector.open(Number(port), host, true);
+  let stopped = false;
+  const again = run((_event, _node, atUs) => {
+    if (stopped || atUs < moment.atUs) return;
+    stopped = true;
+    pause();
+  });
+  out(
+    again.digest === whole.digest
+      ? `${paint("green", "the same run")}: digest ${again.digest}`
+      : "the run was different under the debugger",
+  );
+  return again.digest === whole.digest ? exit.asExpected : exit.ours;
+}

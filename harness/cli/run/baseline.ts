@@ -1,0 +1,79 @@
+/** The options --baseline and --update-baseline: the baseline is read before the run, and written after it on request. */
+
+import { existsSync } from "node:fs";
+import type { Campaign } from "../../campaign/campaign.ts";
+import { readText, writeText } from "../../project/load.ts";
+import {
+  type BaselineEntry,
+  baselineText,
+  compareWithBaseline,
+  describeBaselineEntry,
+  isKnown,
+  readBaseline,
+  updateBaseline,
+} from "../../report/baseline.ts";
+import { fullName } from "../../scenario/index.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { UsageError } from "../usage.ts";
+
+export interface BaselineFlags {
+  readonly baseline?: string;
+  readonly updateBaseline?: boolean;
+  readonly bail?: boolean;
+  readonly shard?: string;
+}
+
+export class Gate {
+  private readonly file: string | undefined;
+  private readonly bail: boolean;
+  private entries: readonly BaselineEntry[] = [];
+
+  /** Reads it. @throws UsageError, BaselineError */
+  constructor({ baseline, updateBaseline, bail, shard }: BaselineFlags) {
+    this.file = baseline?.replaceAll("\\", "/");
+    this.bail = bail === true;
+    if (updateBaseline === true && this.file === undefined)
+      throw new UsageError(
+        "--update-baseline: expected --baseline <file> beside it, found none; add for example --baseline scenarios/baseline.json",
+        "update-baseline",
+      );
+    if (updateBaseline === true && (this.bail || shard !== undefined))
+      throw new UsageError(
+        `--update-baseline with ${this.bail ? "--bail" : "--shard"}: only a part of the failures would be found; remove ${this.bail ? "--bail" : "--shard"}`,
+        "update-baseline",
+      );
+    if (this.file === undefined) return;
+    if (existsSync(this.file)) this.entries = readBaseline(readText(this.file), this.file);
+    else if (updateBaseline !== true)
+      throw new UsageError(`--baseline ${this.file}: there is no such file; add --update-baseline to create it`, "baseline-file");
+  }
+
+  /** The comparison with the baseline, for reports. */
+  setting(campaigns: readonly Campaign[]): { readonly baseline?: ReturnType<typeof compareWithBaseline> } {
+    return this.file === undefined ? {} : { baseline: compareWithBaseline(this.file, campaigns, this.entries, this.bail) };
+  }
+
+  /** Whether the campaign is as expected, or its failures are in the baseline. */
+  lets(campaign: Campaign): boolean {
+    return campaign.verdict === "as expected" || isKnown(campaign, this.entries);
+  }
+
+  /** Whether a scenario ends at its first failure. One with known failures does not, as a new one may follow. */
+  bails(scenario: Scenario): boolean {
+    return this.bail && !this.entries.some((entry) => entry.scenario === fullName(scenario));
+  }
+
+  /** Writes the baseline and returns the changes as lines. */
+  update(campaigns: readonly Campaign[]): string[] {
+    const file = this.file!;
+    const before = new Set(this.entries.map(describeBaselineEntry));
+    const entries = updateBaseline(this.entries, campaigns);
+    const after = new Set(entries.map(describeBaselineEntry));
+    writeText(file, baselineText(entries));
+    this.entries = entries;
+    const added = [...after].filter((line) => !before.has(line)).map((line) => `  + ${line}`);
+    const gone = [...before].filter((line) => !after.has(line)).map((line) => `  - ${line}`);
+    const how = added.length + gone.length === 0 ? "unchanged" : `${added.length} added, ${gone.length} removed`;
+    return [`${file}: ${entries.length} known ${entries.length === 1 ? "failure" : "failures"}, ${how}`, ...added, ...gone];
+  }
+}

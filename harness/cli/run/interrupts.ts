@@ -1,0 +1,26 @@
+/** Handles Ctrl-C in long commands: the first finishes the running work, the second stops at once. */
+
+import { complain, exit } from "../terminal.ts";
+
+export interface Interrupts {
+  /** Whether the command was interrupted. */
+  readonly came: () => boolean;
+  /** Restores the default: from now on an interrupt ends the process. */
+  readonly release: () => void;
+}
+
+export function catchInterrupts(): Interrupts {
+  let count = 0;
+  const interrupt = (): void => {
+    if (++count > 1) process.exit(exit.interrupted);
+    complain(
+      "interrupted: finishing the current runs and writing the reports (press Ctrl-C again to stop at once)",
+      "interrupted",
+    );
+  };
+  process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
+  return {
+    came: () => count > 0,
+    release: () => void process.off("SIGINT", interrupt).off("SIGTERM", interrupt),
+  };
+}

@@ -1,0 +1,143 @@
+/** The journal in the reports folder, from which `run --resume` continues, and the journals of shards for `merge`. */
+
+import { existsSync } from "node:fs";
+import type { Campaign } from "../../campaign/campaign.ts";
+import type { Pool } from "../../campaign/executors/pool.ts";
+import {
+  type Asked,
+  askedOtherwise,
+  beginJournal,
+  campaignKey,
+  continueJournal,
+  type JournalFile,
+  journalIn,
+  readJournal,
+  removeJournal,
+  withoutHash,
+  writerIn,
+} from "../../campaign/journal/journal.ts";
+import type { MergeResult } from "../../campaign/journal/merge.ts";
+import type { Entry, Shard } from "../../campaign/journal/slices.ts";
+import type { CampaignOptions } from "../../campaign/run-campaign.ts";
+import { earlierCampaign, isOfAnotherVersion } from "../../compat/earlier-journals.ts";
+import { fullName, type Scenario } from "../../scenario/index.ts";
+import { complain } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+
+export interface Journals {
+  /** For `runCampaign`; they take precedence over the flags. */
+  of(scenario: Scenario): Pick<CampaignOptions, "journal" | "gather" | "runs" | "timeMs">;
+  /** The entries of a journal that another version wrote. */
+  readonly earlier?: JournalFile["entries"] | undefined;
+  /** The suite has finished, so the journal is no longer needed. */
+  done(): void;
+}
+
+/** `merged`: the journals of shards. In this case no journal is written. */
+export function openJournals(
+  folder: string,
+  asked: Asked,
+  scenarios: readonly Scenario[],
+  {
+    shard,
+    resume,
+    merged,
+  }: { readonly shard?: Shard | undefined; readonly resume: boolean; readonly merged?: MergeResult | undefined },
+): Journals {
+  if (merged !== undefined) return openMerged(merged, asked, scenarios);
+  const writer = writerIn(folder);
+  if (writer !== undefined)
+    throw new UsageError(
+      `${folder}: another run (process ${writer}) is writing its reports here; wait until it ends, or choose another folder with --out`,
+      "resume",
+    );
+  const file = resume ? readJournal(folder) : undefined;
+  const isEarlier = file !== undefined && isOfAnotherVersion(file.head, asked);
+  if (file !== undefined) {
+    const { version, edition, own } = isEarlier ? asked : file.head;
+    const otherwise = askedOtherwise({ ...file.head, version, edition, own }, asked);
+    const [there, here] = [file.head.shard, shard].map((one) => (one === undefined ? "none" : `${one.index}/${one.of}`));
+    const what = otherwise ?? (there === here ? undefined : `--shard (${there} then, ${here} now)`);
+    if (what !== undefined)
+      throw new UsageError(
+        `--resume: ${journalIn(folder)} belongs to a different command; the difference is ${what}; repeat the first command, or leave out --resume to start again`,
+        "resume",
+      );
+    if (isEarlier) announceEarlier(file.entries, scenarios, journalIn(folder));
+    else checkKnown(file.entries, scenarios, journalIn(folder));
+  }
+  if (file === undefined && existsSync(journalIn(folder)) && shard === undefined)
+    complain(`${journalIn(folder)}: an earlier run was interrupted here; this run starts again (--resume would continue it)`);
+  const continued = isEarlier ? undefined : file;
+  const append = continued === undefined ? beginJournal(folder, asked, shard) : continueJournal(continued);
+  return {
+    earlier: isEarlier ? file.entries : undefined,
+    of: (scenario) => {
+      const key = campaignKey(scenario);
+      return { journal: { entries: continued?.entries.get(key) ?? [], append: (entry) => append(key, entry) } };
+    },
+    // The journal of a shard is the input of `merge`.
+    done: () => shard === undefined && removeJournal(folder),
+  };
+}
+
+function openMerged({ asked: then, entries }: MergeResult, asked: Asked, scenarios: readonly Scenario[]): Journals {
+  const done = (): void => {};
+  if (!isOfAnotherVersion(then, asked)) {
+    checkKnown(entries, scenarios, "the shards");
+    return { of: (scenario) => ({ journal: { entries: entries.get(campaignKey(scenario)) ?? [] }, gather: true }), done };
+  }
+  announceEarlier(entries, scenarios, "the shards");
+  return {
+    earlier: entries,
+    of: (scenario) => (then.timed ? { runs: earlierCampaign(entries, scenario).runs, timeMs: undefined } : {}),
+    done,
+  };
+}
+
+/** `compared`: the part of a key that must be equal. */
+function checkKnown(
+  entries: JournalFile["entries"],
+  scenarios: readonly Scenario[],
+  where: string,
+  compared = (key: string) => key,
+): void {
+  const known = new Set(scenarios.map((scenario) => compared(campaignKey(scenario))));
+  const other = [...entries.keys()].find((key) => !known.has(compared(key)));
+  if (other !== undefined)
+    throw new UsageError(`${withoutHash(other)}: the scenario has changed since ${where} ran it; run it again`, "merge");
+}
+
+function announceEarlier(entries: JournalFile["entries"], scenarios: readonly Scenario[], where: string): void {
+  checkKnown(entries, scenarios, where, withoutHash);
+  complain(`${where}: recorded by another version of seedquake, whose runs may differ; the same seeds run again now`);
+  for (const scenario of scenarios)
+    for (const { seed, violation } of earlierCampaign(entries, scenario).failures)
+      complain(`  on record for ${fullName(scenario)}, seed ${seed}: ${violation!.check}: ${violation!.sentence}`);
+}
+
+/** A sentence for each campaign that failed under another version and passes now. Its bug may still be there. */
+export function lostFailures({ earlier }: Journals, campaigns: readonly Campaign[]): string[] {
+  if (earlier === undefined) return [];
+  return campaigns
+    .filter(({ scenario, invalid }) => invalid === 0 && earlierCampaign(earlier, scenario).failures.length > 0)
+    .map(
+      ({ scenario }) =>
+        `${fullName(scenario)}: the violation on record was not found again; run more seeds, or replay the counterexample that the other version saved`,
+    );
+}
+
+/** Repeats one run of the journal. Returns a sentence when the result differs, because the code has changed. */
+export async function changedSince(
+  pool: Pool,
+  scenario: Scenario,
+  baseSeed: number,
+  entries: readonly Entry[],
+): Promise<string | undefined> {
+  const [first] = entries;
+  if (first === undefined) return undefined;
+  const firstSeed = baseSeed + first.from;
+  const again = await pool.run(scenario, firstSeed);
+  if (again.digest === first.digest) return undefined;
+  return `${fullName(scenario)}: seed ${firstSeed} had the digest ${first.digest} and now has ${again.digest}, so the protocol or seedquake has changed; run it again`;
+}

@@ -1,0 +1,296 @@
+/** seedquake run: runs scenarios with many seeds and writes the reports. */
+
+import { dirname } from "node:path";
+import { Option } from "commander";
+import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { Pool } from "../../campaign/executors/pool.ts";
+import { type Asked, edition } from "../../campaign/journal/journal.ts";
+import type { MergeResult } from "../../campaign/journal/merge.ts";
+import { runCampaign } from "../../campaign/run-campaign.ts";
+import type { Shrinking } from "../../campaign/shrink-failures.ts";
+import { exitStatus } from "../../campaign/verdict.ts";
+import { catalogueFor, readScenarios } from "../../project/load.ts";
+import { type LogLevel, lookAt, noPaint, reportedFailures } from "../../report/index.ts";
+import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
+import { fullName, type StrategyName } from "../../scenario/index.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { type Add, registry } from "../command.ts";
+import { openScenarios } from "../open-scenario.ts";
+import {
+  caseOption,
+  count,
+  duration,
+  futuresOption,
+  logLevelOption,
+  nextSeedMark,
+  outOption,
+  seedOrNext,
+  shrinkOption,
+  strategyOption,
+  usualSeed,
+  withStrategy,
+  workersOption,
+} from "../options.ts";
+import { ourPackage } from "../package.ts";
+import { setting } from "../setting.ts";
+import { readCurrent } from "../studies/measured.ts";
+import { complain, exit, noteProblem, out } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+import { complainAbout } from "../user-errors.ts";
+import { Gate } from "./baseline.ts";
+import { ciPrefix, summarize } from "./ci.ts";
+import { destinations, reporterDoc } from "./destinations.ts";
+import { inTurn } from "./in-turn.ts";
+import { catchInterrupts } from "./interrupts.ts";
+import { changedSince, lostFailures, openJournals } from "./journals.ts";
+import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
+import { saveFailures } from "./save.ts";
+import { select } from "./select.ts";
+import { readShard } from "./shard.ts";
+import { Status } from "./status.ts";
+
+export interface RunFlags {
+  readonly seed: number;
+  readonly runs?: number;
+  readonly time?: number;
+  readonly bail?: boolean;
+  readonly workers: number;
+  readonly grep?: string;
+  readonly case?: string;
+  readonly reporter: readonly string[];
+  readonly out: string;
+  readonly shrink: Shrinking;
+  readonly futures?: number;
+  readonly checkDeterminism?: boolean;
+  readonly baseline?: string;
+  readonly updateBaseline?: boolean;
+  readonly lastFailed?: boolean;
+  readonly failedFirst?: boolean;
+  readonly changed?: string | true;
+  readonly only?: readonly string[];
+  /** The full names of the scenarios that the shards selected. */
+  readonly chosen?: readonly string[];
+  readonly logLevel?: LogLevel;
+  readonly verbose?: boolean;
+  readonly watch?: boolean;
+  readonly retries?: string | true;
+  readonly shard?: string;
+  readonly ledger?: string;
+  readonly save?: boolean;
+  readonly resume?: boolean;
+  readonly strategy?: StrategyName;
+  /** The results of shards. They are combined instead of running the seeds. */
+  readonly merged?: MergeResult;
+}
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("run")
+    .description("run scenarios with many seeds and report what fails")
+    .argument("[paths...]", "files, folders or globs", ["scenarios"])
+    .addOption(
+      new Option("--seed <n>", "the first seed; `random` draws one, `next` continues after the seeds that were run before")
+        .argParser(seedOrNext)
+        .default(usualSeed),
+    )
+    .addOption(new Option("--runs <n>", "the number of runs for each scenario, instead of its own").argParser(count(1)))
+    .addOption(new Option("--time <duration>", "keep starting runs for this long, e.g. 60s").argParser(duration))
+    .option("--bail", "stop at the first scenario with an unexpected result, at its lowest failing seed")
+    .addOption(workersOption())
+    .addOption(strategyOption())
+    .addOption(caseOption())
+    .option("--grep <text>", "only scenarios whose name (name.case) contains this text")
+    .option("--last-failed", "only scenarios that failed last time, or all if none did")
+    .option("--failed-first", "run all scenarios, starting with those that failed last time")
+    .option("--changed [ref]", "only scenarios affected by changes since the last commit, or since the branch started from ref")
+    .addOption(new Option("--only <file>").argParser((file, others: readonly string[] = []) => [...others, file]).hideHelp())
+    .addOption(new Option("--reporter <name...>", reporterDoc).default(["console"]))
+    .option("--baseline <file>", "a file with known failures, which do not fail the run, e.g. scenarios/baseline.json")
+    .option("--update-baseline", "replace the contents of the baseline with the current failures")
+    .addOption(new Option("--retries [n]").hideHelp())
+    .option("--watch", "watch the files and run the affected scenarios after every change")
+    .addOption(logLevelOption("the lowest level that run.log contains"))
+    .option("--verbose", "also print faults, answers, goals and latencies, and how each expected failure was found")
+    .addOption(futuresOption())
+    .addOption(outOption())
+    .addOption(shrinkOption().default("first"))
+    .option("--check-determinism", "run every seed twice and compare the digests")
+    .option(
+      "--shard <i/n>",
+      "run only this machine's part of the seeds, e.g. 2/8; auto reads the part from the CI server. See merge",
+    )
+    .option("--save", "save failures in scenarios/regressions/, which are run first from then on")
+    .option("--ledger <file>", "the file that records which seeds were run (default: ledger.jsonl in the reports folder)")
+    .option("--resume", "continue an interrupted run from the journal in the reports folder")
+    .addHelpText(
+      "after",
+      `
+Examples:
+  seedquake run                                             every scenario in scenarios/
+  seedquake run scenarios/raft-harsh.yaml --runs 500        one scenario, 500 seeds
+  seedquake run scenarios/mutants --grep raft --seed random
+  seedquake run scenarios --time 10m --bail --reporter dots junit:out/junit.xml
+  seedquake run --changed origin/main --baseline scenarios/baseline.json
+  seedquake run --watch --grep raft
+  seedquake run scenarios --runs 100000 --shard 2/8 --out part2`,
+    )
+    .action(async (paths: string[], flags: RunFlags) => end(await begin(paths, flags)));
+};
+
+async function begin(paths: string[], flags: RunFlags): Promise<number> {
+  if (flags.retries !== undefined)
+    throw new UsageError(
+      "--retries: this option does not exist, because the same seed always gives the same result. Use `seedquake replay` to examine a failure, --seed random to try other runs, or --baseline to accept known failures",
+      "no-retries",
+    );
+  if (flags.watch !== true) return run(paths, flags);
+  const { watch } = await import("./watch.ts");
+  return watch(paths, process.argv.slice(2));
+}
+
+export async function run(paths: string[], given: RunFlags): Promise<number> {
+  let flags = given;
+  const { terminal, beside, files: into } = destinations(flags.reporter, process.env);
+  const gate = new Gate(flags);
+  const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
+  const { files, includes } = openScenarios(paths);
+  const catalogue = await catalogueFor(registry, files);
+  const { scenarios: all, errors } = readScenarios(files, catalogue);
+  for (const error of errors) complainAbout(error);
+  if (errors.length > 0) return exit.usage;
+  const note = terminal.live === undefined ? complain : out;
+  const { scenarios: selected, notes } = await select(all.filter(includes), flags);
+  const scenarios = selected.map((scenario) => withStrategy(scenario, flags.strategy));
+  for (const line of notes) note(line);
+  ensureWritable(flags.out);
+  for (const { file } of into) ensureWritable(dirname(file), `--reporter, for ${file}`);
+  const ledger = ledgerOf(flags.out, flags.ledger);
+  if (flags.seed === nextSeedMark) {
+    if (shard !== undefined)
+      throw new UsageError("--seed next: each shard has a ledger of its own; give all of them the same --seed", "selection");
+    flags = { ...flags, seed: freshSeed(ledger, scenarios) };
+  }
+  const asked = askedOf(paths, flags, catalogue.own?.sha256, scenarios);
+  const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
+
+  const interrupts = catchInterrupts();
+  const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
+  const campaigns: Campaign[] = [];
+  const look = lookAt(scenarios);
+  if (terminal.live !== undefined && scenarios.length > 0)
+    out(`base seed ${flags.seed}, ${flags.workers} ${flags.workers === 1 ? "worker" : "workers"}`);
+  const fixedSetting = {
+    prefix: ciPrefix(process.env),
+    ...(flags.logLevel === undefined ? {} : { logLevel: flags.logLevel }),
+    ...(flags.verbose === true ? { verbose: true } : {}),
+  };
+  const { measured, scored } = await readCurrent(flags.out);
+  const settle = () => ({
+    ...setting(catalogue, flags.out, campaigns),
+    ...fixedSetting,
+    measured,
+    scored,
+    ...gate.setting(campaigns),
+  });
+  const status = new Status(scenarios.length);
+  const startedAt = performance.now();
+  const deadline = flags.time === undefined ? undefined : startedAt + flags.time;
+  const begin = async (turn: number, passed: () => void): Promise<Campaign | { readonly changed: string }> => {
+    const scenario = scenarios[turn]!;
+    const recorded = journals.of(scenario);
+    const changed = await changedSince(pool, scenario, scenario.explicit?.seed ?? flags.seed, recorded.journal?.entries ?? []);
+    if (changed !== undefined) return { changed };
+    const begunAt = performance.now();
+    // The remaining time is divided evenly among the remaining scenarios.
+    const timeMs = deadline === undefined ? undefined : Math.max(1, (deadline - begunAt) / (scenarios.length - campaigns.length));
+    return runCampaign(pool, scenario, catalogue, {
+      baseSeed: flags.seed,
+      shrink: flags.shrink,
+      ...(flags.futures === undefined ? {} : { futures: flags.futures }),
+      bail: gate.bails(scenario),
+      twice: flags.checkDeterminism === true,
+      interrupted: interrupts.came,
+      onProgress: (progress) => {
+        if (turn === campaigns.length) status.progress(fullName(scenario), turn, begunAt, progress);
+      },
+      onRan: passed,
+      shard,
+      turn,
+      ...(flags.runs === undefined ? {} : { runs: flags.runs }),
+      timeMs,
+      ...recorded,
+    });
+  };
+  // With --bail and --time a scenario must finish before the next one starts.
+  const ahead = flags.bail === true || deadline !== undefined ? 0 : flags.workers;
+  const more = (): boolean => !interrupts.came();
+  try {
+    for await (const campaign of inTurn({ count: scenarios.length, ahead, begin, more })) {
+      if ("changed" in campaign) {
+        complain(campaign.changed, "other-digest");
+        return exit.undecided;
+      }
+      campaigns.push(campaign);
+      if (shard === undefined) recordSeeds(ledger, campaign);
+      status.clear();
+      if (terminal.live !== undefined)
+        process.stdout.write(terminal.live.each(campaigns, reportedFailures(campaigns), settle(), look));
+      // A shard runs everything, as `merge` needs the results of all shards.
+      if (flags.bail === true && shard === undefined && !gate.lets(campaign)) break;
+    }
+  } finally {
+    status.clear();
+    interrupts.release();
+    await pool.close();
+  }
+  const suite: Suite = {
+    campaigns,
+    baseSeed: flags.seed,
+    interrupted: interrupts.came(),
+    wallMs: Math.round(performance.now() - startedAt),
+    ...(campaigns.length === scenarios.length ? {} : { notRun: scenarios.slice(campaigns.length) }),
+    ...(catalogue.own === undefined ? {} : { own: catalogue.own.sha256 }),
+  };
+  const known = flags.updateBaseline === true && !interrupts.came() ? gate.update(campaigns) : [];
+  const how = settle();
+  writeReports(flags.out, suite, how);
+  if (!interrupts.came()) journals.done();
+  if (flags.save === true) for (const line of saveFailures(campaigns, catalogue)) note(line);
+  for (const { reporter, file } of into) writePage(file, reporter.render(suite, { ...how, paint: noPaint }));
+  process.stdout.write(terminal.live?.end(suite, how) ?? terminal.render(suite, how));
+  for (const reporter of beside) process.stdout.write(reporter.render(suite, how));
+  if (beside.length > 0) summarize(process.env, suite, { ...how, paint: noPaint });
+  for (const line of known) note(line);
+  if (flags.updateBaseline === true && interrupts.came())
+    complain("the baseline was not updated, because the run was interrupted", "interrupted");
+  const counted = campaigns.filter((campaign) => how.baseline?.known.has(campaign) !== true);
+  for (const { verdict, code, moreCodes = [] } of counted) if (verdict !== "as expected") noteProblem(code, ...moreCodes);
+  if (interrupts.came()) return exit.interrupted;
+  const lost = lostFailures(journals, campaigns);
+  for (const sentence of lost) complain(sentence, "other-digest");
+  const result = exitStatus(counted);
+  return result === exit.asExpected && lost.length > 0 ? exit.undecided : result;
+}
+
+/** The options that decide which runs are made. --resume and merge compare them. */
+function askedOf(paths: readonly string[], flags: RunFlags, sha256: string | undefined, scenarios: readonly Scenario[]): Asked {
+  const { case: own, grep, seed: baseSeed, runs, time, bail, checkDeterminism, shrink, strategy, futures } = flags;
+  const chose = flags.changed !== undefined || flags.lastFailed === true || flags.chosen !== undefined;
+  return {
+    paths,
+    chosen: chose ? scenarios.map(fullName) : undefined,
+    case: own,
+    grep,
+    baseSeed,
+    runs,
+    timed: time !== undefined,
+    bail: bail === true,
+    twice: checkDeterminism === true,
+    shrink,
+    strategy,
+    futures,
+    version: ourPackage.version,
+    edition,
+    own: sha256,
+  };
+}

@@ -1,0 +1,69 @@
+/** --save: writes a failure to scenarios/regressions/ and adds it to the suite that `run` runs first. */
+
+import { existsSync, mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Campaign } from "../../campaign/campaign.ts";
+import { isExpected } from "../../campaign/verdict.ts";
+import { readText, writeText } from "../../project/load.ts";
+import { folderName } from "../../report/index.ts";
+import type { Run, Violation } from "../../run/run.ts";
+import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";
+import { UsageError } from "../usage.ts";
+
+/** The suite file, and the folder for its counterexamples. */
+const suite = "scenarios/regressions.yaml";
+const folder = "regressions";
+
+export interface SavedRegression {
+  readonly file: string;
+  readonly suite: string;
+}
+
+/** Saves all unexpected failures. Returns one line for each. */
+export function saveFailures(campaigns: readonly Campaign[], catalogue: Catalogue): readonly string[] {
+  return campaigns.flatMap(({ scenario, failures }) =>
+    failures
+      .filter(({ violation }) => !isExpected(scenario, violation) && scenario.regression !== true)
+      .map(({ scenario: explicit, violation, seed, run }) => {
+        const name = folderName(scenario, seed);
+        if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;
+        const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
+        const { file } = saveRegression(name, explicit, { violation, goals: run.goals, was }, catalogue);
+        return `saved as ${file}; \`seedquake run\` runs it first from now on (${suite})`;
+      }),
+  );
+}
+
+function regressionFile(name: string): string {
+  return join(dirname(suite), folder, `${name}.yaml`).replaceAll("\\", "/");
+}
+
+/** `explicit`: the failing run as an explicit scenario. @throws UsageError when the name is taken */
+export function saveRegression(
+  name: string,
+  explicit: Scenario,
+  { violation, goals, was }: { readonly violation: Violation; readonly goals: Run["goals"]; readonly was: string },
+  catalogue: Catalogue,
+): SavedRegression {
+  if (!/^[A-Za-z0-9][\w.-]{0,99}$/.test(name))
+    throw new UsageError(
+      `--save ${name}: expected a name of letters, digits, dots and dashes, such as issue-521`,
+      "option-value",
+    );
+  const file = regressionFile(name);
+  if (existsSync(file))
+    throw new UsageError(`--save ${name}: ${file} already exists; choose another name, or delete the file`, "nothing-to-save");
+  mkdirSync(dirname(file), { recursive: true });
+  writeText(file, writeExplicit(explicit, catalogue, [`${violation.check} was violated: ${violation.sentence}`]));
+  const fields = {
+    file: `${folder}/${name}.yaml`,
+    seed: explicit.explicit!.seed,
+    ...(goals.length === 0 ? {} : { reach: goals }),
+    was,
+    // With a mutant, the file goes on expecting the violation.
+    ...(explicit.mutant === undefined ? {} : { expect: "as-written" }),
+  };
+  const before = existsSync(suite) ? readText(suite) : undefined;
+  writeText(suite, withRegression(before, flow(fields)));
+  return { file, suite };
+}

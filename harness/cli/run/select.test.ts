@@ -1,0 +1,275 @@
+/** Which scenarios run: after changes in a real git repository, after failures, by what they import. */
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, sep } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { summaryReporter } from "../../report/reporters/summary.ts";
+import { scenario, setting, suite } from "../../report/testing/sample.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { affectedBy, dependenciesOf, membersOf } from "./affected.ts";
+import { changedFiles, headCommit } from "./git.ts";
+import { type Choice, select } from "./select.ts";
+import { causeOf, foldersOf, nextRound, roundArgs } from "./watch.ts";
+
+let home: string;
+const before = process.cwd();
+beforeEach(() => {
+  home = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-select-")));
+  process.chdir(home);
+});
+afterEach(() => {
+  process.chdir(before);
+  rmSync(home, { recursive: true });
+});
+
+function write(path: string, text = ""): void {
+  mkdirSync(join(home, path, ".."), { recursive: true });
+  writeFileSync(join(home, path), text);
+}
+
+function git(...args: string[]): string {
+  return execFileSync(
+    "git",
+    [
+      "-c",
+      "user.name=x",
+      "-c",
+      "user.email=x@example.org",
+      "-c",
+      "commit.gpgsign=false",
+      "-c",
+      "init.defaultBranch=main",
+      ...args,
+    ],
+    {
+      encoding: "utf8",
+      stdio: "pipe",
+    },
+  );
+}
+
+const of = (file: string, own?: string): Scenario => ({
+  ...scenario,
+  file,
+  name: file.replace(/^scenarios\/|\.yaml$/g, ""),
+  ...(own === undefined ? {} : { case: own }),
+});
+const names = async (all: readonly Scenario[], choice: Partial<Choice>): Promise<string[]> => {
+  const { scenarios, notes } = await select(all, { out: "reports", ...choice });
+  return [...scenarios.map(({ name, case: own }) => (own === undefined ? name : `${name}.${own}`)), ...notes];
+};
+
+describe("what a scenario depends on", () => {
+  it("is its file, what it names by path, and what that imports: not types, not packages", async () => {
+    write("scenarios/a.yaml", "protocol: ./own/queue.ts\nworkload: { ../shared.ts: { operations: 3 } }\n");
+    write("scenarios/b.yaml", "protocol: raft\n");
+    write(
+      "scenarios/own/queue.ts",
+      'import { x } from "./inner.js";\nimport type { T } from "./types.ts";\nimport { z } from "zod";\nexport const protocol = { x, z } as T;\n',
+    );
+    write("scenarios/own/inner.ts", 'export * from "../../deep.ts"; export const x = 1;\n');
+    write("scenarios/own/types.ts", "export type T = object;\n");
+    write("deep.ts", "export const y = 2;\n");
+    write("shared.ts", "this is no TypeScript (");
+    write("protocols/raft/index.ts", 'import "../paxos/index.ts";\n');
+    write("protocols/paxos/index.ts");
+    const on = await dependenciesOf(["scenarios/a.yaml", "scenarios/b.yaml"], "protocols");
+    const below = (file: string): string[] => [...on.get(file)!].map((path) => path.slice(home.length + 1)).sort();
+    expect(below("scenarios/a.yaml")).toEqual([
+      "deep.ts",
+      "scenarios/a.yaml",
+      "scenarios/own/inner.ts",
+      "scenarios/own/queue.ts",
+      "shared.ts",
+    ]);
+    expect(below("scenarios/b.yaml")).toEqual(
+      ["protocols/paxos/index.ts", `protocols/raft${sep}`, "protocols/raft/index.ts", "scenarios/b.yaml"].sort(),
+    );
+    // Compiled protocols, as --watch looks at them.
+    write("dist/raft/index.js", 'import "../paxos/ballot.js";\n');
+    write("dist/paxos/ballot.js");
+    const compiled = await dependenciesOf(["scenarios/a.yaml", "scenarios/b.yaml"], "dist");
+    expect(affectedBy([join(home, "dist/raft/log.js")], compiled)).toEqual(["scenarios/b.yaml"]);
+    expect(affectedBy([join(home, "dist/paxos/ballot.js")], compiled)).toEqual(["scenarios/b.yaml"]);
+    expect(affectedBy([join(home, "dist/paxos/index.js")], compiled)).toEqual([]);
+    expect(affectedBy([join(home, "deep.ts")], on)).toEqual(["scenarios/a.yaml"]);
+    expect(affectedBy([join(home, "protocols/raft/mutants.ts")], on)).toEqual(["scenarios/b.yaml"]);
+    expect(affectedBy([join(home, "scenarios/own/types.ts")], on)).toEqual([]);
+  });
+});
+
+describe("a suite file", () => {
+  it("depends on all dependencies of its regressions, and selects them", async () => {
+    write(
+      "scenarios/suite.yaml",
+      "suite:\n  regressions:\n    - { file: regressions/lost.yaml, seed: 3 }\n    - { file: gone.yaml, seed: 4 }\n",
+    );
+    write("scenarios/regressions/lost.yaml", "protocol: ../own.ts\n");
+    write("scenarios/own.ts");
+    expect(membersOf("scenarios/suite.yaml")).toEqual(["scenarios/regressions/lost.yaml"]);
+    expect(membersOf("scenarios/regressions/lost.yaml")).toEqual([]);
+    const on = await dependenciesOf(["scenarios/suite.yaml"]);
+    expect(affectedBy([join(home, "scenarios/own.ts")], on)).toEqual(["scenarios/suite.yaml"]);
+    expect(roundArgs(["run"], ["scenarios/suite.yaml"])).toEqual([
+      "run",
+      "--failed-first",
+      "--only",
+      "scenarios/suite.yaml",
+      "--only",
+      "scenarios/regressions/lost.yaml",
+    ]);
+  });
+});
+
+describe("--changed", () => {
+  const all = [of("scenarios/a.yaml"), of("scenarios/b.yaml", "one"), of("scenarios/b.yaml", "two")];
+  beforeEach(() => {
+    for (const file of ["scenarios/a.yaml", "scenarios/b.yaml"])
+      write(file, "protocol: ./p.ts\n".replace("./p", file.endsWith("a.yaml") ? "./pa" : "./pb"));
+    for (const file of ["scenarios/pa.ts", "scenarios/pb.ts"]) write(file);
+  });
+
+  it("takes the scenarios whose file or code differs from the last commit, committed or not, and since a branch left another", async () => {
+    git("init", "-q");
+    git("add", ".");
+    git("commit", "-qm", "first");
+    expect(await names(all, { changed: true })).toEqual([expect.stringMatching(/since the last commit/)]);
+    write("scenarios/pb.ts", "export const changed = 1;\n");
+    expect(await names(all, { changed: true })).toEqual([
+      "b.one",
+      "b.two",
+      expect.stringMatching(/\b2 of 3 scenarios .*since the last commit/),
+    ]);
+    git("checkout", "-qb", "work");
+    git("commit", "-qam", "second");
+    expect(await names(all, { changed: true })).toHaveLength(1);
+    expect(await names(all, { changed: "main" })).toEqual(["b.one", "b.two", expect.any(String)]);
+    // Later changes on the other branch do not count.
+    git("checkout", "-q", "main");
+    write("scenarios/a.yaml", "protocol: ./pa.ts\n# later\n");
+    git("commit", "-qam", "on main");
+    git("checkout", "-q", "work");
+    expect(await names(all, { changed: "main" })).toEqual(["b.one", "b.two", expect.any(String)]);
+    write("scenarios/new.yaml");
+    expect(changedFiles(join(home, "scenarios"), undefined)).toEqual([join(home, "scenarios/new.yaml")]);
+    expect(headCommit(home, "trend.jsonl")).toMatchObject({
+      subject: "second",
+      dirty: false,
+      hash: expect.stringMatching(/^[0-9a-f]{40}$/),
+    });
+    write("scenarios/pa.ts", "export const dirty = 1;\n");
+    expect(headCommit(home, "trend.jsonl").dirty).toBe(true);
+    expect(headCommit(home, "scenarios/pa.ts").dirty).toBe(false);
+  });
+
+  it("says what is missing: a repository, a commit, a ref; or that a path was taken for one", async () => {
+    const refusal = async (changed: string | true): Promise<string> => {
+      const error = await names(all, { changed }).then(
+        () => undefined,
+        (thrown: unknown) => thrown,
+      );
+      expect(error).toMatchObject({ code: "git" });
+      return (error as Error).message;
+    };
+    const noRepository = await refusal(true);
+    git("init", "-q");
+    const noCommit = await refusal(true);
+    const noRef = await refusal("origin/main");
+    const path = await refusal("scenarios");
+    expect(new Set([noRepository, noCommit, noRef, path.replace("scenarios", "origin/main")]).size).toBe(4);
+    expect(noRef).toContain("fetch");
+    // Never taken for an option of git.
+    expect(await refusal("--output=x")).toContain("fetch");
+  });
+});
+
+describe("the order and selection of scenarios", () => {
+  const all = [of("scenarios/abd.yaml"), scenario, of("scenarios/regressions/lost-ack.yaml"), of("scenarios/zab.yaml")];
+  const last = (): void => write("reports/summary.json", summaryReporter.render(suite, setting));
+
+  it("saved bugs are first", async () => {
+    expect(await names(all, {})).toEqual(["regressions/lost-ack", "abd", "mutants/raft-local-reads", "zab"]);
+  });
+
+  it("--last-failed: the failures that are not in the baseline, or all scenarios with a note if there are none", async () => {
+    const everything = ["regressions/lost-ack", "abd", "mutants/raft-local-reads", "zab"];
+    expect(await names(all, { lastFailed: true })).toEqual([...everything, expect.stringMatching(/^--last-failed: .*reports\//)]);
+    last();
+    expect(await names(all, { lastFailed: true })).toEqual([
+      "mutants/raft-local-reads",
+      expect.stringMatching(/\b1 of 4 scenarios /),
+    ]);
+    expect(await names(all.slice(0, 1), { lastFailed: true })).toEqual([
+      "abd",
+      expect.stringMatching(/^--last-failed: none of these /),
+    ]);
+    const known = new Set([suite.campaigns[1]!]);
+    write("reports/summary.json", summaryReporter.render(suite, { ...setting, baseline: { file: "b", known, fixed: [] } }));
+    expect(await names(all, { lastFailed: true })).toEqual([
+      ...everything,
+      expect.stringMatching(/^--last-failed: nothing failed /),
+    ]);
+    write("reports/summary.json", "{");
+    await expect(names(all, { lastFailed: true })).rejects.toThrow(/^reports\/summary\.json: /);
+  });
+
+  it("--failed-first: all, in another order", async () => {
+    last();
+    await expect(names(all, { failedFirst: true, shard: "1/2" })).rejects.toMatchObject({ code: "selection" });
+    expect(await names(all, { failedFirst: true })).toEqual(["mutants/raft-local-reads", "regressions/lost-ack", "abd", "zab"]);
+  });
+
+  it("a merge uses the selection of the shards, regardless of later changes", async () => {
+    expect(await names(all, { chosen: ["zab", "abd"] })).toEqual(["abd", "zab"]);
+  });
+
+  it("--case selects one case of each file, and lists the cases if none matches", async () => {
+    const cases = [of("scenarios/lock.yaml", "fenced"), of("scenarios/lock.yaml", "bare"), of("scenarios/raft.yaml")];
+    const { scenarios } = await select(cases, { out: "reports", case: "bare" });
+    expect(scenarios).toEqual([cases[1]]);
+    await expect(select(cases, { out: "reports", case: "fence" })).rejects.toMatchObject({
+      code: "unknown-name",
+      message: expect.stringMatching(/^--case fence: .*"fenced"/),
+    });
+    await expect(select([cases[2]!], { out: "reports", case: "bare" })).rejects.toMatchObject({ code: "unknown-name" });
+  });
+
+  it("--grep reports that nothing matches", async () => {
+    expect(await names(all, { grep: "zab" })).toEqual(["zab"]);
+    await expect(names(all, { grep: "zebra" })).rejects.toMatchObject({ code: "unknown-name" });
+  });
+});
+
+describe("--watch", () => {
+  const on = new Map([
+    ["a.yaml", new Set(["/s/a.yaml", "/s/code.ts"])],
+    ["b.yaml", new Set(["/s/b.yaml", "/lib/x.ts", `/protocols/raft${sep}`])],
+  ]);
+
+  it("runs the scenarios that a change affects; a key runs all, or the same again", () => {
+    expect(nextRound(new Set(["/lib/x.ts", "/s/notes.md"]), on, [])).toEqual(["b.yaml"]);
+    expect(nextRound(new Set(["/s/notes.md"]), on, ["a.yaml"])).toEqual([]);
+    expect(nextRound("all", on, [])).toEqual(["a.yaml", "b.yaml"]);
+    // A file that is gone is not run again.
+    expect(nextRound("same", on, ["b.yaml", "c.yaml"])).toEqual(["b.yaml"]);
+    expect(["a", "\r", "\n", "q", "\u0003", "x"].map(causeOf)).toEqual(["all", "same", "same", "quit", "quit", undefined]);
+  });
+
+  it("watches the folders of all dependencies", () => {
+    expect(foldersOf(on, [home])).toEqual(["/lib", "/protocols/raft", "/s", home].sort());
+  });
+
+  it("starts each round as the user typed it, the last failures first", () => {
+    expect(roundArgs(["run", "scenarios", "--watch", "--runs", "3"], ["a.yaml"])).toEqual([
+      "run",
+      "--failed-first",
+      "--only",
+      "a.yaml",
+      "scenarios",
+      "--runs",
+      "3",
+    ]);
+  });
+});

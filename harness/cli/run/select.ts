@@ -1,0 +1,138 @@
+/** Selects the scenarios that run, and their order: by name, by earlier failures, by changes. */
+
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { readSummary, type Summary } from "../../report/reporters/summary-schema.ts";
+import { fullName, isCase, isNamed } from "../../scenario/index.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { didYouMean } from "../../text/suggest.ts";
+import { UsageError } from "../usage.ts";
+import { affectedBy, dependenciesOf, membersOf } from "./affected.ts";
+import { changedFiles } from "./git.ts";
+
+export interface Choice {
+  readonly grep?: string;
+  /** Only cases with this name. */
+  readonly case?: string;
+  readonly lastFailed?: boolean;
+  readonly failedFirst?: boolean;
+  readonly shard?: string;
+  /** True: since the last commit. */
+  readonly changed?: string | true;
+  /** Only scenarios of these files. Used by --watch. */
+  readonly only?: readonly string[];
+  /** Only scenarios with these full names. Used by merge. */
+  readonly chosen?: readonly string[];
+  /** The reports folder with the last summary. */
+  readonly out: string;
+}
+
+export interface Selection {
+  readonly scenarios: readonly Scenario[];
+  /** Lines that explain the selection to the user. */
+  readonly notes: readonly string[];
+}
+
+/** Saved regressions run first, as they are the most likely to fail. */
+function regressionsFirst(scenarios: readonly Scenario[]): readonly Scenario[] {
+  const saved = ({ file, regression }: Scenario): boolean => regression === true || /(^|\/)regressions\//.test(file);
+  return [...scenarios.filter(saved), ...scenarios.filter((scenario) => !saved(scenario))];
+}
+
+/** The full names of scenarios with an unexpected result in the last run, without known failures of a baseline. */
+function failedIn(summary: Summary): ReadonlySet<string> {
+  const bad = summary.campaigns.filter(({ verdict, known }) => verdict !== "as expected" && known !== true);
+  return new Set(bad.map(({ scenario: { name, case: own } }) => fullName(own === undefined ? { name } : { name, case: own })));
+}
+
+/** The summary of the last run in this reports folder, if there is one. */
+export function lastSummary(out: string): Summary | undefined {
+  const file = join(out, "summary.json");
+  return existsSync(file) ? readSummary(readFileSync(file, "utf8"), file) : undefined;
+}
+
+export async function select(all: readonly Scenario[], choice: Choice): Promise<Selection> {
+  const { grep, only, changed, out } = choice;
+  if (choice.failedFirst === true && choice.shard !== undefined)
+    throw new UsageError(
+      "--failed-first with --shard: every shard needs the same order, but each machine has its own last run; remove --failed-first",
+      "selection",
+    );
+  let scenarios = regressionsFirst(all);
+  const notes: string[] = [];
+  if (only !== undefined) scenarios = scenarios.filter(({ file }) => only.includes(file));
+  const { chosen } = choice;
+  if (chosen !== undefined) scenarios = scenarios.filter((scenario) => chosen.some((name) => isNamed(scenario, name)));
+  if (choice.case !== undefined) scenarios = filterByCase(scenarios, choice.case);
+  if (grep !== undefined) {
+    scenarios = scenarios.filter((scenario) => fullName(scenario).includes(grep));
+    if (scenarios.length === 0)
+      throw new UsageError(
+        `--grep ${grep}: no scenario has a name that contains "${grep}"; \`seedquake list\` shows all names`,
+        "unknown-name",
+      );
+  }
+  if (changed !== undefined) {
+    const ref = changed === true ? undefined : changed;
+    scenarios = await filterByChanges(scenarios, ref);
+    const since = ref === undefined ? "the last commit" : ref;
+    notes.push(
+      scenarios.length === 0
+        ? `no scenario is affected by the changes since ${since}, so none runs`
+        : `running ${formatSelection(scenarios, all)} affected by changes since ${since}`,
+    );
+  }
+  if (choice.lastFailed === true || choice.failedFirst === true) {
+    const last = lastSummary(out);
+    const failed = last === undefined ? new Set<string>() : failedIn(last);
+    const bad = scenarios.filter((scenario) => [...failed].some((name) => isNamed(scenario, name)));
+    if (choice.lastFailed === true && bad.length === 0) {
+      const why =
+        last === undefined
+          ? `there is no earlier run in ${out}/`
+          : failed.size === 0
+            ? "nothing failed last time"
+            : "none of these scenarios failed last time";
+      notes.push(`--last-failed: ${why}, so all scenarios run`);
+    } else if (choice.lastFailed === true) {
+      scenarios = bad;
+      notes.push(`running ${formatSelection(bad, all)} that failed last time`);
+    } else scenarios = [...bad, ...scenarios.filter((scenario) => !bad.includes(scenario))];
+  }
+  return { scenarios, notes };
+}
+
+function filterByCase(all: readonly Scenario[], name: string): readonly Scenario[] {
+  const found = all.filter((scenario) => isCase(scenario, name));
+  if (found.length > 0) return found;
+  const known = [...new Set(all.flatMap(({ case: own }) => own ?? []))];
+  throw new UsageError(
+    known.length === 0
+      ? `--case ${name}: these files have no cases; remove --case`
+      : `--case ${name}: there is no such case in these files; ${didYouMean(name, known)}`,
+    "unknown-name",
+  );
+}
+
+function formatSelection(some: readonly Scenario[], all: readonly Scenario[]): string {
+  return `${some.length} of ${all.length} ${all.length === 1 ? "scenario" : "scenarios"}`;
+}
+
+async function filterByChanges(scenarios: readonly Scenario[], ref: string | undefined): Promise<readonly Scenario[]> {
+  const here = process.cwd();
+  const changed = changedFiles(here, ref);
+  // In seedquake's own repository the built-in protocols are sources that can change.
+  const harnessFolder = join(realpathSync(here), "harness");
+  const isSeedquakeRepository = existsSync(join(harnessFolder, "protocol.ts"));
+  const deep =
+    isSeedquakeRepository &&
+    changed.some((path) => path.startsWith(harnessFolder) && path.endsWith(".ts") && !/\.test\.ts$|\/testing\//.test(path));
+  if (deep) return scenarios;
+  const files = [...new Set(scenarios.map(({ file }) => file))];
+  const affected = new Set([
+    ...affectedBy(changed, await dependenciesOf(files, isSeedquakeRepository ? "protocols" : undefined)),
+    // A changed suite affects the scenario files that it lists.
+    ...changed.filter((path) => /\.ya?ml$/.test(path)).flatMap(membersOf),
+  ]);
+  return scenarios.filter(({ file }) => affected.has(file));
+}

@@ -1,0 +1,198 @@
+/** seedquake threshold: finds the smallest duration, rate or number that makes a scenario fail, by bisection. */
+
+import { Option } from "commander";
+import type { Campaign } from "../../campaign/campaign.ts";
+import { Pool } from "../../campaign/executors/pool.ts";
+import { runCampaign } from "../../campaign/run-campaign.ts";
+import { catalogueFor, readScenario, readText } from "../../project/load.ts";
+import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
+import { replayOf } from "../../report/reported-run.ts";
+import {
+  type ThresholdReport,
+  type Trial,
+  thresholdJson,
+  thresholdSentences,
+  thresholdText,
+  triedLines,
+  valueText,
+} from "../../report/studies/threshold.ts";
+import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
+import {
+  type Amount,
+  amountAt,
+  fullName,
+  loadScenario,
+  readSize,
+  type Scenario,
+  ScenarioError,
+  spread,
+  withAmount,
+} from "../../scenario/index.ts";
+import { search } from "../../studies/threshold.ts";
+import { type Add, registry } from "../command.ts";
+import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";
+import { setting } from "../setting.ts";
+import { exit, noteProblem, out, paint } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+
+interface ThresholdFlags {
+  readonly over: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly precision?: string;
+  readonly runs?: number;
+  readonly seed: number;
+  readonly case?: string;
+  readonly workers: number;
+  readonly out: string;
+}
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("threshold")
+    .description("find the smallest duration, rate or number that makes a scenario fail")
+    .argument("<scenario>", scenarioDoc)
+    .requiredOption("--over <path>", "the amount to vary, e.g. nap.for, skewed.drift, workload.lease, options.heartbeat")
+    .option("--from <value>", "the lowest value to try (default: found by halving the scenario's own)")
+    .option("--to <value>", "the highest value to try (default: found by doubling)")
+    .option("--precision <value>", "the precision of the threshold (default: 1% of it)")
+    .addOption(new Option("--runs <n>", "the number of runs for each value, instead of the scenario's own").argParser(count(1)))
+    .addOption(
+      new Option("--seed <n>", "the first seed, the same for each value, or `random`").argParser(seed).default(usualSeed),
+    )
+    .addOption(caseOption())
+    .addOption(workersOption())
+    .addOption(outOption())
+    .addHelpText(
+      "after",
+      `
+Every violation counts as a failure. Exit status: 0 when a threshold was found, 3 when there is none in the range.
+
+Examples:
+  seedquake threshold scenarios/lock-redis-nap.yaml --case owner-checked --over nap.for
+  seedquake threshold scenarios/redlock-drift.yaml --case beyond-it --over fast.drift --runs 500
+  seedquake threshold scenarios/redlock-drift.yaml --case beyond-it --over workload.lease --from 100ms --to 20s`,
+    )
+    .action(async (file: string, flags: ThresholdFlags) => end(await threshold(file, flags)));
+};
+
+async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
+  const { file, case: own = flags.case } = openScenario(what);
+  const catalogue = await catalogueFor(registry, [file]);
+  const base = readScenario(file, catalogue, own);
+  if (base.explicit !== undefined)
+    throw new UsageError(
+      `${file}: expected a scenario with many runs, found an explicit one (format: 1), which has one fixed run; use the scenario that it came from`,
+      "seed-needed",
+    );
+  const text = readText(file);
+  const parts = spread(text, file, base.case, catalogue);
+  const amount = amountAt(parts.amounts, flags.over);
+  if (typeof amount === "string") throw new UsageError(`--over ${flags.over}: ${amount}`, "option-value");
+  const space = spaceOf(amount, flags);
+  /** A fault of the scenario, or what else is varied. */
+  const varied = amount.path.split(".")[0]!;
+  ensureWritable(flags.out);
+
+  const runs = flags.runs ?? base.runs;
+  const folder = `threshold-${folderName(base, flags.seed).replace(/-\d+$/, "")}-${amount.path.replace(/[^\w.-]+/g, "-")}`;
+  const written = inFolder(flags.out.replaceAll("\\", "/"), folder, "fails.yaml");
+  const at = (value: number): { readonly text: string; readonly scenario: Scenario } => {
+    const varied = withAmount(parts, amount, value);
+    const { case: _case, ...scenario } = loadScenario(varied, file, catalogue);
+    // Expectations and minima of the campaign do not matter here: only violations count.
+    return { text: varied, scenario: { ...scenario, expect: { kind: "valid" }, require: { answeredPpm: 0 }, reach: [], runs } };
+  };
+  const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
+  const campaign = (scenario: Scenario, shrink: "first" | "none"): Promise<Campaign> =>
+    runCampaign(pool, scenario, catalogue, { baseSeed: flags.seed, runs, bail: true, shrink });
+  const tried: Trial[] = [];
+  try {
+    const searching = search(space);
+    let step = searching.next();
+    while (!step.done) {
+      const value = step.value;
+      const one = await tryAt(value);
+      tried.push(one);
+      const look = { holds: "green", "no effect": "dim", fails: "red", refused: "dim" } as const;
+      out(`  ${paint(look[one.outcome], `${valueText(amount, value)} ${one.outcome}`)}${one.told === "" ? "" : `: ${one.told}`}`);
+      // Without an effect nothing breaks, so the search goes on as from a value that holds.
+      step = searching.next(one.outcome === "no effect" ? "holds" : one.outcome);
+    }
+    const found = step.value;
+    const report: ThresholdReport = { scenario: fullName(base), amount, runs, baseSeed: flags.seed, threshold: found, tried };
+    if (!found.found) return finish(report);
+    const failing = at(found.fails);
+    writePage(written, failing.text);
+    const again = await campaign({ ...failing.scenario, file: written, name: folder }, "first");
+    const how = setting(catalogue, inFolder(flags.out.replaceAll("\\", "/"), folder), [again]);
+    writeReports(inFolder(flags.out, folder), { campaigns: [again], baseSeed: flags.seed, interrupted: false }, how);
+    const [failure] = again.failures;
+    const replay =
+      failure === undefined ? `npx seedquake run ${written}` : replayOf(reportedFailures([again]).get(failure)!, how.out);
+    return finish({ ...report, replay });
+  } finally {
+    await pool.close();
+  }
+
+  async function tryAt(value: number): Promise<Trial> {
+    let scenario: Scenario;
+    try {
+      scenario = at(value).scenario;
+    } catch (error) {
+      // An error at the first value is the user's mistake. A later value can exceed what the language allows.
+      if (!(error instanceof ScenarioError) || tried.length === 0) throw error;
+      return { value, outcome: "refused", runs: 0, told: error.problems[0]!.message };
+    }
+    const result = await campaign(scenario, "none");
+    const [failure] = result.failures;
+    const fault = result.effects[varied];
+    const outcome = result.verdict === "violation" ? "fails" : fault?.effective === 0 ? "no effect" : "holds";
+    const found = failure === undefined ? {} : { check: failure.violation.check, seed: failure.seed };
+    return { value, outcome, runs: result.runs, told: remark(result), ...found };
+  }
+
+  function finish(report: ThresholdReport): number {
+    out("");
+    for (const sentence of thresholdSentences(report)) out(sentence);
+    if (!report.threshold.found) noteProblem("no-threshold");
+    else if (report.threshold.odd.length > 0) noteProblem("unclear-threshold");
+    out("");
+    for (const line of triedLines(report)) out(`  ${line}`);
+    if (report.replay !== undefined) out(`\nreplay  ${paint("cyan", report.replay)}`);
+    writePage(inFolder(flags.out, folder, "threshold.txt"), thresholdText(report));
+    writePage(inFolder(flags.out, folder, "threshold.json"), thresholdJson(report));
+    out(`report  ${inFolder(flags.out, folder, "threshold.txt")}`);
+    return report.threshold.found ? exit.asExpected : exit.undecided;
+  }
+}
+
+function remark({ verdict, reason, failures, runs, unknown }: Campaign): string {
+  const [failure] = failures;
+  if (failure !== undefined) return `${failure.violation.check}, seed ${failure.seed}`;
+  if (verdict === "as expected") return "";
+  return unknown > 0 ? `${unknown} of ${runs} runs could not be judged` : reason;
+}
+
+/** The range to search, from the command line and the scenario. */
+function spaceOf(amount: Amount, flags: ThresholdFlags): Parameters<typeof search>[0] {
+  const usual = { duration: 1_000_000, rate: 10_000, number: 1 }[amount.kind];
+  const example = { duration: "500ms", rate: "2%", number: "3" }[amount.kind];
+  const read = (name: "from" | "to" | "precision"): { [key in typeof name]?: number } => {
+    const text = flags[name];
+    if (text === undefined) return {};
+    const value = readSize(text, amount);
+    if (value === undefined)
+      throw new UsageError(`--${name} ${text}: expected a value for ${amount.path}, such as ${example}`, "option-value");
+    return { [name]: value };
+  };
+  const space = { start: amount.size ?? usual, ...read("from"), ...read("to"), ...read("precision") };
+  if (space.from !== undefined && space.to !== undefined && space.from >= space.to)
+    throw new UsageError(
+      `--from ${flags.from} --to ${flags.to}: expected --from to be less than --to; swap them`,
+      "option-value",
+    );
+  if (space.precision === 0) throw new UsageError("--precision 0: expected a value above 0", "option-value");
+  return space;
+}

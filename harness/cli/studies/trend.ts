@@ -1,0 +1,52 @@
+/** seedquake trend: writes the figures of the last run as this commit's line in a file, and compares them with the line before. */
+
+import { existsSync } from "node:fs";
+import { readText, writeText } from "../../project/load.ts";
+import { readTrend, trendDifferences, trendLine, trendText, withLine } from "../../report/studies/trend.ts";
+import type { Add } from "../command.ts";
+import { outOption } from "../options.ts";
+import { headCommit } from "../run/git.ts";
+import { lastSummary } from "../run/select.ts";
+import { exit, out } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+
+interface TrendFlags {
+  readonly file: string;
+  readonly out: string;
+}
+
+export const add: Add = (cli, end) => {
+  cli
+    .command("trend")
+    .description("record the figures of this commit, and compare them with the last one")
+    .option("--file <path>", "a file with one JSON object for each commit", "trend.jsonl")
+    .addOption(outOption())
+    .addHelpText("after", "\nExamples:\n  seedquake run && seedquake trend\n  seedquake trend --file ci/trend.jsonl")
+    .action((flags: TrendFlags) => end(trend(flags)));
+};
+
+function trend({ file, out: reports }: TrendFlags): number {
+  const summary = lastSummary(reports);
+  if (summary === undefined)
+    throw new UsageError(
+      `seedquake trend: expected ${reports}/summary.json, found none; run \`seedquake run\` first`,
+      "no-report",
+    );
+  if (summary.interrupted)
+    throw new UsageError(
+      `seedquake trend: the run in ${reports}/summary.json was interrupted; run \`seedquake run\` again`,
+      "no-report",
+    );
+  const commit = headCommit(process.cwd(), file);
+  const line = trendLine(summary, commit);
+  const { lines, before } = withLine(existsSync(file) ? readTrend(readText(file), file) : [], line);
+  writeText(file, trendText(lines));
+  const which = `${commit.hash.slice(0, 12)}${commit.dirty ? ", with uncommitted changes" : ""}`;
+  out(`${file}: ${lines.length} ${lines.length === 1 ? "commit" : "commits"}, this one ${which}`);
+  if (before === undefined) out("this is the first line, so there is nothing to compare with");
+  else {
+    out(`since ${before.commit.slice(0, 12)} (${before.subject}):`);
+    for (const difference of trendDifferences(before, line)) out(`  ${difference}`);
+  }
+  return exit.asExpected;
+}

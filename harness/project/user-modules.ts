@@ -1,0 +1,292 @@
+/** Bundles and imports the user's own files, which scenarios name by path. Only this file reads them, and every thread imports the same bundle. */
+
+import { createHash } from "node:crypto";
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { BuildFailure, Plugin } from "esbuild";
+import type { PreparedApp } from "../app/prepare.ts";
+import { CodedError } from "../codes.ts";
+import type { Fault } from "../faults/fault.ts";
+import type { Invariant, Protocol, Selector } from "../protocol.ts";
+import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../scenario/index.ts";
+import { importing } from "../sim/index.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { filePlaces, preludeFor } from "./file-places.ts";
+import { findShapeError } from "./shapes.ts";
+import { writeStacks } from "./written-stacks.ts";
+
+/** Something about the user's own code; the message is a whole sentence that begins with the file. */
+export class UserModuleError extends CodedError {}
+
+/** What a file may export, by the names of its exports. */
+interface OwnModule {
+  readonly protocol?: Protocol;
+  readonly workload?: Workload;
+  readonly fault?: Fault;
+  readonly selector?: Selector;
+  readonly invariant?: Invariant;
+}
+const kinds = ["protocol", "workload", "fault", "selector", "invariant"] as const;
+
+/** Bundles everything that these scenario files name by path; undefined when they name nothing. @throws UserModuleError */
+export async function bundleUserModules(files: readonly string[]): Promise<OwnFiles | undefined> {
+  const names: Record<string, Record<string, string>> = {};
+  const found = new Map<string, string>();
+  for (const file of files) {
+    const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+    const texts = textsOf(text);
+    notByPath(file, texts);
+    for (const written of texts.filter((one) => ownPath.test(one))) {
+      // A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory.
+      const places = [resolve(dirname(file), written), resolve(written)];
+      const path = places.find((candidate) => existsSync(candidate));
+      if (path === undefined) {
+        const line = text.slice(0, text.indexOf(written)).split("\n").length;
+        const looked = [...new Set(places.map(canonical))].join(" and at ");
+        const isExplicit = /^format:/m.test(text);
+        const todo = isExplicit ? "Run the counterexample in the folder where it was found" : "Correct the path";
+        throw new UserModuleError(
+          `${file}:${line}: there is no file ${written}; it was looked for at ${looked}. ${todo}`,
+          "own-file",
+        );
+      }
+      const name = canonical(path);
+      found.set(name, path);
+      names[file] = { ...names[file], [written]: name };
+    }
+  }
+  if (found.size === 0) return undefined;
+  const apps = await prepareApps(found);
+  const bundled = await bundle(
+    [...found].sort(([a], [b]) => (a < b ? -1 : 1)),
+    apps,
+  );
+  return { url: keep(bundled, apps), sha256: createHash("sha256").update(bundled.code).digest("hex"), names };
+}
+
+/** A file of code that is there, and is named in another way: by itself, or from the root. @throws UserModuleError */
+function notByPath(file: string, texts: readonly string[]): void {
+  const folder = dirname(file);
+  const found = texts.find((one) => /\.(?:ts|mts|js|mjs)$/.test(one) && !ownPath.test(one) && existsSync(resolve(folder, one)));
+  if (found === undefined) return;
+  const near = relative(folder, resolve(folder, found)).replaceAll("\\", "/");
+  const path = near.startsWith("../") ? near : `./${near}`;
+  throw new UserModuleError(
+    `${file}: expected a file of your own by its path from this scenario, found ${found}; write ${path}`,
+    "own-file",
+  );
+}
+
+const kept: string[] = [];
+
+/**
+ * A module needs a file of its own, or its stack traces lead nowhere. It lies there until the process ends, with the programs of hosted
+ * apps beside it.
+ */
+function keep({ code, map }: Bundle, apps: Apps = new Map()): string {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-"));
+  if (kept.length === 0) process.on("exit", () => kept.forEach((path) => void rmSync(path, { recursive: true, force: true })));
+  kept.push(folder);
+  const file = join(folder, "own.mjs");
+  const prelude = preludeFor(process.cwd());
+  const shifted = { ...map, mappings: ";".repeat(prelude.split("\n").length - 1) + map.mappings };
+  const url = `data:application/json;base64,${Buffer.from(JSON.stringify(shifted)).toString("base64")}`;
+  for (const { programs } of apps.values()) for (const { name, text } of programs) writeFileSync(join(folder, name), text);
+  writeFileSync(file, `${prelude}${code}\n//# sourceMappingURL=${url}\n`);
+  return pathToFileURL(file).href;
+}
+
+/** From the working directory, whatever the scenario's folder: the same file has one name. */
+function canonical(path: string): string {
+  const near = relative(process.cwd(), path).replaceAll("\\", "/");
+  return near.startsWith("../") ? near : `./${near}`;
+}
+
+interface Bundle {
+  readonly code: string;
+  readonly map: { readonly sources: readonly string[]; readonly mappings: string };
+}
+
+type Apps = ReadonlyMap<string, PreparedApp>;
+
+/** The apps among these files, by their paths. */
+async function prepareApps(files: ReadonlyMap<string, string>): Promise<Apps> {
+  // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
+  const { definesApp, prepareApp } = await import("../app/prepare.ts");
+  const { BundleError } = await import("../app/bundling/bundle.ts");
+  const apps = new Map<string, PreparedApp>();
+  for (const [name, path] of files) {
+    if (!definesApp(path)) continue;
+    try {
+      // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
+      apps.set(realpathSync(path), await prepareApp(name, path));
+    } catch (error) {
+      throw error instanceof BundleError ? new UserModuleError(error.message, "own-file") : error;
+    }
+  }
+  return apps;
+}
+
+async function bundle(found: readonly (readonly [name: string, path: string])[], apps: Apps = new Map()): Promise<Bundle> {
+  const contents = [
+    'import "seedquake:begin";',
+    ...found.map(([, path], i) => `import * as m${i} from ${JSON.stringify(path)};`),
+    `export const own = { ${found.map(([name], i) => `${JSON.stringify(name)}: m${i}`).join(", ")} };`,
+    'import { importing } from "seedquake:guards";',
+    "importing(false);",
+  ];
+  // Only here: whoever names no file of his own does not wait for it.
+  const { build, transform } = await import("esbuild");
+  try {
+    const { outputFiles } = await build({
+      stdin: { contents: contents.join("\n"), resolveDir: process.cwd(), sourcefile: "own.js" },
+      bundle: true,
+      write: false,
+      format: "esm",
+      platform: "node",
+      target: "node20",
+      sourcemap: "external",
+      outfile: "own.mjs",
+      // Otherwise esbuild reports paths relative to the working directory at the time when it was first loaded.
+      absWorkingDir: process.cwd(),
+      logLevel: "silent",
+      plugins: [makeAppPlugin(apps), ourselves, filePlaces(transform)],
+    });
+    const code = outputFiles.find(({ path }) => path.endsWith(".mjs"))!.text;
+    const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as Bundle["map"];
+    // Relative paths would lead from where the bundle lies.
+    return { code, map: { ...map, sources: map.sources.map((source) => pathToFileURL(resolve(source)).href) } };
+  } catch (error) {
+    const [first] = (error as Partial<BuildFailure>).errors ?? [];
+    if (first === undefined) throw error;
+    const { location, text } = first;
+    const place = location === null ? "" : `${location.file}:${location.line}:${location.column + 1}: `;
+    throw new UserModuleError(`${place}this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`, "own-file");
+  }
+}
+
+/** One file of the user's, bundled and imported: TypeScript too, where Node cannot. @throws UserModuleError */
+export async function importBundled(path: string): Promise<Readonly<Record<string, unknown>>> {
+  const url = keep(await bundle([["file", resolve(path)]]));
+  try {
+    return ((await import(url)) as { readonly own: Readonly<Record<string, Readonly<Record<string, unknown>>>> }).own["file"]!;
+  } finally {
+    importing(false);
+  }
+}
+
+/** In the place of an app's file: the module that makes a protocol of it. */
+function makeAppPlugin(apps: Apps): Plugin {
+  return {
+    name: "seedquake-apps",
+    setup({ onLoad }) {
+      onLoad({ filter: /./, namespace: "file" }, ({ path }) => {
+        const app = apps.get(path);
+        return app && { contents: app.module, loader: "js" };
+      });
+    },
+  };
+}
+
+/** The libraries that must be the same for the user's code as for ours. */
+const ourselves: Plugin = {
+  name: "seedquake",
+  setup({ onResolve, onLoad }) {
+    const entry = import.meta.url.endsWith(".ts") ? "ts" : "js";
+    const ours = (file: string): { path: string; external: true } => ({
+      path: new URL(`../${file}.${entry}`, import.meta.url).href,
+      external: true,
+    });
+    onResolve({ filter: /^seedquake$/ }, () => ours("index"));
+    onResolve({ filter: /^seedquake\/protocol$/ }, () => ours("protocol"));
+    onResolve({ filter: /^seedquake:app$/ }, () => ours("app/host"));
+    // The first module of a bundle: all the others are evaluated behind it, and none of them may be another one in another process.
+    onResolve({ filter: /^seedquake:guards$/ }, () => ours("sim/contract/guards"));
+    onResolve({ filter: /^seedquake:begin$/ }, () => ({ path: "begin", namespace: "seedquake" }));
+    onLoad({ filter: /./, namespace: "seedquake" }, () => ({
+      contents: 'import { importing } from "seedquake:guards"; importing(true);',
+    }));
+    onResolve({ filter: /^(zod|fast-check)$/ }, ({ path }) => ({ path: import.meta.resolve(path), external: true }));
+  },
+};
+
+/** The catalogue with what the bundle exports, imported into this thread. @throws UserModuleError */
+export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Promise<Catalogue> {
+  process.setSourceMapsEnabled(true);
+  writeStacks();
+  let modules: Readonly<Record<string, OwnModule>>;
+  try {
+    modules = ((await import(own.url)) as { readonly own: Readonly<Record<string, OwnModule>> }).own;
+  } catch (error) {
+    throw new UserModuleError(`a file that a scenario names could not be imported: ${formatErrorWithPlace(error)}`, "own-file");
+  } finally {
+    importing(false);
+  }
+  for (const [name, module] of Object.entries(modules)) {
+    const here = kinds.filter((kind) => module[kind] !== undefined);
+    for (const kind of here) {
+      const wrong = findShapeError(kind, module[kind]);
+      if (wrong !== undefined) throw new UserModuleError(`${name}: ${wrong}`, "own-export");
+    }
+    if (here.length > 0) continue;
+    const source = existsSync(name) ? readFileSync(name, "utf8") : "";
+    // A file without exports is bundled as if it had a default one.
+    const exported = Object.keys(module).filter((key) => key !== "default" || source.includes("export default"));
+    const what = exported.length === 0 ? "no exports" : `only ${exported.join(", ")}`;
+    throw new UserModuleError(
+      `${name}: expected an export named ${kinds.slice(0, -1).join(", ")} or ${kinds.at(-1)}, found ${what}${suggestExport(source)}`,
+      "own-export",
+    );
+  }
+  const whole = withOwn(catalogue, own, modules);
+  for (const [name, { workload }] of Object.entries(modules)) {
+    if (workload === undefined || whole.protocols.some(({ workloads }) => workloads.includes(name))) continue;
+    throw new UserModuleError(
+      `${name}: no protocol serves its workload "${workload.name}"; ${whoCouldServe(modules, name)}`,
+      "workload-not-served",
+    );
+  }
+  return whole;
+}
+
+/** What to do so that a protocol serves the workload of this file. */
+function whoCouldServe(modules: Readonly<Record<string, OwnModule>>, name: string): string {
+  const protocols = Object.values(modules).flatMap(({ protocol }) => protocol ?? []);
+  const [only] = protocols;
+  if (only === undefined) {
+    const hint = suggestExport(existsSync(name) ? readFileSync(name, "utf8") : "");
+    return `no file of this scenario exports a protocol${hint}`;
+  }
+  const written = protocols.length === 1 ? `, which currently lists ${only.workloads.join(", ") || "none"}` : "";
+  return `add it to the protocol's \`workloads\`${written}`;
+}
+
+/** The end of the sentence when the file has what is needed, but does not export it by its name. */
+function suggestExport(source: string): string {
+  const kind = kinds.find((one) => new RegExp(`^(?:const|let|var) ${one}\\b`, "m").test(source));
+  if (kind !== undefined) return `; write \`export const ${kind}\``;
+  // A protocol has roles too, and an app nothing that it tolerates.
+  if (/^export default\b/m.test(source) && /\boperate\b|\broles\b/.test(source) && !/\btolerates\b/.test(source))
+    return '; an app is written as `export default defineApp({ roles, operate })`, with defineApp imported from "seedquake/app"';
+  return /^export default\b/m.test(source) ? "; write for example `export const protocol =` instead of `export default`" : "";
+}
+
+/** What the user's own protocols call themselves, by the names that they have here, which are their paths. */
+export async function titlesOfUserProtocols({ url }: OwnFiles): Promise<ReadonlyMap<string, string>> {
+  const { own } = (await import(url)) as { readonly own: Readonly<Record<string, OwnModule>> };
+  return new Map(Object.entries(own).flatMap(([path, { protocol }]) => (protocol === undefined ? [] : [[path, protocol.name]])));
+}
+
+/** The message, and the first place outside of this file. */
+function formatErrorWithPlace(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const places = [...(error.stack ?? "").matchAll(/((?:file:\/\/)?\/[^\s()]+):(\d+):(\d+)/g)];
+  const ourselves = fileURLToPath(import.meta.url);
+  for (const [, where, line, column] of places) {
+    const path = where!.startsWith("file:") ? fileURLToPath(where!) : where!;
+    if (path !== ourselves) return `${canonical(path)}:${line}:${column}: ${error.message}`;
+  }
+  return error.message;
+}

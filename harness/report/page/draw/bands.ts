@@ -1,0 +1,64 @@
+/** Draws faults: bands over the whole height of a board, with their names in strips at its top. */
+
+import type { FaultBand } from "../../html/model.ts";
+import { cut } from "../../words/text.ts";
+import type { Surface } from "../board.tsx";
+import { line } from "./pen.ts";
+
+/** The times are drawn above the strips. */
+export const ticksHeight = 20;
+export const stripHeight = 17;
+
+/** Puts overlapping faults into separate rows, using as few rows as possible. */
+export function rowsOf(faults: readonly FaultBand[]): FaultBand[][] {
+  const rows: FaultBand[][] = [];
+  for (const fault of faults) {
+    const row = rows.find((others) => others.at(-1)!.toUs < fault.fromUs);
+    if (row === undefined) rows.push([fault]);
+    else row.push(fault);
+  }
+  return rows;
+}
+
+export function drawBands(
+  { pen, height, width, colours, gutter }: Surface & { readonly gutter: number },
+  strips: readonly (readonly FaultBand[])[],
+  x: (us: number) => number,
+): void {
+  for (const [row, strip] of strips.entries()) {
+    for (const [i, { id, what, where, fromUs, toUs }] of strip.entries()) {
+      const [from, to] = [x(fromUs), Math.max(x(fromUs) + 2, x(toUs))];
+      if (to < gutter || from > width) continue;
+      const y = ticksHeight + row * stripHeight;
+      pen.fillStyle = colours.band;
+      pen.globalAlpha = 0.16;
+      pen.fillRect(from, y, to - from, height - y);
+      pen.globalAlpha = 0.55;
+      pen.fillRect(from, y, to - from, stripHeight - 3);
+      pen.globalAlpha = 1;
+      pen.strokeStyle = colours.band;
+      pen.lineWidth = 1;
+      pen.setLineDash([3, 3]);
+      line(pen, from, y, from, height);
+      if (toUs > fromUs) line(pen, to, y, to, height);
+      pen.setLineDash([]);
+      // The label of a momentary fault may extend to the next fault.
+      const start = Math.max(from, gutter);
+      const next = strip[i + 1];
+      const end = next === undefined ? width : Math.max(gutter, x(next.fromUs));
+      const room = Math.min(Math.max(to - start, 150), end - start - 4);
+      const name = fitLabel(pen, `${id}: ${what}${where === undefined ? "" : ` (${where})`}`, id, room - 8);
+      pen.fillStyle = colours.ink;
+      if (name !== "") pen.fillText(name, start + 4, y + (stripHeight - 3) / 2);
+    }
+  }
+}
+
+/** The longest label that fits: the full text, the short form, or none. */
+function fitLabel(pen: CanvasRenderingContext2D, whole: string, short: string, room: number): string {
+  const wide = pen.measureText(whole).width;
+  if (wide <= room) return whole;
+  const fits = Math.floor((whole.length * room) / wide) - 1;
+  if (fits >= short.length + 6) return cut(whole, fits);
+  return pen.measureText(short).width <= room ? short : "";
+}

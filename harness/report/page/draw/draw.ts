@@ -1,0 +1,363 @@
+/** Draws the space-time diagram: lanes, faults behind them, messages between them, and a sign for everything that happens at a node. */
+
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { FaultBand } from "../../html/model.ts";
+import { cut } from "../../words/text.ts";
+import type { Pick, Surface } from "../board.tsx";
+import { label, type Operations } from "../describe.ts";
+import { type Filter, shows, showsMessage } from "../filter.ts";
+import type { Arrival, Message, View } from "../view.ts";
+import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
+import { drawDensity, nearestIn } from "./density.ts";
+import { createScale, drawGutter, drawTicks, type Frame, type Sheet, startSheet } from "./frame.ts";
+import { Labels } from "./labels.ts";
+import { drawMessage } from "./messages.ts";
+import { font, line } from "./pen.ts";
+import { drawOperation, drawSign } from "./signs.ts";
+
+export interface Scene extends Frame {
+  readonly view: View;
+  readonly faults: readonly FaultBand[];
+  readonly operations: Operations;
+  readonly filter: Filter;
+  /** The highlighted records; all others are faded. */
+  readonly lit: ReadonlySet<number> | undefined;
+  readonly cursor: number;
+  /** The story's steps, by their records. */
+  readonly steps: ReadonlyMap<number, number>;
+}
+
+/** Lanes that are drawn, and how high everything is. */
+export function layout(
+  view: View,
+  filter: Filter,
+  faults: readonly FaultBand[],
+): { lanes: number[]; laneHeight: number; strips: FaultBand[][]; top: number; height: number } {
+  const lanes = view.lanes.flatMap(({ id }, lane) => (filter.nodes.has(id) ? [] : [lane]));
+  const strips = rowsOf(faults);
+  const top = ticksHeight + strips.length * stripHeight + 12;
+  const laneHeight = lanes.length > 9 ? 40 : lanes.length > 6 ? 52 : 66;
+  return { lanes, laneHeight, strips, top, height: top + lanes.length * laneHeight + 10 };
+}
+
+interface Spot {
+  readonly x: number;
+  readonly y: number;
+  readonly n: number;
+}
+
+export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
+  const { view, axis, window, faults, filter, lit, gutter, cursor } = scene;
+  const { pen, width, height, colours } = surface;
+  const { lanes, laneHeight, strips, top } = layout(view, filter, faults);
+  const x = createScale(scene, surface);
+  const rowOf = new Map(lanes.map((lane, row) => [lane, row]));
+  const y = (lane: number): number => top + (rowOf.get(lane) ?? 0) * laneHeight + laneHeight / 2;
+  const sheet: Sheet = { gutter, x, y, rowOf, laneHeight, top, labels: new Labels(gutter, width) };
+  const shown = recordsWithin(drawnOf(view, filter), axis.us(window.from), axis.us(window.to));
+  startSheet(scene, surface);
+  drawBands({ ...surface, gutter }, strips, x);
+  drawTicks(scene, surface);
+  drawLanes(scene, surface, lanes, sheet);
+  // Too many events to draw individually, so draw their density.
+  const isDense = lit === undefined && shown.length > (width - gutter) * mostAPixel;
+  const segments = isDense ? [] : drawMessages(scene, surface, sheet);
+  if (isDense) drawDensity(scene, surface, sheet, shown);
+  const spots = drawEvents(scene, surface, sheet, isDense ? shown.filter(({ kind }) => lasting.has(kind)) : shown);
+  drawBadges(scene, surface, sheet);
+  drawMoments(scene, surface, sheet);
+  const current = view.records[view.placeOf.get(cursor) ?? -1];
+  if (current !== undefined) {
+    const at = x(current.atUs);
+    pen.strokeStyle = colours.accent;
+    pen.lineWidth = 1.5;
+    pen.setLineDash([]);
+    line(pen, at, ticksHeight, at, height);
+    const lane = view.laneOf.get(current.node);
+    if (lane !== undefined && rowOf.has(lane)) {
+      pen.beginPath();
+      pen.arc(at, y(lane), 10, 0, 2 * Math.PI);
+      pen.stroke();
+    }
+  }
+  // For tests: the positions of the labels.
+  Object.assign(pen.canvas, { labels: sheet.labels.draw(surface) });
+  drawGutter(scene, surface, () => drawNames(scene, surface, lanes, y));
+  return (px, py) => nearest(spots, segments, px, py) ?? (isDense ? nearestIn(view, shown, sheet, px, py) : undefined);
+}
+
+/** More records than this for each pixel are drawn as bands. */
+const mostAPixel = 2;
+
+const drawn = new WeakMap<Filter, { readonly view: View; readonly records: readonly TraceRecord[] }>();
+
+/** The records that the filter leaves, found once: a movement changes only which part of them is seen. */
+function drawnOf(view: View, filter: Filter): readonly TraceRecord[] {
+  const known = drawn.get(filter);
+  if (known?.view === view) return known.records;
+  const records = view.records.filter((record) => view.laneOf.has(record.node) && shows(filter, view, record));
+  drawn.set(filter, { view, records });
+  return records;
+}
+
+/** Records are in the order of time. */
+function recordsWithin(records: readonly TraceRecord[], fromUs: number, toUs: number): readonly TraceRecord[] {
+  const first = (us: number): number => {
+    let [low, high] = [0, records.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (records[middle]!.atUs < us) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  return records.slice(first(fromUs - 1), first(toUs + 1));
+}
+
+interface Segment {
+  readonly x1: number;
+  readonly y1: number;
+  readonly x2: number;
+  readonly y2: number;
+  readonly n: number;
+}
+
+function drawMessages(scene: Scene, surface: Surface, { x, y, rowOf, labels }: Sheet): Segment[] {
+  const { view, axis, window, filter, lit, gutter } = scene;
+  const { pen, width } = surface;
+  const plot = width - gutter;
+  const segments: Segment[] = [];
+  const faded = (...ns: readonly number[]): boolean => lit !== undefined && !ns.some((n) => lit.has(n));
+  const medianWidth = Math.max(14, plot * 0.02);
+  const draw = (message: Message, alpha: number): void => {
+    const back = alpha < 0.2;
+    const { send, from, to, arrivals, look } = message;
+    if (from === to || !rowOf.has(from) || !rowOf.has(to)) return;
+    const x1 = x(send.atUs);
+    const last = arrivals.at(-1);
+    const x2 = last === undefined ? x1 + medianWidth : x(last.atUs);
+    if (x2 < gutter - 5 || x1 > width + 5) return;
+    pen.globalAlpha = alpha;
+    const ends: readonly (Arrival | undefined)[] = arrivals.length === 0 ? [undefined] : arrivals;
+    for (const arrival of ends) {
+      const end =
+        arrival === undefined ? (look === "flying" ? Math.max(x1 + medianWidth, width) : x1 + medianWidth) : x(arrival.atUs);
+      const n = arrival === undefined || message.arrivals[0] === arrival ? send.n : arrival.n;
+      const segment = { x1, y1: y(from), x2: end, y2: y(to), n };
+      drawMessage(surface, segment, arrival?.look ?? look, message.name, !back && lit !== undefined, back ? undefined : labels);
+      if (!back) segments.push(segment);
+    }
+  };
+  const [first, last] = [axis.us(window.from), axis.us(window.to)];
+  const visible = view.messages.filter(
+    (message) => showsMessage(filter, message) && message.send.atUs <= last && lastUs(message) >= first,
+  );
+  const isBack = (message: Message): boolean => faded(message.send.n, ...message.arrivals.map(({ n }) => n));
+  for (const message of visible) if (isBack(message)) draw(message, 0.13);
+  // Ordinary messages are drawn below the others, and paler if there are many.
+  const shownNow = visible.filter((message) => !isBack(message));
+  const ordinary = shownNow.length > plot / 3 && lit === undefined ? 0.3 : 1;
+  for (const message of shownNow) if (message.look === "delivered") draw(message, ordinary);
+  for (const message of shownNow) if (message.look !== "delivered") draw(message, 1);
+  pen.globalAlpha = 1;
+  return segments;
+}
+
+function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: readonly TraceRecord[]): Spot[] {
+  const { view, lit, operations } = scene;
+  const { pen, colours } = surface;
+  const { x, y, labels, laneHeight } = sheet;
+  const spots: Spot[] = [];
+  const stacked = new Map<string, number>();
+  for (const record of records) {
+    const { n, node, atUs, kind } = record;
+    const lane = view.laneOf.get(node)!;
+    const at = x(atUs);
+    const back = lit !== undefined && !lit.has(n);
+    const key = `${lane} ${Math.round(at)}`;
+    const nth = signs.has(kind) ? (stacked.get(key) ?? 0) : 0;
+    if (signs.has(kind)) stacked.set(key, nth + 1);
+    const spot = { x: at + Math.min(nth, 5) * 4, y: y(lane), n };
+    pen.globalAlpha = back ? 0.2 : 1;
+    drawSign(surface, record, spot.x, spot.y);
+    spots.push(spot);
+    const text = labelled.has(kind) && !back ? cut(label(record, operations), 34) : "";
+    if (text === "") continue;
+    const weighs = kind === "crash" || kind === "restart" || kind === "wipe" || kind === "disk";
+    labels.add({
+      text,
+      x: spot.x - 4,
+      y: spot.y + 17,
+      colour: kind === "crash" ? colours.bad : colours.ink,
+      weight: weighs ? 1 : 3,
+      // Under the lane there is room for one line, or for two.
+      ...(laneHeight >= 60 ? { else: [[0, 13]] } : {}),
+    });
+  }
+  pen.globalAlpha = 1;
+  return spots;
+}
+
+/** The numbers of the story's steps. Numbers that are too close are merged: "8-9". */
+function drawBadges({ view, steps }: Scene, { colours }: Surface, { x, y, rowOf, labels }: Sheet): void {
+  const lanes = new Map<number, { x: number; numbers: number[] }[]>();
+  const found = [...steps].map(([n, step]) => ({ step, record: view.records[view.placeOf.get(n) ?? -1] }));
+  for (const { step, record } of found.sort((a, b) => (a.record?.atUs ?? 0) - (b.record?.atUs ?? 0))) {
+    const lane = record === undefined ? undefined : view.laneOf.get(record.node);
+    if (record === undefined || lane === undefined || !rowOf.has(lane)) continue;
+    const at = x(record.atUs);
+    const badges = lanes.get(lane) ?? [];
+    lanes.set(lane, badges);
+    const last = badges.at(-1);
+    if (last !== undefined && at - last.x < 12 + 9 * last.numbers.length) last.numbers.push(step);
+    else badges.push({ x: at, numbers: [step] });
+  }
+  for (const [lane, badges] of lanes)
+    for (const badge of badges)
+      labels.add({
+        text: formatStepNumbers(badge.numbers),
+        x: badge.x,
+        y: y(lane) - 16,
+        colour: colours.accent,
+        weight: 0,
+        centred: true,
+        badge: true,
+      });
+}
+
+/** "8-9", "3, 5" */
+export function formatStepNumbers(numbers: readonly number[]): string {
+  const all = [...new Set(numbers)].sort((a, b) => a - b);
+  const runs: [number, number][] = [];
+  for (const number of all) {
+    const last = runs.at(-1);
+    if (last !== undefined && last[1] === number - 1) last[1] = number;
+    else runs.push([number, number]);
+  }
+  return runs.map(([from, to]) => (from === to ? String(from) : `${from}-${to}`)).join(", ");
+}
+
+const signs: ReadonlySet<TraceRecord["kind"]> = new Set([
+  "timer",
+  "fact",
+  "goal",
+  "write",
+  "append",
+  "truncate",
+  "sync",
+  "order",
+  "log",
+  "clock",
+]);
+const labelled: ReadonlySet<TraceRecord["kind"]> = new Set([
+  "fact",
+  "goal",
+  "crash",
+  "restart",
+  "wipe",
+  "disk",
+  "pause",
+  "order",
+  "clock",
+]);
+
+/** What is drawn one by one where everything else is a band. */
+const lasting: ReadonlySet<TraceRecord["kind"]> = new Set(["crash", "restart", "wipe", "disk", "pause", "resume"]);
+
+function nearest(
+  spots: readonly Spot[],
+  segments: readonly { x1: number; y1: number; x2: number; y2: number; n: number }[],
+  px: number,
+  py: number,
+): number | undefined {
+  let best: number | undefined;
+  let least = 11;
+  for (const { x, y, n } of spots) {
+    const far = Math.hypot(x - px, y - py);
+    if (far < least) [least, best] = [far, n];
+  }
+  if (best !== undefined) return best;
+  least = 6;
+  for (const { x1, y1, x2, y2, n } of segments) {
+    const [dx, dy] = [x2 - x1, y2 - y1];
+    const share = Math.max(0, Math.min(1, ((px - x1) * dx + (py - y1) * dy) / Math.max(1, dx * dx + dy * dy)));
+    const far = Math.hypot(x1 + share * dx - px, y1 + share * dy - py);
+    if (far < least) [least, best] = [far, n];
+  }
+  return best;
+}
+
+/** Until when a message can be seen. */
+function lastUs({ send, arrivals, look }: Message): number {
+  return look === "flying" ? Number.POSITIVE_INFINITY : (arrivals.at(-1)?.atUs ?? send.atUs);
+}
+
+function drawLanes(
+  { view, operations }: Scene,
+  { pen, width, colours }: Surface,
+  lanes: readonly number[],
+  { x, y, labels }: Sheet,
+): void {
+  const shown = new Set(lanes);
+  for (const lane of lanes) {
+    pen.strokeStyle = colours.lane;
+    pen.lineWidth = 2;
+    pen.setLineDash([]);
+    line(pen, 0, y(lane), width, y(lane));
+  }
+  for (const { lane, what, fromUs, toUs, text } of view.spans) {
+    if (!shown.has(lane)) continue;
+    const [from, to, at] = [x(fromUs), x(toUs), y(lane)];
+    if (what === "clock") {
+      pen.strokeStyle = colours.held;
+      pen.lineWidth = 2;
+      pen.setLineDash([1, 3]);
+      line(pen, from, at + 6, to, at + 6);
+      pen.setLineDash([]);
+      continue;
+    }
+    const colour = what === "down" ? colours.bad : colours.held;
+    pen.strokeStyle = colours.paper;
+    pen.lineWidth = 4;
+    line(pen, from, at, to, at);
+    pen.strokeStyle = colour;
+    pen.lineWidth = 2;
+    pen.setLineDash(what === "down" ? [2, 6] : [8, 4]);
+    line(pen, from, at, to, at);
+    pen.setLineDash([]);
+    if (to - from > 40) labels.add({ text, x: Math.max(from, 0) + 14, y: at - 9, colour, weight: 4 });
+  }
+  for (const operation of operations.values()) {
+    const lane = view.laneOf.get(operation.client ?? "");
+    if (lane === undefined || !shown.has(lane)) continue;
+    const from = x(operation.fromUs);
+    const to = operation.toUs === null ? width : x(operation.toUs);
+    if (to >= 0 && from <= width) drawOperation({ pen, colours }, operation, from, Math.max(from + 3, to), y(lane), labels);
+  }
+}
+
+/** The heal and the violation span all lanes. */
+function drawMoments({ view }: Scene, { pen, height, colours }: Surface, { x, top, labels }: Sheet): void {
+  for (const record of view.moments) {
+    const at = x(record.atUs);
+    const bad = record.kind === "violation";
+    const colour = bad ? colours.bad : colours.good;
+    pen.strokeStyle = colour;
+    pen.lineWidth = bad ? 3 : 1.5;
+    pen.setLineDash(bad ? [] : [6, 4]);
+    line(pen, at, top - 12, at, height);
+    pen.setLineDash([]);
+    const text = bad ? `${record.check} is violated` : "all faults are over";
+    labels.add({ text, x: at + 5, y: height - 8, colour, weight: bad ? 0 : 4, else: [[0, -13]] });
+  }
+}
+
+function drawNames({ view }: Scene, { pen, colours }: Surface, lanes: readonly number[], y: (lane: number) => number): void {
+  for (const lane of lanes) {
+    const { id, kind } = view.lanes[lane]!;
+    pen.fillStyle = kind === "client" ? colours.client : colours.server;
+    pen.font = "bold 12px system-ui, sans-serif";
+    pen.fillText(cut(id, 13), 4, y(lane));
+    pen.font = font;
+  }
+}

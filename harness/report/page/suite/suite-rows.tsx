@@ -1,0 +1,164 @@
+/** The scenarios of one protocol as a table, with their results and links to their failures. */
+
+import type { JSX } from "preact";
+import type { SuiteRow } from "../../html/model.ts";
+import { Copyable } from "../ui/copy.tsx";
+
+const signs: Readonly<Record<string, string>> = {
+  "as expected": "✓",
+  violation: "✗",
+  "not found": "✗",
+  inconclusive: "?",
+  unknown: "?",
+  known: "✗",
+  interrupted: "…",
+};
+
+interface Props {
+  /** Empty where several protocols are in one table. */
+  readonly protocol: string;
+  readonly rows: readonly { readonly row: SuiteRow; readonly wallMs: number }[];
+}
+
+export function SuiteRows({ protocol, rows }: Props): JSX.Element {
+  const bad = rows.filter(({ row }) => !row.good).length;
+  return (
+    <section aria-label={protocol || "all scenarios"}>
+      {protocol !== "" && (
+        <h2>
+          {protocol}{" "}
+          <span class="faint">{bad === 0 ? `${rows.length} as expected` : `${bad} of ${rows.length} not as expected`}</span>
+        </h2>
+      )}
+      <div class="scroll">
+        <table class="suite">
+          <thead>
+            <tr>
+              <th scope="col">scenario</th>
+              <th scope="col">verdict</th>
+              <th scope="col">runs</th>
+              <th scope="col">answered</th>
+              <th scope="col">faults with an effect</th>
+              <th scope="col">goals reached</th>
+              <th scope="col">latency 95 %</th>
+              <th scope="col">took</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(({ row, wallMs }) => (
+              <Row key={row.name} row={row} wallMs={wallMs} />
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
+
+function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number }): JSX.Element {
+  const {
+    name,
+    file,
+    description,
+    mutant,
+    verdict,
+    good,
+    reason,
+    thoroughness,
+    forecast,
+    runs,
+    invalid,
+    unknown,
+    answered,
+    faults,
+    goals,
+    metrics,
+    limits,
+    beyond,
+    failures,
+    expects,
+  } = row;
+  const planned = faults.reduce((sum, fault) => sum + fault.planned, 0);
+  const effective = faults.reduce((sum, fault) => sum + fault.effective, 0);
+  const reached = goals.filter((goal) => goal.runs > 0).length;
+  const p95 = metrics.latency.p95;
+  return (
+    <tr class={good ? "valid" : "invalid"}>
+      <th scope="row">
+        <strong>{name}</strong>
+        <p>{description}</p>
+        <p class="faint">
+          {mutant !== undefined && `mutant ${mutant}, `}
+          {file}
+        </p>
+        {failures.map((failure) => (
+          <div key={failure.seed} class="failure">
+            <a href={`./${failure.folder}/report.html`}>{failure.sentence}</a>
+            <p>
+              {failure.check} is violated (seed {failure.seed}, run {failure.foundAfter})
+            </p>
+            <p class="faint">
+              {failure.sizes}
+              {failure.otherSeeds > 0 && `; ${failure.otherSeeds} more seeds`};{" "}
+              <a href={`./${failure.folder}/story.txt`}>story</a> <a href={`./${failure.folder}/timeline.txt`}>timeline</a>{" "}
+              <a href={`./${failure.folder}/counterexample.yaml`}>scenario</a>
+            </p>
+            <Copyable what={`replay seed ${failure.seed}`} text={failure.replay} />
+          </div>
+        ))}
+      </th>
+      <td>
+        <span class="verdict">
+          <span aria-hidden="true">{signs[verdict] ?? ""}</span> {verdict}
+        </span>
+        <p class="faint">expects {expects}</p>
+        {thoroughness !== undefined && <p class="faint">{thoroughness}</p>}
+        {forecast !== undefined && <p class="faint">{forecast}</p>}
+        {!good && failures.length === 0 && <p>{reason}</p>}
+        {limits.map(({ name: figure, was, most, exceeded }) => (
+          <p key={figure} class={exceeded ? "limit never" : "limit faint"}>
+            {exceeded && <span aria-hidden="true">✗ </span>}
+            {figure} {was ?? "had no value"}, limit {most}
+            {exceeded && ": exceeded"}
+          </p>
+        ))}
+        {beyond !== undefined && <p class="beyond">{beyond}</p>}
+      </td>
+      <td>
+        {runs}
+        {invalid > 0 && <p>{invalid} invalid</p>}
+        {unknown > 0 && <p>{unknown} unknown</p>}
+      </td>
+      <td>{answered ?? ""}</td>
+      <td>
+        {planned === 0 ? "" : `${effective} of ${planned}`}
+        {faults.length > 1 && (
+          <details>
+            <summary>each</summary>
+            {faults.map(({ id, planned: all, effective: some }) => (
+              <p key={id} class={some === 0 ? "never" : ""}>
+                {id} {some} of {all}
+              </p>
+            ))}
+          </details>
+        )}
+      </td>
+      <td>
+        {goals.length === 0 ? "" : `${reached} of ${goals.length}`}
+        {goals.length > 0 && (
+          <details>
+            <summary>each</summary>
+            {goals.map((goal) => (
+              <p key={goal.name} class={goal.runs === 0 && goal.why === undefined ? "never" : ""}>
+                {goal.name}: {goal.runs === 0 ? "never" : `${goal.runs} runs`}
+                {goal.why !== undefined && ` (${goal.why})`}
+              </p>
+            ))}
+          </details>
+        )}
+      </td>
+      <td>{p95 === undefined ? "" : `${Number((p95 / 1000).toPrecision(3))} ms`}</td>
+      <td>{(wallMs / 1000).toFixed(1)} s</td>
+    </tr>
+  );
+}

@@ -1,0 +1,142 @@
+/** The page of a suite: scenarios by protocol, failures first and linked, then the other reports in the folder. */
+
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
+import { SuiteRows } from "./suite-rows.tsx";
+
+/** What is read first. */
+const ranks = ["violation", "not found", "unknown", "inconclusive", "interrupted", "known", "as expected"];
+
+interface Row {
+  readonly row: SuiteRow;
+  readonly wallMs: number;
+  readonly text: string;
+}
+
+/** Everything that its row shows, to be searched. */
+function textOf(row: SuiteRow): string {
+  return JSON.stringify(row).toLowerCase();
+}
+
+export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
+  const { scenarios, notRun, others = [], timing, baseSeed, interrupted } = page;
+  const [text, setText] = useState("");
+  const [only, setOnly] = useState(false);
+  const [isSlowest, setSlowest] = useState(false);
+  const has = (some: string): boolean =>
+    text
+      .toLowerCase()
+      .split(/\s+/)
+      .every((word) => some.includes(word));
+  const rows = scenarios
+    .map((row, i): Row => ({ row, wallMs: timing.wallMs[i] ?? 0, text: textOf(row) }))
+    .filter((one) => has(one.text) && (!only || !one.row.good));
+  const rank = ({ row }: Row): number => ranks.indexOf(row.verdict);
+  rows.sort((a, b) => (isSlowest ? b.wallMs - a.wallMs : rank(a) - rank(b)));
+  const groups = isSlowest ? [["", rows] as const] : [...Map.groupBy(rows, ({ row }) => row.protocol)];
+  const found = others.filter((other) => has(JSON.stringify(other).toLowerCase()));
+  const verdicts = [...Map.groupBy(scenarios, ({ verdict }) => verdict)]
+    .sort(([a], [b]) => ranks.indexOf(a) - ranks.indexOf(b))
+    .map(([verdict, all]) => `${all.length} ${verdict}`);
+  return (
+    <main>
+      <header class={scenarios.every(({ good }) => good) ? "valid" : "invalid"}>
+        <h1>
+          {page.title}: {verdicts.join(", ") || "nothing ran"}
+          {notRun !== undefined && `, ${notRun.scenarios.length} not run`}
+          {interrupted && " (interrupted)"}
+        </h1>
+        <p class="faint">
+          {scenarios.reduce((sum, { runs }) => sum + runs, 0)} runs, base seed {baseSeed}
+        </p>
+      </header>
+      <div class="toolbar">
+        <label>
+          search <input type="search" value={text} onInput={(event) => setText(event.currentTarget.value)} />
+        </label>
+        <label>
+          <input type="checkbox" checked={only} onChange={(event) => setOnly(event.currentTarget.checked)} /> only what did not
+          come out as expected
+        </label>
+        <label>
+          <input type="checkbox" checked={isSlowest} onChange={(event) => setSlowest(event.currentTarget.checked)} /> slowest
+          first
+        </label>
+        <span class="faint" aria-live="polite">
+          {rows.length} of {scenarios.length}
+        </span>
+      </div>
+      {groups.map(([protocol, own]) => (
+        <SuiteRows key={protocol} protocol={protocol} rows={own} />
+      ))}
+      {found.length > 0 && <Others others={found} />}
+      <Notes page={page} />
+    </main>
+  );
+}
+
+/** Reports of earlier commands, which the folder holds too. */
+function Others({ others }: { readonly others: readonly OtherReport[] }): JSX.Element {
+  return (
+    <section id="others" aria-labelledby="others-title">
+      <h2 id="others-title">
+        Other reports in this folder <span class="faint">{others.length}</span>
+      </h2>
+      <ul class="others">
+        {others.map(({ folder, title, check, sentence }) => (
+          <li key={folder}>
+            <a href={`./${folder}/report.html`}>{title}</a> {check !== undefined && <strong>{check}</strong>} {sentence}
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+/** What did not run, cost too much, or never had an effect: each once, however many scenarios say so. */
+function Notes({ page: { notRun, scenarios } }: { readonly page: SuitePage }): JSX.Element {
+  const dear = scenarios.flatMap(({ name, limits }) =>
+    limits.filter(({ exceeded }) => exceeded).map((limit) => `${limit.name} (${name})`),
+  );
+  const goals = Map.groupBy(
+    scenarios.flatMap(({ protocol, goals: own }) => own.map((goal) => ({ ...goal, protocol }))),
+    ({ name, protocol }) => `${protocol}: ${name}`,
+  );
+  const unreached = [...goals]
+    .filter(([, all]) => all.every(({ runs }) => runs === 0))
+    .map(([name, all]) => ({ name, why: all.find(({ why }) => why !== undefined)?.why }));
+  const never = unreached.filter(({ why }) => why === undefined).map(({ name }) => name);
+  const explained = unreached.filter(({ why }) => why !== undefined).map(({ name, why }) => `${name} (${why})`);
+  const idle = scenarios.flatMap(({ name, faults }) =>
+    faults.filter(({ planned, effective }) => planned > 0 && effective === 0).map(({ id }) => `${id} (${name})`),
+  );
+  const note = (all: readonly string[], one: string, many: string, isOpen = false): JSX.Element | null =>
+    all.length === 0 ? null : (
+      <details open={isOpen}>
+        <summary>
+          {all.length} {all.length === 1 ? one : many}
+        </summary>
+        <ul>
+          {all.map((text) => (
+            <li key={text}>{text}</li>
+          ))}
+        </ul>
+      </details>
+    );
+  return (
+    <>
+      {notRun !== undefined &&
+        note(
+          notRun.scenarios.map(({ name, file }) => `${name} (${file})`),
+          `scenario ${notRun.why}`,
+          `scenarios ${notRun.why}`,
+          true,
+        )}
+      {note(dear, "limit was exceeded", "limits were exceeded", true)}
+      {note(idle, "fault never had an effect", "faults never had an effect")}
+      {note(never, "goal was never reached", "goals were never reached")}
+      {note(explained, "goal is out of reach, for a stated reason", "goals are out of reach, for a stated reason")}
+    </>
+  );
+}

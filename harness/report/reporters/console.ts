@@ -1,0 +1,305 @@
+/** What a terminal shows: a line for each scenario, and each failure as its story with the command that repeats it. */
+
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import type { TracedRun } from "../../run/run.ts";
+import { fullName, type Scenario } from "../../scenario/scenario.ts";
+import { causeFor, causeLines, headlineFor } from "../cause/index.ts";
+import { needsInShort, noReturnSentence } from "../failure/lost.ts";
+import { missingLines } from "../missing.ts";
+import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
+import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
+import { inFolder } from "../words/names.ts";
+import {
+  baselineLines,
+  beyondLine,
+  bugsLine,
+  effective,
+  found,
+  fruitlessLine,
+  isExpectedFind,
+  isGood,
+  notRunLine,
+  runsUntil,
+  type Standing,
+  standing,
+} from "../words/sentences.ts";
+import { sizes } from "../words/sizes.ts";
+import { count, percent, visible } from "../words/text.ts";
+import { usualWidth, wrapped } from "../words/wrap.ts";
+import { confidenceLines, forecastSentence, thoroughnessSentence } from "./confidence.ts";
+import { campaignCosts } from "./costs.ts";
+
+/** The mark and colour of each status, in the order of the final count. */
+const looks = [
+  ["as expected", "\u2713", "green"],
+  ["violation", "\u2717", "red"],
+  ["not found", "\u2717", "red"],
+  ["inconclusive", "?", "yellow"],
+  ["unknown", "?", "yellow"],
+  ["known", "\u2717", "yellow"],
+  ["interrupted", "!", "yellow"],
+] as const satisfies readonly (readonly [Standing, string, Style])[];
+/** The indentation of a failure's lines. */
+const indent = 4;
+const verdictWidth = Math.max(...looks.map(([verdict]) => verdict.length));
+const runsWidth = "10000 runs".length;
+/** The maximum number of other seeds listed. The rest are only counted. */
+const mostSeeds = 10;
+
+function lookOf(status: Standing): (typeof looks)[number] {
+  return looks.find(([name]) => name === status)!;
+}
+
+function wallSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
+}
+
+/**
+ * One line: mark and verdict, name, runs, invalid and unknown runs, wall-clock time. `verbose` adds faults, answers and
+ * goals.
+ */
+export function campaignLine(
+  campaign: Campaign,
+  nameWidth: number,
+  { paint, verbose = false }: Pick<Setting, "paint" | "verbose">,
+  status: Standing = campaign.verdict,
+): string {
+  const { scenario, runs, invalid, unknown, operations, goals, timing } = campaign;
+  const [, mark, style] = lookOf(status);
+  const faults = effective(campaign);
+  const reached = Object.values(goals).filter((times) => times > 0).length;
+  const finds = isExpectedFind(campaign) && !verbose;
+  const figures = [
+    ...(finds
+      ? campaign.failures.slice(0, 1).map((failure) => found(campaign, failure))
+      : [count(runs, "run").padStart(runsWidth)]),
+    ...(invalid === 0 || finds ? [] : [`${invalid} invalid`]),
+    ...(unknown === 0 ? [] : [`${unknown} unknown`]),
+    ...(verbose
+      ? [
+          faults.planned === 0 ? noFaults(scenario) : `faults ${faults.effective}/${faults.planned} effective`,
+          operations.asked === 0 ? "nothing asked" : `answered ${percent(operations.ok + operations.fail, operations.asked)}`,
+          ...(Object.keys(goals).length === 0 ? [] : [`goals ${reached}/${Object.keys(goals).length}`]),
+        ]
+      : []),
+  ];
+  const head = paint(style, `${mark} ${status.padEnd(verdictWidth)}`);
+  return `${head}  ${visible(fullName(scenario)).padEnd(nameWidth)}  ${figures.join(", ")}  ${paint("dim", wallSeconds(timing.wallMs))}`;
+}
+
+/** The exhaustive search replaces the scenario's planned faults with its own crashes and late messages. */
+function noFaults({ strategy, faults }: Campaign["scenario"]): string {
+  return strategy === "exhaustive" && faults.length > 0 ? "faults only as deviations" : "no faults";
+}
+
+function smallerLine(reported: ReportedRun, out: string, paint: Paint): string[] {
+  const command = smallerOf(reported, out);
+  return command === undefined ? [] : [`smaller   ${paint("cyan", command)} (continues shrinking)`];
+}
+
+function otherSeeds({ otherSeeds: seeds, moreSeeds = 0 }: Failure): string[] {
+  if (seeds.length === 0) return [];
+  const more = seeds.length > mostSeeds ? ` and ${seeds.length - mostSeeds + moreSeeds} more` : "";
+  return [`also at   ${seeds.length === 1 ? "seed" : "seeds"} ${seeds.slice(0, mostSeeds).join(", ")}${more}`];
+}
+
+/** What the failure needs, and the moment that decided it. */
+export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun): string[] {
+  const lost = noReturnSentence(noReturn, run);
+  return [
+    ...(necessity.length === 0 ? [] : [`needs     ${needsInShort(necessity)}`]),
+    ...(lost === undefined ? [] : [`decided   ${lost}`]),
+  ];
+}
+
+/** Formats a failure: what went wrong, the events that led there, the replay commands, and the report's path. */
+export function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
+  const { out, paint } = setting;
+  return [
+    ...storyLines(campaign, failure, reported, setting),
+    "",
+    `replay    ${paint("cyan", replayOf(reported, out))}`,
+    `as found  ${paint("dim", asFound(reported))}`,
+    ...aboutLines(failure, reported, setting),
+    `report    ${inFolder(out, reported.folder, "report.html")}`,
+  ];
+}
+
+/** What went wrong, and the events that led there. */
+function storyLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
+  const { paint, width = usualWidth } = setting;
+  const nth = `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
+  const style = isExpectedFind(campaign) ? "bold" : "red";
+  const cause = causeFor(reported, setting);
+  const inner = width - indent;
+  return [
+    `${paint(style, `${visible(failure.violation.check)} is violated`)} (${nth})`,
+    ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
+    ...(cause === undefined ? [] : ["", ...causeLines(cause, inner, paint)]),
+  ];
+}
+
+/** How small it is, and where else it was found. */
+function aboutLines(failure: Failure, reported: ReportedRun, { out, paint }: Setting): string[] {
+  return [...smallerLine(reported, out, paint), ...otherSeeds(failure), `size      ${sizes(failure)}`];
+}
+
+/** The campaign's reason, if it adds anything to its failures. */
+function reasonBeside({ scenario, verdict, code, reason, failures }: Campaign): string[] {
+  // The reason gives the share of schedules covered.
+  if (scenario.strategy === "exhaustive") return [reason];
+  if (verdict === "as expected") return [];
+  // In the other cases the reason only repeats the first failure, as it was before shrinking.
+  if (verdict !== "violation" || failures.length === 0 || code === "limit-exceeded") return [reason];
+  return scenario.expect.kind === "valid" ? [] : [`expected a violation of ${scenario.expect.check}, but found another`];
+}
+
+/** The full output for a campaign. `short` omits the stories of expected and known violations. */
+export function campaignLines(
+  campaign: Campaign,
+  reported: ReadonlyMap<Failure, ReportedRun>,
+  setting: Setting,
+  { nameWidth, short }: Look,
+): string[] {
+  const status = standing(campaign, setting);
+  const { paint, out, verbose = false } = setting;
+  const lines = [campaignLine(campaign, nameWidth, setting, status)];
+  const expected = isExpectedFind(campaign);
+  if (expected && short && !verbose) return lines;
+  if (expected) {
+    for (const failure of campaign.failures.slice(verbose ? 0 : 1))
+      lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
+  } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
+  lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
+  if (verbose)
+    lines.push(
+      ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? [], forecastSentence(campaign) ?? []]
+        .flat()
+        .map((line) => paint("dim", `  ${line}`)),
+    );
+  // The reason already describes the first failure.
+  if (status === "known" && short)
+    for (const { violation } of campaign.failures.slice(1))
+      lines.push(`  ${visible(violation.check)} is violated: ${visible(violation.sentence)}`);
+  if ((expected || status === "known") && short) {
+    if (verbose) for (const failure of campaign.failures) lines.push(paint("dim", `  ${replayOf(reported.get(failure)!, out)}`));
+    return lines;
+  }
+  for (const failure of campaign.failures) {
+    const own = reported.get(failure)!;
+    const about = [...(verbose ? [`as found  ${paint("dim", asFound(own))}`] : []), ...aboutLines(failure, own, setting)];
+    const whole = [...storyLines(campaign, failure, own, setting), "", ...about];
+    lines.push("", ...whole.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)));
+  }
+  if (campaign.failures.length > 0) lines.push("");
+  return lines;
+}
+
+/** More failures than this are counted at the end; index.html has them all. */
+const mostNamed = 10;
+
+/**
+ * Three lines per failure: headline, report path, replay command. Includes expected failures if there is only one
+ * scenario.
+ */
+function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): string[] {
+  const { out, paint, width = Number.POSITIVE_INFINITY } = setting;
+  const reported = reportedFailures(campaigns);
+  const isAlone = campaigns.length + notRun.length === 1;
+  const text = campaigns.filter((campaign) => isAlone || !isGood(standing(campaign, setting)));
+  const all = text.flatMap((campaign) => {
+    const [, mark, style] = lookOf(standing(campaign, setting));
+    const named = (sentence: string): string[] => {
+      const head = `${mark} ${visible(fullName(campaign.scenario))}: `;
+      const [first = "", ...rest] = wrapped(sentence, head, "  ", width);
+      return [`${paint(style, first.slice(0, head.length - 1))}${first.slice(head.length - 1)}`, ...rest];
+    };
+    if (campaign.failures.length === 0) return isAlone ? [] : [named(visible(campaign.reason))];
+    return campaign.failures.map((failure) => {
+      const own = reported.get(failure)!;
+      return [
+        ...named(headlineFor(own, setting)),
+        `  report  ${inFolder(out, own.folder, "report.html")}`,
+        `  replay  ${paint("cyan", replayOf(own, out))}`,
+      ];
+    });
+  });
+  const left = all.length - mostNamed;
+  return [
+    ...all.slice(0, mostNamed).flatMap((lines) => ["", ...lines]),
+    ...(left > 0 ? ["", `${count(left, "more failure")}: ${inFolder(out, "index.html")}`] : []),
+  ];
+}
+
+/** The totals line: verdict counts, the base seed, and the reports folder. */
+export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, setting: Setting): string {
+  const { out, paint } = setting;
+  const stand = campaigns.map((campaign) => standing(campaign, setting));
+  const counted = looks
+    .map(([name, , style]) => [stand.filter((other) => other === name).length, name, style] as const)
+    .filter(([n]) => n > 0)
+    .map(([n, name, style]) => paint(style, `${n} ${name}`));
+  const runs = campaigns.reduce((sum, campaign) => sum + campaign.runs, 0);
+  const said = [
+    counted.length === 0 ? "nothing ran" : counted.join(", "),
+    count(runs, "run"),
+    `base seed ${baseSeed}`,
+    wallSeconds(wallMs ?? campaigns.reduce((sum, { timing }) => sum + timing.wallMs, 0)),
+  ];
+  return `${count(campaigns.length, "scenario")}: ${said.join("; ")}; reports in ${inFolder(out)}/${interrupted ? "; interrupted" : ""}`;
+}
+
+/** The closing lines: scenarios not run, baseline notes, the verdicts, and each failure by name. */
+export function endLines(suite: Suite, setting: Setting): string[] {
+  const { paint, width } = setting;
+  const could = confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
+  const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
+  return [
+    // Lines are not wrapped in a file or a pipe, so that they can be searched.
+    ...(width === undefined ? notes : notes.flatMap((line) => wrapped(line, "", "  ", width))),
+    ...could,
+    suiteLine(suite, setting),
+    ...failureNames(suite, setting),
+  ];
+}
+
+/** How wide the column of names is. */
+export function nameWidth(names: readonly string[]): number {
+  return Math.max(0, ...names.map((name) => visible(name).length));
+}
+
+/** A single scenario always shows its story. With several, those that are as expected are only listed. */
+export function lookAt(scenarios: readonly Scenario[]): Look {
+  return { nameWidth: nameWidth(scenarios.map(fullName)), short: scenarios.length > 1 };
+}
+
+function lookOfSuite({ campaigns, notRun = [] }: Suite): Look {
+  return lookAt([...campaigns.map(({ scenario }) => scenario), ...notRun]);
+}
+
+const live: Live = {
+  each: (campaigns, reported, setting, look) =>
+    campaignLines(campaigns.at(-1)!, reported, setting, look)
+      .map((line) => `${line}\n`)
+      .join(""),
+  end(suite, setting) {
+    const last = suite.campaigns.at(-1);
+    const before =
+      last === undefined ? undefined : campaignLines(last, reportedFailures(suite.campaigns), setting, lookOfSuite(suite)).at(-1);
+    return [...(before === "" ? [] : [""]), ...endLines(suite, setting), ""].join("\n");
+  },
+};
+
+export const consoleReporter: Reporter = {
+  name: "console",
+  doc: "a line for each scenario, each failure with its story",
+  live,
+  render: (suite, setting) => rendered(live, suite, setting, lookOfSuite(suite)),
+};
+
+/** Renders a live reporter's whole output for a finished suite. */
+export function rendered({ each, end }: Live, suite: Suite, setting: Setting, look: Look): string {
+  const reported = reportedFailures(suite.campaigns);
+  const pieces = suite.campaigns.map((_, i) => each(suite.campaigns.slice(0, i + 1), reported, setting, look));
+  return pieces.join("") + end(suite, setting);
+}

@@ -1,0 +1,49 @@
+/** One line on what runs cost in virtual time: how long answers took, how long there were none, how many messages. */
+
+import type { Campaign } from "../../campaign/campaign.ts";
+import type { Quantiles } from "../../observe/histogram.ts";
+import type { CampaignMetrics, RunMetrics } from "../../observe/metrics.ts";
+import { count, percent } from "../words/text.ts";
+
+/** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per answer, 2% lost, 1% cut" */
+export function campaignCosts({ metrics, operations }: Campaign): string {
+  const { sent, lost, cut } = metrics.messages;
+  const answers = operations.ok + operations.fail;
+  const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages per answer`;
+  return [...formatDurations(metrics, metrics.unavailable.max), [each, ...formatShares(sent, { lost, cut })].join(", ")].join(
+    "; ",
+  );
+}
+
+/** The costs of one run, including its clients' retries and redirects. */
+export function runCosts(metrics: RunMetrics): string {
+  const { sent, lost, cut, doubled } = metrics.messages;
+  const { again, redirected } = metrics.requests;
+  const asked = [
+    count(metrics.requests.sent, "request"),
+    ...(again === 0 ? [] : [`${again} retried`]),
+    ...(redirected === 0 ? [] : [`${redirected} redirected`]),
+  ];
+  const posted = [count(sent, "message"), ...formatShares(sent, { lost, cut, doubled })];
+  return [...formatDurations(metrics, metrics.unavailable), asked.join(", "), posted.join(", ")].join("; ");
+}
+
+function formatDurations({ latency }: Pick<CampaignMetrics | RunMetrics, "latency">, unavailable: number | undefined): string[] {
+  return [...formatLatency(latency), ...(unavailable === undefined ? [] : [`longest outage ${formatDuration(unavailable)}`])];
+}
+
+function formatLatency({ p50, p95, max }: Quantiles): string[] {
+  if (p50 === undefined || p95 === undefined || max === undefined) return [];
+  return [`latency p50 ${formatDuration(p50)}, p95 ${formatDuration(p95)}, max ${formatDuration(max)}`];
+}
+
+function formatShares(sent: number, parts: Readonly<Record<string, number>>): string[] {
+  return Object.entries(parts).flatMap(([name, part]) => (part === 0 || sent === 0 ? [] : [`${percent(part, sent)} ${name}`]));
+}
+
+/** Three digits are enough to compare by: 950 us, 11.2 ms, 2.41 s. */
+function formatDuration(us: number): string {
+  const [value, unit] = us < 1_000 ? [us, "us"] : us < 1_000_000 ? [us / 1_000, "ms"] : [us / 1_000_000, "s"];
+  const digits = value < 10 ? 2 : value < 100 ? 1 : 0;
+  return `${Number(value.toFixed(digits))} ${unit}`;
+}

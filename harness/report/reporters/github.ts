@@ -1,0 +1,86 @@
+/** Annotations of GitHub's workflows: a line of the log for each scenario that went wrong, shown at its line in the pull request. */
+
+import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { fullName } from "../../scenario/scenario.ts";
+import { describeBaselineEntry } from "../baseline.ts";
+import { replayOf, reportedFailures } from "../reported-run.ts";
+import type { Reporter, Setting } from "../reporter.ts";
+import { shellQuote } from "../words/names.ts";
+import { isGood, type Standing, standing, whyNotRun } from "../words/sentences.ts";
+import { count } from "../words/text.ts";
+
+type Command = "error" | "warning" | "notice";
+
+/** As actions/toolkit writes a command's message. */
+function escapeData(text: string): string {
+  return text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
+}
+
+/** As actions/toolkit writes a command's properties. */
+function escapeProperty(text: string): string {
+  return escapeData(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
+}
+
+function formatCommand(name: Command, properties: Readonly<Record<string, string | number>>, message: string): string {
+  const written = Object.entries(properties).map(([key, value]) => `${key}=${escapeProperty(String(value))}`);
+  return `::${name}${written.length === 0 ? "" : ` ${written.join(",")}`}::${escapeData(message)}`;
+}
+
+/** Known failures and interrupted campaigns are only warnings. */
+function commandOf(status: Standing): Command {
+  return status === "known" || status === "interrupted" ? "warning" : "error";
+}
+
+/** Makes a path relative to the repository root, as CI servers expect. */
+export function fromRoot(file: string, { prefix = "" }: Pick<Setting, "prefix">): string {
+  return file.startsWith("/") ? file : `${prefix}${file.replace(/^\.\//, "")}`;
+}
+
+export function github(suite: Suite, setting: Setting): string {
+  const { campaigns, notRun = [] } = suite;
+  const reported = reportedFailures(campaigns);
+  const lineOf = (campaign: Campaign): string => {
+    const { scenario, reason, failures } = campaign;
+    const status = standing(campaign, setting);
+    const [first] = failures;
+    const what = first === undefined ? status : `${first.violation.check} is violated`;
+    const message = [
+      // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
+      ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),
+      ...failures.map(({ violation }) => violation.sentence),
+      ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
+    ];
+    const title = `${fullName(scenario)}: ${status === "known" ? `known, ` : ""}${what}`;
+    return formatCommand(
+      commandOf(status),
+      { file: fromRoot(scenario.file, setting), line: scenario.line, title },
+      message.join("\n"),
+    );
+  };
+  const wrong = campaigns.filter((campaign) => standing(campaign, setting) !== "as expected");
+  // GitHub shows the first ten of each step: what breaks the gate comes first.
+  const inOrder = [
+    ...wrong.filter((campaign) => !isGood(standing(campaign, setting))),
+    ...wrong.filter((campaign) => isGood(standing(campaign, setting))),
+  ];
+  const { baseline } = setting;
+  const lines = [
+    ...inOrder.map(lineOf),
+    ...(notRun.length === 0 ? [] : [formatCommand("warning", {}, `${count(notRun.length, "scenario")} ${whyNotRun(suite)}`)]),
+    ...(baseline?.fixed ?? []).map((entry) =>
+      formatCommand(
+        "notice",
+        { file: fromRoot(baseline!.file, setting), title: "fixed, or not found with these seeds" },
+        `${describeBaselineEntry(entry)}; \`seedquake run --baseline ${shellQuote(baseline!.file)} --update-baseline\` removes it`,
+      ),
+    ),
+  ];
+  return `${lines.length === 0 ? formatCommand("notice", {}, `seedquake: ${count(campaigns.length, "scenario")} as expected`) : lines.join("\n")}\n`;
+}
+
+export const githubReporter: Reporter = {
+  name: "github",
+  doc: "annotations for GitHub's workflows, and a summary of the job",
+  beside: true,
+  render: github,
+};

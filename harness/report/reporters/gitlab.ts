@@ -1,0 +1,70 @@
+/** GitLab's Code Quality report: one finding for each thing that went wrong, at its scenario's line, under a fingerprint that seeds do not change. */
+
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
+import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { type BaselineEntry, describeBaselineEntry, failuresOf } from "../baseline.ts";
+import type { Reporter, Setting } from "../reporter.ts";
+import { standing } from "../words/sentences.ts";
+import { json } from "../words/text.ts";
+import { fromRoot } from "./github.ts";
+import { junit } from "./junit.ts";
+
+type Severity = "info" | "minor" | "major" | "critical" | "blocker";
+
+/** Campaigns that prove nothing are minor, because they show no defect. Known failures get "info" instead. */
+const severities: Readonly<Record<BaselineEntry["verdict"], Severity>> = {
+  violation: "critical",
+  "not found": "major",
+  inconclusive: "minor",
+  unknown: "minor",
+};
+
+/**
+ * Hashes the fields that identify a failure in a baseline. GitLab merges findings with equal fingerprints, also across
+ * branches.
+ */
+function fingerprint({ scenario, verdict, check = "", signature = "" }: BaselineEntry): string {
+  return bytesToHex(sha256(utf8ToBytes(JSON.stringify([scenario, verdict, check, signature]))));
+}
+
+/** Several failures of one check and no signature are one finding. */
+function findings(campaign: Campaign, setting: Setting): object[] {
+  const { scenario, reason, failures } = campaign;
+  const known = standing(campaign, setting) === "known";
+  const byPrint = new Map(failuresOf(campaign).map((found) => [fingerprint(found), found]));
+  return [...byPrint].map(([print, found]) => {
+    const ofCheck = failures.filter(({ violation }) => found.check?.endsWith(violation.check) === true);
+    const own = ofCheck.find(({ signature }) => signature === found.signature) ?? ofCheck[0];
+    return {
+      description: `${describeBaselineEntry({ ...found, signature: undefined })}: ${own?.violation.sentence ?? reason}`,
+      check_name: `seedquake/${found.check ?? found.verdict}`,
+      fingerprint: print,
+      severity: known ? "info" : severities[found.verdict],
+      location: { path: fromRoot(scenario.file, setting), lines: { begin: scenario.line } },
+    };
+  });
+}
+
+export function codeQuality({ campaigns }: Suite, setting: Setting): string {
+  return `${json(
+    campaigns.flatMap((campaign) => findings(campaign, setting)),
+    2,
+  )}\n`;
+}
+
+export const gitlabReporter: Reporter = {
+  name: "gitlab",
+  doc: "GitLab's Code Quality report, as JSON",
+  render: codeQuality,
+};
+
+/**
+ * Adds each testcase's file, which GitLab uses to link to the scenario. junit.xml omits it, because Jenkins' schema
+ * forbids it.
+ */
+export const gitlabJunitReporter: Reporter = {
+  name: "gitlab-junit",
+  doc: "JUnit XML with the file of each testcase, which GitLab links to",
+  render: (suite, setting) => junit(suite, setting, "with files"),
+};

@@ -1,0 +1,148 @@
+/** junit.xml: a testsuite for each scenario file, a testcase for each campaign; valid by the schema of Jenkins' xUnit plugin. */
+
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { fullName, type Scenario } from "../../scenario/scenario.ts";
+import { story } from "../failure/story.ts";
+import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
+import type { Reporter, Setting } from "../reporter.ts";
+import { inFolder } from "../words/names.ts";
+import { found, isExpectedFind, standing, whyNotRun } from "../words/sentences.ts";
+import { sizes } from "../words/sizes.ts";
+import { seconds } from "../words/text.ts";
+import { type Element, xml } from "./xml.ts";
+
+type Outcome = "passed" | "failure" | "error" | "skipped";
+
+/** A campaign that proves nothing is an error, so that no viewer shows it green. */
+const outcomes: Readonly<Record<Campaign["verdict"], Outcome>> = {
+  "as expected": "passed",
+  violation: "failure",
+  "not found": "failure",
+  inconclusive: "error",
+  unknown: "error",
+  interrupted: "skipped",
+};
+
+/** "with files": each testcase names its file, which Jenkins' schema does not know and GitLab does. */
+export type Shape = "by the schema" | "with files";
+
+function outcomeOf(campaign: Campaign, setting: Setting): Outcome {
+  const { verdict, scenario, failures } = campaign;
+  // As with pytest's expected failures: reported, but not counted as a failure.
+  if (standing(campaign, setting) === "known") return "skipped";
+  // Failures found before an interruption still count.
+  if (verdict === "interrupted" && scenario.expect.kind === "valid" && failures.length > 0) return "failure";
+  return outcomes[verdict];
+}
+
+function failureText(failure: Failure, reported: ReportedRun, { words, out }: Setting): string {
+  const smaller = smallerOf(reported, out);
+  return [
+    failure.violation.sentence,
+    `seed ${failure.seed}; ${sizes(failure)}`,
+    "",
+    ...story(failure.run, words(failure.scenario.workload.name)),
+    "",
+    `replay:   ${replayOf(reported, out)}`,
+    `as found: ${asFound(reported)}`,
+    ...(smaller === undefined ? [] : [`smaller:  ${smaller}`]),
+    `report:   ${inFolder(out, reported.folder)}/`,
+  ].join("\n");
+}
+
+function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, setting: Setting): Element[] {
+  const { verdict, reason, failures } = campaign;
+  const text = failures.map((failure) => failureText(failure, reported.get(failure)!, setting)).join("\n\n");
+  const outcome = outcomeOf(campaign, setting);
+  if (outcome === "passed") {
+    if (!isExpectedFind(campaign)) return [];
+    return [{ name: "system-out", text: `${failures.map((failure) => found(campaign, failure)).join("\n")}\n\n${text}` }];
+  }
+  const first = verdict === "violation" || verdict === "interrupted" ? failures[0]?.violation : undefined;
+  const known = standing(campaign, setting) === "known" ? `listed in ${setting.baseline!.file}: ` : "";
+  const attributes = { type: first?.check ?? verdict, message: `${known}${first?.sentence ?? reason}` };
+  return [{ name: outcome, attributes, text: text === "" ? reason : text }];
+}
+
+function testcaseAttributes(scenario: Scenario, time: string, shape: Shape): NonNullable<Element["attributes"]> {
+  const file = shape === "with files" ? scenario.file : undefined;
+  return { name: fullName(scenario), classname: `seedquake.${scenario.protocol}`, file, time };
+}
+
+function testcase(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, setting: Setting, shape: Shape): Element {
+  const { scenario, virtualUs } = campaign;
+  return {
+    name: "testcase",
+    attributes: testcaseAttributes(scenario, seconds(virtualUs), shape),
+    children: resultOf(campaign, reported, setting),
+  };
+}
+
+function skippedTestcase(scenario: Scenario, suite: Suite, shape: Shape): Element {
+  const message = whyNotRun(suite);
+  const children = [{ name: "skipped", attributes: { type: "not run", message } }];
+  return { name: "testcase", attributes: testcaseAttributes(scenario, seconds(0), shape), children };
+}
+
+/**
+ * Jenkins' schema allows properties only on a testsuite. If a file has several campaigns, each property is prefixed
+ * with its campaign's name.
+ */
+function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failure, ReportedRun>, { out }: Setting): Element {
+  const own = campaigns.flatMap((campaign) => {
+    const { scenario, baseSeed, digest, verdict, runs, failures } = campaign;
+    const prefix = campaigns.length === 1 ? "" : `${fullName(scenario)}: `;
+    const values: [string, string | number][] = [
+      ["description", scenario.description],
+      ["verdict", verdict],
+      ["seed", baseSeed],
+      ["runs", runs],
+      ["digest", digest],
+      ...failures.map((failure): [string, string] => ["replay", replayOf(reported.get(failure)!, out)]),
+    ];
+    return values.map(([name, value]): Element => ({ name: "property", attributes: { name: `${prefix}${name}`, value } }));
+  });
+  return { name: "properties", children: own };
+}
+
+function totals(campaigns: readonly Campaign[], left: number, setting: Setting) {
+  const outcomes = campaigns.map((campaign) => outcomeOf(campaign, setting));
+  const numberOf = (outcome: Outcome): number => outcomes.filter((other) => other === outcome).length;
+  const virtualUs = campaigns.reduce((sum, campaign) => sum + campaign.virtualUs, 0);
+  return {
+    tests: campaigns.length + left,
+    failures: numberOf("failure"),
+    errors: numberOf("error"),
+    time: seconds(virtualUs),
+    skipped: numberOf("skipped") + left,
+  };
+}
+
+export function junit(suite: Suite, setting: Setting, shape: Shape = "by the schema"): string {
+  const { campaigns, notRun = [] } = suite;
+  const reported = reportedFailures(campaigns);
+  const files = [...new Set([...campaigns.map(({ scenario }) => scenario), ...notRun].map(({ file }) => file))];
+  const suites = files.map((file): Element => {
+    const own = campaigns.filter(({ scenario }) => scenario.file === file);
+    const left = notRun.filter((scenario) => scenario.file === file);
+    return {
+      name: "testsuite",
+      attributes: { name: file, file, ...totals(own, left.length, setting) },
+      children: [
+        properties(own, reported, setting),
+        ...own.map((campaign) => testcase(campaign, reported, setting, shape)),
+        ...left.map((scenario) => skippedTestcase(scenario, suite, shape)),
+      ],
+    };
+  });
+  // Jenkins' schema has no `skipped` attribute on the root element.
+  const { skipped: _skipped, ...all } = totals(campaigns, notRun.length, setting);
+  return xml({ name: "testsuites", attributes: { name: "seedquake", ...all }, children: suites });
+}
+
+export const junitReporter: Reporter = {
+  name: "junit",
+  doc: "JUnit XML; its times are virtual seconds",
+  file: "junit.xml",
+  render: (suite, setting) => junit(suite, setting),
+};

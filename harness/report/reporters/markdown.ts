@@ -1,0 +1,139 @@
+/** summary.md: what went wrong and how to repeat it, as Markdown for GitHub's job summary or a comment. */
+
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { fullName } from "../../scenario/scenario.ts";
+import { story } from "../failure/story.ts";
+import { missingLines } from "../missing.ts";
+import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
+import type { Reporter, Setting } from "../reporter.ts";
+import { inFolder } from "../words/names.ts";
+import { baselineLines, effective, isExpectedFind, isGood, notRunLine, type Standing, standing } from "../words/sentences.ts";
+import { sizes } from "../words/sizes.ts";
+import { count, percent, visible } from "../words/text.ts";
+
+/**
+ * GitHub limits a job summary to 1 MB, and a story takes up to about 3 kB. Further failures appear only in the table.
+ */
+const mostStories = 50;
+
+const marks: Readonly<Record<Standing, string>> = {
+  "as expected": "\u2705",
+  violation: "\u274c",
+  "not found": "\u274c",
+  inconclusive: "\u2753",
+  unknown: "\u2753",
+  known: "\u26a0\ufe0f",
+  interrupted: "\u23f9\ufe0f",
+};
+
+/** Escapes text for Markdown, including table cells. */
+function escapeMarkdown(text: string): string {
+  return visible(text)
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replace(/[\\`*_{}[\]|#~@]/g, "\\$&");
+}
+
+/** A code block whose fence is longer than any run of backticks inside it. */
+function codeBlock(lines: readonly string[], language: string): string[] {
+  const longest = Math.max(2, ...lines.flatMap((line) => [...line.matchAll(/`+/g)].map(([run]) => run.length)));
+  const fence = "`".repeat(longest + 1);
+  return [`${fence}${language}`, ...lines, fence];
+}
+
+function table(campaigns: readonly Campaign[], setting: Setting): string[] {
+  if (campaigns.length === 0) return [];
+  const rows = campaigns.map((campaign) => {
+    const { scenario, runs, operations, reason } = campaign;
+    const status = standing(campaign, setting);
+    const faults = effective(campaign);
+    return [
+      `${marks[status]} ${status}`,
+      escapeMarkdown(fullName(scenario)),
+      String(runs),
+      faults.planned === 0 ? "none" : `${faults.effective} of ${faults.planned}`,
+      operations.asked === 0 ? "" : percent(operations.ok + operations.fail, operations.asked),
+      escapeMarkdown(reason),
+    ];
+  });
+  const head = ["verdict", "scenario", "runs", "faults with effect", "answered", "why"];
+  return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
+}
+
+function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, { words, out }: Setting): string[] {
+  const smaller = smallerOf(reported, out);
+  return [
+    `### ${escapeMarkdown(fullName(campaign.scenario))}: ${escapeMarkdown(failure.violation.check)} is violated`,
+    "",
+    escapeMarkdown(failure.violation.sentence),
+    "",
+    `Seed ${failure.seed}; ${sizes(failure)}.`,
+    "",
+    ...codeBlock(story(failure.run, words(failure.scenario.workload.name)), "text"),
+    "",
+    ...codeBlock(
+      [
+        replayOf(reported, out),
+        `${asFound(reported)}   # as found`,
+        ...(smaller === undefined ? [] : [`${smaller}   # continue shrinking`]),
+      ],
+      "sh",
+    ),
+    "",
+    `Full report: ${escapeMarkdown(inFolder(out, reported.folder, "report.html"))}`,
+    "",
+  ];
+}
+
+export function markdown(suite: Suite, setting: Setting): string {
+  const { campaigns, baseSeed, interrupted } = suite;
+  const reported = reportedFailures(campaigns);
+  const bad = campaigns.filter((campaign) => !isGood(standing(campaign, setting)));
+  const known = campaigns.filter((campaign) => standing(campaign, setting) === "known");
+  const good = campaigns.filter((campaign) => standing(campaign, setting) === "as expected");
+  const failures = bad.flatMap((campaign) =>
+    isExpectedFind(campaign) ? [] : campaign.failures.map((failure) => [campaign, failure] as const),
+  );
+  const runs = campaigns.reduce((sum, campaign) => sum + campaign.runs, 0);
+  const headline =
+    campaigns.length === 0
+      ? "no scenario ran"
+      : bad.length === 0
+        ? `${count(campaigns.length, "scenario")} as expected${known.length === 0 ? "" : ", or known"}`
+        : `${bad.length} of ${count(campaigns.length, "scenario")} not as expected`;
+  const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
+  return `${[
+    `## seedquake: ${headline}`,
+    "",
+    `${count(runs, "run")}, base seed ${baseSeed}${interrupted ? "; interrupted" : ""}.`,
+    "",
+    ...(notes.length === 0 ? [] : [...notes.map((note) => `- ${escapeMarkdown(note)}`), ""]),
+    ...(bad.length + known.length === 0 ? [] : [...table([...bad, ...known], setting), ""]),
+    ...failures
+      .slice(0, mostStories)
+      .flatMap(([campaign, failure]) => failureLines(campaign, failure, reported.get(failure)!, setting)),
+    ...(failures.length <= mostStories
+      ? []
+      : [`${count(failures.length - mostStories, "further failure")}: see index.html.`, ""]),
+    ...(good.length === 0
+      ? []
+      : [
+          "<details>",
+          `<summary>${count(good.length, "scenario")} as expected</summary>`,
+          "",
+          ...table(good, setting),
+          "",
+          "</details>",
+          "",
+        ]),
+  ]
+    .join("\n")
+    .replace(/\n+$/, "")}\n`;
+}
+
+export const markdownReporter: Reporter = {
+  name: "markdown",
+  doc: "what went wrong and how to repeat it, as Markdown",
+  file: "summary.md",
+  render: markdown,
+};

@@ -1,0 +1,80 @@
+/**
+ * The Test Anything Protocol, with YAML diagnostics. The first line says 13, as Node's own runner does: harnesses for 14 read it, and those
+ * that only know 13 (Debian's `prove` is one) refuse a 14. Nothing else here differs between the two.
+ */
+
+import type { Campaign, Suite } from "../../campaign/campaign.ts";
+import { fullName } from "../../scenario/scenario.ts";
+import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
+import type { Reporter, Setting } from "../reporter.ts";
+import { isExpectedFind, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
+import { visible } from "../words/text.ts";
+
+/** A "#" would begin a directive. */
+function escapeDescription(text: string): string {
+  return visible(text).replace(/[\\#]/g, "\\$&");
+}
+
+/** Quotes a YAML scalar. Every JSON string is valid YAML. */
+const quoteYaml = (text: string): string => JSON.stringify(text);
+
+function diagnostics(
+  campaign: Campaign,
+  reported: ReadonlyMap<Campaign["failures"][number], ReportedRun>,
+  { out }: Setting,
+): string[] {
+  const { scenario, verdict, reason, failures, baseSeed, runs, digest } = campaign;
+  const found = failures.flatMap((failure) => [
+    `  - check: ${quoteYaml(failure.violation.check)}`,
+    `    sentence: ${quoteYaml(failure.violation.sentence)}`,
+    `    seed: ${failure.seed}`,
+    `    foundAfter: ${runsUntil(campaign, failure)}`,
+    `    replay: ${quoteYaml(replayOf(reported.get(failure)!, out))}`,
+    `    asFound: ${quoteYaml(asFound(reported.get(failure)!))}`,
+  ]);
+  return [
+    "---",
+    `message: ${quoteYaml(reason)}`,
+    `severity: ${isExpectedFind(campaign) ? "comment" : "fail"}`,
+    `verdict: ${quoteYaml(verdict)}`,
+    "at:",
+    `  file: ${quoteYaml(scenario.file)}`,
+    `  line: ${scenario.line}`,
+    `baseSeed: ${baseSeed}`,
+    `runs: ${runs}`,
+    `digest: ${quoteYaml(digest)}`,
+    ...(found.length === 0 ? [] : ["failures:", ...found]),
+    "...",
+  ].map((line) => `  ${line}`);
+}
+
+export function tap(suite: Suite, setting: Setting): string {
+  const { campaigns, notRun = [], interrupted } = suite;
+  const reported = reportedFailures(campaigns);
+  const ran = campaigns.flatMap((campaign, i) => {
+    const status = standing(campaign, setting);
+    const ok = status === "as expected" || status === "interrupted";
+    const directive =
+      status === "known" ? " # TODO listed in the baseline" : status === "interrupted" ? " # SKIP interrupted" : "";
+    const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${escapeDescription(fullName(campaign.scenario))}${directive}`;
+    return ok && campaign.failures.length === 0 ? [line] : [line, ...diagnostics(campaign, reported, setting)];
+  });
+  const left = notRun.map(
+    (scenario, i) => `ok ${campaigns.length + i + 1} - ${escapeDescription(fullName(scenario))} # SKIP ${whyNotRun(suite)}`,
+  );
+  const total = campaigns.length + notRun.length;
+  return [
+    "TAP version 13",
+    total === 0 ? `1..0 # SKIP no scenario ran` : `1..${total}`,
+    ...ran,
+    ...left,
+    ...(interrupted ? ["Bail out! interrupted"] : []),
+    "",
+  ].join("\n");
+}
+
+export const tapReporter: Reporter = {
+  name: "tap",
+  doc: "the Test Anything Protocol, with YAML diagnostics",
+  render: tap,
+};

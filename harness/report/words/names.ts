@@ -1,0 +1,38 @@
+/** Names that the user meets: the folder of a report, and the command that repeats a run. */
+
+import { fullName, type Scenario } from "../../scenario/scenario.ts";
+
+/** What a folder's name is made of. */
+export type NameParts = Pick<Scenario, "name" | "case">;
+
+/** Room for the seed and for a temporary name within the 255 bytes that file systems grant. */
+const longest = 100;
+
+/** "mutants/raft-vote-not-persisted", 408 -> "mutants-raft-vote-not-persisted-408": a name that every file system takes. */
+export function folderName(scenario: NameParts, seed: number | "mutate"): string {
+  const safe = fullName(scenario)
+    .replace(/[^\p{L}\p{N}._-]+/gu, "-")
+    .replace(/^[.-]+/, "");
+  return `${safe.slice(-longest) || "scenario"}-${seed}`;
+}
+
+/** Quotes a command-line word if it contains shell metacharacters. */
+export function shellQuote(word: string): string {
+  return /^[\w./:@%+=,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}
+
+/** A path as the argument of a command: never read as an option. */
+export function argument(path: string): string {
+  return shellQuote(path.startsWith("-") ? `./${path}` : path);
+}
+
+/** The command that repeats a run. An explicit scenario needs no seed, because it contains one. `own` is the case. */
+export function replayCommand(file: string, seed?: number, own?: string, strategy?: string): string {
+  const which = own === undefined ? "" : ` --case ${shellQuote(own)}`;
+  return `npx seedquake replay ${argument(file)}${which}${seed === undefined ? "" : ` --seed ${seed}`}${strategy === undefined ? "" : ` --strategy ${strategy}`}`;
+}
+
+/** `folder` below `out`, as it is printed. */
+export function inFolder(out: string, ...parts: readonly string[]): string {
+  return [out.replace(/\/+$/, "") || "/", ...parts].join("/").replace(/^\/\//, "/");
+}

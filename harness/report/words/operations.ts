@@ -1,0 +1,42 @@
+/** Operations in words, for stories and timelines. */
+
+import type { TracedRun } from "../../run/run.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { Op } from "../../workloads/workload.ts";
+import type { Words } from "../reporter.ts";
+import { visible } from "./text.ts";
+
+export type Return = Extract<TraceRecord, { kind: "return" }>;
+
+export interface OperationWords {
+  /** "write x = 7" */
+  asked(op: string): string;
+  /** "-> ok", "-> failed: not the leader", "-> unknown: no answer within 500 ms": what comes after `asked`. */
+  outcome(returned: Return): string;
+}
+
+/** Looks operations up by id. Their inputs come from the trace alone. */
+export function operationWords(run: TracedRun, words: Words): OperationWords {
+  const inputs = new Map<string, Op>();
+  for (const record of run.trace) if (record.kind === "invoke") inputs.set(record.op, record.input as Op);
+  const reasons = new Map(run.history.map(({ id, reason }) => [id, reason]));
+  const asked = (op: string): string => {
+    const input = inputs.get(op);
+    return visible(input === undefined ? op : words.describe(input, undefined));
+  };
+  return {
+    asked,
+    outcome({ op, outcome, output }) {
+      const input = inputs.get(op);
+      const because = reasons.get(op);
+      const reason = because === undefined ? "" : `: ${visible(because)}`;
+      if (outcome === "fail") return `-> failed${reason}`;
+      if (outcome === "info") return `-> unknown${reason}`;
+      const whole = visible(input === undefined ? "ok" : words.describe(input, output));
+      // A workload's description of a result usually begins with that of the request.
+      const start = asked(op);
+      const rest = whole.startsWith(start) ? whole.slice(start.length).trim() : whole;
+      return rest.startsWith("->") ? rest : `-> ${rest || "ok"}`;
+    },
+  };
+}

@@ -1,0 +1,91 @@
+/** Sentences about a failure that several reports share. */
+
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { fruitlessRuns } from "../../campaign/fruitless.ts";
+import { describeBaselineEntry } from "../baseline.ts";
+import type { Setting } from "../reporter.ts";
+import { count, visible } from "./text.ts";
+
+/** A campaign's verdict, or "known" if the baseline lists all its failures. */
+export type Standing = Campaign["verdict"] | "known";
+
+export function standing(campaign: Campaign, { baseline }: Pick<Setting, "baseline">): Standing {
+  return baseline?.known.has(campaign) === true ? "known" : campaign.verdict;
+}
+
+/** Whether this status passes the gate. */
+export function isGood(status: Standing): boolean {
+  return status === "as expected" || status === "known";
+}
+
+/** Why scenarios did not get their turn. */
+export function whyNotRun({ interrupted }: Suite): string {
+  return interrupted
+    ? "not run: the suite was interrupted"
+    : "not run: the suite stopped at an earlier scenario with an unexpected result (--bail)";
+}
+
+/** "12 scenarios not run: the suite was interrupted", where there are any. */
+export function notRunLine(suite: Suite): string[] {
+  const { notRun = [] } = suite;
+  return notRun.length === 0 ? [] : [`${count(notRun.length, "scenario")} ${whyNotRun(suite)}`];
+}
+
+/** Notes on the baseline: how many scenarios have only known failures, and which known failures did not occur. */
+export function baselineLines({ baseline }: Pick<Setting, "baseline">): string[] {
+  if (baseline === undefined) return [];
+  const { file, known, fixed } = baseline;
+  return [
+    ...(known.size === 0 ? [] : [`listed in ${file}, so not failing the run: ${count(known.size, "scenario")}`]),
+    ...fixed.map((entry) => `fixed, or not found with these seeds: ${visible(describeBaselineEntry(entry))}`),
+    ...(fixed.length === 0 ? [] : [`run with --update-baseline to remove ${fixed.length === 1 ? "it" : "them"} from ${file}`]),
+  ];
+}
+
+/** How many runs it took until this failure was found; seeds of a campaign count up from its base. */
+export function runsUntil({ baseSeed, runs }: Campaign, { seed }: Failure): number {
+  const nth = seed - baseSeed + 1;
+  return nth >= 1 && nth <= runs ? nth : runs;
+}
+
+/** "linearizable violated at seed 408, after 12 runs" */
+export function found(campaign: Campaign, failure: Failure): string {
+  return `${failure.violation.check} violated at seed ${failure.seed}, after ${count(runsUntil(campaign, failure), "run")}`;
+}
+
+/** Reports in how many runs the faults exceeded what the protocol tolerates. */
+export function beyondLine({ exceeded, runs }: Campaign): string[] {
+  return exceeded === undefined
+    ? []
+    : [`in ${exceeded.runs} of ${count(runs, "run")} ${visible(exceeded.sentence)} (seed ${exceeded.seed})`];
+}
+
+/**
+ * "at least 3 distinct bugs in 212 failing seeds", if several seeds failed. "At least", because not every failure is
+ * shrunk.
+ */
+export function bugsLine({ failures, invalid }: Campaign): string[] {
+  const bugs = new Set(failures.map(({ signature }) => signature)).size;
+  if (invalid < 2 || bugs === 0) return [];
+  return [`${failures.length < invalid ? "at least " : ""}${count(bugs, "distinct bug")} in ${invalid} failing seeds`];
+}
+
+/** Reports that a campaign ended early because no operation succeeded in its first runs. */
+export function fruitlessLine({ runs, invalid, operations }: Campaign): string[] {
+  if (runs !== fruitlessRuns || invalid !== runs || operations.asked === 0 || operations.ok > 0) return [];
+  return [`no operation succeeded in the first ${runs} runs: further ones would show the same`];
+}
+
+/** Whether this campaign set out to find a violation, and did. */
+export function isExpectedFind({ verdict, scenario, failures }: Campaign): boolean {
+  return verdict === "as expected" && scenario.expect.kind === "violation" && failures.length > 0;
+}
+
+/** How many of the planned faults had an effect, of how many. */
+export function effective({ effects }: Campaign): { readonly planned: number; readonly effective: number } {
+  const items = Object.values(effects);
+  return {
+    planned: items.reduce((sum, item) => sum + item.planned, 0),
+    effective: items.reduce((sum, item) => sum + item.effective, 0),
+  };
+}

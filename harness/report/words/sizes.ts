@@ -1,0 +1,25 @@
+/** How large a counterexample is, and how much of the run shrinking removed. */
+
+import type { Failure } from "../../campaign/campaign.ts";
+import { count } from "./text.ts";
+
+/** Whether shrinking ran out of budget. */
+export function endedEarly({ shrinkRuns, minimal, cutShort = false }: Failure): boolean {
+  return shrinkRuns > 0 && (!minimal || cutShort);
+}
+
+/** "5 nodes -> 3, 47 operations -> 2, 9 faults -> 2, in 212 runs". */
+export function sizes(failure: Failure): string {
+  const { before, after, shrinkRuns } = failure;
+  if (shrinkRuns === 0) {
+    return `${count(after.nodes, "node")}, ${count(after.operations, "operation")}, ${count(after.faults, "fault")}, not shrunk`;
+  }
+  const step = (from: number, to: number, noun: string): string => `${count(from, noun)} -> ${to}`;
+  const all = [
+    step(before.nodes, after.nodes, "node"),
+    step(before.operations, after.operations, "operation"),
+    step(before.faults, after.faults, "fault"),
+    `in ${count(shrinkRuns, "run")}`,
+  ].join(", ");
+  return endedEarly(failure) ? `${all} (not minimal: the shrinking budget ran out)` : all;
+}

@@ -1,0 +1,29 @@
+/** docs/scenarios.md matches the schema. SEEDQUAKE_UPDATE=1 rewrites it. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { faults } from "../../faults/index.ts";
+import { workloads } from "../../workloads/index.ts";
+import { topLevelKeys } from "../keys.ts";
+import { reference } from "./reference.ts";
+
+const place = new URL("../../../docs/scenarios.md", import.meta.url);
+
+test("docs/scenarios.md is current (SEEDQUAKE_UPDATE=1 rewrites it)", () => {
+  const text = reference({ protocols, workloads, faults });
+  if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(place, text);
+  expect(readFileSync(place, "utf8")).toBe(text);
+});
+
+test("the reference has every key, fault, workload and protocol", () => {
+  const text = reference({ protocols, workloads, faults });
+  const names = [
+    topLevelKeys,
+    faults.map(({ word }) => word),
+    workloads.map(({ name }) => name),
+    protocols.map(({ name }) => name),
+  ].flat();
+  for (const name of names) expect(text).toContain(`\`${name}\``);
+  expect(text).not.toContain("undefined");
+});

@@ -1,0 +1,264 @@
+/** Generates docs/scenarios.md, the reference of the scenario language, from the schema and the catalogue. */
+
+import { z } from "zod";
+import { targetDoc } from "../../faults/target.ts";
+import type { Protocol } from "../../protocol.ts";
+import type { Catalogue } from "../catalogue.ts";
+import { envelope } from "../schema.ts";
+import { strategies, strategyNames, usualStrategy } from "../strategies.ts";
+import { suiteSchema } from "../suite.ts";
+import { flow } from "../text/flow.ts";
+import { momentWords } from "../words.ts";
+import { jsonSchema } from "./json-schema.ts";
+
+interface Part {
+  readonly description?: string;
+  readonly examples?: readonly unknown[];
+  readonly default?: unknown;
+  readonly properties?: Readonly<Record<string, Part>>;
+  readonly required?: readonly string[];
+  readonly items?: { readonly anyOf: readonly Part[] };
+  readonly anyOf?: readonly Part[];
+}
+
+export function reference(catalogue: Catalogue): string {
+  const schema = jsonSchema(catalogue) as Part;
+  const top = schema.properties!;
+  const workloads = Object.entries(top["workload"]!.properties!);
+  const items = top["faults"]!.items!.anyOf;
+  const shared = Object.entries(items[0]!.properties!).filter(([key]) => Object.hasOwn(envelope, key));
+  return `${[
+    "# The scenario language",
+    "<!-- Generated from the schema: SEEDQUAKE_UPDATE=1 npx vitest run harness/scenario/docs/reference.test.ts -->",
+    intro,
+    "## Keys",
+    table(top, schema.required),
+    "### `network`",
+    network,
+    table(partsOf(top["network"]!)),
+    "### `clients`",
+    table(partsOf(top["clients"]!)),
+    "### `limits`",
+    limits,
+    "## Several scenarios in one file",
+    cases,
+    "## Faults",
+    faults,
+    table(Object.fromEntries(shared)),
+    "### Moments",
+    moments,
+    ...catalogue.faults.flatMap(({ word }, i) => faultPart(word, items[i]!)),
+    "## Workloads",
+    ...workloads.flatMap(([name, part]) => [
+      `### \`${name}\``,
+      `${part.description}`,
+      table(part.properties ?? {}, part.required),
+    ]),
+    "## Protocols",
+    protocolsIntro,
+    protocolTable(catalogue.protocols),
+    "## Search strategies",
+    searching,
+    "## Your own files",
+    userFiles,
+    "## Suites: bugs that must not return",
+    suites,
+    table(regressions),
+  ]
+    .map((text) => text.trim())
+    .filter((text) => text !== "")
+    .join("\n\n")}\n`;
+}
+
+const intro = `
+A scenario is a YAML file. It names a protocol, a cluster, the work of its clients, the faults that happen, and the checks that judge the runs.
+
+\`\`\`yaml
+# yaml-language-server: $schema=../schema.json
+description: an old leader that is cut off with one client must not answer stale reads
+protocol: raft
+nodes: 5
+clients: 4
+workload:
+  key-value: { operations: 60, within: 8s, keys: 3, mix: { read: 5, write: 3, cas: 2 } }
+faults:
+  - { partition: leader, with: one client, at: 1s..3s, for: 2s..4s }
+check: [linearizable, invariants]
+runs: 500
+\`\`\`
+
+| value | examples | meaning |
+|---|---|---|
+| duration | \`250us\`, \`500ms\`, \`1.5s\`, \`2m\` | virtual time |
+| range | \`1s..3s\` | each run draws a value from it uniformly |
+| share | \`20%\`, \`0.5%\` | |
+
+These commands help to write one:
+
+| command | what it does |
+|---|---|
+| \`seedquake schema > schema.json\` | completion, explanations and checks in an editor; in a project with seedquake: \`node_modules/seedquake/schema.json\` |
+| \`seedquake why FILE\` | describes a scenario in English |
+| \`seedquake points FILE\` | lists the moments at which faults can happen |
+| \`seedquake show FILE --explicit --seed 7\` | prints one run with everything that was drawn |
+| \`seedquake fmt FILE\` | formats the file |`;
+
+const cases = `
+Each entry of \`cases\` is the file with some keys changed:
+
+\`\`\`yaml
+faults:
+  - { name: nap, pause: holder, at: 1s..2s, for: 3s }
+cases:
+  correct: { expect: valid }
+  long-nap: { faults: { nap: { for: 9s } }, expect: { violation: mutual-exclusion } }
+\`\`\`
+
+- \`options\`, \`nodes\`, \`clients\`, \`network\`, \`require\`, \`limits\` and the settings of the workload change key by key.
+- A fault is changed by its name. Everything else is replaced as a whole.
+- \`mutant: none\` returns to the correct protocol.
+- Each case has its own row in lists and reports, named \`file.case\`.
+
+\`matrix\` makes one scenario for every combination of its values, and of the cases. \`matrix: { nodes: [3, 5], options: { batching: [true, false] } }\`
+makes four: \`nodes-3.batching-true\` and so on. Values that are not words or numbers need names: \`network: { good: lan, bad: { loss: 5% } }\`.
+
+\`aliases\` keeps old names valid after a file or a case was renamed: paths on the command line, baselines, suites and \`--last-failed\` still find it.`;
+
+const suites = `
+A file with the key \`suite\` lists bugs that were found once. \`seedquake run\` runs them first. \`seedquake replay FILE --seed 408 --save lost-ack\` and \`seedquake run --save\`
+write a failing run to \`scenarios/regressions/\` and add it to \`scenarios/regressions.yaml\`:
+
+\`\`\`yaml
+suite:
+  defaults: { around: 50 runs, stale: fail, expect: valid }
+  regressions:
+    - { file: regressions/lost-ack.yaml, seed: 408, reach: [old leader answers], was: a lost acknowledgement }
+\`\`\`
+
+Each entry is replayed, and then the seeds after it are searched. \`defaults\` sets \`around\`, \`stale\` and \`expect\` for all entries. An entry that no longer
+reaches its goals is stale: the code has changed so much that the replay tests something else. The exit status is 3 then.`;
+
+const regressions = (
+  z.toJSONSchema(suiteSchema.shape.suite.shape.regressions.element, { io: "input", target: "draft-7" }) as Part
+).properties!;
+
+const network = `
+The servers of a protocol exchange either datagrams, which may be lost, duplicated and reordered, or messages over streams: connections on which they arrive in order.`;
+
+const limits = `
+\`limits: { failover.p95: 2s, unavailable: 3s, messages: 40 }\`. A scenario that exceeds a limit fails. All times are virtual, so there is no measurement noise.
+
+| figure | what it measures |
+|---|---|
+| \`failover\` | from the first effect of a fault to the next answered operation |
+| \`unavailable\` | the longest time of a run in which operations were open and none was answered |
+| \`latency\` | from the invocation of an operation to its answer |
+| \`messages\` | the messages of a run, divided by its answered operations |
+
+With \`.p50\`, \`.p95\` or \`.p99\` the limit applies to that quantile over all runs. Without one, or with \`.max\`, it applies to every single value.`;
+
+const faults = `
+Each item has the name of a fault as a key, and the fault's target as that key's value. It can have one key that says when the fault happens (\`at\`, \`every\`, \`when\`, \`before\` or \`after\`), and the fault's options:
+
+\`\`\`yaml
+faults:
+  - { crash: any, every: 1s..2s, back-after: 50ms..300ms }
+  - { name: old-leader, partition: leader, with: one client, at: 1s..3s, for: 2s }
+  - { crash: coordinator, before: { send: commit, nth: 2 } }
+\`\`\`
+
+| target | meaning |
+|---|---|
+| \`n1\`, \`[n1, n3]\` | these nodes |
+| \`2\` | this many servers, drawn for each occurrence |
+| \`any\`, \`one\` | one server |
+| \`minority\`, \`majority\`, \`all\` | that many servers |
+| \`one client\` | one client |
+| \`worker\` | a node with this role, for protocols with several roles |
+| \`a\`, \`zone\` | the nodes of this zone, or of one drawn zone (see \`zones\`) |
+| \`leader\` | a selector of the protocol: the node that leads at that moment |
+
+Spares count as servers in all of these. Name the nodes when you mean only members.
+
+Every item can have these keys:`;
+
+const moments = `
+A moment is written as \`{ send: commit, nth: 2, by: coordinator }\`: one of these words with a name, or with \`any\`. \`nth\` counts from 1 and can be a range.
+\`seedquake points FILE\` lists the moments that a run reaches.
+
+| word | the moment at which |
+|---|---|
+${Object.entries(momentWords)
+  .map(([word, doc]) => `| \`${word}\` | ${doc} |`)
+  .join("\n")}`;
+
+const protocolsIntro = `
+[protocols/README.md](../protocols/README.md) lists the options, selectors, goals, invariants and mutants of each protocol. \`seedquake list\` prints the mutants.`;
+
+const searching = `
+A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
+Faults with a fixed time or moment keep it, faults with \`every\` keep their targets and durations, and delays stay within the network's range.
+
+Only \`mixture\` goes further. In some runs it makes one outage longer than its \`for\`, up to 30 seconds, so that it outlasts the servers' timers.
+It also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
+The first three can cost answers. So \`require: { answered }\` is also met if the runs without them answer enough, provided that there are at least ten.
+
+Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
+
+| strategy | what it does |
+|---|---|
+${strategyNames.map((name) => `| \`${name}\`${name === usualStrategy ? " (default)" : ""} | ${strategies[name]} |`).join("\n")}
+
+\`seedquake mutants --compare\` measures them.`;
+
+const userFiles = `
+A path such as \`./mine.ts\`, relative to the scenario, can replace the name of a protocol, a workload, a fault, a target (selector) or a check (invariant):
+
+\`\`\`yaml
+protocol: ./mine.ts
+workload:
+  ./mine.ts: { operations: 40, within: 5s }
+\`\`\`
+
+The file exports a \`protocol\`, \`workload\`, \`fault\`, \`selector\` or \`invariant\`, with the types from the package \`seedquake\`. A workload applies to the protocols that list its \`name\` under \`workloads\`.
+Reports contain the sha256 of the bundled code.`;
+
+function faultPart(word: string, { description, properties }: Part): string[] {
+  // Links to the table of targets above. Repeating the list in each fault's table would hide what is special to that fault.
+  const options = Object.entries(properties!)
+    .filter(([key]) => !Object.hasOwn(envelope, key))
+    .map(([key, part]) => [key, { ...part, description: linkTargets(part.description) }] as const);
+  return [`### \`${word}\``, `${description}`, table(Object.fromEntries(options))];
+}
+
+function linkTargets(description = ""): string {
+  const link = "a [target](#faults)";
+  return description.replace(`a target: ${targetDoc}`, link).replace(targetDoc, link);
+}
+
+/** The keys of a value that may also be written as a map. */
+function partsOf(part: Part): Readonly<Record<string, Part>> {
+  return part.properties ?? (part.anyOf ?? []).find(({ properties }) => properties !== undefined)?.properties ?? {};
+}
+
+function table(parts: Readonly<Record<string, Part>>, required: readonly string[] = []): string {
+  const rows = Object.entries(parts).map(([key, { description = "", examples = [], default: usual }]) => {
+    const stop = description.endsWith(".") ? "" : ".";
+    const must = required.includes(key) && usual === undefined ? `${stop} Required.` : "";
+    const example = examples.map((one) => `\`${flow(one)}\``).join(", ");
+    return `| \`${key}\` | ${cell(description)}${must} | ${usual === undefined ? cell(example) : `default: \`${flow(usual)}\``} |`;
+  });
+  return rows.length === 0 ? "" : ["| key | meaning | example |", "|---|---|---|", ...rows].join("\n");
+}
+
+function cell(text: string): string {
+  return text.replaceAll("|", "\\|").replaceAll("\n", " ");
+}
+
+function protocolTable(protocols: readonly Protocol[]): string {
+  const rows = protocols.map(({ name, description, roles, workloads }) => {
+    const nodes = roles.map((role) => (roles.length === 1 ? `${role.min} or more` : `${role.name}: ${role.min} or more`));
+    return `| [\`${name}\`](../protocols/README.md#${name}) | ${cell(description)} | ${nodes.join(", ")} | ${workloads.map((one) => `\`${one}\``).join(", ")} |`;
+  });
+  return ["| protocol | what it is | nodes | workloads |", "|---|---|---|---|", ...rows].join("\n");
+}

@@ -1,0 +1,157 @@
+/**
+ * Draws the plan of a run: the operations of its clients, and its faults with all times, targets and parameters. The search strategies in
+ * run/strategies/ then change this plan. What a new key of a scenario demands of it must hold there, too.
+ */
+
+import * as fc from "fast-check";
+import type { Cluster, Fault, Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
+import type { NodeId } from "../../protocol.ts";
+import type { PlannedOperation } from "../../workloads/workload.ts";
+import { type Catalogue, clusterOf, faultOf, workloadOf } from "../catalogue.ts";
+import type { FaultItem, Plan, RangeUs, Scenario } from "../scenario.ts";
+import { randomFrom } from "./random.ts";
+
+/** Plans as a fast-check arbitrary, always drawn without bias. It shrinks any plan, also one from a file, by removing parts. */
+export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbitrary<Plan> {
+  const { explicit } = scenario;
+  return new PlanArbitrary(explicit === undefined ? createDrawer(scenario, catalogue) : () => explicit.plan);
+}
+
+/**
+ * Draws the plan of each run from a source of whole numbers in 0..2^32-1. Create it once for a scenario and call it once for each run.
+ * `index`: the effect that a fault with "every effect" hits in this run (default: the first).
+ */
+export function planDrawer(scenario: Scenario, catalogue: Catalogue): (next: () => number, index?: number) => Plan {
+  const { explicit } = scenario;
+  if (explicit !== undefined) return () => explicit.plan;
+  const draw = createDrawer(scenario, catalogue);
+  return (next, index) => draw(randomFrom(next), index);
+}
+
+/** Draws a single plan. To draw many for one scenario, keep a `planDrawer`. */
+export function drawPlan(scenario: Scenario, catalogue: Catalogue, next: () => number): Plan {
+  return planDrawer(scenario, catalogue)(next);
+}
+
+/** Draws single parts of a scenario's plans. Search strategies compose their own plans from them. */
+export interface PlanSource {
+  /** Draws operations for these clients. `settings` replaces the scenario's own workload settings. */
+  operations(next: () => number, clients: readonly NodeId[], settings?: unknown): readonly PlannedOperation[];
+  /** Draws other parameters (target, size, shape) for an occurrence of the fault item with this id. */
+  params(next: () => number, item: string): Params;
+  /** Draws another duration for it. Undefined for a fault without a duration. */
+  lasting(next: () => number, item: string): number | undefined;
+}
+
+export function planSource(scenario: Scenario, catalogue: Catalogue): PlanSource {
+  const workload = workloadOf(scenario, catalogue);
+  const cluster = clusterOf(scenario, catalogue);
+  const items = new Map(scenario.faults.map((item) => [item.id, prepareFault(item, faultOf(item.fault, catalogue), cluster)]));
+  return {
+    operations: (next, clients, settings = scenario.workload.settings) =>
+      workload.draw(settings, clients).generate(randomFrom(next), undefined).value,
+    params: (next, item) => items.get(item)!.params.generate(randomFrom(next), undefined).value,
+    lasting: (next, item) => items.get(item)!.lasting?.(randomFrom(next)),
+  };
+}
+
+class PlanArbitrary extends fc.Arbitrary<Plan> {
+  readonly #draw: (random: fc.Random) => Plan;
+
+  constructor(draw: (random: fc.Random) => Plan) {
+    super();
+    this.#draw = draw;
+  }
+
+  override generate(random: fc.Random): fc.Value<Plan> {
+    return new fc.Value(this.#draw(random), undefined);
+  }
+
+  override canShrinkWithoutContext(value: unknown): value is Plan {
+    return typeof value === "object" && value !== null && "operations" in value && "faults" in value;
+  }
+
+  override shrink(plan: Plan): fc.Stream<fc.Value<Plan>> {
+    return fc.stream(shrinkPlan(plan)).map((value) => new fc.Value(value, undefined));
+  }
+}
+
+/** Plans with fewer faults or operations: first without half of them, at last without a single one. */
+function* shrinkPlan(plan: Plan): Generator<Plan> {
+  for (const faults of shrinkList(plan.faults)) yield { ...plan, faults };
+  for (const operations of shrinkList(plan.operations)) yield { ...plan, operations };
+}
+
+function* shrinkList<T>(list: readonly T[]): Generator<readonly T[]> {
+  for (let size = list.length; size >= 1; size = Math.floor(size / 2)) {
+    for (let from = 0; from < list.length; from += size) yield [...list.slice(0, from), ...list.slice(from + size)];
+  }
+}
+
+function createDrawer(scenario: Scenario, catalogue: Catalogue): (random: fc.Random, index?: number) => Plan {
+  const workload = workloadOf(scenario, catalogue);
+  const { settings } = scenario.workload;
+  const withinUs = workload.withinUs(settings);
+  const operations = workload.draw(settings, scenario.clients);
+  const cluster = clusterOf(scenario, catalogue);
+  const items = scenario.faults.map((item) => prepareFault(item, faultOf(item.fault, catalogue), cluster));
+
+  return (random, index = 1) => {
+    const asked = operations.generate(random, undefined).value;
+    const faults = items.flatMap((item) => drawOccurrences(item, withinUs, index, random)).sort((a, b) => a.atUs - b.atUs);
+    return { operations: asked, faults, healAtUs: healAt(withinUs, faults, scenario.faults) };
+  };
+}
+
+/** A fault item with the arbitraries of its occurrences. */
+interface PreparedFault {
+  readonly item: FaultItem;
+  readonly params: fc.Arbitrary<Params>;
+  /** Draws the duration of an occurrence. Undefined: it lasts until the heal, or is a single moment. */
+  readonly lasting: ((random: fc.Random) => number) | undefined;
+}
+
+function prepareFault(item: FaultItem, fault: Fault, cluster: Cluster): PreparedFault {
+  const params = fault.draw(item.item, cluster);
+  const range = item.for;
+  if (range !== undefined) return { item, params, lasting: (random) => drawWithin(range, random) };
+  const usual = fault.usualForUs?.(item.item);
+  return { item, params, lasting: usual && ((random) => usual.generate(random, undefined).value) };
+}
+
+/** Draws one occurrence, or with `every` as many as fit in before the clients finish. */
+function drawOccurrences(
+  { item, params, lasting }: PreparedFault,
+  withinUs: number,
+  index: number,
+  random: fc.Random,
+): PlannedFault[] {
+  const one = (id: string, atUs: number, moment?: PlannedMoment): PlannedFault => {
+    const length = lasting === undefined ? {} : { forUs: lasting(random) };
+    const waiting = moment === undefined ? {} : { moment };
+    return { id, fault: item.fault, atUs, ...waiting, ...length, params: params.generate(random, undefined).value };
+  };
+  const { when } = item;
+  if ("at" in when) return [one(item.id, drawWithin(when.at, random))];
+  if ("enumerate" in when) return [one(item.id, 0, { ...when.enumerate, what: "effect", nth: index })];
+  if ("moment" in when) {
+    const { min, max } = when.moment.nth;
+    return [one(item.id, 0, { ...when.moment, nth: min === max ? min : random.nextInt(min, max) })];
+  }
+  const list: PlannedFault[] = [];
+  for (let atUs = drawWithin(when.every, random); atUs < withinUs; atUs += drawWithin(when.every, random)) {
+    list.push(one(`${item.id}.${list.length + 1}`, atUs));
+  }
+  return list;
+}
+
+function drawWithin({ minUs, maxUs }: RangeUs, random: fc.Random): number {
+  return minUs === maxUs ? minUs : random.nextInt(minUs, maxUs);
+}
+
+/** Everything heals when the clients finish, but not before the faults that start at a given time have ended. */
+export function healAt(withinUs: number, faults: readonly PlannedFault[], items: readonly FaultItem[]): number {
+  const scripted = new Set(items.filter((item) => "at" in item.when).map((item) => item.id));
+  const ends = faults.filter(({ id }) => scripted.has(id)).map(({ atUs, forUs }) => atUs + (forUs ?? 0));
+  return Math.max(withinUs, ...ends);
+}

@@ -1,0 +1,25 @@
+/** `env`: what a scenario puts into the environment of an app's servers. An app gets it where a protocol gets its options. */
+
+import type { Options, Protocol } from "../../protocol.ts";
+import { isApp } from "../catalogue.ts";
+import type { Report } from "../problems/problems.ts";
+import type { ScenarioFile } from "../schema.ts";
+
+/** The variables as programs see them: texts. */
+export function compileEnvironment(written: ScenarioFile["env"], protocol: Protocol, report: Report): Options {
+  if (written !== undefined && !isApp(protocol)) {
+    const instead = protocol.options === undefined ? "remove the key" : "write options instead, which the protocol declares";
+    report(
+      ["env"],
+      "does-not-go-together",
+      `only apps have an environment, and ${protocol.name} is a protocol; ${instead}`,
+      "key",
+    );
+    return {};
+  }
+  for (const name of Object.keys(written ?? {})) {
+    if (!/^[A-Za-z_]\w*$/.test(name))
+      report(["env", name], "wrong-value", `expected the name of a variable, such as PORT, found "${name}"`, "key");
+  }
+  return Object.fromEntries(Object.entries(written ?? {}).map(([name, value]) => [name, String(value)]));
+}

@@ -1,0 +1,186 @@
+/** What faults can do to a simulated cluster. cluster.ts implements it. */
+
+import type { NodeId } from "../../protocol.ts";
+
+/** Identifies one planned fault. Its effects are counted under this id. */
+export type FaultId = string;
+
+/** A directed link. */
+export interface Link {
+  readonly from: NodeId;
+  readonly to: NodeId;
+}
+
+/** How long a message travels, in whole microseconds. */
+export type Latency =
+  | { readonly kind: "constant"; readonly us: number }
+  | { readonly kind: "uniform"; readonly minUs: number; readonly maxUs: number }
+  /** minUs plus an exponential delay of the given mean. */
+  | { readonly kind: "exponential"; readonly minUs: number; readonly meanUs: number }
+  /** minUs plus a Pareto delay of shape 2, with the median medianUs for the whole, and never more than maxUs. */
+  | { readonly kind: "heavy-tail"; readonly minUs: number; readonly medianUs: number; readonly maxUs: number };
+
+/** The usual behaviour of a link, without faults. Shares are in parts per million. */
+export interface NetworkConditions {
+  readonly latency: Latency;
+  readonly lossPpm: number;
+  readonly duplicatePpm: number;
+  /** Links with another latency, each in one direction. */
+  readonly links?: readonly (Link & { readonly latency: Latency })[];
+}
+
+/** Where in its range a delay is drawn: the slow end, the fast end, or for each message one of the two. */
+export type Toward = "late" | "early" | "either";
+
+/** What a fault changes about a link while it lasts. */
+export interface LinkChange {
+  /** Added to every message's delay. */
+  readonly extraLatency?: Latency;
+  /** In addition to the loss of the network. */
+  readonly lossPpm?: number;
+  readonly duplicatePpm?: number;
+  /** From which end of its range a delay is drawn. If several faults set it, the last one counts. */
+  readonly toward?: Toward;
+  /** How many copies a duplicated message has, and how much later they arrive. Default: one copy, with an ordinary delay. */
+  readonly copies?: { readonly count: number; readonly lateUs: number };
+  /** This share of the messages is delayed by `extraUs`. */
+  readonly slowLane?: { readonly ppm: number; readonly extraUs: number };
+  /** The link carries `perSecond` messages a second. Others wait in a queue; when it holds `queue` messages, more are lost. */
+  readonly rate?: { readonly perSecond: number; readonly queue?: number };
+}
+
+/** Keeps messages at the end of a link. */
+export type Gate =
+  /** No message gets through. At most `keeps` are kept, the others are dropped. */
+  | { readonly kind: "jam"; readonly keeps: number; readonly drops: "oldest" | "newest" | "any" }
+  /** Messages wait until there are `count` of them, or the first has waited for `withinUs`. Then all arrive in a random order. */
+  | { readonly kind: "shuffle"; readonly count: number; readonly withinUs: number };
+
+/** How a byzantine server lies. `field` is the field of its messages that is changed; default: a random one. */
+export type Lie =
+  /** A message that goes to several servers is changed for these. */
+  | { readonly kind: "equivocate"; readonly to: readonly NodeId[]; readonly field?: string }
+  /** This share of its messages has a field changed. */
+  | { readonly kind: "corrupt"; readonly ppm: number; readonly field?: string }
+  /** This share of its messages is sent again after `afterUs`. */
+  | { readonly kind: "replay"; readonly ppm: number; readonly afterUs: number };
+
+/** Which ends learn at once that a fault closed their connection; "one": the first. The others learn it from their keep-alive. */
+export type Heard = "both" | "one" | "none";
+
+/** In which handler a crash between effects falls: the next one of the node that writes to disk, sends, or has two effects. */
+export type CutCondition = "persists" | "sends" | "two-effects";
+
+/** The exact place of a crash inside a handler. */
+export interface CutPlace {
+  /** "start", "request", "timer election", "message AppendEntries", "connect n2" or "order add-server". */
+  readonly handler: string;
+  /** How many of the handler's effects are applied before the crash. */
+  readonly after: number;
+}
+
+/**
+ * For a node that is a machine of an app: only the process on it dies or starts. The machine stays up, its disk keeps every write, and it
+ * learns of it by the orders "kill" and "start".
+ */
+export type ProcessOnly = "process";
+
+/**
+ * What is wrong with a disk while a fault lasts. unreadable: reads fail. full: writes fail. slow: a sync takes longer. lies: a sync has
+ * no effect. tears: a crash tears the last unsynced write, even one to a record. `beyond`: also when that destroys more than the protocol
+ * tolerates.
+ */
+export type DiskFault =
+  | { readonly kind: "unreadable" | "full" }
+  | { readonly kind: "slow"; readonly extraUs: number }
+  | { readonly kind: "lies" | "tears"; readonly beyond: boolean };
+
+/** Which clocks of a node stand still. */
+export type Clocks = "wall" | "stop-watch" | "both";
+
+/**
+ * The simulated cluster, as faults use it. Faults may overlap: each change is made and undone under the fault's id, and lasts as long as
+ * any fault wants it. The cluster counts the effects of each fault, such as a message that was dropped, or a skewed clock that was read.
+ * A fault calls `effect` only for what the cluster cannot observe.
+ */
+export interface FaultTarget {
+  readonly nowUs: number;
+  readonly servers: readonly NodeId[];
+  readonly clients: readonly NodeId[];
+  role(node: NodeId): string;
+  /** The node that a selector of the protocol names now. */
+  select(selector: string): NodeId | undefined;
+
+  cut(id: FaultId, link: Link): void;
+  uncut(id: FaultId, link: Link): void;
+  /** Messages wait at the end of the link. They are delivered in order of arrival when no fault holds it any more. */
+  hold(id: FaultId, link: Link): void;
+  release(id: FaultId, link: Link): void;
+  worsen(id: FaultId, link: Link, change: LinkChange): void;
+  mend(id: FaultId, link: Link): void;
+  gate(id: FaultId, link: Link, gate: Gate): void;
+  /** The messages that waited are delivered in order of arrival, unless another fault keeps them. */
+  ungate(id: FaultId, link: Link): void;
+
+  /** The server goes down, or is cut off from all other nodes, and stays so: no fault and no heal brings it back. */
+  abandon(id: FaultId, node: NodeId, how: "down" | "cut-off"): void;
+
+  isUp(node: NodeId): boolean;
+  isPaused(node: NodeId): boolean;
+  /**
+   * Drops the node's object, and a random part of the writes that were not synced. False when the node is down already. `only`: see
+   * ProcessOnly.
+   */
+  crash(id: FaultId, node: NodeId, only?: ProcessOnly): boolean;
+  restart(id: FaultId, node: NodeId, only?: ProcessOnly): boolean;
+  /**
+   * Empties the disk of a node that is down, which counts as an effect if it held anything. Like all faults that destroy durable state it
+   * stays within the protocol's tolerance, unless `beyond` is set.
+   */
+  wipe(id: FaultId, node: NodeId, beyond?: boolean): void;
+  ail(id: FaultId, node: NodeId, defect: DiskFault): void;
+  cure(id: FaultId, node: NodeId): void;
+  /** Damages one durable entry, in this record or log, or anywhere. Each read of it counts as an effect. */
+  rot(id: FaultId, node: NodeId, beyond: boolean, record?: string): void;
+  /** Crashes the node and sets its disk back by `ageUs`. False, without any effect, when nothing would be lost. */
+  rollBack(id: FaultId, node: NodeId, ageUs: number, beyond: boolean): boolean;
+  /** Makes disks keep their history from now on. `rollBack` needs it, and goes back no further. */
+  rememberDisks(): void;
+  /**
+   * Closes the connection between two servers, if there is one. An end that does not learn of it (see `Heard`) keeps sending without
+   * effect. Between machines of an app it resets all connections, those of clients too.
+   */
+  disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void;
+  /** Crashes the node between two effects of the next handler that fits, and then calls `then`. */
+  armCrash(id: FaultId, node: NodeId, where: CutCondition | CutPlace, then: () => void, only?: ProcessOnly): void;
+  disarmCrash(id: FaultId, node: NodeId): void;
+  pause(id: FaultId, node: NodeId): void;
+  resume(id: FaultId, node: NodeId): void;
+  /**
+   * Gives an order to a node that is up; a paused node receives it when it is resumed. It counts as an effect when the node receives it.
+   * The default client accepts only `resubmits`, which count when it sends something. A protocol's own clients take no orders.
+   */
+  operate(id: FaultId, node: NodeId, order: string): void;
+  /** Each event keeps the node busy for `extraUs`. */
+  slow(id: FaultId, node: NodeId, extraUs: number): void;
+  unslow(id: FaultId, node: NodeId): void;
+  /** Makes a server byzantine; clients never are. It counts as an effect when a node handles a message that was changed or sent again. */
+  lie(id: FaultId, node: NodeId, lie: Lie): void;
+  unlie(id: FaultId, node: NodeId): void;
+
+  /** Shifts the wall clock permanently. To undo it, shift it back. */
+  jumpClock(id: FaultId, node: NodeId, byUs: number): void;
+  /** Both clocks run at the rate 1 + ppm/1e6 until `undrift`. The drifts of several faults add up. */
+  drift(id: FaultId, node: NodeId, ppm: number): void;
+  undrift(id: FaultId, node: NodeId): void;
+  /** The clocks stand still until `thaw`, and then continue from there. */
+  freeze(id: FaultId, node: NodeId, clocks: Clocks): void;
+  thaw(id: FaultId, node: NodeId): void;
+
+  /** Calls `action` after this much true virtual time, as an event of its own. After the heal it is not called any more. */
+  later(afterUs: number, action: () => void): void;
+  /** Counts an effect that the cluster cannot observe itself. */
+  effect(id: FaultId): void;
+  /** A number in 0..2^32-1 that depends only on the seed, the fault and `purpose`, for decisions that are made during the run. */
+  draw(id: FaultId, purpose: string): number;
+}

@@ -1,0 +1,55 @@
+/** Begins and ends the planned faults of a run, at their times or at the moments that they wait for. */
+
+import type { Params, PlannedMoment } from "../faults/fault.ts";
+import type { NodeId } from "../protocol.ts";
+import type { Prepared } from "../run/prepared.ts";
+import { inWords } from "../scenario/index.ts";
+import type { Plan } from "../scenario/scenario.ts";
+import type { Cluster } from "../sim/index.ts";
+
+/** Schedules the begin and end of each planned fault. The function that it returns ends those that are still active. */
+export function scheduleFaults(prepared: Prepared, cluster: Cluster, plan: Plan): () => void {
+  const active = new Map<string, () => void>();
+  const endFault = (id: string, word: string): void => {
+    const undo = active.get(id);
+    if (undo === undefined) return;
+    active.delete(id);
+    undo();
+    cluster.faultRecord(id, "end", word);
+  };
+  for (const { id, fault: word, atUs, forUs, moment, params } of plan.faults) {
+    const fault = prepared.faults.get(word);
+    if (fault === undefined) throw new Error(`no fault is called "${word}"`);
+    const end = (): void => endFault(id, word);
+    const begin = (): void => {
+      if (cluster.healed) return;
+      // Only a trace shows the words, and a run has hundreds of faults.
+      cluster.faultRecord(id, "begin", cluster.isTracing ? inWords(fault.explicit(params) as object) : word);
+      active.set(id, fault.begin(cluster, id, params, forUs));
+      if (fault.lasts === "moment") active.delete(id);
+      else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, end);
+    };
+    fault.prepare?.(cluster, params);
+    if (moment === undefined) cluster.at(atUs, begin);
+    else cluster.watch(id, moment, nodesOfMoment(cluster, moment, params), begin);
+  }
+  return () => {
+    for (const { id } of plan.faults) endFault(id, "");
+  };
+}
+
+/** At which nodes the moment may happen: see PlannedMoment. */
+function nodesOfMoment(cluster: Cluster, { place, by }: PlannedMoment, params: Params): (node: NodeId) => boolean {
+  if (by !== undefined) return nodesCalled(cluster, by);
+  const { nodes, select } = params;
+  if (place !== "when" && Array.isArray(nodes)) return (node) => nodes.includes(node);
+  if (place !== "when" && typeof select === "string") return (node) => node === cluster.select(select);
+  return () => true;
+}
+
+/** `name` is that of a node, a role or a selector. Asked at most events of a run, so what cannot change is looked up once. */
+function nodesCalled(cluster: Cluster, name: string): (node: NodeId) => boolean {
+  const fixed = [...cluster.servers, ...cluster.clients].filter((node) => node === name || cluster.role(node) === name);
+  if (cluster.hasSelector(name)) return (node) => fixed.includes(node) || node === cluster.select(name);
+  return (node) => fixed.includes(node);
+}

@@ -1,0 +1,86 @@
+/** The end of a run: after the heal every client must get answers again, within the time that the scenario gives. */
+
+import type { NodeId } from "../protocol.ts";
+import type { Prepared } from "../run/prepared.ts";
+import { isApp } from "../scenario/catalogue.ts";
+import type { Cluster } from "../sim/index.ts";
+import type { Op } from "../workloads/workload.ts";
+
+/** How the clients fared after the heal. */
+export interface Settled {
+  /** From the heal until the last client was answered; absent when not all were. */
+  readonly tookUs?: number;
+  /** The digest at the last client's answer: what monitors wait for after it does not count. */
+  readonly digest?: string;
+  /** Clients without an answer, each with the operation that it waits for. */
+  readonly unanswered: readonly UnansweredClient[];
+}
+
+interface UnansweredClient {
+  readonly client: NodeId;
+  readonly asking: string;
+  /** When it sent its first operation after the heal; undefined when it still waited for an older one. */
+  readonly sinceUs: number | undefined;
+}
+
+/**
+ * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all are answered or the
+ * time is up. If a monitor judges the end of the run, the run always lasts that long, so that what must have happened by the end has as
+ * much time as the clients have.
+ */
+export function settle(prepared: Prepared, cluster: Cluster): Settled {
+  const { scenario, workload } = prepared;
+  const healUs = cluster.nowUs;
+  const { settings } = scenario.workload;
+  const waiting = new Map<NodeId, { round: number; at: number; ops: readonly Op[] }>();
+  const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? isApp(prepared.protocol);
+  const probesOf = (client: NodeId, round: number): readonly Op[] => [
+    ...(readsFirst ? (workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? []) : []),
+    ...workload.probes(settings, client, round),
+  ];
+  let tookUs = 0;
+  const sendProbe = (client: NodeId): void => {
+    const state = waiting.get(client)!;
+    cluster.offer(cluster.nowUs, client, `probe-${client}-${state.round}-${state.at}`, state.ops[state.at]);
+  };
+  for (const client of scenario.clients) {
+    const ops = probesOf(client, 0);
+    if (ops.length === 0) continue;
+    waiting.set(client, { round: 0, at: 0, ops });
+  }
+  cluster.onReturn = (operation) => {
+    const client = operation.client.id;
+    const state = waiting.get(client);
+    if (state === undefined || !operation.id.startsWith("probe-")) return;
+    if (operation.outcome === "ok") {
+      state.at++;
+      if (state.at === state.ops.length) {
+        waiting.delete(client);
+        tookUs = cluster.nowUs - healUs;
+        if (waiting.size === 0 && !cluster.judgesEnd) cluster.finish();
+        return;
+      }
+    } else {
+      state.round++;
+      state.ops = probesOf(client, state.round);
+    }
+    sendProbe(client);
+  };
+  for (const client of waiting.keys()) sendProbe(client);
+  const endUs = healUs + scenario.settleUs;
+  if (waiting.size > 0 || cluster.judgesEnd) cluster.runUntil(endUs);
+  if (waiting.size === 0) {
+    const digest = cluster.digestText();
+    cluster.runWhileAwaited(endUs);
+    return { tookUs, digest, unanswered: [] };
+  }
+  const since = (client: NodeId): number | undefined =>
+    cluster.operations.find(({ id }) => id === `probe-${client}-0-0`)?.invokedAtUs;
+  return {
+    unanswered: [...waiting].map(([client, { at, ops }]) => ({
+      client,
+      asking: workload.describe(ops[at]!, undefined),
+      sinceUs: since(client),
+    })),
+  };
+}
