@@ -1,23 +1,25 @@
+/** The groups of tests, one project each. `npm test` runs the fast one, `npm run test:all` all of them. */
+
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 
-const json = process.env["SEEDQUAKE_TEST_JSON"];
-/** What takes a package registry and a minute has a command of its own: npm run test:package. */
-const installed = process.env["SEEDQUAKE_TEST_PACKAGE"] !== undefined;
-/** What takes a browser, too: npm run test:browser. */
-const browser = process.env["SEEDQUAKE_TEST_BROWSER"] !== undefined;
-/** What installs well-known packages and hosts them: npm run test:apps. */
-const apps = process.env["SEEDQUAKE_TEST_APPS"] !== undefined;
+const named = (ending: string): string[] => ["harness", "protocols", "scenarios"].map((folder) => `${folder}/**/*${ending}`);
+
+const groups = [
+  // Needs nothing but Node, and no test takes many seconds.
+  { name: "fast", include: named(".test.ts"), exclude: ["**/node_modules/**", ...named(".slow.test.ts")] },
+  // Takes many seconds, or needs a program such as a database server.
+  { name: "slow", include: named(".slow.test.ts"), testTimeout: 600_000 },
+  { name: "browser", include: ["harness/testing/browser.ts"] },
+  // These three install from npm.
+  { name: "package", include: ["harness/testing/installed.ts"] },
+  { name: "apps", include: ["harness/testing/npm-apps.ts"] },
+  { name: "nodes", include: ["harness/testing/nodes.ts"], testTimeout: 600_000, hookTimeout: 600_000 },
+];
 
 export default defineConfig({
   test: {
-    include: installed
-      ? ["harness/testing/installed.ts"]
-      : browser
-        ? ["harness/testing/browser.ts"]
-        : apps
-          ? ["harness/app/testing/packages/packages.ts"]
-          : ["harness/**/*.test.ts", "protocols/**/*.test.ts", "scenarios/**/*.test.ts"],
+    projects: groups.map((test) => ({ extends: true, test })),
     // Most of a small file's time would go into loading everything anew; nothing here keeps state in modules.
     isolate: false,
     // Transformed sources are kept between runs: a single test file starts in half the time.
@@ -27,7 +29,5 @@ export default defineConfig({
     server: { deps: { external: [/\/dist\/(?:harness|protocols)\//] } },
     testTimeout: 120_000,
     hookTimeout: 120_000,
-    reporters: json === undefined ? ["default"] : ["default", "json"],
-    ...(json === undefined ? {} : { outputFile: { json } }),
   },
 });

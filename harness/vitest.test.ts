@@ -96,7 +96,7 @@ cases:
     const code = `import { scenarios } from ${JSON.stringify(face)};\nawait scenarios(new URL("nap.yaml", import.meta.url));\n`;
     writeFileSync(join(folder, "all.test.mjs"), code);
     symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
-    const env = { ...process.env, NO_COLOR: "1", VITEST: undefined, SEEDQUAKE_TEST_JSON: undefined };
+    const env = { ...process.env, NO_COLOR: "1", VITEST: undefined };
     const args = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--root", folder, "--reporter", "json"];
     const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: "utf8" });
     const result = JSON.parse(stdout.slice(stdout.indexOf("{"))) as {

@@ -9,14 +9,15 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
 import { ticketModels, ticketsAnswered, writeTicketModels } from "../check/testing/ticket-model.ts";
 import { installNode } from "./install-node.ts";
 
 const versions = ["20", "22", "24"] as const;
-const root = join(import.meta.dirname, "..", "..", "..");
+const root = join(import.meta.dirname, "..", "..");
 const cli = join(root, "dist", "harness", "cli.js");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-nodes-"));
-process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Runs a program; its output without how long things took. */
 function outputOf(node: string, cwd: string, args: readonly string[]): string {
@@ -42,28 +43,21 @@ const commands: readonly { readonly cwd: string; readonly args: readonly string[
     expected: /digest [0-9a-f]{16}/,
   })),
 ];
-const tests = ["harness/run/digests.test.ts"];
 
-let failures = 0;
-const complain = (sentence: string): void => {
-  failures++;
-  console.error(sentence);
-};
-const nodes = versions.map((version) => ({ version, binary: installNode(version, folder) }));
-for (const { cwd, args, expected } of commands) {
-  const command = `seedquake ${args.join(" ")}`;
-  const outputs = nodes.map(({ binary }) => outputOf(binary, cwd, [cli, ...args]));
-  const [first] = outputs;
-  if (!expected.test(first!)) complain(`${command}: expected ${expected} on Node ${versions[0]}, found\n${first!.slice(-2000)}`);
-  for (const [i, output] of outputs.entries())
-    if (output !== first)
-      complain(`${command}: Node ${versions[i]} prints something else than Node ${versions[0]}:\n${output.slice(-2000)}`);
-  console.log(`${/digest \w+/.exec(first!)?.[0] ?? "equal output"}  ${command}`);
-}
-for (const { version, binary } of nodes) {
-  const output = outputOf(binary, root, [join(root, "node_modules", "vitest", "vitest.mjs"), "run", ...tests]);
-  if (output.endsWith("exit status 0")) console.log(`Node ${version}: ${/Tests .*/.exec(output)?.[0]}`);
-  else complain(`Node ${version}: tests fail\n${output.slice(-4000)}`);
-}
-console.log(failures === 0 ? `the same on Node ${versions.join(", ")}` : `${failures} differences`);
-process.exitCode = failures === 0 ? 0 : 1;
+let nodes: readonly { readonly version: string; readonly binary: string }[];
+beforeAll(() => {
+  nodes = versions.map((version) => ({ version, binary: installNode(version, folder) }));
+});
+
+for (const { cwd, args, expected } of commands)
+  it(`seedquake ${args.filter((arg) => !arg.startsWith(folder)).join(" ")} prints the same on Node ${versions.join(", ")}`, () => {
+    const [first, ...others] = nodes.map(({ version, binary }) => ({ version, output: outputOf(binary, cwd, [cli, ...args]) }));
+    expect(first!.output).toMatch(expected);
+    for (const { version, output } of others) expect(output, `on Node ${version}`).toBe(first!.output);
+  });
+
+it.each(versions)("the pinned digests hold on Node %s", (version) => {
+  const { binary } = nodes.find((node) => node.version === version)!;
+  const vitest = join(root, "node_modules", "vitest", "vitest.mjs");
+  expect(outputOf(binary, root, [vitest, "run", "harness/run/digests.test.ts"])).toMatch(/Tests +\d+ passed.*exit status 0$/s);
+});

@@ -8,12 +8,12 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { installNode } from "../../../testing/install-node.ts";
-import { statelessPackages } from "../../bundling/stateless.ts";
-import type { AppRole } from "../../define.ts";
-import { printedBy, writeFiles } from "../project.ts";
+import { statelessPackages } from "../app/bundling/stateless.ts";
+import type { AppRole } from "../app/define.ts";
+import { printedBy, writeFiles } from "../app/testing/project.ts";
+import { installNode } from "./install-node.ts";
 
-const root = join(import.meta.dirname, "../../../..");
+const root = join(import.meta.dirname, "..", "..");
 const project = mkdtempSync(join(tmpdir(), "seedquake-packages-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -32,7 +32,7 @@ const seedquake = (...args: string[]) => type(process.execPath, join(root, "dist
 const installMs = 300_000;
 
 beforeAll(() => {
-  cpSync(join(import.meta.dirname, "apps"), project, { recursive: true });
+  cpSync(join(root, "harness/app/testing/packages/apps"), project, { recursive: true });
   const { status, out } = type(
     "npm",
     "install",
