@@ -1,6 +1,6 @@
 /** What failures of one bug have in common before any is shrunk: which check failed and how, without names, numbers and values. */
 
-import { releasedSentences } from "../compat/released-sentences.ts";
+import { releasedSentence } from "../compat/released-sentences.ts";
 import type { Violation } from "../run/run.ts";
 import { finish, hashText } from "../sim/index.ts";
 
@@ -31,17 +31,6 @@ export function violationShape(violation: Violation): string {
   if (code === undefined) return `${kind}: ${sentenceShape(sentence)}`;
   const released = releasedSentence(violation);
   return `${kind}: ${released === undefined ? code : sentenceShape(released)}`;
-}
-
-/** The violation in the words of the first release; undefined when that release did not have its code. */
-function releasedSentence({ family, check, code, data = {} }: Violation): string | undefined {
-  const part = data["part"];
-  // An invariant of one part of a protocol names the part first, in its own name and in its sentences.
-  const prefix = typeof part === "string" && check.startsWith(`${part}: `) ? `${part}: ` : "";
-  const key = `${family === "contract" ? family : check.slice(prefix.length)}: ${code}`;
-  // One code stands for every wrong call of ctx, and each call had a sentence of its own.
-  const template = releasedSentences[key] ?? releasedSentences[`${key} ${data["call"]}`];
-  return template === undefined ? undefined : prefix + template.replace(/\{(\w+)\}/g, (_, name: string) => String(data[name]));
 }
 
 /** Nodes without their numbers, numbers as #, contents and quotations as dots, and a list of equal items as one item. */

@@ -3,27 +3,40 @@
  * The same seeds run again instead, and the violations on record are compared with the new ones.
  */
 
-import { type Asked, campaignKey, type JournalFile, withoutHash } from "../campaign/journal/journal.ts";
-import type { Run } from "../run/run.ts";
-import type { Scenario } from "../scenario/scenario.ts";
-
-type Versioned = Pick<Asked, "version" | "edition">;
+interface Versioned {
+  readonly version: string;
+  readonly edition?: number | undefined;
+}
 
 export const isOfAnotherVersion = (then: Versioned, now: Versioned): boolean =>
   then.version !== now.version || then.edition !== now.edition;
+
+interface FailedRun {
+  readonly seed: number;
+  readonly violation?: { readonly check: string; readonly sentence: string } | undefined;
+}
+
+/** The fields of a journal's entry that every released version wrote. */
+interface Entry {
+  readonly to: number;
+  readonly part: { readonly kinds: readonly (readonly [string, { readonly first: FailedRun }])[] };
+}
 
 /** What a journal records of one campaign. */
 export interface EarlierCampaign {
   /** Up to the last recorded seed. */
   readonly runs: number;
   /** The first failing run of each check. */
-  readonly failures: readonly Run[];
+  readonly failures: readonly FailedRun[];
 }
 
-/** Looks a campaign up by file and case, as the hash of a scenario differs between versions. */
-export function earlierCampaign(entries: JournalFile["entries"], scenario: Scenario): EarlierCampaign {
-  const name = withoutHash(campaignKey(scenario));
-  const own = [...entries].flatMap(([key, all]) => (withoutHash(key) === name ? all : []));
+/** Looks a campaign up by file and case. A key is "file#case hash", and the hash of a scenario differs between versions. */
+export function earlierCampaign(
+  entries: ReadonlyMap<string, readonly Entry[]>,
+  scenario: { readonly file: string; readonly case?: string | undefined },
+): EarlierCampaign {
+  const name = scenario.case === undefined ? scenario.file : `${scenario.file}#${scenario.case}`;
+  const own = [...entries].flatMap(([key, all]) => (key.slice(0, key.lastIndexOf(" ")) === name ? all : []));
   const latestFirst = own.flatMap(({ part }) => part.kinds.map(([, { first }]) => first)).sort((a, b) => b.seed - a.seed);
   return {
     runs: own.reduce((most, { to }) => Math.max(most, to), 0),

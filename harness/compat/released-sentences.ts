@@ -2,7 +2,8 @@
  * How the first release worded each violation, by check and code. Its baselines and GitLab reports know failures by these sentences, so this
  * table is frozen: a violation that is reworded keeps its line here, and a new code gets none.
  */
-export const releasedSentences: Readonly<Record<string, string>> = {
+
+const releasedSentences: Readonly<Record<string, string>> = {
   "timestamps only grow: older-copy": "{node} held the copy {before}{ofBefore} and now holds {now}, which is older.",
   "acknowledged is held: broke-acknowledgement":
     "{node} acknowledged the copy {promised}{ofKey}, but holds {now}, which is older.",
@@ -177,3 +178,22 @@ export const releasedSentences: Readonly<Record<string, string>> = {
   "contract: endless":
     "{node} did not return from a handler: event {event} of seed {seed} never came to an end; look for a loop without an exit",
 };
+
+/** The fields of a violation that its sentence is made from. */
+interface Violation {
+  readonly family: string;
+  readonly check: string;
+  readonly code?: string | undefined;
+  readonly data?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The violation in the words of the first release; undefined when that release did not have its code. */
+export function releasedSentence({ family, check, code, data = {} }: Violation): string | undefined {
+  const part = data["part"];
+  // An invariant of one part of a protocol names the part first, in its own name and in its sentences.
+  const prefix = typeof part === "string" && check.startsWith(`${part}: `) ? `${part}: ` : "";
+  const key = `${family === "contract" ? family : check.slice(prefix.length)}: ${code}`;
+  // One code stands for every wrong call of ctx, and each call had a sentence of its own.
+  const template = releasedSentences[key] ?? releasedSentences[`${key} ${data["call"]}`];
+  return template === undefined ? undefined : prefix + template.replace(/\{(\w+)\}/g, (_, name: string) => String(data[name]));
+}

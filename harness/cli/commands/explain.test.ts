@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { explanations } from "../../report/explain/index.ts";
+import { codes } from "../../codes.ts";
 import { type } from "../../testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-explain-"));
@@ -24,7 +24,8 @@ describe("seedquake explain", () => {
   it("lists every code with one line", async () => {
     const { status, out } = await seedquake("explain");
     expect(status).toBe(0);
-    for (const { code, title } of explanations) expect(out).toMatch(new RegExp(`^ {2}${code} +${title.slice(0, 10)}`, "m"));
+    expect([...out.matchAll(/^ {2}(\S+) {2,}\S/gm)].map(([, code]) => code)).toEqual(codes);
+    expect(out).toMatch(/^ {2}invariant +an invariant was violated$/m);
   });
 
   it("explains codes and pasted messages, quoted or not", async () => {

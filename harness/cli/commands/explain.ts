@@ -1,9 +1,12 @@
 /** seedquake explain: what a message of seedquake means, its usual causes, and what to do. */
 
-import { codesOf, type Explanation, explanations, groups } from "../../report/explain/index.ts";
+import { readFileSync } from "node:fs";
+import { type Explanation, type Group, parseExplanations } from "../../report/explain/explanations.ts";
+import { explanationsOf } from "../../report/explain/pasted.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import { closest } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
+import { packageFolder } from "../package.ts";
 import { exit, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 
@@ -27,22 +30,23 @@ Examples:
 };
 
 function explain(words: readonly string[]): number {
+  const groups = parseExplanations(readFileSync(new URL("docs/errors.md", packageFolder), "utf8"));
+  const explanations = groups.flatMap((group) => group.explanations);
   if (words.length === 0) {
-    for (const line of listCodes()) out(line);
+    for (const line of listCodes(groups)) out(line);
     return exit.asExpected;
   }
-  out(findExplanations(words).map(formatExplanation).join("\n\n"));
+  out(findExplanations(words, explanations).map(formatExplanation).join("\n\n"));
   return exit.asExpected;
 }
 
 /** The codes that were named, or those that match a pasted message. */
-function findExplanations(words: readonly string[]): readonly Explanation[] {
+function findExplanations(words: readonly string[], explanations: readonly Explanation[]): readonly Explanation[] {
   const known = words.map((word) => explanations.find(({ code }) => code === word.toLowerCase()));
   const named = known.filter((one) => one !== undefined);
   if (named.length === words.length) return named;
   const sentence = words.join(" ");
-  const pasted = codesOf(sentence);
-  const found = explanations.filter(({ code }) => pasted.includes(code));
+  const found = explanationsOf(sentence, explanations);
   if (found.length > 0) return found;
   const names = explanations.map(({ code }) => code);
   const meant = words.length > 1 || /\s/.test(sentence) ? undefined : closest(sentence, names);
@@ -54,8 +58,8 @@ function findExplanations(words: readonly string[]): readonly Explanation[] {
   );
 }
 
-function listCodes(): string[] {
-  const longest = Math.max(...explanations.map(({ code }) => code.length));
+function listCodes(groups: readonly Group[]): string[] {
+  const longest = Math.max(...groups.flatMap(({ explanations }) => explanations.map(({ code }) => code.length)));
   return groups.flatMap((group, i) => [
     ...(i === 0 ? [] : [""]),
     paint("bold", group.title),
@@ -63,7 +67,7 @@ function listCodes(): string[] {
   ]);
 }
 
-function formatExplanation({ code, title, means, causes = [], todo, example }: Explanation): string {
+function formatExplanation({ code, title, means, causes, todo, example }: Explanation): string {
   const items = (head: string, all: readonly string[]): string[] =>
     all.length === 0 ? [] : ["", head, ...all.flatMap((one) => wrapped(one, "  - ", "    ", width))];
   return [

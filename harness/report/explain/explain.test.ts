@@ -1,20 +1,26 @@
-/** Every code is used and has its explanation; sentences of earlier versions are still recognised when they are pasted. */
+/** Every code is used and has its section in docs/errors.md; pasted messages are recognised, also those of released versions. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { codes } from "../../codes.ts";
-import { codesOf, explanations } from "./index.ts";
+import { parseExplanations } from "./explanations.ts";
+import { explanationsOf } from "./pasted.ts";
 import sentences from "./testing/sentences.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..", "..");
+const page = readFileSync(join(root, "..", "docs", "errors.md"), "utf8");
+const read = (text: string) => parseExplanations(text).flatMap((group) => group.explanations);
+const explanations = read(page);
+const codesOf = (pasted: string, all = explanations) => explanationsOf(pasted, all).map(({ code }) => code);
+
 const shipped = readdirSync(root, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile() && /\.ts$/.test(entry.name))
   .map((entry) => join(entry.parentPath, entry.name))
-  .filter((file) => !/\.test\.ts$|\/testing\/|\/report\/explain\/|\/harness\/codes\.ts$/.test(file.replaceAll("\\", "/")));
+  .filter((file) => !/\.test\.ts$|\/testing\/|\/report\/explain\/|\/compat\/|\/codes\.ts$/.test(file.replaceAll("\\", "/")));
 
 describe("every code", () => {
-  it("has one explanation, in the order of the list", () => {
+  it("has one section in docs/errors.md, in the order of the list", () => {
     expect(explanations.map(({ code }) => code)).toEqual(codes);
   });
 
@@ -29,14 +35,78 @@ describe("every code", () => {
   });
 });
 
-it("recognises the sentences of earlier versions", () => {
-  const wrong = Object.entries(sentences).flatMap(([code, all]) =>
-    all.filter((sentence) => codesOf(sentence).join() !== code).map((sentence) => `${code}: ${sentence}`),
-  );
-  expect(wrong).toEqual([]);
+const sample = `## Replicas
+
+### \`stale\`
+
+**A replica lags.**
+
+\`\`\`text
+db.yaml:4: the replica n2 is 12 entries behind its primary,
+and will never catch up; restart it
+\`\`\`
+
+It reads \\*.log
+and \`a\\b\`.
+
+What to do:
+
+- Restart
+  it.
+- Wait.
+`;
+
+describe("the page", () => {
+  it("gives plain text for the terminal", () => {
+    expect(read(sample)).toEqual([
+      {
+        code: "stale",
+        title: "a replica lags",
+        example: "db.yaml:4: the replica n2 is 12 entries behind its primary, and will never catch up; restart it",
+        means: "It reads *.log and `a\\b`.",
+        causes: [],
+        todo: ["Restart it.", "Wait."],
+      },
+    ]);
+  });
+
+  it("reads the same with the line ends of Windows", () => {
+    expect(read(page.replaceAll("\n", "\r\n"))).toEqual(explanations);
+  });
+
+  it("is refused where the terminal would lose a part of it", () => {
+    expect(() => read(sample.replace("`stale`", "`stail`"))).toThrow("section `stail`: expected a code of harness/codes.ts");
+    expect(() => read(sample.replace("What to do:", "More.\n\nWhat to do:"))).toThrow('expected "What to do:" after one');
+    expect(() => read(`${sample}\nMore.\n`)).toThrow("expected nothing after the list");
+  });
+
+  it("lists its groups at the top", () => {
+    const listed = [...page.matchAll(/^- \[(.+)\]\(#/gm)].map(([, title]) => title);
+    expect(listed).toEqual(parseExplanations(page).map(({ title }) => title));
+  });
 });
 
-it("explains any other expectation of a scenario's key as a wrong value", () => {
-  expect(codesOf("mine.yaml:1:9: format: expected 1, found the number 2.")).toEqual(["wrong-value"]);
-  expect(codesOf("expected rain, found snow")).toEqual([]);
+describe("a pasted message", () => {
+  it("is recognised in the words of released versions", () => {
+    const wrong = Object.entries(sentences).flatMap(([code, all]) =>
+      all.filter((sentence) => codesOf(sentence).join() !== code).map((sentence) => `${code}: ${sentence}`),
+    );
+    expect(wrong).toEqual([]);
+  });
+
+  it("needs no pattern if it resembles an example", () => {
+    const message = "shop/orders.yaml:19: the replica db3 is 7 entries behind its leader, and will never catch up; restart it";
+    expect(codesOf(message)).toEqual([]);
+    expect(codesOf(message, read(sample))).toEqual(["stale"]);
+    expect(codesOf("the replica db3 is full; restart it", read(sample))).toEqual([]);
+  });
+
+  it("needs no pattern if it comes with the line that names its codes", () => {
+    expect(codesOf("something new\nwhat this means: seedquake explain stale git\nzones")).toEqual(["stale", "git"]);
+  });
+
+  it("is a wrong value if it is any other expectation of a scenario's key", () => {
+    expect(codesOf("mine.yaml:1:9: format: expected 1, found the number 2.")).toEqual(["wrong-value"]);
+    expect(codesOf("expected rain, found snow")).toEqual([]);
+  });
 });
