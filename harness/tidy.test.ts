@@ -47,6 +47,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   scenario: ["workloads", "faults", "check", "sim", "text", "protocol.ts"],
   app: ["sim", "text", "protocol.ts"],
   ...Object.fromEntries(middle.map((room) => [room, [...middle, "app", ...lower]])),
+  compat: [],
   report: [...middle, ...lower],
   cli: ["app", "report", ...middle, ...lower],
   bench: ["app", "report", ...middle, ...lower],
@@ -128,7 +129,12 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
   },
   { what: /from "node:/, instead: "an argument from one of the doors", allowed: [] },
   { what: /\bprocess\.(?!hrtime|nextTick)\w/, instead: "an argument from one of the doors", allowed: [] },
-  { what: /\b(async|await)\b(?! and)/, instead: "plain calls: a run is synchronous", allowed: [] },
+  {
+    what: /\b(async|await)\b(?! and)/,
+    instead: "plain calls: a run is synchronous",
+    // Its patterns hold the word, as it is the name of a check.
+    allowed: ["harness/compat/released-messages.ts"],
+  },
   {
     what: /\.toLocale\w*\(|\blocaleCompare\b|\bIntl\./,
     instead: "comparisons that do not depend on the machine's locale",
