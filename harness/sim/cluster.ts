@@ -66,7 +66,6 @@ export class Cluster implements FaultTarget {
   private readonly clockFaults: ClockFaults;
   private readonly diskFaults: DiskFaults;
   private readonly effectRunner: EffectRunner;
-  private readonly inbox: Inbox;
   private readonly lifecycle: Lifecycle;
   /** Servers that stay away after the heal. */
   private readonly abandoned = new Map<NodeId, { readonly by: FaultId; readonly how: "down" | "cut-off" }>();
@@ -107,7 +106,7 @@ export class Cluster implements FaultTarget {
     const effects = mutator?.effects ?? survey?.effects ?? new Effects();
     if (recorder.tracing && options.sites !== false) effects.sites = [];
     const handler = new ActiveHandler({ loop, recorder, effects, mutation: mutator, survey, beat: options.beat });
-    const hasOwnClients = options.createClient !== undefined || options.driveClient !== undefined;
+    const hasOwnClients = options.createClient !== undefined;
     const membership = new Membership({ nodes, servers, hasOwnClients, handler });
     const operations = new Operations({
       clients: nodes.filter(({ isClient }) => isClient),
@@ -196,7 +195,6 @@ export class Cluster implements FaultTarget {
     this.clockFaults = clockFaults;
     this.diskFaults = diskFaults;
     this.effectRunner = effectRunner;
-    this.inbox = inbox;
     this.lifecycle = lifecycle;
     forgetHashes();
   }
@@ -210,14 +208,6 @@ export class Cluster implements FaultTarget {
   /** Handles all events up to and including a time. Ends early at a violation or when a budget is used up. */
   runUntil(untilUs: number): void {
     this.loop.runUntil(untilUs);
-  }
-
-  /**
-   * Handles one event up to a time; false when there is none. For asynchronous nodes: wait until their code is at rest, then call this
-   * again. It first applies the effects that they recorded meanwhile.
-   */
-  step(untilUs = Number.POSITIVE_INFINITY): boolean {
-    return !this.inbox.settle() || this.loop.step(untilUs);
   }
 
   /** Ends all faults: links work, no message is lost, every node runs, and clocks run at the true rate. */
@@ -243,15 +233,12 @@ export class Cluster implements FaultTarget {
   }
 
   /**
-   * The run was judged: stops every node, and drops all state but the results. Otherwise parts of it that the garbage collector has moved to its
+   * The run was judged: drops all state but the results. Otherwise parts of it that the garbage collector has moved to its
    * old generation keep younger ones alive, and each run leaves three times as much memory to collect.
    */
   close(): void {
     this.handler.close();
-    for (const node of this.membership.nodes) {
-      node.driver?.stop?.();
-      node.release();
-    }
+    for (const node of this.membership.nodes) node.release();
     this.loop.queue.clear();
     this.monitors.release();
     forgetHashes();

@@ -1,8 +1,8 @@
-/** Makes the driver of a node: from a protocol's class, a driver of the host's own, or the default client. */
+/** Makes the driver of a node: from a protocol's class, or from the default client. */
 
 import type { Node } from "../protocol.ts";
 import { DefaultClient } from "./clients/default-client.ts";
-import { type Driver, Handlers } from "./contract/driver.ts";
+import { Driver } from "./contract/driver.ts";
 import type { ActiveHandler } from "./node/active-handler.ts";
 import type { NodeContext } from "./node/context.ts";
 import type { Membership } from "./node/membership.ts";
@@ -15,11 +15,8 @@ export function createDriver(
   context: NodeContext,
   node: SimNode,
 ): Driver {
-  const { drive, driveClient } = options;
-  if (node.isClient && driveClient !== undefined) return driveClient(context, node.id);
-  if (!node.isClient && drive !== undefined) return drive(context, node.id);
   const created = node.isClient ? createClient(options, membership, context) : options.create(context, node.id);
-  return new Handlers(created, (missing) => {
+  return new Driver(created, (missing) => {
     const subject = String(handler.subject);
     const sentences = {
       onRequest: `${node.id} got a request, but its node has no onRequest; a ${node.role} that clients talk to must have one`,

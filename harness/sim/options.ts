@@ -1,7 +1,6 @@
 /** The options of a simulated cluster. */
 
 import type { ClientContext, ClientPolicy, Context, Invariant, Node, NodeId, Selector, Tolerance } from "../protocol.ts";
-import type { Driver } from "./contract/driver.ts";
 import type { Observer } from "./contract/observer.ts";
 import type { Roots } from "./core/chance.ts";
 import type { Budgets } from "./model/budgets.ts";
@@ -23,12 +22,8 @@ export interface ClusterOptions {
   /** How long a stream survives without traffic. */
   readonly streamTimeoutUs?: number;
   create(ctx: Context, node: NodeId): Node;
-  /** Used instead of `create` for servers that are no class of handlers. */
-  drive?(ctx: Context, node: NodeId): Driver;
   /** Used instead of the default client. */
   createClient?(ctx: ClientContext): Node;
-  /** Used instead of `createClient` for clients that are no class of handlers. */
-  driveClient?(ctx: ClientContext, client: NodeId): Driver;
   readonly invariants: readonly Invariant[];
   readonly selectors: Readonly<Record<string, Selector>>;
   readonly goals: readonly string[];

@@ -65,14 +65,4 @@ export class EventLoop {
     }
     if (this.stop === undefined && !this.finished && this.nowUs < untilUs) this.nowUs = untilUs;
   }
-
-  /** Handles the next event up to a moment; false when there is none or the run is over. */
-  step(untilUs: number): boolean {
-    const { queue } = this;
-    if (this.stop !== undefined || this.finished || queue.firstTime > untilUs || queue.size === 0) return false;
-    this.nowUs = queue.firstTime;
-    const event = queue.pop();
-    this.handlers[event.kind]!(event);
-    return true;
-  }
 }

@@ -63,7 +63,6 @@ export class Crashes {
     mutation?.afterCrash(node);
     node.crashes++;
     node.killed = false;
-    node.driver?.stop?.();
     node.driver = undefined;
     node.context = undefined;
     node.timers = new Map();

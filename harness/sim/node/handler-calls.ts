@@ -39,8 +39,6 @@ interface Dependencies {
 }
 
 export class HandlerCalls {
-  /** An asynchronous node whose last call has returned, while its code continues: see `settle` of Driver. */
-  unsettled: { readonly node: SimNode; readonly cause: number } | undefined = undefined;
   private readonly deps: Dependencies;
 
   constructor(deps: Dependencies) {
@@ -132,7 +130,7 @@ export class HandlerCalls {
 
   /** Lets monitors check what the handler has done, unless the node crashed meanwhile or some effects still wait. */
   private confirm(node: SimNode, driver: Driver, afterwards: readonly Afterwards[]): void {
-    const isDone = node.up && node.driver === driver && node.busy === undefined && this.unsettled === undefined;
+    const isDone = node.up && node.driver === driver && node.busy === undefined;
     if (isDone && this.deps.loop.stop === undefined) this.deps.monitors.handled(node.id, afterwards);
   }
 
@@ -234,43 +232,9 @@ export class HandlerCalls {
     this.end(node, result, cause);
   }
 
-  /** The call has returned: its effects are applied, unless the node's code continues by itself. */
+  /** The call has returned: its effects are applied. */
   private end(node: SimNode, result: unknown, cause: number): void {
     leaveHandler();
-    if (node.isAsync && this.deps.loop.stop === undefined && result === undefined) {
-      this.requireSettled();
-      this.unsettled = { node, cause };
-      return;
-    }
-    this.finish(node, result, cause);
-  }
-
-  /** @throws when a node has not settled, as only `step` of the cluster waits for that */
-  requireSettled(): void {
-    if (this.unsettled === undefined) return;
-    throw new Error(
-      `${this.unsettled.node.id} keeps running after its handlers have returned; run its world with step(), one event at a time`,
-    );
-  }
-
-  /** The asynchronous node has settled: applies what it has recorded. False when there was none to settle. */
-  settle(): boolean {
-    if (this.unsettled === undefined) return false;
-    const { handler } = this.deps;
-    const { node, cause } = this.unsettled;
-    this.unsettled = undefined;
-    try {
-      node.driver?.settle?.();
-    } catch (error) {
-      handler.threw(node, error);
-    }
-    if (handler.context === node.context) this.finish(node, undefined, cause);
-    // The node crashed meanwhile.
-    else handler.context = undefined;
-    return true;
-  }
-
-  private finish(node: SimNode, result: unknown, cause: number): void {
     const { loop, handler, effectRunner, faultEffects, mutation, states, observer } = this.deps;
     handler.context = undefined;
     if (result !== undefined) handler.reportBreach(breachFromResult(node.id, handler.label(), result));

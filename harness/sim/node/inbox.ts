@@ -1,4 +1,4 @@
-/** Receives what arrives at a node, and keeps it while the node is paused or busy, or another node has not settled. */
+/** Receives what arrives at a node, and keeps it while the node is paused or busy. */
 
 import type { EventLoop } from "../core/loop.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
@@ -51,7 +51,7 @@ export class Inbox {
       node.waiting.push(event);
       return;
     }
-    if (node.busy !== undefined || calls.unsettled !== undefined) {
+    if (node.busy !== undefined) {
       node.waiting.push(event);
       return;
     }
@@ -87,14 +87,6 @@ export class Inbox {
     else if (node.busy.untilUs <= this.deps.loop.nowUs) this.continue(node);
   }
 
-  /** The last call of an asynchronous node is over. False when its code continues after what it received since. */
-  settle(): boolean {
-    const { nodes, calls } = this.deps;
-    if (!calls.settle()) return true;
-    for (const node of nodes) this.drain(node);
-    return calls.unsettled === undefined;
-  }
-
   /**
    * Handles what waited: first what arrived while the node was paused or busy, in that order, then the timers that became due during a
    * pause. Timers of a busy node wait among the messages: otherwise a node with more messages than it can handle would never see one.
@@ -102,7 +94,7 @@ export class Inbox {
   private drain(node: SimNode): void {
     const { loop, calls } = this.deps;
     node.punctualSinceUs = node.clock.elapsedUs(loop.nowUs);
-    while (loop.stop === undefined && node.up && !node.paused && node.busy === undefined && calls.unsettled === undefined) {
+    while (loop.stop === undefined && node.up && !node.paused && node.busy === undefined) {
       const next = node.waiting.shift();
       if (next !== undefined) {
         if (next.kind !== eventKind.timer) calls.handle(node, next);

@@ -64,13 +64,6 @@ export class Lifecycle {
   private start(node: SimNode, isBoot: boolean): void {
     if (node.stoppedForGood) return;
     const { loop, recorder, handler, calls, monitors, operations, transport, createContext, createDriver } = this.deps;
-    if (calls.unsettled !== undefined) {
-      loop.call(loop.nowUs, () => {
-        calls.requireSettled();
-        if (!node.up) this.start(node, isBoot);
-      });
-      return;
-    }
     node.incarnation++;
     node.clock.boot(loop.nowUs);
     const context = createContext(node);
@@ -83,7 +76,6 @@ export class Lifecycle {
     enterHandler();
     try {
       node.driver = createDriver(context, node);
-      node.isAsync = node.driver.settle !== undefined;
     } catch (error) {
       handler.threw(node, error);
     }

@@ -70,8 +70,6 @@ export class SimNode implements NodeIdentity {
 
   /** The running protocol code; undefined while the node is down. */
   driver: Driver | undefined = undefined;
-  /** Whether its code continues after a call has returned: see `settle` of Driver. */
-  isAsync = false;
   /** The ctx of this incarnation. */
   context: { readonly id: NodeId } | undefined = undefined;
   /** Whether its `inspect()` is running, where using ctx throws but does not end the run. */

@@ -44,11 +44,7 @@ function counter(): Handlers {
 }
 
 /** The whole run, healed and ended. */
-export function stormy(
-  seed: number,
-  trace: boolean,
-  runUntil = (cluster: Cluster, untilUs: number): void => cluster.runUntil(untilUs),
-): Cluster {
+export function stormy(seed: number, trace: boolean): Cluster {
   const release = setGuards();
   try {
     const cluster = boot(
@@ -96,9 +92,9 @@ export function stormy(
       [230, () => cluster.pause("pause", "c1")],
     ];
     for (const [atMs, begin] of faults) cluster.at(ms(atMs), begin);
-    runUntil(cluster, ms(300));
+    cluster.runUntil(ms(300));
     cluster.heal();
-    runUntil(cluster, ms(400));
+    cluster.runUntil(ms(400));
     cluster.end();
     if (cluster.stop !== undefined) throw new Error(cluster.stop.sentence);
     return cluster;
