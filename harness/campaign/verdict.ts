@@ -6,6 +6,7 @@ import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
 import { replacesFaults } from "../run/strategies/index.ts";
 import type { Scenario, When } from "../scenario/scenario.ts";
+import { countOf } from "../text/count.ts";
 import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
 import type { Campaign, Failure } from "./campaign.ts";
@@ -100,7 +101,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
   }
   const [first] = found;
   if (first !== undefined) {
-    const after = `${runs} ${runs === 1 ? "run" : "runs"}`;
+    const after = countOf(runs, "run");
     const reason = `${first.violation!.check} is violated, as expected: found at seed ${first.seed}, after ${after}`;
     return { verdict: "as expected", code: "found-as-expected", reason };
   }
@@ -109,7 +110,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
     return { verdict: "interrupted", code: "interrupted", reason };
   }
   if (expect.kind === "violation") {
-    const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${runs} ${runs === 1 ? "run" : "runs"} found none`;
+    const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${countOf(runs, "run")} found none`;
     return { verdict: "not found", code: "violation-not-found", reason };
   }
   const exceeded = totals.figures.exceeded();
@@ -121,7 +122,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
   const shortfall = shortfallOf(prepared, totals);
   if (shortfall !== undefined) return { verdict: "inconclusive", ...shortfall };
   const covered = prepared.covered(baseSeed, runs);
-  const reason = `${runs} ${runs === 1 ? "run" : "runs"} without a violation${covered === undefined ? "" : `; ${covered}`}`;
+  const reason = `${countOf(runs, "run")} without a violation${covered === undefined ? "" : `; ${covered}`}`;
   return { verdict: "as expected", code: "green", reason };
 }
 
@@ -153,7 +154,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   }
   const missed = scenario.reach.filter((goal) => (totals.goals.get(goal) ?? 0) === 0);
   if (missed.length > 0) {
-    const runs = `${totals.runs} ${totals.runs === 1 ? "run" : "runs"}`;
+    const runs = countOf(totals.runs, "run");
     const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;
     const reason = `${runs} never reached the ${goals}, which the scenario is to reach`;
     return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
@@ -191,7 +192,7 @@ function uncheckedOf({ scenario, invariants, linearizable, workload }: Prepared,
   const [first] = named.length > 0 ? named : silent;
   const nothing = !linearizable && scenario.limits.length === 0 && silent.length === invariants.length;
   if (named.length === 0 && !nothing) return undefined;
-  const runs = `${totals.runs} ${totals.runs === 1 ? "run" : "runs"}`;
+  const runs = countOf(totals.runs, "run");
   if (first === undefined) {
     return `nothing was checked in ${runs}: there is no invariant to check, and the workload ${workload.name} has no model to judge histories by`;
   }

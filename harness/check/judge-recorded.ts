@@ -1,10 +1,10 @@
 /** The verdict on a recorded history: that of the checker, unless the history shows nothing or its clocks were too coarse. */
 
+import { countOf } from "../text/count.ts";
 import type { FileOperation, RecordedHistory } from "./formats/index.ts";
 import { checkLinearizable, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
 import type { Model } from "./model.ts";
 import { isAnswered } from "./remarks.ts";
-import { countOf } from "./sentences.ts";
 
 /**
  * Judges a history as it was read. It is "unknown", and not valid, when nothing in it was answered: a failure is an answer, a read of nil

@@ -1,5 +1,6 @@
 /** The checker of linearizability: a history and a model in, a verdict and its reason out. */
 
+import { countOf } from "../text/count.ts";
 import type { Form } from "./forms/form.ts";
 import { groupByKey, judgeClosed } from "./forms/judge.ts";
 import { formOf } from "./forms/registry.ts";
@@ -10,7 +11,7 @@ import { type Contradiction, explainByForm, explainBySearch } from "./search/con
 import { Frontier, type Limits } from "./search/frontier.ts";
 import { sortByInvocation } from "./search/order.ts";
 import { witnessOrder } from "./search/witness.ts";
-import { countOf, formatOperation } from "./sentences.ts";
+import { formatOperation } from "./sentences.ts";
 
 /** How much work each independent part of a history may take. Work is counted, so that verdicts are the same on every machine. */
 export interface LinearizabilityBudget {

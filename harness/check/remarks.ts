@@ -1,7 +1,7 @@
 /** What a verdict on a recorded history does not cover, and what its order was taken from: whole sentences. */
 
+import { countOf } from "../text/count.ts";
 import type { RecordedHistory } from "./formats/index.ts";
-import { countOf } from "./sentences.ts";
 
 /** Whether anything in a history was answered. A failure is an answer; a read of nil that may mean anything is none. */
 export function isAnswered({ operations, failed, nilReads }: RecordedHistory): boolean {

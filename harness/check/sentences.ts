@@ -39,11 +39,6 @@ export function formatMilliseconds(us: number): string {
   return us > 0 && us < 1 ? `${Math.round(us * 1000)} ns` : `${(us / 1000).toFixed(3)} ms`;
 }
 
-/** "1 operation", "7 operations" */
-export function countOf(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
 /** "2", "2 or 3", "one of 5 states" */
 export function listStates(states: readonly unknown[], model: Model): string {
   const words = states.map((state) => model.describeState?.(state) ?? formatValue(state));

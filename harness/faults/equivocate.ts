@@ -2,6 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
+import { countOf } from "../text/count.ts";
 import type { Cluster, Problem } from "./fault.ts";
 import { oneOrList, shrinkList } from "./links.ts";
 import { fieldOption, lyingFault } from "./lying.ts";
@@ -32,7 +33,7 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
   check(item, cluster) {
     if (item.to !== undefined) return checkReceivers(list(item.to), cluster);
     if (cluster.servers.length > 2) return [];
-    const message = `equivocation needs a sender and two receivers, but this cluster has only ${cluster.servers.length} ${cluster.servers.length === 1 ? "server" : "servers"}; give the cluster 3 servers or more`;
+    const message = `equivocation needs a sender and two receivers, but this cluster has only ${countOf(cluster.servers.length, "server")}; give the cluster 3 servers or more`;
     return [{ path: ["equivocate"], code: "cluster", message }];
   },
   draw({ to, field }, { servers }, liars) {

@@ -4,6 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import type { FaultTarget } from "../sim/model/fault-target.ts";
+import { countOf } from "../text/count.ts";
 import { didYouMean } from "../text/suggest.ts";
 import type { Cluster, Problem } from "./fault.ts";
 
@@ -68,7 +69,7 @@ export function parseTarget(value: Target, cluster: Cluster, also: readonly stri
       return { pool: servers, min: 1, max: 1 };
     case "minority":
       if (most < 3)
-        return `a cluster of ${plural(most, "server")} has no minority; give the cluster 3 servers or more, or name a node`;
+        return `a cluster of ${countOf(most, "server")} has no minority; give the cluster 3 servers or more, or name a node`;
       return { pool: servers, min: 1, max: Math.ceil(most / 2) - 1 };
     case "majority": {
       const least = Math.floor(most / 2) + 1;
@@ -206,10 +207,6 @@ export function findNameProblem(list: readonly string[], cluster: Cluster): stri
   if (unknown !== undefined) return `there is no node "${unknown}" in this cluster; ${didYouMean(unknown, nodes)}`;
   const twice = list.find((name, i) => list.indexOf(name) < i);
   return twice === undefined ? undefined : `the node "${twice}" is listed twice; list it once`;
-}
-
-function plural(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
 }
 
 function chooseAll(pool: readonly NodeId[]): Choice {

@@ -4,6 +4,7 @@ import { checkLinearizable } from "../check/index.ts";
 import { figuresOf } from "../observe/figures.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
+import { countOf } from "../text/count.ts";
 import { formatUs } from "../text/units.ts";
 import type { Op } from "../workloads/workload.ts";
 import type { Settled } from "../worlds/settle.ts";
@@ -99,7 +100,7 @@ function exceededTolerance(prepared: Prepared, plan: Plan, cluster: Cluster): st
   const destroyed = cluster.destroyedBeyond(toleranceDuring(prepared, plan));
   if (destroyed === undefined) return undefined;
   const count = memberCount(prepared.scenario);
-  return `more durable state was destroyed than ${prepared.protocol.name} states that it tolerates: of ${count} member${count === 1 ? "" : "s"}, ${destroyed}`;
+  return `more durable state was destroyed than ${prepared.protocol.name} states that it tolerates: of ${countOf(count, "member")}, ${destroyed}`;
 }
 
 /** When each fault first had an effect; faults that belong to ordinary network do not count. */

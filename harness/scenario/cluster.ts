@@ -1,6 +1,7 @@
 /** The cluster of a scenario: servers, spares, clients and zones by name, and how clients behave. */
 
 import type { ClientPolicy, NodeId, Protocol, Role } from "../protocol.ts";
+import { countOf } from "../text/count.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { formatUs, parseDuration } from "../text/units.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
@@ -50,8 +51,7 @@ function serversOfRole(
 ): Servers {
   const length = typeof size === "number" ? size : size.length;
   const max = Math.min(role.max ?? most, most);
-  const what = (number: number): string =>
-    alone ? `${number} node${number === 1 ? "" : "s"}` : `${number} ${role.name}${number === 1 ? "" : "s"}`;
+  const what = (number: number): string => (alone ? countOf(number, "node") : countOf(number, role.name));
   if (length < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${length}`);
   if (length > max) report(path, "cluster", `${file.protocol} takes at most ${what(max)}, found ${length}`);
   if (typeof size !== "number") return readNameList(size, path, file, report).map((id) => ({ id, role: role.name }));

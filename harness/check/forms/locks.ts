@@ -1,7 +1,7 @@
 /** The closed forms of locks: without owners (mutex), and with owners and fencing tokens (lock). */
 
+import { countOf } from "../../text/count.ts";
 import type { Operation } from "../history.ts";
-import { countOf } from "../sentences.ts";
 import { Numbers, rankEvents } from "./columns.ts";
 import { type Columns, type Finding, type Form, invalid, uncovered, VALID } from "./form.ts";
 import { Schedule } from "./schedule.ts";

@@ -1,6 +1,6 @@
 /** The closed form of a first-in-first-out queue whose values are all different (Henzinger, Sezgin, Vafeiadis; Bouajjani et al.). */
 
-import { countOf } from "../sentences.ts";
+import { countOf } from "../../text/count.ts";
 import { type Columns, type Finding, type Form, invalid, VALID } from "./form.ts";
 import { EMPTY, type Items, itemsOf, LOST, PENDING, PUT, readItems, settleTakes, TAKE, withLost } from "./items.ts";
 import { orderQueue } from "./queue-order.ts";

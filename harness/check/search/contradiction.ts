@@ -1,10 +1,11 @@
 /** Explains an invalid part of a history: the reason, the first wrong return, an order of all before it, and the core. */
 
+import { countOf } from "../../text/count.ts";
 import { type Columns, type Form, type Invalid, invalid, type SubsetSearch } from "../forms/form.ts";
 import { locate } from "../forms/judge.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
-import { countOf, formatOperation, listStates } from "../sentences.ts";
+import { formatOperation, listStates } from "../sentences.ts";
 import { bruteForce } from "./brute-force.ts";
 import { minimalCore } from "./core.ts";
 import { Names } from "./fingerprint.ts";

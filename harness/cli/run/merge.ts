@@ -5,6 +5,7 @@ import { readJournal } from "../../campaign/journal/journal.ts";
 import { mergeJournals } from "../../campaign/journal/merge.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import type { StrategyName } from "../../scenario/index.ts";
+import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";
 import { outOption, shrinkOption, workersOption } from "../options.ts";
 import { out } from "../terminal.ts";
@@ -45,7 +46,7 @@ async function merge(folders: string[], flags: MergeFlags): Promise<number> {
   const { run } = await import("./run.ts");
   const merged = mergeJournals(folders.map(readJournal));
   const { asked } = merged;
-  if (flags.reporter.includes("console")) out(`${folders.length} ${folders.length === 1 ? "journal" : "journals"}`);
+  if (flags.reporter.includes("console")) out(countOf(folders.length, "journal"));
   return run([...asked.paths], {
     seed: asked.baseSeed,
     bail: asked.bail,

@@ -14,6 +14,7 @@ import { type LogLevel, lookAt, noPaint, reportedFailures } from "../../report/i
 import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
 import { fullName, type StrategyName } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { countOf } from "../../text/count.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenarios } from "../open-scenario.ts";
 import {
@@ -177,8 +178,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
   const campaigns: Campaign[] = [];
   const look = lookAt(scenarios);
-  if (terminal.live !== undefined && scenarios.length > 0)
-    out(`base seed ${flags.seed}, ${flags.workers} ${flags.workers === 1 ? "worker" : "workers"}`);
+  if (terminal.live !== undefined && scenarios.length > 0) out(`base seed ${flags.seed}, ${countOf(flags.workers, "worker")}`);
   const fixedSetting = {
     prefix: ciPrefix(process.env),
     ...(flags.logLevel === undefined ? {} : { logLevel: flags.logLevel }),

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { readSummary, type Summary } from "../../report/reporters/summary-schema.ts";
 import { fullName, isCase, isNamed } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { countOf } from "../../text/count.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { UsageError } from "../usage.ts";
 import { affectedBy, dependenciesOf, membersOf } from "./affected.ts";
@@ -115,7 +116,7 @@ function filterByCase(all: readonly Scenario[], name: string): readonly Scenario
 }
 
 function formatSelection(some: readonly Scenario[], all: readonly Scenario[]): string {
-  return `${some.length} of ${all.length} ${all.length === 1 ? "scenario" : "scenarios"}`;
+  return `${some.length} of ${countOf(all.length, "scenario")}`;
 }
 
 async function filterByChanges(scenarios: readonly Scenario[], ref: string | undefined): Promise<readonly Scenario[]> {

@@ -6,6 +6,7 @@ import { existsSync, type FSWatcher, realpathSync, statSync, watch as watchFolde
 import { basename, dirname, join, sep } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { countOf } from "../../text/count.ts";
 import { openScenarios } from "../open-scenario.ts";
 import { exit, out, paint } from "../terminal.ts";
 import { affectedBy, type Dependencies, dependenciesOf, membersOf } from "./affected.ts";
@@ -152,12 +153,7 @@ export async function watch(paths: readonly string[], typed: readonly string[]):
       const chosen = new Set([...nextRound(cause, dependencies, last), ...(typeof cause === "string" ? [] : unfinished)]);
       if (chosen.size === 0) continue;
       last = [...dependencies.keys()].filter((file) => chosen.has(file));
-      out(
-        paint(
-          "dim",
-          `\n-- ${last.length} of ${dependencies.size} ${dependencies.size === 1 ? "file" : "files"}: ${describeCause(cause)}`,
-        ),
-      );
+      out(paint("dim", `\n-- ${last.length} of ${countOf(dependencies.size, "file")}: ${describeCause(cause)}`));
       const ended = await runRound(roundArgs(typed, last), queue);
       status = ended.status;
       unfinished = ended.cut ? last : [];

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { readText, writeText } from "../../project/load.ts";
 import { readTrend, trendDifferences, trendLine, trendText, withLine } from "../../report/studies/trend.ts";
+import { countOf } from "../../text/count.ts";
 import type { Add } from "../command.ts";
 import { outOption } from "../options.ts";
 import { headCommit } from "../run/git.ts";
@@ -42,7 +43,7 @@ function trend({ file, out: reports }: TrendFlags): number {
   const { lines, before } = withLine(existsSync(file) ? readTrend(readText(file), file) : [], line);
   writeText(file, trendText(lines));
   const which = `${commit.hash.slice(0, 12)}${commit.dirty ? ", with uncommitted changes" : ""}`;
-  out(`${file}: ${lines.length} ${lines.length === 1 ? "commit" : "commits"}, this one ${which}`);
+  out(`${file}: ${countOf(lines.length, "commit")}, this one ${which}`);
   if (before === undefined) out("this is the first line, so there is nothing to compare with");
   else {
     out(`since ${before.commit.slice(0, 12)} (${before.subject}):`);

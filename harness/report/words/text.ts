@@ -1,5 +1,7 @@
 /** Formatting helpers that all reports share: times, counts, percentages, and plain data on one line. */
 
+export { countOf as count } from "../../text/count.ts";
+
 /** Microseconds as milliseconds with three decimals: "812.345". */
 export function ms(us: number): string {
   if (!Number.isFinite(us)) return "never";
@@ -16,11 +18,6 @@ export function formatRoughDuration(us: number): string {
 /** Microseconds as seconds with three decimals. Jenkins' JUnit schema rejects more. */
 export function seconds(us: number): string {
   return `${Math.floor(us / 1_000_000)}.${String(Math.floor(us / 1000) % 1000).padStart(3, "0")}`;
-}
-
-/** "1 run", "12 runs". */
-export function count(n: number, noun: string): string {
-  return `${n} ${noun}${n === 1 ? "" : "s"}`;
 }
 
 /** `part` of `whole` in percent, rounded down, so that "100%" means all of them. */

@@ -1,6 +1,7 @@
 /** Describes a scenario as an English paragraph: what happens in it, what judges it, and what it would prove. */
 
 import type { NetworkConditions } from "../../sim/model/fault-target.ts";
+import { countOf } from "../../text/count.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
 import { type Catalogue, faultOf, protocolOf, workloadOf } from "../catalogue.ts";
 import type { FaultItem, Limit, MomentRange, RangeUs, Scenario } from "../scenario.ts";
@@ -28,8 +29,8 @@ function describeCluster(scenario: Scenario, catalogue: Catalogue): string {
   const counted = (role: string): number => servers.filter((server) => server.role === role).length;
   const { roles: all, mutants } = protocolOf(scenario, catalogue);
   const members =
-    all.length === 1 ? plural(servers.length, "node") : joinWithAnd(roles.map((role) => plural(counted(role), role)));
-  const nodes = spare === 0 ? members : `${members}, with ${plural(spare, "spare")} beside them,`;
+    all.length === 1 ? countOf(servers.length, "node") : joinWithAnd(roles.map((role) => countOf(counted(role), role)));
+  const nodes = spare === 0 ? members : `${members}, with ${countOf(spare, "spare")} beside them,`;
   const run = servers.length === 1 ? "runs" : "run";
   if (mutant === undefined) return `${capitalize(nodes)} ${run} ${protocol}.`;
   const breaks = mutants.find(({ name }) => name === mutant)?.breaks.replace(/\.$/, "");
@@ -45,9 +46,9 @@ function describeZones({ zones }: Scenario): string[] {
 function describeWorkload(scenario: Scenario, catalogue: Catalogue): string {
   const { clients, explicit } = scenario;
   const { name, settings } = scenario.workload;
-  const many = plural(clients.length, "client");
+  const many = countOf(clients.length, "client");
   if (explicit !== undefined) {
-    return `${capitalize(many)} ${clients.length === 1 ? "does" : "do"} exactly the ${plural(explicit.plan.operations.length, "operation")} of its plan; seed ${explicit.seed} decides message delays and losses.`;
+    return `${capitalize(many)} ${clients.length === 1 ? "does" : "do"} exactly the ${countOf(explicit.plan.operations.length, "operation")} of its plan; seed ${explicit.seed} decides message delays and losses.`;
   }
   const { within: _within, ...others } = settings as Readonly<Record<string, unknown>>;
   const withinUs = workloadOf(scenario, catalogue).withinUs(settings);
@@ -166,11 +167,11 @@ function describeExpectation(scenario: Scenario): string {
     const which =
       { any: "any violation", invariants: "a violation of some invariant" }[expect.check] ?? `a violation of ${expect.check}`;
     return explicit === undefined
-      ? `The expected result is ${which} within ${plural(expect.within, "run")}.`
+      ? `The expected result is ${which} within ${countOf(expect.within, "run")}.`
       : `The expected result is ${which}.`;
   }
   if (explicit !== undefined) return "The expected result is no violation.";
-  return `The expected result is no violation in ${plural(runs, "run")}${describeRequirements(scenario)}.`;
+  return `The expected result is no violation in ${countOf(runs, "run")}${describeRequirements(scenario)}.`;
 }
 
 /** The conditions under which a campaign without a violation counts as a proof. */
@@ -194,10 +195,6 @@ function describeRange(range: RangeUs): string {
 
 function joinWithAnd(items: readonly string[]): string {
   return items.length < 2 ? (items[0] ?? "") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
-}
-
-function plural(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 function ordinal(n: number): string {
