@@ -1,19 +1,46 @@
 /** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report draws. */
 
-import type { Failure } from "../campaign/campaign.ts";
 import { prepare } from "../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../run/prepared.ts";
-import type { Run, TracedRun } from "../run/run.ts";
+import type { Run, TracedRun, Violation } from "../run/run.ts";
 import { rootSeed } from "../run/seeds.ts";
 import { runTraced, type Watched } from "../run/simulate.ts";
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
-import { necessity } from "./necessity.ts";
-import { fewFutures, futuresOf, noReturn } from "./no-return.ts";
+import { type Need, necessity } from "./necessity.ts";
+import { fewFutures, futuresOf, type NoReturn, noReturn } from "./no-return.ts";
 import type { Watch } from "./shrink/search.ts";
-import { shrink, sizes } from "./shrink/shrink.ts";
+import { type Sizes, shrink, sizes } from "./shrink/shrink.ts";
 import { signature } from "./signature.ts";
 import { violationShape } from "./violation-shape.ts";
+
+/** One failure of a campaign, shrunk. */
+export interface Failure {
+  readonly seed: number;
+  /** Digest of the run of that seed as it was found, before anything was taken away. */
+  readonly foundDigest: string;
+  readonly violation: Violation;
+  /** The explicit scenario (format 1) that replays it: the minimal one, or the original plan when shrinking was off. */
+  readonly scenario: Scenario;
+  readonly run: TracedRun;
+  readonly before: Sizes;
+  readonly after: Sizes;
+  /** Runs that shrinking took, and whether it came to its end (1-minimal) or its budget ran out. */
+  readonly shrinkRuns: number;
+  readonly minimal: boolean;
+  /** Whether the budget ended the search for fewer parts: no single one can go where `minimal` is true, and several together may. */
+  readonly cutShort?: boolean;
+  /** What becomes of the violation without each part that is left; absent when nothing was taken away. */
+  readonly necessity?: readonly Need[];
+  /** From when on it was lost; absent when nothing was taken away, or nothing led to it. */
+  readonly noReturn?: NoReturn;
+  /** Equal for failures that are the same bug, as far as their stories tell. */
+  readonly signature: string;
+  /** Other seeds of this campaign with the same bug, ascending; the lowest thousand. */
+  readonly otherSeeds: readonly number[];
+  /** How many more there are. */
+  readonly moreSeeds?: number;
+}
 
 export interface FailureTask {
   readonly kind: "failure";

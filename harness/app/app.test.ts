@@ -4,11 +4,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { survey, trial } from "../analysis/mutation.ts";
 import { runFiles } from "../campaign/files.ts";
 import { catalogueFor, readCases } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
 import { runOnce, runTraced } from "../run/simulate.ts";
-import { mutationsOf, survey, trial } from "../studies/mutate.ts";
+import { mutationsOf } from "../studies/mutate.ts";
 import { inMacrotask } from "./drain.ts";
 import { writeFiles } from "./testing/project.ts";
 

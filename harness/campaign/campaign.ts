@@ -1,49 +1,12 @@
 /** The result of all runs of a scenario, with its failures, and of a whole suite. Plain data. */
 
-import type { Need } from "../analysis/necessity.ts";
-import type { NoReturn } from "../analysis/no-return.ts";
+import type { Failure } from "../analysis/failure.ts";
 import type { Code } from "../codes.ts";
 import type { CampaignMetrics } from "../observe/metrics.ts";
-import type { TracedRun, Violation } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Distinct } from "./distinct.ts";
 
-/** What a story counts before and after shrinking. */
-export interface Sizes {
-  readonly nodes: number;
-  readonly clients: number;
-  readonly operations: number;
-  readonly faults: number;
-  readonly events: number;
-}
-
-/** One failure of a campaign, shrunk. */
-export interface Failure {
-  readonly seed: number;
-  /** Digest of the run of that seed as it was found, before anything was taken away. */
-  readonly foundDigest: string;
-  readonly violation: Violation;
-  /** The explicit scenario (format 1) that replays it: the minimal one, or the original plan when shrinking was off. */
-  readonly scenario: Scenario;
-  readonly run: TracedRun;
-  readonly before: Sizes;
-  readonly after: Sizes;
-  /** Runs that shrinking took, and whether it came to its end (1-minimal) or its budget ran out. */
-  readonly shrinkRuns: number;
-  readonly minimal: boolean;
-  /** Whether the budget ended the search for fewer parts: no single one can go where `minimal` is true, and several together may. */
-  readonly cutShort?: boolean;
-  /** What becomes of the violation without each part that is left; absent when nothing was taken away. */
-  readonly necessity?: readonly Need[];
-  /** From when on it was lost; absent when nothing was taken away, or nothing led to it. */
-  readonly noReturn?: NoReturn;
-  /** Equal for failures that are the same bug, as far as their stories tell. */
-  readonly signature: string;
-  /** Other seeds of this campaign with the same bug, ascending; the lowest thousand. */
-  readonly otherSeeds: readonly number[];
-  /** How many more there are. */
-  readonly moreSeeds?: number;
-}
+export type { Failure };
 
 /** What came of one scenario. */
 export interface Campaign {

@@ -1,6 +1,6 @@
 /** How soon each strategy finds each mutant: what is measured, and what it adds up to. Pure. */
 
-import type { Sizes } from "../campaign/campaign.ts";
+import type { Sizes } from "../analysis/shrink/shrink.ts";
 import type { StrategyName } from "../scenario/index.ts";
 import type { MutantJob } from "./mutants.ts";
 

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { type SurveyResult, survey, trial } from "../analysis/mutation.ts";
 import { faults } from "../faults/index.ts";
 import { scoreMarkdown, scoreSentence, survivorSentence } from "../report/studies/mutate.ts";
 import { prepare } from "../run/prepare.ts";
@@ -20,9 +21,6 @@ import {
   outcomeOf,
   type PlannedMutation,
   type Score,
-  type SurveyResult,
-  survey,
-  trial,
   verdictOf,
 } from "./mutate.ts";
 

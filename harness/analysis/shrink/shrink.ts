@@ -8,7 +8,6 @@
  * continues a search that was cut short.
  */
 
-import type { Sizes } from "../../campaign/campaign.ts";
 import { prepare } from "../../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
@@ -20,6 +19,15 @@ import { minimise } from "./passes.ts";
 import { Search, sameKind, type Watch } from "./search.ts";
 
 export { sameKind } from "./search.ts";
+
+/** What a story counts before and after shrinking. */
+export interface Sizes {
+  readonly nodes: number;
+  readonly clients: number;
+  readonly operations: number;
+  readonly faults: number;
+  readonly events: number;
+}
 
 export interface Shrunk {
   /** The explicit scenario that is left. */

@@ -1,10 +1,11 @@
 /** Worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return. */
 
 import type { FailureAnalysis, FailureTask, FoundFailure } from "../../analysis/failure.ts";
+import type { SurveyResult, SurveyTask, Trial, TrialTask } from "../../analysis/mutation.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
-import { endlessTrial, type SurveyResult, type SurveyTask, type Trial, type TrialTask } from "../../studies/mutate.ts";
+import { endlessTrial } from "../../studies/mutate.ts";
 import { beatAt } from "./heartbeat.ts";
 import type { BatchTask, Finding, FindTask, Task, WhyTask } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";

@@ -2,6 +2,7 @@
 
 import { type FailureAnalysis, type FailureTask, type FoundFailure, failure, why } from "../../analysis/failure.ts";
 import { checkRepetition } from "../../analysis/forensics.ts";
+import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../analysis/mutation.ts";
 import type { Watch } from "../../analysis/shrink/search.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
@@ -9,7 +10,6 @@ import type { Run, TracedRun } from "../../run/run.ts";
 import { runOnce, runTraced, type Watched } from "../../run/simulate.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
-import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../studies/mutate.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 
 export interface BatchTask {

@@ -3,8 +3,7 @@
 import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { shrinkBudget } from "../../analysis/shrink/shrink.ts";
-import type { Sizes } from "../../campaign/campaign.ts";
+import { type Sizes, shrinkBudget } from "../../analysis/shrink/shrink.ts";
 import { Pool } from "../../campaign/executors/pool.ts";
 import { runCampaign } from "../../campaign/run-campaign.ts";
 import { bundleUserModules } from "../../project/user-modules.ts";

@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { SingleBar } from "cli-progress";
 import { InvalidArgumentError, Option } from "commander";
+import type { SurveyResult } from "../../analysis/mutation.ts";
 import { Pool } from "../../campaign/executors/pool.ts";
 import { codeOf, extent } from "../../campaign/verdict.ts";
 import { catalogueFor } from "../../project/load.ts";
@@ -23,7 +24,6 @@ import {
   outcomeOf,
   type PlannedMutation,
   type Score,
-  type SurveyResult,
   sumOf,
   verdictOf,
 } from "../../studies/mutate.ts";
