@@ -235,6 +235,7 @@ describe("the source tree", () => {
         path in doors ||
         path.startsWith("harness/app/") ||
         path.startsWith("harness/bench/") ||
+        path.startsWith("harness/build/") ||
         path.startsWith("harness/cli/")
       )
         continue;

@@ -21,11 +21,12 @@ import {
 import type { Scenario } from "../scenario/scenario.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { workloads } from "../workloads/index.ts";
+import { importModule } from "./import-module.ts";
 import { bundleUserModules, importUserModules } from "./user-modules.ts";
 
 /** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
 export async function catalogueFrom(registry: string, own?: OwnFiles): Promise<Catalogue> {
-  const { protocols } = (await import(registry)) as { readonly protocols: readonly Protocol[] };
+  const { protocols } = (await importModule(registry)) as { readonly protocols: readonly Protocol[] };
   const ours = { protocols, faults, workloads };
   return own === undefined ? ours : importUserModules(ours, own);
 }

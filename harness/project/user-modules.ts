@@ -14,6 +14,7 @@ import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../sce
 import { importing } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
+import { importModule } from "./import-module.ts";
 import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
 
@@ -171,7 +172,9 @@ async function bundle(found: readonly (readonly [name: string, path: string])[],
 export async function importBundled(path: string): Promise<Readonly<Record<string, unknown>>> {
   const url = keep(await bundle([["file", resolve(path)]]));
   try {
-    return ((await import(url)) as { readonly own: Readonly<Record<string, Readonly<Record<string, unknown>>>> }).own["file"]!;
+    return ((await importModule(url)) as { readonly own: Readonly<Record<string, Readonly<Record<string, unknown>>>> }).own[
+      "file"
+    ]!;
   } finally {
     importing(false);
   }
@@ -218,7 +221,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
   writeStacks();
   let modules: Readonly<Record<string, OwnModule>>;
   try {
-    modules = ((await import(own.url)) as { readonly own: Readonly<Record<string, OwnModule>> }).own;
+    modules = ((await importModule(own.url)) as { readonly own: Readonly<Record<string, OwnModule>> }).own;
   } catch (error) {
     throw new UserModuleError(`a file that a scenario names could not be imported: ${formatErrorWithPlace(error)}`, "own-file");
   } finally {
@@ -275,7 +278,7 @@ function suggestExport(source: string): string {
 
 /** What the user's own protocols call themselves, by the names that they have here, which are their paths. */
 export async function titlesOfUserProtocols({ url }: OwnFiles): Promise<ReadonlyMap<string, string>> {
-  const { own } = (await import(url)) as { readonly own: Readonly<Record<string, OwnModule>> };
+  const { own } = (await importModule(url)) as { readonly own: Readonly<Record<string, OwnModule>> };
   return new Map(Object.entries(own).flatMap(([path, { protocol }]) => (protocol === undefined ? [] : [[path, protocol.name]])));
 }
 

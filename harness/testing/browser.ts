@@ -3,7 +3,6 @@
  * counterexamples of many kinds, a recorded history, a suite and a run of more than 10,000 events, and leaves screenshots in reports/browser/.
  */
 
-import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -66,9 +65,8 @@ const pages = new Map<string, string>();
 let browser: Browser;
 
 function write(): void {
-  execFileSync(process.execPath, [join(root, "harness", "report", "page", "build.mjs"), folder]);
   const [script, style] = ["page.js", "page.css"].map((name) =>
-    readFileSync(join(folder, "harness", "report", "page", name), "utf8"),
+    readFileSync(join(root, "dist", "harness", "report", "page", name), "utf8"),
   );
   const page = { script: script!, style: style! };
   const campaigns = examples.map((name) => {

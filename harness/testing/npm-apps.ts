@@ -14,6 +14,7 @@ import { printedBy, writeFiles } from "../app/testing/project.ts";
 import { installNode } from "./install-node.ts";
 
 const root = join(import.meta.dirname, "..", "..");
+const apps = join(root, "harness/app/testing/packages/apps");
 const project = mkdtempSync(join(tmpdir(), "seedquake-packages-"));
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -32,7 +33,7 @@ const seedquake = (...args: string[]) => type(process.execPath, join(root, "dist
 const installMs = 300_000;
 
 beforeAll(() => {
-  cpSync(join(root, "harness/app/testing/packages/apps"), project, { recursive: true });
+  cpSync(apps, project, { recursive: true });
   const { status, out } = type(
     "npm",
     "install",
@@ -100,7 +101,7 @@ describe("packages from npm, unchanged", () => {
 });
 
 describe("as in Node", () => {
-  const probes = readdirSync(join(import.meta.dirname, "apps/probes")).filter((name) => /(?<!^probe)\.js$/.test(name));
+  const probes = readdirSync(join(apps, "probes")).filter((name) => /(?<!^probe)\.js$/.test(name));
   const needs: Readonly<Record<string, Partial<AppRole>>> = {
     "express-middleware.js": { modules: ["ejs"], files: ["./probes/views"] },
     "fastify-autoload.js": { modules: ["./probes/routes"] },

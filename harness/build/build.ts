@@ -1,0 +1,71 @@
+/**
+ * `npm run build`: makes dist/ from the sources, unless nothing has changed since the last time. Node 20 cannot run TypeScript, so the
+ * script in package.json first turns this folder into dist/build.mjs.
+ */
+
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { bundleProgram } from "./bundle.ts";
+import { writeEntries } from "./entries.ts";
+import { fingerprint } from "./fingerprint.ts";
+import { notices } from "./notices.ts";
+import { bundlePage } from "./page.ts";
+
+// npm starts scripts at the top of the checkout, so all paths in this folder begin there.
+const cli = resolve("dist/harness/cli.js");
+const template = "harness/cli/init/template";
+const builtFrom = "dist/.fingerprint";
+
+/** Checks the types, and writes the declarations for users and the single modules that benchmarks and some tests load. */
+function compile(): void {
+  const { status } = spawnSync(process.execPath, ["node_modules/typescript/bin/tsc"], { stdio: "inherit" });
+  if (status !== 0) process.exit(1);
+  // The compiler writes only what changed, and leaves the output of deleted sources behind.
+  for (const folder of ["harness", "protocols"])
+    for (const name of readdirSync(join("dist", folder), { recursive: true, encoding: "utf8" })) {
+      const stem = /^(.*)\.(?:js|d\.ts)$/.exec(name)?.[1];
+      const isLeft = stem === undefined ? name.endsWith(".map") : !existsSync(join(folder, `${stem}.ts`));
+      if (isLeft) rmSync(join("dist", folder, name));
+    }
+}
+
+function writeSchemas(): void {
+  const printed = (...what: string[]): Buffer => execFileSync(process.execPath, [cli, "schema", ...what], { maxBuffer: 1e8 });
+  // An editor finds it from a project's scenarios as ../node_modules/seedquake/schema.json.
+  writeFileSync("schema.json", printed());
+  // Some scenarios name this place instead.
+  writeFileSync("dist/schema.json", '{ "$schema": "http://json-schema.org/draft-07/schema#", "$ref": "../schema.json" }\n');
+  writeFileSync("dist/summary.schema.json", printed("summary"));
+}
+
+/** One short run fills the code cache, so that the first real command starts as fast as later ones. Its verdict does not matter. */
+function fillCodeCache(): void {
+  // What printing the schemas has compiled would only make the cache slower to read.
+  for (const name of readdirSync("dist/bundle")) if (name.endsWith(".compiled")) rmSync(join("dist/bundle", name));
+  const scratch = mkdtempSync(join(tmpdir(), "seedquake-build-"));
+  spawnSync(process.execPath, [cli, "run", resolve("scenarios/raft-calm.yaml"), "--runs", "1", "--workers", "1"], {
+    cwd: scratch,
+    // Without the environment of a CI job, to whose summary the command would add its own.
+    env: { NODE_OPTIONS: process.env["NODE_OPTIONS"] },
+    stdio: "ignore",
+    timeout: 20_000,
+  });
+  rmSync(scratch, { recursive: true, force: true });
+}
+
+const now = fingerprint(".");
+if (!existsSync("schema.json") || !existsSync(builtFrom) || readFileSync(builtFrom, "utf8") !== now) {
+  // Written again at the end, so that a build that breaks off does not count.
+  rmSync(builtFrom, { force: true });
+  compile();
+  const bundled = await Promise.all([bundleProgram(), bundlePage()]);
+  writeEntries();
+  writeFileSync("dist/THIRD-PARTY-NOTICES.txt", notices(bundled.flat()));
+  rmSync(join("dist", template), { recursive: true, force: true });
+  cpSync(template, join("dist", template), { recursive: true });
+  writeSchemas();
+  fillCodeCache();
+  writeFileSync(builtFrom, now);
+}
