@@ -80,6 +80,13 @@ describe("the page", () => {
     expect(() => read(`${sample}\nMore.\n`)).toThrow("expected nothing after the list");
   });
 
+  it("has the sections that docs/troubleshooting.md links to", () => {
+    const text = readFileSync(join(root, "..", "docs", "troubleshooting.md"), "utf8");
+    const linked = [...text.matchAll(/\(errors\.md#([^)]+)\)/g)].map(([, code]) => code);
+    expect(linked).toContain("endless");
+    expect(codes).toEqual(expect.arrayContaining(linked));
+  });
+
   it("lists its groups at the top", () => {
     const listed = [...page.matchAll(/^- \[(.+)\]\(#/gm)].map(([, title]) => title);
     expect(listed).toEqual(parseExplanations(page).map(({ title }) => title));
