@@ -1,11 +1,11 @@
-/** The examples of the documentation run, find their bugs, and print what the pages show. */
+/** The examples of the documentation run, find their bugs, and print what the pages show. `npm run docs` rewrites what they show. */
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { type } from "./testing/command.ts";
-import { protocolExample, readmeExample } from "./testing/examples-in-docs.ts";
+import { correctedServer, protocolExample, readmeExample } from "./testing/examples-in-docs.ts";
 
 const file = join(import.meta.dirname, "..", "README.md");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-readme-"));
@@ -31,26 +31,53 @@ function between(name: string, now: string): string {
   return readme.slice(from, to);
 }
 
+/** The point of no return takes hundreds of runs, and `run` does not print it. A transcript that is rewritten shows the whole time. */
+const quickly = process.env["SEEDQUAKE_UPDATE"] === undefined ? ["--futures", "1"] : [];
+
 const withoutTiming = (text: string): string => text.replace(/\d+(?:\.\d)? m?s(?=$| elapsed|; reports)/gm, "0.0 s");
 
 /** The command that repeats a failure, as it was printed. */
 const replayOf = (out: string): string[] => /npx seedquake (replay \S+)/.exec(out)![1]!.split(" ");
 
 describe("README.md", () => {
-  it("shows an app with a bug, which is found, printed as shown, and repeated in a new process", async () => {
-    save(readmeExample());
-    const { status, out } = await type(folder, "run", "scenarios/counter.yaml", "--workers", "2");
-    expect([status, out]).toEqual([1, expect.stringContaining("linearizable")]);
+  const run = (server: string, ...options: string[]) => {
+    save({ ...readmeExample(), "src/server.ts": server });
+    return type(folder, "run", "scenarios/counter.yaml", "--workers", "1", ...options);
+  };
+  const expectShown = (name: string, out: string): void => {
     const transcript = `\`\`\`\n$ npx seedquake run scenarios/counter.yaml\n${out}\`\`\`\n`;
-    expect(withoutTiming(between("transcript", transcript))).toBe(withoutTiming(transcript));
-    const again = await type(folder, ...replayOf(out));
+    expect(withoutTiming(between(name, transcript))).toBe(withoutTiming(transcript));
+  };
+  const wrong = readmeExample()["src/server.ts"]!;
+
+  it("shows an app with a bug, which is found, printed as shown, and repeated", async () => {
+    const { status, out } = await run(wrong, ...quickly);
+    expect([status, out]).toEqual([1, expect.stringContaining("linearizable")]);
+    expectShown("transcript", out);
+    // The paragraph below the transcript says that two additions of 1 should have given 2, and is not rewritten with it.
+    expect([out.match(/add 1 -> ok/g)?.length, /read -> (\d+)/.exec(out)?.[1]]).toEqual([2, "1"]);
+    const again = await type(folder, ...replayOf(out), ...quickly);
     expect([again.status, again.out]).toEqual([1, expect.stringContaining("the digest matches")]);
   });
 
-  it("is short, and names only pages that exist", () => {
+  it("is right that syncing the file is not enough", async () => {
+    const synced = wrong.replace('"count", String(count)', "$&, { flush: true }");
+    expect(synced).not.toBe(wrong);
+    const { status, out } = await run(synced, "--bail", "--shrink", "none");
+    expect([status, out]).toEqual([1, expect.stringContaining("linearizable")]);
+  });
+
+  it("shows the corrected server, which passes", async () => {
+    const { status, out } = await run(correctedServer());
+    expect(status).toBe(0);
+    expectShown("corrected", `${out.split("\n").find((line) => line.startsWith("✓"))}\n`);
+  });
+
+  it("is short, and names only files that exist", () => {
     const readme = readFileSync(file, "utf8");
-    expect(readme.split("\n").length).toBeLessThanOrEqual(150);
-    for (const [, path] of readme.matchAll(/\]\(([^)]+\.md)\)/g)) readFileSync(join(dirname(file), path!));
+    expect(readme.length).toBeLessThan(8_000);
+    const paths = [...readme.matchAll(/\]\(([^)#]+)/g)].map(([, path]) => path!);
+    expect(paths.filter((path) => !existsSync(join(dirname(file), path)))).toEqual([]);
   });
 });
 
@@ -58,7 +85,7 @@ describe("docs/writing-a-protocol.md", () => {
   const { code, scenario } = protocolExample();
   const run = (text: string) => {
     save({ "scenarios/tickets.ts": text, "scenarios/tickets.yaml": scenario });
-    return type(folder, "run", "scenarios/tickets.yaml", "--workers", "1");
+    return type(folder, "run", "scenarios/tickets.yaml", "--workers", "1", ...quickly);
   };
 
   it("shows a protocol with a bug, which is found, shrunk and replayed", async () => {
@@ -66,7 +93,7 @@ describe("docs/writing-a-protocol.md", () => {
     expect([status, out]).toEqual([1, expect.stringContaining("unique numbers")]);
     const [, nodes, operations, faults] = /3 nodes -> (\d), 60 operations -> (\d+), \d+ faults -> (\d+)/.exec(out)!.map(Number);
     expect(Math.max(nodes!, operations!, faults!)).toBeLessThanOrEqual(3);
-    const again = await type(folder, ...replayOf(out));
+    const again = await type(folder, ...replayOf(out), ...quickly);
     expect([again.status, again.out]).toEqual([1, expect.stringContaining("the digest matches")]);
   });
 

@@ -18,6 +18,14 @@ export function readmeExample(): Readonly<Record<string, string>> {
   return { "src/server.ts": server!, "scenarios/counter.app.ts": app!, "scenarios/counter.yaml": scenario! };
 }
 
+/** README.md: the server after the change that its diff shows. */
+export function correctedServer(): string {
+  const [server] = codeBlocks("README.md", "ts");
+  const lines = codeBlocks("README.md", "diff")[0]!.split("\n");
+  const side = (sign: string): string => lines.flatMap((line) => (line.startsWith(sign) ? [line.slice(1)] : [])).join("\n");
+  return server!.replace(side("-"), side("+"));
+}
+
 /** docs/writing-a-protocol.md: a protocol and its scenario. */
 export function protocolExample(): { readonly code: string; readonly scenario: string } {
   const [code] = codeBlocks("docs/writing-a-protocol.md", "ts");
