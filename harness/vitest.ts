@@ -4,7 +4,8 @@ import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
-import { Pool } from "./campaign/executors/pool.ts";
+import type { Executor } from "./campaign/executors/executor.ts";
+import { openExecutor } from "./campaign/executors/open.ts";
 import { runCampaign } from "./campaign/run-campaign.ts";
 import { FormatError, HistoryReader, initialState } from "./check/formats/index.ts";
 import { HistoryError, type Model, models } from "./check/index.ts";
@@ -50,14 +51,14 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
   const asked = list.map((path) => (typeof path === "string" ? path : relative(process.cwd(), fileURLToPath(path)) || "."));
   const files = findScenarioFiles(asked);
   const catalogue = await catalogueFor(registry, files);
-  let pool: Pool | undefined;
-  afterAll(() => pool?.close());
+  let executor: Executor | undefined;
+  afterAll(() => executor?.close());
   for (const file of files) {
     describe(file.replaceAll("\\", "/"), () => {
       for (const scenario of readCases(file, catalogue)) {
         test(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate }) => {
-          pool ??= new Pool({ workers: options.workers ?? 1, registry, own: catalogue.own });
-          const attached = await judge(pool, scenario, catalogue, options);
+          executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
+          const attached = await judge(executor, scenario, catalogue, options);
           if (attached === undefined) return;
           for (const { message, path } of attached.files) await annotate(message, { path });
           throw attached.error;
@@ -73,17 +74,13 @@ interface TestFailure {
 }
 
 async function judge(
-  pool: Pool,
+  executor: Executor,
   scenario: Scenario,
   catalogue: Catalogue,
   options: ScenarioTests,
 ): Promise<TestFailure | undefined> {
   const { seed: baseSeed = 1, runs, out = "reports" } = options;
-  const campaign = await runCampaign(pool, scenario, catalogue, {
-    baseSeed,
-    shrink: "unexpected",
-    ...(runs === undefined ? {} : { runs }),
-  });
+  const campaign = await runCampaign(executor, scenario, catalogue, { baseSeed, runs, shrink: "unexpected" });
   if (campaign.verdict === "as expected") return undefined;
   const how = { ...setting(catalogue, out, [campaign]), paint: noPaint };
   const lines = [`${fullName(scenario)}: ${campaign.verdict}`, campaign.reason];

@@ -49,7 +49,7 @@ export interface FailureTask {
   /** Runs that shrinking may take; 0 leaves the plan as it is. */
   readonly budget: number;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
-  readonly futures?: number;
+  readonly futures?: number | undefined;
 }
 
 export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;

@@ -7,7 +7,7 @@
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { Pool } from "../campaign/executors/pool.ts";
+import { openExecutor } from "../campaign/executors/open.ts";
 import {
   behaviourOf,
   type Coefficients,
@@ -41,7 +41,7 @@ const onlyTests = values["held-out"];
 const file = positionals[0] ?? join(tmpdir(), "seedquake-finds.json");
 const bugs = plantBugs(catalogue).filter(({ scenario, isHeldOut }) => canForecast(scenario) && (isHeldOut || !onlyTests));
 console.log(`${bugs.length} mutants in scenarios; the finds are kept in ${file}`);
-const pool = new Pool({ workers: availableParallelism(), registry });
+const pool = openExecutor({ workers: availableParallelism(), registry });
 const finds = await findBugs(bugs, { pool, catalogue, runs: Math.max(...lengths) + nextSeeds, file });
 await pool.close();
 

@@ -1,7 +1,7 @@
 /** Mutants in scenarios that were not written for them, with the run that finds each: the observations on which the forecast is calibrated. */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import type { Pool } from "../campaign/executors/pool.ts";
+import type { Executor } from "../campaign/executors/executor.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
 import { thoroughnessOf } from "../campaign/thoroughness.ts";
 import { findScenarioFiles, readCases } from "../project/load.ts";
@@ -61,7 +61,7 @@ export type Finds = Record<string, number | null>;
 /** Runs each bug until it is found, for at most `runs`. The results are kept in `file`, so an interrupted measurement continues. */
 export async function findBugs(
   bugs: readonly HiddenBug[],
-  { pool, catalogue, runs, file }: { pool: Pool; catalogue: Catalogue; runs: number; file: string },
+  { pool, catalogue, runs, file }: { pool: Executor; catalogue: Catalogue; runs: number; file: string },
 ): Promise<Finds> {
   const finds: Finds = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   for (const { name, scenario } of bugs) {

@@ -5,7 +5,7 @@
 
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { Pool } from "../campaign/executors/pool.ts";
+import { openExecutor } from "../campaign/executors/open.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
 import { catalogueFor, findScenarioFiles, readCases } from "../project/load.ts";
 import { enumerates } from "../run/seeds.ts";
@@ -33,7 +33,7 @@ const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)
   .filter((scenario) => !enumerates(scenario));
-const pool = new Pool({ workers: Number(values.workers), registry, own: catalogue.own });
+const pool = openExecutor({ workers: Number(values.workers), registry, own: catalogue.own });
 let failed = 0;
 console.log(`${seeds} seeds of each of ${scenarios.length} correct scenarios, from seed ${values.base}`);
 for (const scenario of scenarios) {

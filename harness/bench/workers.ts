@@ -3,7 +3,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { Pool } from "../campaign/executors/pool.ts";
+import { openExecutor } from "../campaign/executors/open.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { loadScenario } from "../scenario/index.ts";
@@ -23,7 +23,7 @@ interface Judged {
 async function campaign(workers: number): Promise<Judged> {
   const catalogue = await catalogueFrom(registry);
   const scenario = loadScenario(judged, "bench-judged.yaml", catalogue);
-  const pool = new Pool({ workers, registry });
+  const pool = openExecutor({ workers, registry });
   await runCampaign(pool, scenario, catalogue, { baseSeed: 1, runs: 400 * workers });
   const start = performance.now();
   const { digest } = await runCampaign(pool, scenario, catalogue, { baseSeed: 1, runs });

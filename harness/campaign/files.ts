@@ -1,10 +1,11 @@
 /** Runs scenario files for tests that use the library: like `seedquake run`, but in the calling thread and without reports. */
 
 import { fileURLToPath } from "node:url";
-import { inMacrotask } from "../app/drain.ts";
 import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../project/load.ts";
 import type { Campaign } from "./campaign.ts";
-import { type InProcessOptions, runInProcess } from "./in-process.ts";
+import { ThisThread } from "./executors/this-thread.ts";
+import { campaignOptions, type InProcessOptions } from "./in-process.ts";
+import { runCampaign } from "./run-campaign.ts";
 
 /**
  * Runs all scenarios of a file, a folder or a glob, with what they name by path: one campaign for each case, in order.
@@ -18,9 +19,10 @@ export async function runFiles(
 ): Promise<readonly Campaign[]> {
   const files = findScenarioFiles([typeof path === "string" ? path : fileURLToPath(path)]);
   const catalogue = await catalogueFor(registry, files);
+  const executor = new ThisThread(catalogue);
   const campaigns: Campaign[] = [];
   for (const scenario of inOrder(files).flatMap((file) => readAny(file, catalogue))) {
-    campaigns.push(await inMacrotask(() => runInProcess(scenario, catalogue, options)));
+    campaigns.push(await runCampaign(executor, scenario, catalogue, campaignOptions(options)));
   }
   return campaigns;
 }

@@ -1,16 +1,12 @@
-/** A campaign in the calling thread, for tests and for users of the library: the pool's result, without its watchdog. */
+/** Runs a campaign without ever leaving the calling thread: the synchronous driver of the campaign loop. It has no watchdog. */
 
-import { shrinkBudget } from "../analysis/shrink/shrink.ts";
 import { prepare } from "../run/prepare.ts";
-import { runOnce } from "../run/simulate.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
+import type { Dispatch } from "./dispatch.ts";
 import { TaskRunner } from "./executors/task-runner.ts";
-import { distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
-import { fruitlessEnd } from "./fruitless.ts";
-import { emptyTotals } from "./totals.ts";
-import { endsEnumeration, extent, isExpected, judgeCampaign } from "./verdict.ts";
+import { type CampaignOptions, campaignLoop } from "./loop.ts";
 
 export interface InProcessOptions {
   /** Default 1. */
@@ -23,28 +19,18 @@ export interface InProcessOptions {
   readonly shrinkBudget?: number;
 }
 
-/** Runs a scenario's seeds one after the other, and shrinks its failures. */
+export function campaignOptions({ baseSeed = 1, runs, bail, shrinkBudget }: InProcessOptions): CampaignOptions {
+  return { baseSeed, runs, bail, shrinkRuns: shrinkBudget };
+}
+
+/** Runs a scenario's seeds one after the other, repeats some to check that they are deterministic, and shrinks its failures. */
 export function runInProcess(scenario: Scenario, catalogue: Catalogue, options: InProcessOptions = {}): Campaign {
-  const baseSeed = scenario.from ?? scenario.explicit?.seed ?? options.baseSeed ?? 1;
-  const usual = extent(scenario);
-  const most = scenario.explicit === undefined && scenario.from === undefined ? (options.runs ?? usual.runs) : usual.runs;
-  const bail = usual.bail || options.bail === true;
-  const prepared = prepare(scenario, catalogue);
-  const totals = emptyTotals(prepared);
-  const isFruitlessEnd = fruitlessEnd();
-  for (let i = 0; i < most; i++) {
-    const run = runOnce(prepared, baseSeed + i);
-    totals.add(run);
-    if (isFruitlessEnd(run) || (bail && run.verdict === "invalid") || endsEnumeration(scenario, run)) break;
-  }
-  const tasks = new TaskRunner(catalogue);
-  const failures = failuresToShrink(totals.kinds).map((group) => {
-    const run = group.first;
-    const budget = options.shrinkBudget ?? shrinkBudget(isExpected(scenario, run.violation!));
-    return { ...tasks.failure({ kind: "failure", scenario, run, budget }), ...otherSeedsOf(group) };
-  });
-  const timing = { wallMs: 0, workers: 0 };
-  return judgeCampaign(prepared, totals, { baseSeed, failures: distinctBugs(failures), interrupted: false, timing });
+  const runner = new TaskRunner(catalogue);
+  const dispatch: Dispatch = { workers: 0, batch: (task) => () => runner.do(task), failure: (task) => () => runner.do(task) };
+  const loop = campaignLoop(dispatch, prepare(scenario, catalogue), campaignOptions(options));
+  let step = loop.next();
+  while (!step.done) step = loop.next(step.value());
+  return step.value;
 }
 
 /** @deprecated Use InProcessOptions. */

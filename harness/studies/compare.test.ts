@@ -1,8 +1,8 @@
-/** Comparing strategies: the remaining cells, their totals, and the table. */
+/** Comparing strategies: the cells, their totals, and the table. */
 
 import { describe, expect, it } from "vitest";
 import { plot, table } from "../report/studies/compare.ts";
-import { type Cell, cellsToDo, sumCells } from "./compare.ts";
+import { type Cell, cellsOf, sumCells } from "./compare.ts";
 
 const cell = (strategy: Cell["strategy"], campaign: number, runs: number, check?: string): Cell => ({
   mutant: "raft forgets",
@@ -14,11 +14,10 @@ const cell = (strategy: Cell["strategy"], campaign: number, runs: number, check?
 });
 
 describe("cells", () => {
-  it("resume where they stopped, alternating between mutants", () => {
-    const done = [cell("random", 0, 5, "safety")];
-    const left = cellsToDo(["raft forgets", "paxos forgets"], ["random", "places"], 2, done);
-    expect(left).toHaveLength(7);
-    expect(left.slice(0, 3).map(({ mutant, strategy }) => `${mutant} ${strategy}`)).toEqual([
+  it("alternate between mutants", () => {
+    const all = cellsOf(["raft forgets", "paxos forgets"], ["random", "places"], 2);
+    expect(all).toHaveLength(8);
+    expect(all.slice(1, 4).map(({ mutant, strategy }) => `${mutant} ${strategy}`)).toEqual([
       "raft forgets places",
       "paxos forgets random",
       "paxos forgets places",

@@ -21,22 +21,13 @@ export interface Cell {
   readonly after?: Sizes;
 }
 
-/** What is still to be measured, in an order in which every mutant has a few campaigns early. */
-export function cellsToDo(
-  mutants: readonly string[],
-  strategies: readonly StrategyName[],
-  campaigns: number,
-  done: readonly Cell[],
-): readonly Pick<Cell, "mutant" | "strategy" | "campaign">[] {
-  const known = new Set(done.map(keyOf));
-  const all = Array.from({ length: campaigns }, (_, campaign) =>
+export type CellName = Pick<Cell, "mutant" | "strategy" | "campaign">;
+
+/** What is to be measured, in an order in which every mutant has a few campaigns early. */
+export function cellsOf(mutants: readonly string[], strategies: readonly StrategyName[], campaigns: number): readonly CellName[] {
+  return Array.from({ length: campaigns }, (_, campaign) =>
     mutants.flatMap((mutant) => strategies.map((strategy) => ({ mutant, strategy, campaign }))),
   ).flat();
-  return all.filter((cell) => !known.has(keyOf(cell)));
-}
-
-function keyOf({ mutant, strategy, campaign }: Pick<Cell, "mutant" | "strategy" | "campaign">): string {
-  return `${mutant}\n${strategy}\n${campaign}`;
 }
 
 export function mutantLabel({ protocol, mutant }: MutantJob): string {

@@ -66,8 +66,8 @@ describe("a campaign on worker threads", () => {
     const campaigns: string[] = [];
     for (const workers of [1, 3]) {
       const threads = poolOf(workers);
-      const one = { kind: "batch", scenario, count: 1, bail: false, twice: false } as const;
-      const runs = await Promise.all(pinnedSeeds.map((firstSeed) => threads.batch({ ...one, firstSeed })));
+      const one = { kind: "batch", scenario, count: 1 } as const;
+      const runs = await Promise.all(pinnedSeeds.map((firstSeed) => threads.submit({ ...one, firstSeed })));
       expect(runs.map(([run]) => run!.digest)).toEqual(alone);
       campaigns.push((await runCampaign(threads, scenario, catalogue, { baseSeed: 1, runs: 24 })).digest);
     }

@@ -1,13 +1,10 @@
-/** Worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return. */
+/** The executor of worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return. */
 
-import type { FailureAnalysis, FailureTask, FoundFailure } from "../../analysis/failure.ts";
-import type { SurveyResult, SurveyTask, Trial, TrialTask } from "../../analysis/mutation.ts";
-import type { Run, TracedRun } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
-import type { Plan, Scenario } from "../../scenario/scenario.ts";
-import { endlessTrial } from "../../studies/mutate.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { EndlessHandlerError, type Executor, type ShrinkProgress, TaskDroppedError } from "./executor.ts";
 import { beatAt } from "./heartbeat.ts";
-import type { BatchTask, Finding, FindTask, Task, WhyTask } from "./task-runner.ts";
+import type { ResultOf, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";
 import type { WorkerSetting } from "./worker.ts";
 
@@ -38,22 +35,6 @@ interface WorkerSlot extends Thread {
   seenAt: ClockReading;
 }
 
-/** A handler did not return: at which node, event and run of a batch. */
-export class EndlessHandlerError extends Error {
-  readonly run: number;
-  readonly event: number;
-  readonly node: number;
-  constructor(beats: Int32Array) {
-    super("a handler did not return");
-    this.run = beats[beatAt.run]!;
-    this.event = beats[beatAt.event]!;
-    this.node = beats[beatAt.node]!;
-  }
-}
-
-/** The job was given up, as its result was not needed or there was no time left for it. */
-export class JobDroppedError extends Error {}
-
 /**
  * Idle workers of closed pools, by what they have loaded. A later pool of this process goes on with them, because loading takes longer
  * than many campaigns. They do not keep the process alive.
@@ -79,18 +60,9 @@ function readClocks(): ClockReading {
 /** How long one event may take after the user has interrupted the campaign. */
 const hurriedMs = 2_000;
 
-/** A violation that is being made smaller. */
-export interface ShrinkProgress {
-  /** Runs so far. */
-  readonly runs: number;
-  /** What is left. */
-  readonly operations: number;
-  readonly faults: number;
-}
-
 /** Worker threads that live as long as the pool. Jobs start in the order in which they were given. */
-export class Pool {
-  readonly size: number;
+export class Pool implements Executor {
+  readonly workers: number;
   private readonly options: PoolOptions;
   private readonly slots: WorkerSlot[] = [];
   private readonly queue: Job[] = [];
@@ -100,59 +72,25 @@ export class Pool {
 
   constructor(options: PoolOptions) {
     this.options = options;
-    this.size = Math.max(1, options.workers);
-    for (let i = 0; i < this.size; i++) this.slots.push(this.startWorker());
+    this.workers = Math.max(1, options.workers);
+    for (let i = 0; i < this.workers; i++) this.slots.push(this.startWorker());
     this.watch = setInterval(() => this.checkWatchdog(), Math.min(1_000, (options.watchdogMs ?? usualWatchdogMs) / 4));
     this.watch.unref();
   }
 
-  batch(task: BatchTask): Promise<Run[]> {
-    return this.submit(task) as Promise<Run[]>;
+  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
+    return new Promise((resolve, reject) => {
+      this.queue.push({ id: this.next++, task, resolve, reject });
+      this.assignJobs();
+    });
   }
 
-  failure(task: FailureTask): Promise<FoundFailure> {
-    return this.submit(task) as Promise<FoundFailure>;
-  }
-
-  why(task: WhyTask): Promise<FailureAnalysis> {
-    return this.submit(task) as Promise<FailureAnalysis>;
-  }
-
-  find(task: FindTask): Promise<Finding> {
-    return this.submit(task) as Promise<Finding>;
-  }
-
-  /** One run. */
-  async run(scenario: Scenario, seed: number): Promise<Run> {
-    return (await this.batch({ kind: "batch", scenario, firstSeed: seed, count: 1, bail: false, twice: false }))[0]!;
-  }
-
-  trace(scenario: Scenario, seed: number): Promise<TracedRun> {
-    return this.submit({ kind: "trace", scenario, seed }) as Promise<TracedRun>;
-  }
-
-  survey(task: SurveyTask): Promise<SurveyResult> {
-    return this.submit(task) as Promise<SurveyResult>;
-  }
-
-  /** One mutation; a handler that never returns for it ends its trial. */
-  async trial(task: TrialTask): Promise<Trial> {
-    try {
-      return (await this.submit(task)) as Trial;
-    } catch (error) {
-      if (error instanceof EndlessHandlerError) return endlessTrial;
-      throw error;
-    }
-  }
-
-  /** Ends shrinking everywhere with its best result so far, and waits only briefly for handlers that do not return. */
   cutShort(): void {
     this.hurried = true;
     for (const { beats } of this.slots) Atomics.store(beats, beatAt.hurry, 1);
   }
 
-  /** What is being made smaller at this moment, for whoever waits. */
-  smaller(): readonly ShrinkProgress[] {
+  shrinking(): readonly ShrinkProgress[] {
     return this.slots
       .filter(({ job }) => job?.task.kind === "failure")
       .map(({ beats }) => ({
@@ -169,12 +107,8 @@ export class Pool {
     for (const slot of this.slots) if (slot.job !== undefined && isOne(slot.job)) slot.unneeded = true;
     for (const job of this.queue.filter(isOne)) {
       this.queue.splice(this.queue.indexOf(job), 1);
-      job.reject(new JobDroppedError("its result is no longer needed"));
+      job.reject(new TaskDroppedError("its result is no longer needed"));
     }
-  }
-
-  plan(scenario: Scenario, seed: number): Promise<Plan> {
-    return this.submit({ kind: "plan", scenario, seed }) as Promise<Plan>;
   }
 
   async close(): Promise<void> {
@@ -200,13 +134,6 @@ export class Pool {
     idleWorkers.delete(slot);
     slot.worker.ref();
     return Object.assign(slot, { pool: this, unneeded: false, seen: -1, seenAt: readClocks() });
-  }
-
-  private submit(task: Task): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      this.queue.push({ id: this.next++, task, resolve, reject });
-      this.assignJobs();
-    });
   }
 
   private assignJobs(): void {
@@ -277,7 +204,8 @@ export class Pool {
       const { job } = slot;
       void slot.worker.terminate();
       this.slots[i] = this.startWorker();
-      job.reject(dropped ? new JobDroppedError("it hung after it was asked to stop") : new EndlessHandlerError(slot.beats));
+      const at = { run: slot.beats[beatAt.run]!, event, node: slot.beats[beatAt.node]! };
+      job.reject(dropped ? new TaskDroppedError("it hung after it was asked to stop") : new EndlessHandlerError(at));
       this.assignJobs();
     }
   }

@@ -1,4 +1,4 @@
-/** The tasks of a worker: running a batch of seeds, and shrinking and tracing one failure. Pure; worker.ts receives the tasks. */
+/** The tasks that executors take, and how each is done. Pure and synchronous. */
 
 import { type FailureAnalysis, type FailureTask, type FoundFailure, failure, why } from "../../analysis/failure.ts";
 import { checkRepetition } from "../../analysis/forensics.ts";
@@ -11,6 +11,7 @@ import { runOnce, runTraced, type Watched } from "../../run/simulate.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
+import { endsEnumeration } from "../verdict.ts";
 
 export interface BatchTask {
   readonly kind: "batch";
@@ -18,11 +19,11 @@ export interface BatchTask {
   readonly firstSeed: number;
   readonly count: number;
   /** Stop after the first run with a violation. */
-  readonly bail: boolean;
+  readonly bail?: boolean;
   /** It begins a campaign, and ends early where that does: see fruitless.ts. */
   readonly opens?: boolean;
   /** Run every seed twice, not only the first. */
-  readonly twice: boolean;
+  readonly twice?: boolean;
 }
 
 export interface TraceTask {
@@ -42,7 +43,7 @@ export interface PlanTask {
 export interface WhyTask {
   readonly kind: "why";
   readonly scenario: Scenario;
-  readonly futures?: number;
+  readonly futures?: number | undefined;
 }
 
 /** From this seed on, until a violation is found or so many have been run. */
@@ -61,11 +62,25 @@ export interface Finding {
 
 /** What goes on outside while a task is worked at. */
 export interface TaskObserver extends Watch {
-  /** Called before each run of a batch, with its index. */
+  /** Called before each run of a batch or a search, with its index. */
   readonly begins?: (index: number) => void;
 }
 
 export type Task = PlanTask | FindTask | WhyTask | BatchTask | FailureTask | TraceTask | SurveyTask | TrialTask;
+
+/** The result of each kind of task. */
+interface Results {
+  readonly batch: Run[];
+  readonly find: Finding;
+  readonly plan: Plan;
+  readonly trace: TracedRun;
+  readonly failure: FoundFailure;
+  readonly why: FailureAnalysis;
+  readonly survey: SurveyResult;
+  readonly trial: Trial;
+}
+
+export type ResultOf<T extends Task> = Results[T["kind"]];
 
 /** Keeps what was prepared last: batches of one scenario follow each other. */
 export class TaskRunner {
@@ -78,23 +93,24 @@ export class TaskRunner {
   }
 
   /** An interrupt cuts shrinking short, which keeps the best so far. */
-  do(
-    task: Task,
-    outside: TaskObserver = {},
-  ): Run[] | FoundFailure | FailureAnalysis | TracedRun | SurveyResult | Trial | Finding | Plan {
+  do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
+    return this.resultOf(task, outside) as ResultOf<T>;
+  }
+
+  private resultOf(task: Task, outside: TaskObserver): ResultOf<Task> {
     const { beat } = outside;
     const watched = beat === undefined ? {} : { beat };
     switch (task.kind) {
       case "batch":
         return batch(this.prepared(task.scenario), task, watched, outside.begins);
       case "failure":
-        return this.failure(task, outside);
+        return failure(this.prepared(task.scenario), this.catalogue, task, outside);
       case "why":
         return this.why(task, watched);
       case "plan":
         return this.prepared(task.scenario).plan(task.seed);
       case "find":
-        return find(prepare(task.scenario, this.catalogue), task, watched);
+        return find(prepare(task.scenario, this.catalogue), task, watched, outside.begins);
       case "trace":
         return runTraced(this.prepared(task.scenario), task.seed, watched);
       case "survey":
@@ -104,11 +120,7 @@ export class TaskRunner {
     }
   }
 
-  failure(task: FailureTask, watch: Watch = {}): FoundFailure {
-    return failure(this.prepared(task.scenario), this.catalogue, task, watch);
-  }
-
-  why({ scenario, futures }: WhyTask, watched: Watched = {}): FailureAnalysis {
+  private why({ scenario, futures }: WhyTask, watched: Watched): FailureAnalysis {
     const prepared = this.prepared(scenario);
     return why(prepared, this.catalogue, runTraced(prepared, scenario.explicit!.seed, watched), futures, watched);
   }
@@ -123,8 +135,9 @@ export class TaskRunner {
   }
 }
 
-function find(prepared: Prepared, { firstSeed, runs }: FindTask, options: Watched): Finding {
+function find(prepared: Prepared, { firstSeed, runs }: FindTask, options: Watched, begins?: TaskObserver["begins"]): Finding {
   for (let i = 0; i < runs; i++) {
+    begins?.(i);
     const run = runOnce(prepared, firstSeed + i, options);
     if (run.verdict === "invalid") return { runs: i + 1, run };
   }
@@ -139,6 +152,7 @@ function batch(prepared: Prepared, task: BatchTask, options: Watched, begins?: T
     const run = runOnce(prepared, task.firstSeed + i, options);
     runs.push(task.twice ? checkRepetition(prepared, run, runOnce(prepared, run.seed, options)) : run);
     if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;
+    if (endsEnumeration(task.scenario, run)) break;
   }
   begins?.(0);
   // The first seed once more at the end of the batch: state that leaks from one run into the next shows here.

@@ -9,50 +9,37 @@ import { type Entry, sliceOf } from "./slices.ts";
 const flushEveryMs = 1_000;
 
 export class JournalWriter {
-  /** What was written last. */
-  last: Entry | undefined;
   private readonly prepared: Prepared;
-  private readonly append: ((entry: Entry) => void) | undefined;
+  private readonly append: (entry: Entry) => void;
   private pending: { from: number; to: number; digest: string; ends: boolean; part: CampaignTotals } | undefined;
-  private at = 0;
   private writtenMs = 0;
 
-  /** Without `append` only the last run's place is known. */
-  constructor(prepared: Prepared, append: ((entry: Entry) => void) | undefined) {
+  constructor(prepared: Prepared, append: (entry: Entry) => void) {
     this.prepared = prepared;
     this.append = append;
   }
 
-  /** The next run has this index. */
-  open(index: number): void {
-    const { pending } = this;
-    if (pending !== undefined && (index !== pending.to || sliceOf(index).number !== sliceOf(pending.from).number)) this.close();
-    this.at = index;
-  }
-
-  add(run: Run, ends: boolean): void {
-    this.pending ??= { from: this.at, to: this.at, digest: run.digest, ends: false, part: emptyTotals(this.prepared) };
-    if (this.append !== undefined) this.pending.part.add(run);
-    this.pending.to = ++this.at;
+  /** `index` counts from the campaign's first run. `ends`: the campaign ends with this run. */
+  add(index: number, run: Run, ends: boolean): void {
+    if (this.pending?.to !== index || this.isSliceComplete()) this.flush();
+    this.pending ??= { from: index, to: index, digest: run.digest, ends, part: emptyTotals(this.prepared) };
+    this.pending.part.add(run);
+    this.pending.to = index + 1;
     this.pending.ends = ends;
   }
 
   flushIfDue(nowMs: number): void {
-    const { pending } = this;
-    if (
-      pending === undefined ||
-      (nowMs - this.writtenMs < flushEveryMs && sliceOf(pending.to).number === sliceOf(pending.from).number)
-    )
-      return;
-    this.close();
+    if (nowMs - this.writtenMs < flushEveryMs && !this.isSliceComplete()) return;
+    this.flush();
     this.writtenMs = nowMs;
   }
 
-  close(): void {
-    const { pending } = this;
-    if (pending === undefined) return;
+  flush(): void {
+    if (this.pending !== undefined) this.append({ ...this.pending, part: this.pending.part.data() });
     this.pending = undefined;
-    this.last = { ...pending, part: pending.part.data() };
-    this.append?.(this.last);
+  }
+
+  private isSliceComplete(): boolean {
+    return this.pending !== undefined && this.pending.to === sliceOf(this.pending.from).to;
   }
 }

@@ -2,10 +2,8 @@
 
 import { Option } from "commander";
 import { pointLines, points } from "../../analysis/points.ts";
-import { inMacrotask } from "../../app/drain.ts";
+import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { catalogueFor, readScenario } from "../../project/load.ts";
-import { prepare } from "../../run/prepare.ts";
-import { runTraced } from "../../run/simulate.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenario, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, usualSeed } from "../options.ts";
@@ -33,7 +31,7 @@ async function pointsOf(what: string, flags: PointsFlags): Promise<number> {
   const scenario = readScenario(file, catalogue, own);
   const seed = scenario.explicit?.seed ?? flags.seed;
   // The faults are left out, as the list helps to place them.
-  const { trace } = await inMacrotask(() => runTraced(prepare({ ...scenario, faults: [] }, catalogue), seed));
+  const { trace } = await new ThisThread(catalogue).submit({ kind: "trace", scenario: { ...scenario, faults: [] }, seed });
   for (const line of pointLines(points(trace), [...scenario.servers.map(({ id }) => id), ...scenario.clients])) out(line);
   return exit.asExpected;
 }

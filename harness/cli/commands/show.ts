@@ -1,9 +1,8 @@
 /** seedquake show: prints a case, or a single run with everything drawn, as a separate scenario file. */
 
 import { Option } from "commander";
-import { inMacrotask } from "../../app/drain.ts";
+import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { catalogueFor, readScenario, readText } from "../../project/load.ts";
-import { prepare } from "../../run/prepare.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { asExplicit, fullName, type StrategyName, writeCase, writeExplicit } from "../../scenario/index.ts";
 import { type Add, registry } from "../command.ts";
@@ -46,7 +45,7 @@ async function show(what: string, flags: ShowFlags): Promise<number> {
     return exit.asExpected;
   }
   const seed = scenario.explicit?.seed ?? flags.seed;
-  const plan = await inMacrotask(() => prepare(scenario, catalogue).plan(seed));
+  const plan = await new ThisThread(catalogue).submit({ kind: "plan", scenario, seed });
   const explicit = asExplicit(scenario, rootSeed(scenario, seed), plan, catalogue);
   process.stdout.write(writeExplicit(explicit, catalogue, [`${fullName(scenario)}, seed ${seed}`]));
   return exit.asExpected;

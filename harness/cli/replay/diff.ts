@@ -2,7 +2,7 @@
 
 import { Option } from "commander";
 import { difference } from "../../analysis/diff.ts";
-import { Pool } from "../../campaign/executors/pool.ts";
+import { withExecutor } from "../../campaign/executors/open.ts";
 import { catalogueFor, readCases, readScenario } from "../../project/load.ts";
 import { compared, diffLines, type Side } from "../../report/failure/diff.ts";
 import { folderName, inFolder, traceLines } from "../../report/index.ts";
@@ -63,15 +63,14 @@ async function diff(what: string, otherWhat: string | undefined, given: DiffFlag
       "seed-needed",
     );
   ensureWritable(flags.out);
-  const pool = new Pool({ workers: 1, registry, own: catalogue.own });
-  let runs: Side[];
-  try {
-    runs = [];
-    for (const [i, { name, scenario }] of [left, right].entries())
-      runs.push({ name, run: await pool.trace(scenario, seeds[i]!) });
-  } finally {
-    await pool.close();
-  }
+  const runs = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
+    Promise.all(
+      [left, right].map(async ({ name, scenario }, i) => ({
+        name,
+        run: await executor.submit({ kind: "trace", scenario, seed: seeds[i]! }),
+      })),
+    ),
+  );
   const [one, two] = runs as [Side, Side];
   const found = difference(compared(one.run), compared(two.run));
   const where = `${other === undefined ? fullName(left.scenario) : left.scenario.protocol}, seed ${seeds[0]}`;

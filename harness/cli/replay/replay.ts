@@ -1,15 +1,14 @@
 /** seedquake replay: repeats one run with its trace and judges it like `run`. */
 
 import { Option } from "commander";
-import { inMacrotask } from "../../app/drain.ts";
-import { Pool } from "../../campaign/executors/pool.ts";
+import { runSeed } from "../../campaign/executors/executor.ts";
+import { withExecutor } from "../../campaign/executors/open.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { metricsOf } from "../../observe/metrics.ts";
 import { catalogueFor, readRecorded, readScenario } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
-import { prepare } from "../../run/prepare.ts";
 import type { Run } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName } from "../../scenario/index.ts";
@@ -101,15 +100,13 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       "until",
     );
   ensureWritable(flags.out);
-  const pool = new Pool({ workers: 1, registry, own: catalogue.own });
-  try {
-    const bare = await pool.run(scenario, seed);
-    const traced = await pool.trace(scenario, seed);
+  return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
+    const bare = await runSeed(executor, scenario, seed);
+    const traced = await executor.submit({ kind: "trace", scenario, seed });
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
-    const futures = flags.futures === undefined ? {} : { futures: flags.futures };
-    const why = canAnalyse(scenario, bare) ? await pool.why({ kind: "why", scenario, ...futures }) : {};
+    const why = canAnalyse(scenario, bare) ? await executor.submit({ kind: "why", scenario, futures: flags.futures }) : {};
     // The folder gets its own name, so that the campaign's report is not overwritten.
     const reported = { ...alone, folder: `${alone.folder}.replay`, why };
     const shown =
@@ -137,7 +134,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       const root = rootSeed(scenario, seed);
       const explicit =
         scenario.explicit === undefined
-          ? asExplicit(scenario, root, await inMacrotask(() => prepare(scenario, catalogue).plan(seed)), catalogue)
+          ? asExplicit(scenario, root, await executor.submit({ kind: "plan", scenario, seed }), catalogue)
           : scenario;
       const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
       const saved = saveRegression(flags.save, explicit, { violation, goals: traced.goals, was }, catalogue);
@@ -153,7 +150,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     }
     const mutation = flags.mutation === undefined ? undefined : parseMutation(flags.mutation);
     if (mutation !== undefined && violation === undefined) {
-      const { executed } = await pool.trial({ kind: "trial", scenario, mutation, seeds: [seed], digests: [bare.digest] });
+      const { executed } = await executor.submit({ kind: "trial", scenario, mutation, seeds: [seed], digests: [bare.digest] });
       if (executed === 0) {
         complain(
           `--mutation ${flags.mutation}: this run never reached the mutated line, so the mutation had no effect; try another seed, or copy the current id from score.md, as line numbers change`,
@@ -178,7 +175,5 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       return exit.violation;
     }
     return bare.verdict === "valid" ? exit.asExpected : exit.undecided;
-  } finally {
-    await pool.close();
-  }
+  });
 }

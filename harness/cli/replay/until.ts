@@ -1,11 +1,10 @@
 /** replay --until: shows a run up to a moment with the state of every node, or pauses a debugger there. */
 
 import inspector from "node:inspector";
-import { inMacrotask } from "../../app/drain.ts";
+import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { timeline } from "../../report/index.ts";
-import { prepare } from "../../run/prepare.ts";
 import type { TracedRun } from "../../run/run.ts";
-import { type Heartbeat, runTraced } from "../../run/simulate.ts";
+import type { Heartbeat } from "../../run/simulate.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { formatUs, parseDuration } from "../../text/units.ts";
@@ -51,11 +50,11 @@ export async function replayUntil(
   until: string,
   inspect: string | true | undefined,
 ): Promise<number> {
-  const prepared = prepare(scenario, catalogue);
-  const whole = await inMacrotask(() => runTraced(prepared, seed));
+  const task = { kind: "trace", scenario, seed } as const;
+  const whole = await new ThisThread(catalogue).submit(task);
   const moment = momentOf(until, whole);
   if (inspect !== undefined)
-    return inMacrotask(() => pauseInDebugger(inspect, (beat) => runTraced(prepared, seed, { beat }), moment, whole));
+    return pauseInDebugger(inspect, (beat) => new ThisThread(catalogue, { beat }).submit(task), moment, whole);
   const trace = whole.trace.filter(({ n }) => n <= moment.last);
   const words = setting(catalogue, "").words(scenario.workload.name);
   const { violation: _later, ...before } = whole;
@@ -81,7 +80,12 @@ function stateOf({ states }: TracedRun, node: string, last: number): Readonly<Re
 /** Compiled from text, so that a debugger shows this comment wherever it pauses. */
 const pause = new Function("// Step out until handle(). Its next call is the handler of this moment.\ndebugger;") as () => void;
 
-function pauseInDebugger(address: string | true, run: (beat: Heartbeat) => TracedRun, moment: Moment, whole: TracedRun): number {
+async function pauseInDebugger(
+  address: string | true,
+  run: (beat: Heartbeat) => Promise<TracedRun>,
+  moment: Moment,
+  whole: TracedRun,
+): Promise<number> {
   const [, host, port] = /^(?:(.+):)?(\d+)$/.exec(address === true ? "9229" : address) ?? [];
   if (port === undefined || Number(port) > 65_535)
     throw new UsageError(
@@ -94,7 +98,7 @@ function pauseInDebugger(address: string | true, run: (beat: Heartbeat) => Trace
   );
   inspector.open(Number(port), host, true);
   let stopped = false;
-  const again = run((_event, _node, atUs) => {
+  const again = await run((_event, _node, atUs) => {
     if (stopped || atUs < moment.atUs) return;
     stopped = true;
     pause();

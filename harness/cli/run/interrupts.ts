@@ -9,14 +9,11 @@ export interface Interrupts {
   readonly release: () => void;
 }
 
-export function catchInterrupts(): Interrupts {
+export function catchInterrupts(doing = "finishing the current runs and writing the reports"): Interrupts {
   let count = 0;
   const interrupt = (): void => {
     if (++count > 1) process.exit(exit.interrupted);
-    complain(
-      "interrupted: finishing the current runs and writing the reports (press Ctrl-C again to stop at once)",
-      "interrupted",
-    );
+    complain(`interrupted: ${doing} (press Ctrl-C again to stop at once)`, "interrupted");
   };
   process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
   return {

@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
-import type { Pool } from "../../campaign/executors/pool.ts";
 import {
   type Asked,
   askedOtherwise,
@@ -17,8 +16,8 @@ import {
   writerIn,
 } from "../../campaign/journal/journal.ts";
 import type { MergeResult } from "../../campaign/journal/merge.ts";
-import type { Entry, Shard } from "../../campaign/journal/slices.ts";
-import type { CampaignOptions } from "../../campaign/run-campaign.ts";
+import type { Shard } from "../../campaign/journal/slices.ts";
+import type { CampaignOptions } from "../../campaign/loop.ts";
 import { earlierCampaign, isOfAnotherVersion } from "../../compat/earlier-journals.ts";
 import { fullName, type Scenario } from "../../scenario/index.ts";
 import { complain } from "../terminal.ts";
@@ -125,19 +124,4 @@ export function lostFailures({ earlier }: Journals, campaigns: readonly Campaign
       ({ scenario }) =>
         `${fullName(scenario)}: the violation on record was not found again; run more seeds, or replay the counterexample that the other version saved`,
     );
-}
-
-/** Repeats one run of the journal. Returns a sentence when the result differs, because the code has changed. */
-export async function changedSince(
-  pool: Pool,
-  scenario: Scenario,
-  baseSeed: number,
-  entries: readonly Entry[],
-): Promise<string | undefined> {
-  const [first] = entries;
-  if (first === undefined) return undefined;
-  const firstSeed = baseSeed + first.from;
-  const again = await pool.run(scenario, firstSeed);
-  if (again.digest === first.digest) return undefined;
-  return `${fullName(scenario)}: seed ${firstSeed} had the digest ${first.digest} and now has ${again.digest}, so the protocol or seedquake has changed; run it again`;
 }

@@ -2,12 +2,12 @@
 
 import { dirname } from "node:path";
 import { Option } from "commander";
-import type { Campaign, Suite } from "../../campaign/campaign.ts";
-import { Pool } from "../../campaign/executors/pool.ts";
+import type { Campaign } from "../../campaign/campaign.ts";
+import { withExecutor } from "../../campaign/executors/open.ts";
 import { type Asked, edition } from "../../campaign/journal/journal.ts";
 import type { MergeResult } from "../../campaign/journal/merge.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
+import { runSuite, type SuiteOptions } from "../../campaign/suite.ts";
 import { exitStatus } from "../../campaign/verdict.ts";
 import { catalogueFor, readScenarios } from "../../project/load.ts";
 import { type LogLevel, lookAt, noPaint, reportedFailures } from "../../report/index.ts";
@@ -41,9 +41,8 @@ import { complainAbout } from "../user-errors.ts";
 import { Gate } from "./baseline.ts";
 import { ciPrefix, summarize } from "./ci.ts";
 import { destinations, reporterDoc } from "./destinations.ts";
-import { inTurn } from "./in-turn.ts";
 import { catchInterrupts } from "./interrupts.ts";
-import { changedSince, lostFailures, openJournals } from "./journals.ts";
+import { lostFailures, openJournals } from "./journals.ts";
 import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
 import { saveFailures } from "./save.ts";
 import { select } from "./select.ts";
@@ -175,8 +174,6 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
 
   const interrupts = catchInterrupts();
-  const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
-  const campaigns: Campaign[] = [];
   const look = lookAt(scenarios);
   if (terminal.live !== undefined && scenarios.length > 0) out(`base seed ${flags.seed}, ${countOf(flags.workers, "worker")}`);
   const fixedSetting = {
@@ -185,74 +182,44 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     ...(flags.verbose === true ? { verbose: true } : {}),
   };
   const { measured, scored } = await readCurrent(flags.out);
-  const settle = () => ({
+  const settle = (campaigns: readonly Campaign[]) => ({
     ...setting(catalogue, flags.out, campaigns),
     ...fixedSetting,
     measured,
     scored,
     ...gate.setting(campaigns),
   });
-  const status = new Status(scenarios.length);
-  const startedAt = performance.now();
-  const deadline = flags.time === undefined ? undefined : startedAt + flags.time;
-  const begin = async (turn: number, passed: () => void): Promise<Campaign | { readonly changed: string }> => {
-    const scenario = scenarios[turn]!;
-    const recorded = journals.of(scenario);
-    const changed = await changedSince(pool, scenario, scenario.explicit?.seed ?? flags.seed, recorded.journal?.entries ?? []);
-    if (changed !== undefined) return { changed };
-    const begunAt = performance.now();
-    // The remaining time is divided evenly among the remaining scenarios.
-    const timeMs = deadline === undefined ? undefined : Math.max(1, (deadline - begunAt) / (scenarios.length - campaigns.length));
-    return runCampaign(pool, scenario, catalogue, {
-      baseSeed: flags.seed,
-      shrink: flags.shrink,
-      ...(flags.futures === undefined ? {} : { futures: flags.futures }),
-      bail: gate.bails(scenario),
-      twice: flags.checkDeterminism === true,
-      interrupted: interrupts.came,
-      onProgress: (progress) => {
-        if (turn === campaigns.length) status.progress(fullName(scenario), turn, begunAt, progress);
-      },
-      onRan: passed,
-      shard,
-      turn,
-      ...(flags.runs === undefined ? {} : { runs: flags.runs }),
-      timeMs,
-      ...recorded,
-    });
-  };
-  // With --bail and --time a scenario must finish before the next one starts.
-  const ahead = flags.bail === true || deadline !== undefined ? 0 : flags.workers;
-  const more = (): boolean => !interrupts.came();
-  try {
-    for await (const campaign of inTurn({ count: scenarios.length, ahead, begin, more })) {
-      if ("changed" in campaign) {
-        complain(campaign.changed, "other-digest");
-        return exit.undecided;
-      }
-      campaigns.push(campaign);
-      if (shard === undefined) recordSeeds(ledger, campaign);
+  const status = new Status();
+  const { shrink, futures, runs } = flags;
+  const common = { shrink, futures, runs, shard, twice: flags.checkDeterminism === true };
+  const options: SuiteOptions = {
+    baseSeed: flags.seed,
+    timeMs: flags.time,
+    optionsOf: (scenario) => ({ ...common, bail: gate.bails(scenario), ...journals.of(scenario) }),
+    // A shard runs everything, as `merge` needs the results of all shards.
+    endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
+    interrupted: interrupts.came,
+    onProgress: (turn, sinceMs, progress) =>
+      status.campaign(`[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`, sinceMs, progress),
+    onCampaign: (done) => {
+      if (shard === undefined) recordSeeds(ledger, done.at(-1)!);
       status.clear();
-      if (terminal.live !== undefined)
-        process.stdout.write(terminal.live.each(campaigns, reportedFailures(campaigns), settle(), look));
-      // A shard runs everything, as `merge` needs the results of all shards.
-      if (flags.bail === true && shard === undefined && !gate.lets(campaign)) break;
-    }
-  } finally {
+      if (terminal.live !== undefined) process.stdout.write(terminal.live.each(done, reportedFailures(done), settle(done), look));
+    },
+  };
+  const suite = await withExecutor({ workers: flags.workers, registry, own: catalogue.own }, (executor) =>
+    runSuite(executor, scenarios, catalogue, options),
+  ).finally(() => {
     status.clear();
     interrupts.release();
-    await pool.close();
+  });
+  if ("stale" in suite) {
+    complain(suite.stale, "other-digest");
+    return exit.undecided;
   }
-  const suite: Suite = {
-    campaigns,
-    baseSeed: flags.seed,
-    interrupted: interrupts.came(),
-    wallMs: Math.round(performance.now() - startedAt),
-    ...(campaigns.length === scenarios.length ? {} : { notRun: scenarios.slice(campaigns.length) }),
-    ...(catalogue.own === undefined ? {} : { own: catalogue.own.sha256 }),
-  };
+  const { campaigns } = suite;
   const known = flags.updateBaseline === true && !interrupts.came() ? gate.update(campaigns) : [];
-  const how = settle();
+  const how = settle(campaigns);
   writeReports(flags.out, suite, how);
   if (!interrupts.came()) journals.done();
   if (flags.save === true) for (const line of saveFailures(campaigns, catalogue)) note(line);

@@ -1,154 +1,76 @@
 /** seedquake mutants --compare: measures every strategy on every mutant in many campaigns. An interrupted comparison can be continued. */
 
-import { createHash } from "node:crypto";
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Sizes, shrinkBudget } from "../../analysis/shrink/shrink.ts";
-import { Pool } from "../../campaign/executors/pool.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
+import { shrinkBudget } from "../../analysis/shrink/shrink.ts";
+import { endless } from "../../campaign/endless-handlers.ts";
+import { EndlessHandlerError, type Executor } from "../../campaign/executors/executor.ts";
+import type { FindTask } from "../../campaign/executors/task-runner.ts";
 import { bundleUserModules } from "../../project/user-modules.ts";
 import { plot, table } from "../../report/studies/compare.ts";
 import { writePage } from "../../report/write.ts";
-import type { Catalogue, StrategyName } from "../../scenario/index.ts";
-import { type Cell, cellsToDo, firstSeedOf, mutantLabel } from "../../studies/compare.ts";
+import type { StrategyName } from "../../scenario/index.ts";
+import { type Cell, type CellName, cellsOf, firstSeedOf, mutantLabel } from "../../studies/compare.ts";
 import type { MutantJob } from "../../studies/mutants.ts";
-import { registry } from "../command.ts";
-import { Status } from "../run/status.ts";
 import { exit, out } from "../terminal.ts";
+import { digestOf, type Study, type StudyFlags } from "./runner.ts";
 
-export interface CompareFlags {
+export interface CompareFlags extends StudyFlags {
   readonly runs: number;
-  readonly seed: number;
-  readonly workers: number;
-  readonly campaigns: number;
-  readonly out: string;
+  readonly campaigns?: number;
+  readonly strategies?: readonly StrategyName[];
 }
 
-const folder = "compare";
-
-/** A line of the ledger: a result, and a digest of the conditions under which it was measured. */
-interface Line extends Cell {
-  readonly under: string;
-}
-
-export async function compare(
-  jobs: readonly MutantJob[],
-  catalogue: Catalogue,
-  strategies: readonly StrategyName[],
-  flags: CompareFlags,
-): Promise<number> {
-  mkdirSync(join(flags.out, folder), { recursive: true });
-  const ledger = join(flags.out, folder, "cells.jsonl");
-  const byLabel = new Map(jobs.map((job) => [mutantLabel(job), job]));
-  const code = await digestUserCode(jobs);
-  const under = ({ scenario }: MutantJob): string =>
-    JSON.stringify([flags.seed, flags.runs, scenario, ...(code.get(scenario.file) ?? [])]);
-  const cells = readLedger(ledger).filter((cell) => {
-    const job = byLabel.get(cell.mutant);
-    return (
-      job !== undefined &&
-      cell.under === digest(under(job)) &&
-      strategies.includes(cell.strategy) &&
-      cell.campaign < flags.campaigns
-    );
+export async function compare(study: Study, jobs: readonly MutantJob[], flags: CompareFlags): Promise<number> {
+  const { seed, runs, campaigns = 30, strategies = ["random", "mixture"] } = flags;
+  const [file, tablePath, plotPath] = [inCompare("cells.jsonl"), inCompare("table.md"), inCompare("plot.svg")];
+  const scenarios = new Map(jobs.map((job) => [mutantLabel(job), job.scenario]));
+  // After a change of the user's files that a scenario names, its campaigns are measured again.
+  const code = new Map<string, readonly string[]>();
+  for (const path of new Set(jobs.map(({ scenario }) => scenario.file))) {
+    const own = await bundleUserModules([path]);
+    code.set(path, own === undefined ? [] : [own.sha256]);
+  }
+  const mutants = [...scenarios.keys()];
+  const cells = await study.each<CellName, Cell>(cellsOf(mutants, strategies, campaigns), {
+    measure: (cell) => {
+      const scenario = { ...scenarios.get(cell.mutant)!, strategy: cell.strategy };
+      return measure(study.executor, cell, { kind: "find", scenario, firstSeed: firstSeedOf(cell.campaign, seed), runs });
+    },
+    progress: () => "campaigns",
+    journal: {
+      file,
+      idOf: ({ mutant, strategy, campaign }) => `${mutant}\n${strategy}\n${campaign}`,
+      under: ({ mutant }) => digestOf([seed, runs, scenarios.get(mutant), ...code.get(scenarios.get(mutant)!.file)!]),
+      onResume: (done, left) => out(`continuing an earlier comparison: ${done} campaigns are done (${file}), ${left} are left`),
+    },
   });
-  const mutants = [...byLabel.keys()];
-  const todo = cellsToDo(mutants, strategies, flags.campaigns, cells);
-  const all: Cell[] = [...cells];
-  if (cells.length > 0)
-    out(`continuing an earlier comparison: ${cells.length} campaigns are done (${ledger}), ${todo.length} are left`);
-  const status = new Status(1);
-  const startedAt = performance.now();
-  let next = 0;
-  let stopped = false;
-  const stop = (): void => {
-    stopped = true;
-  };
-  process.once("SIGINT", stop).once("SIGTERM", stop);
-  // Each lane has its own thread, so that the measured seconds are those of one thread.
-  const lane = async (): Promise<void> => {
-    const pool = new Pool({ workers: 1, registry, own: catalogue.own });
-    try {
-      for (let cell = todo[next++]; cell !== undefined && !stopped; cell = todo[next++]) {
-        const job = byLabel.get(cell.mutant)!;
-        const measured = await measure(pool, job, catalogue, cell, flags);
-        all.push(measured);
-        const line: Line = { ...measured, under: digest(under(job)) };
-        // A line that was cut off is not valid JSON, and is measured again.
-        appendFileSync(ledger, `\n${JSON.stringify(line)}`);
-        const of = all.length + todo.length - next + 1;
-        status.progress("campaigns", 0, startedAt, { phase: "run", runs: all.length, of, violations: 0 });
-      }
-    } finally {
-      await pool.close();
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(flags.workers, todo.length) }, lane));
-  process.off("SIGINT", stop).off("SIGTERM", stop);
-  status.clear();
-  const comparison = { mutants, strategies, cells: all, cap: flags.runs };
-  const lines = table(comparison);
-  for (const line of lines) out(line);
-  writePage(join(flags.out, folder, "table.md"), `${lines.join("\n")}\n`);
-  writePage(join(flags.out, folder, "plot.svg"), plot(comparison));
-  out(`\n${join(flags.out, folder, "table.md")}, ${join(flags.out, folder, "plot.svg")}`);
-  return stopped ? exit.interrupted : exit.asExpected;
-}
+  const comparison = { mutants, strategies, cells, cap: runs };
+  const text = table(comparison).join("\n");
+  writePage(tablePath, `${text}\n`);
+  writePage(plotPath, plot(comparison));
+  out(`${text}\n\n${tablePath}, ${plotPath}`);
+  return study.interrupted() ? exit.interrupted : exit.asExpected;
 
-async function measure(
-  pool: Pool,
-  job: MutantJob,
-  catalogue: Catalogue,
-  cell: Pick<Cell, "mutant" | "strategy" | "campaign">,
-  flags: CompareFlags,
-): Promise<Cell> {
-  const scenario = { ...job.scenario, strategy: cell.strategy };
-  const firstSeed = firstSeedOf(cell.campaign, flags.seed);
-  const startedAt = performance.now();
-  const now = (): number => Math.round(performance.now() - startedAt) / 1_000;
-  try {
-    const { runs, run } = await pool.find({ kind: "find", scenario, firstSeed, runs: flags.runs });
-    const seconds = now();
-    if (run === undefined) return { ...cell, runs, seconds };
-    let after: Sizes | undefined;
-    if (cell.campaign === 0) after = (await pool.failure({ kind: "failure", scenario, run, budget: shrinkBudget(true) })).after;
-    return { ...cell, runs, seconds, check: run.violation!.check, ...(after === undefined ? {} : { after }) };
-  } catch {
-    // A handler that never returns ends its thread. runCampaign turns that, and any other failure, into a result.
-    const { runs, failures } = await runCampaign(pool, scenario, catalogue, {
-      baseSeed: firstSeed,
-      runs: flags.runs,
-      shrink: "none",
-    });
-    const [failure] = failures;
-    return { ...cell, runs, seconds: now(), ...(failure === undefined ? {} : { check: failure.violation.check }) };
+  function inCompare(name: string): string {
+    return join(flags.out, "compare", name);
   }
 }
 
-function readLedger(path: string): readonly Line[] {
-  if (!existsSync(path)) return [];
-  return readFileSync(path, "utf8")
-    .split("\n")
-    .flatMap((text) => {
-      try {
-        return [JSON.parse(text) as Line];
-      } catch {
-        return [];
-      }
-    });
-}
-
-/** For each scenario file the digest of the user files that it names. After a change of the code, its campaigns are measured again. */
-async function digestUserCode(jobs: readonly MutantJob[]): Promise<ReadonlyMap<string, readonly string[]>> {
-  const files = [...new Set(jobs.map(({ scenario }) => scenario.file))];
-  const bundles = files.map(async (file) => {
-    const own = await bundleUserModules([file]);
-    return [file, own === undefined ? [] : [own.sha256]] as const;
-  });
-  return new Map(await Promise.all(bundles));
-}
-
-/** A short hash. */
-function digest(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+/** It has one task at a time, so the measured seconds are those of one thread. */
+async function measure(executor: Executor, cell: CellName, task: FindTask): Promise<Cell> {
+  const startedAt = performance.now();
+  const seconds = (): number => Math.round(performance.now() - startedAt) / 1_000;
+  try {
+    const { runs, run } = await executor.submit(task);
+    const measured = { ...cell, runs, seconds: seconds(), ...(run && { check: run.violation!.check }) };
+    if (run === undefined || cell.campaign > 0) return measured;
+    // A mutant that hangs or does not repeat while it is shrunk was found all the same.
+    return await executor.submit({ kind: "failure", scenario: task.scenario, run, budget: shrinkBudget(true) }).then(
+      ({ after }) => ({ ...measured, after }),
+      () => measured,
+    );
+  } catch (error) {
+    if (!(error instanceof EndlessHandlerError)) throw error;
+    return { ...cell, runs: error.at.run + 1, seconds: seconds(), check: endless };
+  }
 }

@@ -1,27 +1,24 @@
 /** Checks that the correct protocol passes the scenario that is used to find its mutants. Otherwise a failure may not be the mutant's. */
 
-import type { Pool } from "../../campaign/executors/pool.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
 import { codeOf, extent } from "../../campaign/verdict.ts";
 import { readCases } from "../../project/load.ts";
 import { replayCommand } from "../../report/index.ts";
-import { type Catalogue, fullName, type Scenario } from "../../scenario/index.ts";
+import { fullName, type Scenario } from "../../scenario/index.ts";
 import type { MutantJob } from "../../studies/mutants.ts";
 import { noteProblem, out } from "../terminal.ts";
+import type { Study } from "./runner.ts";
 
 /** More runs are made only when finding a mutant takes more. */
 const usualRuns = 300;
 
 export class CorrectProtocol {
-  private readonly pool: Pool;
-  private readonly catalogue: Catalogue;
+  private readonly study: Study;
   private readonly baseSeed: number;
   /** The number of runs that each scenario has passed. */
   private readonly known = new Map<string, number>();
 
-  constructor(pool: Pool, catalogue: Catalogue, baseSeed: number) {
-    this.pool = pool;
-    this.catalogue = catalogue;
+  constructor(study: Study, baseSeed: number) {
+    this.study = study;
     this.baseSeed = baseSeed;
   }
 
@@ -47,7 +44,7 @@ export class CorrectProtocol {
     const before = this.known.get(keyOf(right)) ?? 0;
     if (runs <= before) return true;
     const options = { baseSeed: this.baseSeed + before, runs: runs - before, bail: true, shrink: "none" } as const;
-    const [failure] = (await runCampaign(this.pool, right, this.catalogue, options)).failures;
+    const [failure] = (await this.study.campaign(right, options)).failures;
     if (failure === undefined) {
       this.known.set(keyOf(right), runs);
       return true;
@@ -56,7 +53,7 @@ export class CorrectProtocol {
     const failed = `seed ${seed} violates ${violation.check}: ${violation.sentence}`;
     out(`no table: ${fullName(right)} already fails without a mutant. ${failed.replace("s", "S")}`);
     noteProblem(codeOf(violation));
-    const written = readCases(right.file, this.catalogue).find((one) => keyOf(one) === keyOf(right));
+    const written = readCases(right.file, this.study.catalogue).find((one) => keyOf(one) === keyOf(right));
     // If the scenario names a mutant itself, no command can replay it without one.
     if (written?.mutant === undefined)
       out(replayCommand(right.file, seed, right.case, right.strategy === written?.strategy ? undefined : right.strategy));

@@ -1,15 +1,13 @@
 /** seedquake mutants: runs every mutant and reports how many runs it takes to find it. */
 
 import { Option } from "commander";
-import { Pool } from "../../campaign/executors/pool.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
 import { type Detection, detections } from "../../report/reporters/confidence.ts";
 import { isFound, type MutantRow, mutantHead, mutantLine, mutantSum } from "../../report/studies/mutants.ts";
-import { ensureWritable } from "../../report/write.ts";
-import type { Catalogue, StrategyName } from "../../scenario/index.ts";
+import type { StrategyName } from "../../scenario/index.ts";
+import { firstSeedOf } from "../../studies/compare.ts";
 import type { MutantJob } from "../../studies/mutants.ts";
 import { closest } from "../../text/suggest.ts";
-import { type Add, registry } from "../command.ts";
+import type { Add } from "../command.ts";
 import {
   caseOption,
   count,
@@ -23,28 +21,20 @@ import {
 } from "../options.ts";
 import { exit, noteProblem, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { compare } from "./compare.ts";
+import { type CompareFlags, compare } from "./compare.ts";
 import { CorrectProtocol } from "./correct-protocol.ts";
 import { findMutants } from "./find-mutants.ts";
 import { keepMeasured, measuredOn } from "./measured.ts";
+import { runStudy, type Study } from "./runner.ts";
 
-/** More than the runs of any campaign, so that two campaigns of a mutant share no seed. */
-const seedsApart = 1_000_000;
-
-interface MutantFlags {
-  readonly runs: number;
-  readonly seed: number;
+interface MutantFlags extends CompareFlags {
   readonly scenarios: string;
   readonly case?: string;
-  readonly workers: number;
-  readonly campaigns?: number;
   readonly slice?: boolean;
   readonly general?: boolean;
   readonly shrink: boolean;
-  readonly out: string;
   readonly strategy?: StrategyName;
   readonly compare?: boolean;
-  readonly strategies?: readonly StrategyName[];
   readonly mutants?: readonly string[];
 }
 
@@ -104,16 +94,11 @@ async function mutants(what: string[], flags: MutantFlags): Promise<number> {
   const isPart = flags.slice === true && what.length === 0 && flags.mutants === undefined;
   const named = isPart ? all.filter((_, i) => i % sliceOf === 0) : chosen(all, flags.mutants);
   const jobs = named.map((job) => searched(job, flags.strategy));
-  ensureWritable(flags.out);
-  const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
-  const rights = new CorrectProtocol(pool, catalogue, flags.seed);
-  try {
+  return runStudy(catalogue, flags, async (study) => {
+    const rights = new CorrectProtocol(study, flags.seed);
     if (!(await rights.hold(jobs, flags.runs))) return exit.violation;
-    if (flags.compare !== true) return await table(pool, rights, jobs, catalogue, flags, isPart);
-  } finally {
-    await pool.close();
-  }
-  return compare(jobs, catalogue, flags.strategies ?? ["random", "mixture"], { ...flags, campaigns: flags.campaigns ?? 30 });
+    return flags.compare === true ? compare(study, jobs, flags) : table(study, rights, jobs, flags, isPart);
+  });
 }
 
 /** Adds the code that a protocol's mutants were measured on. */
@@ -125,10 +110,9 @@ const withCode =
   };
 
 async function table(
-  pool: Pool,
+  study: Study,
   rights: CorrectProtocol,
   jobs: readonly MutantJob[],
-  catalogue: Catalogue,
   flags: MutantFlags,
   isPart: boolean,
 ): Promise<number> {
@@ -136,17 +120,13 @@ async function table(
   out(mutantHead(jobs));
   for (const job of jobs) {
     const limit = flags.slice === true ? { runs: Math.min(flags.runs, 2_000), shrinkRuns: 200, futures: 1 } : {};
-    const campaign = await runCampaign(pool, job.scenario, catalogue, {
-      baseSeed: flags.seed,
-      ...limit,
-      ...(!flags.shrink && { shrink: "none" }),
-    });
+    const campaign = await study.campaign(job.scenario, { ...limit, shrink: flags.shrink ? "first" : "none" });
     // If finding the mutant took more runs than the correct protocol has passed, the failure may not be the mutant's.
     if (campaign.failures.length > 0 && !(await rights.holdsFor(job, campaign.runs))) return exit.violation;
     const others: MutantRow["others"][number][] = [];
     while (others.length + 1 < (flags.campaigns ?? 1)) {
-      const baseSeed = flags.seed + (others.length + 1) * seedsApart;
-      const other = await runCampaign(pool, job.scenario, catalogue, { baseSeed, shrink: "none", ...limit });
+      const baseSeed = firstSeedOf(others.length + 1, flags.seed);
+      const other = await study.campaign(job.scenario, { baseSeed, shrink: "none", ...limit });
       others.push({ runs: other.runs, found: other.invalid > 0 });
     }
     const row: MutantRow = { ...job, campaign, others };

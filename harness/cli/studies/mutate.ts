@@ -1,22 +1,20 @@
 /** seedquake mutate: plants one bug at a time in a protocol's effects (syncs, writes, messages, timers) and measures how many its scenario catches. */
 
-import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { SingleBar } from "cli-progress";
 import { InvalidArgumentError, Option } from "commander";
 import type { SurveyResult } from "../../analysis/mutation.ts";
-import { Pool } from "../../campaign/executors/pool.ts";
+import { unlessHung } from "../../campaign/endless-handlers.ts";
 import { codeOf, extent } from "../../campaign/verdict.ts";
-import { catalogueFor } from "../../project/load.ts";
+import { catalogueFor, readReport } from "../../project/load.ts";
 import { folderName, inFolder, replayCommand } from "../../report/index.ts";
 import { scoreJson, scoreLines, scoreMarkdown, scoreSentence, scoreVersion } from "../../report/studies/mutate.ts";
-import { ensureWritable, writePage } from "../../report/write.ts";
+import { writePage } from "../../report/write.ts";
 import { prepare } from "../../run/prepare.ts";
-import type { Catalogue } from "../../scenario/index.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import {
   actLines,
+  endlessTrial,
   findUnexecutedLines,
   mergeSurveys,
   mutationsOf,
@@ -32,22 +30,18 @@ import { parseShare } from "../../text/units.ts";
 import { type Add, registry } from "../command.ts";
 import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";
 import { ourPackage } from "../package.ts";
-import { catchInterrupts } from "../run/interrupts.ts";
 import { complain, exit, noteProblem, out } from "../terminal.ts";
 import { findScenario, rightCase } from "./find-scenario.ts";
 import { keepScore, measuredOn } from "./measured.ts";
+import { digestOf, runStudy, type Study, type StudyFlags } from "./runner.ts";
 
 /** More runs of a mutation rarely change the result. A scenario with fewer runs uses its own number. */
 const usualRuns = 300;
 
-interface MutateFlags {
+interface MutateFlags extends StudyFlags {
   readonly runs?: number;
-  readonly seed: number;
   readonly case?: string;
   readonly atLeast?: number;
-  readonly json?: boolean;
-  readonly workers: number;
-  readonly out: string;
 }
 
 export const add: Add = (cli, end) => {
@@ -92,24 +86,11 @@ async function mutate(what: string, flags: MutateFlags): Promise<number> {
   const file = findScenario(what);
   const catalogue = await catalogueFor(registry, [file]);
   const scenario = rightCase(file, catalogue, flags.case);
-  ensureWritable(flags.out);
-  const interrupts = catchInterrupts();
-  const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
-  try {
-    return await score(pool, scenario, catalogue, flags, interrupts.came);
-  } finally {
-    interrupts.release();
-    await pool.close();
-  }
+  return runStudy(catalogue, flags, (study) => score(study, scenario, flags));
 }
 
-async function score(
-  pool: Pool,
-  scenario: Scenario,
-  catalogue: Catalogue,
-  flags: MutateFlags,
-  interrupted: () => boolean,
-): Promise<number> {
+async function score(study: Study, scenario: Scenario, flags: MutateFlags): Promise<number> {
+  const { executor, catalogue } = study;
   const startedAt = performance.now();
   const say = flags.json === true ? (): void => {} : out;
   const prepared = prepare(scenario, catalogue);
@@ -118,7 +99,7 @@ async function score(
     scenario.explicit === undefined
       ? (flags.runs ?? (scenario.expect.kind === "valid" ? Math.min(usualRuns, extent(scenario).runs) : extent(scenario).runs))
       : 1;
-  const stock = await runSurvey(pool, scenario, baseSeed, runs, interrupted);
+  const stock = await runSurvey(study, scenario, baseSeed, runs);
   const wrong = stock.runs.find(({ verdict }) => verdict === "invalid");
   if (wrong !== undefined) {
     const { check, sentence } = wrong.violation!;
@@ -127,7 +108,7 @@ async function score(
     out(replayCommand(scenario.file, scenario.explicit === undefined ? wrong.seed : undefined, scenario.case));
     return exit.violation;
   }
-  if (interrupted()) return exit.interrupted;
+  if (study.interrupted()) return exit.interrupted;
   const { verdict, code, moreCodes = [], reason, digest } = verdictOf(prepared, stock.runs);
   if (verdict !== "as expected") {
     out(`no score: ${fullName(scenario)} does not have the expected result without a mutation: ${reason}`);
@@ -153,40 +134,34 @@ async function score(
   );
 
   const folder = join(flags.out, folderName(scenario, "mutate"));
-  const key = keyOf(scenario, base, planned, catalogue.own?.sha256);
-  const done = new Map(readInterrupted(join(folder, "score.json"), key).map((outcome) => [outcome.id, outcome]));
-  if (done.size > 0) say(`continuing an interrupted score: ${done.size} mutations are done`);
-  let savedAt = performance.now();
-  const scoreNow = (): Score => ({ ...base, mutations: planned.flatMap(({ id }) => done.get(id) ?? []) });
-  const save = (): void => {
-    savedAt = performance.now();
-    const timing = { wallMs: Math.round(savedAt - startedAt), workers: pool.size };
-    writePage(join(folder, "score.json"), scoreJson(scoreNow(), key, timing));
-  };
-  const bar = createProgressBar(planned.length, flags.json === true);
+  const tried = planned.map(({ id, seeds }) => [id, seeds.length]);
+  const key = digestOf([scoreVersion, ourPackage.version, catalogue.own?.sha256 ?? "", scenario, base, tried]);
+  const journal = join(folder, "outcomes.jsonl");
   const digests = new Map(stock.runs.map((run) => [run.seed, run.digest]));
-  const waiting = planned.filter(({ id }) => !done.has(id));
-  const next = async (): Promise<void> => {
-    for (let one = waiting.shift(); one !== undefined && !interrupted(); one = waiting.shift()) {
+  const mutations = await study.each<PlannedMutation, Outcome>(planned, {
+    async measure(one) {
       const { mutation, seeds } = one;
-      const found = await pool.trial({ kind: "trial", scenario, mutation, seeds, digests: seeds.map((at) => digests.get(at)!) });
-      done.set(one.id, outcomeOf(one, found, prepared, stock.runs));
-      bar?.update(done.size, { caught: sumOf([...done.values()]).caught });
-      if (performance.now() - savedAt > savingMs) save();
-    }
-  };
-  try {
-    await Promise.all(Array.from({ length: pool.size }, next));
-  } finally {
-    bar?.stop();
-    save();
-  }
-  const whole = scoreNow();
+      const task = { kind: "trial", scenario, mutation, seeds, digests: seeds.map((at) => digests.get(at)!) } as const;
+      return outcomeOf(one, (await unlessHung(executor.submit(task))) ?? endlessTrial, prepared, stock.runs);
+    },
+    progress: (outcomes) => `mutations, ${sumOf(outcomes).caught} caught`,
+    journal: {
+      file: journal,
+      idOf: ({ id }) => id,
+      under: () => key,
+      known: readIncomplete(folder, key),
+      onResume: (done) => say(`continuing an interrupted score: ${done} mutations are done`),
+    },
+  });
+  const whole: Score = { ...base, mutations };
+  const json = scoreJson(whole, key, { wallMs: Math.round(performance.now() - startedAt), workers: executor.workers });
+  writePage(join(folder, "score.json"), json);
   writePage(join(folder, "score.md"), scoreMarkdown(whole));
-  if (flags.json === true) process.stdout.write(readFileSync(join(folder, "score.json"), "utf8"));
+  if (flags.json === true) process.stdout.write(json);
   for (const line of scoreLines(whole)) say(line);
   say(`report ${inFolder(flags.out.replaceAll("\\", "/"), folderName(scenario, "mutate"), "score.md")}`);
   if (whole.mutations.length < planned.length) return exit.interrupted;
+  rmSync(journal, { force: true });
   const { caught, of, ppm } = sumOf(whole.mutations);
   keepScore(flags.out, { scenario: fullName(scenario), caught, of, on: await measuredOn([scenario.file]) });
   if (ppm === undefined) {
@@ -200,34 +175,16 @@ async function score(
   return exit.asExpected;
 }
 
-/** How often results are saved. A killed process loses at most this much. */
-const savingMs = 1_000;
-
 /** Runs the protocol without a mutation, up to the first invalid run. */
-async function runSurvey(
-  pool: Pool,
-  scenario: Scenario,
-  baseSeed: number,
-  runs: number,
-  interrupted: () => boolean,
-): Promise<SurveyResult> {
-  const size = Math.max(1, Math.min(20, Math.ceil(runs / (pool.size * 2))));
-  const parts: SurveyResult[] = [];
-  const waiting: Promise<SurveyResult>[] = [];
-  let started = 0;
-  for (;;) {
-    while (waiting.length < pool.size * 2 && started < runs && !interrupted()) {
-      const most = Math.min(size, runs - started);
-      waiting.push(pool.survey({ kind: "survey", scenario, firstSeed: baseSeed + started, count: most }));
-      started += most;
-    }
-    const part = await waiting.shift();
-    if (part === undefined) break;
-    parts.push(part);
-    if (!part.runs.some(({ verdict }) => verdict === "invalid")) continue;
-    await Promise.allSettled(waiting);
-    break;
-  }
+async function runSurvey({ executor, each }: Study, scenario: Scenario, baseSeed: number, runs: number): Promise<SurveyResult> {
+  const size = Math.min(20, Math.ceil(runs / (executor.workers * 2)));
+  const starts = Array.from({ length: Math.ceil(runs / size) }, (_, i) => i * size);
+  const parts = await each<number, SurveyResult>(starts, {
+    measure: (from) =>
+      executor.submit({ kind: "survey", scenario, firstSeed: baseSeed + from, count: Math.min(size, runs - from) }),
+    progress: () => "batches without a mutation",
+    isLast: (part) => part.runs.some(({ verdict }) => verdict === "invalid"),
+  });
   return mergeSurveys(parts);
 }
 
@@ -235,40 +192,8 @@ function sourceLines({ files }: SurveyResult): ReadonlyMap<string, readonly numb
   return new Map(files.map(([name, path]) => [name, existsSync(path) ? actLines(readFileSync(path, "utf8")) : []]));
 }
 
-/** Identifies a score: equal for two commands with the same result. */
-function keyOf(
-  scenario: Scenario,
-  base: Omit<Score, "mutations">,
-  planned: readonly PlannedMutation[],
-  own: string | undefined,
-): string {
-  const parts = [scoreVersion, ourPackage.version, own ?? "", scenario, base, planned.map(({ id, seeds }) => [id, seeds.length])];
-  return createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
-}
-
-/** The results of an interrupted score with the same key. */
-function readInterrupted(path: string, key: string): readonly Outcome[] {
-  if (!existsSync(path)) return [];
-  try {
-    const found = JSON.parse(readFileSync(path, "utf8")) as {
-      readonly key?: unknown;
-      readonly complete?: unknown;
-      readonly mutations?: readonly Outcome[];
-    };
-    return found.key === key && found.complete === false ? (found.mutations ?? []) : [];
-  } catch {
-    return [];
-  }
-}
-
-function createProgressBar(total: number, silent: boolean): SingleBar | undefined {
-  if (silent || !process.stdout.isTTY || process.env["CI"] !== undefined) return undefined;
-  const bar = new SingleBar({
-    format: "{bar} {value}/{total} mutations, {caught} caught, {eta_formatted} left",
-    clearOnComplete: true,
-    hideCursor: true,
-    barsize: 20,
-  });
-  bar.start(total, 0, { caught: 0 });
-  return bar;
+/** The outcomes in an incomplete score.json with the same key. Released versions resumed from it, and wrote no journal. */
+function readIncomplete(folder: string, key: string): readonly Outcome[] {
+  const found = readReport(folder, "score.json") as { key?: unknown; complete?: unknown; mutations?: Outcome[] } | undefined;
+  return found?.key === key && found.complete === false ? (found.mutations ?? []) : [];
 }

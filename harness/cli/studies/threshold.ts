@@ -2,8 +2,6 @@
 
 import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { Pool } from "../../campaign/executors/pool.ts";
-import { runCampaign } from "../../campaign/run-campaign.ts";
 import { catalogueFor, readScenario, readText } from "../../project/load.ts";
 import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
 import { replayOf } from "../../report/reported-run.ts";
@@ -16,7 +14,7 @@ import {
   triedLines,
   valueText,
 } from "../../report/studies/threshold.ts";
-import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
+import { writePage, writeReports } from "../../report/write.ts";
 import {
   type Amount,
   amountAt,
@@ -35,17 +33,15 @@ import { caseOption, count, outOption, seed, usualSeed, workersOption } from "..
 import { setting } from "../setting.ts";
 import { exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { runStudy, type Study, type StudyFlags } from "./runner.ts";
 
-interface ThresholdFlags {
+interface ThresholdFlags extends StudyFlags {
   readonly over: string;
   readonly from?: string;
   readonly to?: string;
   readonly precision?: string;
   readonly runs?: number;
-  readonly seed: number;
   readonly case?: string;
-  readonly workers: number;
-  readonly out: string;
 }
 
 export const add: Add = (cli, end) => {
@@ -93,7 +89,6 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
   const space = spaceOf(amount, flags);
   /** A fault of the scenario, or what else is varied. */
   const varied = amount.path.split(".")[0]!;
-  ensureWritable(flags.out);
 
   const runs = flags.runs ?? base.runs;
   const folder = `threshold-${folderName(base, flags.seed).replace(/-\d+$/, "")}-${amount.path.replace(/[^\w.-]+/g, "-")}`;
@@ -104,16 +99,13 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     // Expectations and minima of the campaign do not matter here: only violations count.
     return { text: varied, scenario: { ...scenario, expect: { kind: "valid" }, require: { answeredPpm: 0 }, reach: [], runs } };
   };
-  const pool = new Pool({ workers: flags.workers, registry, own: catalogue.own });
-  const campaign = (scenario: Scenario, shrink: "first" | "none"): Promise<Campaign> =>
-    runCampaign(pool, scenario, catalogue, { baseSeed: flags.seed, runs, bail: true, shrink });
   const tried: Trial[] = [];
-  try {
+  return runStudy(catalogue, flags, async (study) => {
     const searching = search(space);
     let step = searching.next();
     while (!step.done) {
       const value = step.value;
-      const one = await tryAt(value);
+      const one = await tryAt(study, value);
       tried.push(one);
       const look = { holds: "green", "no effect": "dim", fails: "red", refused: "dim" } as const;
       out(`  ${paint(look[one.outcome], `${valueText(amount, value)} ${one.outcome}`)}${one.told === "" ? "" : `: ${one.told}`}`);
@@ -125,18 +117,16 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
     if (!found.found) return finish(report);
     const failing = at(found.fails);
     writePage(written, failing.text);
-    const again = await campaign({ ...failing.scenario, file: written, name: folder }, "first");
+    const again = await study.campaign({ ...failing.scenario, file: written, name: folder }, { runs, bail: true });
     const how = setting(catalogue, inFolder(flags.out.replaceAll("\\", "/"), folder), [again]);
     writeReports(inFolder(flags.out, folder), { campaigns: [again], baseSeed: flags.seed, interrupted: false }, how);
     const [failure] = again.failures;
     const replay =
       failure === undefined ? `npx seedquake run ${written}` : replayOf(reportedFailures([again]).get(failure)!, how.out);
     return finish({ ...report, replay });
-  } finally {
-    await pool.close();
-  }
+  });
 
-  async function tryAt(value: number): Promise<Trial> {
+  async function tryAt(study: Study, value: number): Promise<Trial> {
     let scenario: Scenario;
     try {
       scenario = at(value).scenario;
@@ -145,7 +135,7 @@ async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
       if (!(error instanceof ScenarioError) || tried.length === 0) throw error;
       return { value, outcome: "refused", runs: 0, told: error.problems[0]!.message };
     }
-    const result = await campaign(scenario, "none");
+    const result = await study.campaign(scenario, { runs, bail: true, shrink: "none" });
     const [failure] = result.failures;
     const fault = result.effects[varied];
     const outcome = result.verdict === "violation" ? "fails" : fault?.effective === 0 ? "no effect" : "holds";

@@ -106,7 +106,7 @@ describe("crash-points", () => {
 describe("coverage", () => {
   const scenario = { ...read("lock-redis-harsh.yaml")[0]!, strategy: "coverage" } as const;
   const batch = (tasks: TaskRunner, firstSeed: number, count: number): readonly Run[] =>
-    tasks.do({ kind: "batch", scenario, firstSeed, count, bail: false, twice: false }) as Run[];
+    tasks.do({ kind: "batch", scenario, firstSeed, count });
   const digests = (runs: readonly Run[]): readonly string[] => runs.map(({ digest }) => digest);
 
   it("comes to the same runs in one piece, in two, and in parts that two machines take in turns", () => {

@@ -1,0 +1,28 @@
+/**
+ * How the campaign loop gets its tasks done. The loop is a generator that yields whatever it waits for, so the same code runs under a
+ * synchronous driver (in-process.ts) and an asynchronous one (run-campaign.ts).
+ */
+
+import type { FailureTask, FoundFailure } from "../analysis/failure.ts";
+import type { Run } from "../run/run.ts";
+import type { BatchTask } from "./executors/task-runner.ts";
+
+/** Gives a task's result when the loop needs it: at once under the synchronous driver, else as a promise. */
+export type Pending<T> = () => T | Promise<T>;
+
+export type Steps<T> = Generator<Pending<unknown>, T, unknown>;
+
+export interface Dispatch {
+  /** As the executor's: 0 in the calling thread. */
+  readonly workers: number;
+  /** The result is undefined when the batch was dropped. */
+  batch(task: BatchTask): Pending<Run[] | undefined>;
+  failure(task: FailureTask): Pending<FoundFailure>;
+  /** The batches that are still pending are no longer needed. The result comes when the workers are free of them. */
+  dropBatches?(): Pending<unknown>;
+}
+
+/** `yield* wait(pending)` is the loop's `await`. */
+export function* wait<T>(pending: Pending<T>): Steps<T> {
+  return (yield pending) as T;
+}

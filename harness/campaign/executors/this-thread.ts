@@ -1,0 +1,63 @@
+/** The executor that works in the calling thread, without a watchdog. Every worker has one too, so all tasks start here. */
+
+import { inMacrotask } from "../../app/drain.ts";
+import type { Run } from "../../run/run.ts";
+import type { Catalogue } from "../../scenario/index.ts";
+import { type Breach, lateBreaches } from "../../sim/index.ts";
+import type { Executor } from "./executor.ts";
+import { type BatchTask, type ResultOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
+
+/** The task that was submitted last, to any executor of this thread. Tasks take turns, so that a late breach is blamed on its own task. */
+let latest: Promise<unknown> = Promise.resolve();
+
+export class ThisThread implements Executor {
+  readonly workers = 0;
+  private readonly runner: TaskRunner;
+  private readonly observer: TaskObserver;
+
+  constructor(catalogue: Catalogue, observer: TaskObserver = {}) {
+    this.runner = new TaskRunner(catalogue);
+    this.observer = observer;
+  }
+
+  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
+    const result = latest.then((): Promise<unknown> => (task.kind === "batch" ? this.batch(task) : this.start(task)));
+    latest = result.then(ignore, ignore);
+    return result as Promise<ResultOf<T>>;
+  }
+
+  async close(): Promise<void> {}
+
+  /** The run of an app must start in a macrotask: behind an `await`, Node would run none of its promises. */
+  private start<T extends Task>(task: T, observer = this.observer): Promise<ResultOf<T>> {
+    return inMacrotask(() => this.runner.do(task, observer));
+  }
+
+  /** A batch whose protocol used ctx after the end of a run is run again one seed at a time, to find out which. */
+  private async batch(task: BatchTask): Promise<Run[]> {
+    const all = await this.start(task);
+    if ((await breachAfterwards()) === undefined) return all;
+    const runs: Run[] = [];
+    for (let i = 0; i < all.length; i++) {
+      const observer = { ...this.observer, begins: () => this.observer.begins?.(i) };
+      const [run] = await this.start({ ...task, firstSeed: task.firstSeed + i, count: 1 }, observer);
+      const breach = await breachAfterwards();
+      runs.push(breach === undefined ? run! : addBreach(run!, breach));
+      if (task.bail === true && runs.at(-1)!.verdict === "invalid") break;
+    }
+    return runs;
+  }
+}
+
+function ignore(): void {}
+
+/** The first breach of the contract by code that a run left behind, once everything that waits only for its turn has had it. */
+async function breachAfterwards(): Promise<Breach | undefined> {
+  await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
+  return lateBreaches()[0];
+}
+
+function addBreach(run: Run, { sentence, code, data }: Breach): Run {
+  const violation = { family: "contract", check: "async", sentence, code, data, atUs: run.virtualUs } as const;
+  return { ...run, verdict: "invalid", violation };
+}

@@ -1,0 +1,155 @@
+/** The campaign loop: runs a scenario's seeds in batches, shrinks the failures, and judges. The number of workers changes no result. */
+
+import type { Prepared } from "../run/prepared.ts";
+import type { Run } from "../run/run.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { Campaign } from "./campaign.ts";
+import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
+import { isEndless } from "./endless-handlers.ts";
+import type { ShrinkProgress } from "./executors/executor.ts";
+import { fruitlessEnd } from "./fruitless.ts";
+import { type Entry, lastOf, owns, type Shard, selectCountedEntries, stretches } from "./journal/slices.ts";
+import { JournalWriter } from "./journal/writer.ts";
+import { type ShrinkOptions, shrinkFailures } from "./shrink-failures.ts";
+import { type CampaignTotals, emptyTotals } from "./totals.ts";
+import { endsEnumeration, extent, judgeCampaign } from "./verdict.ts";
+
+export interface CampaignOptions extends ShrinkOptions {
+  readonly baseSeed: number;
+  /** Instead of the scenario's own number of runs. */
+  readonly runs?: number | undefined;
+  /** Start no further seeds after this long. */
+  readonly timeMs?: number | undefined;
+  readonly bail?: boolean | undefined;
+  readonly twice?: boolean;
+  readonly onProgress?: (progress: Progress) => void;
+  /** Only the runs of this one of several machines; `turn` is the campaign's place in its suite. */
+  readonly shard?: Shard | undefined;
+  readonly turn?: number;
+  /** Runs that are done already, and where new ones are recorded. */
+  readonly journal?: { readonly entries: readonly Entry[]; readonly append?: (entry: Entry) => void } | undefined;
+  /** No runs: only what the journal holds. */
+  readonly gather?: boolean;
+}
+
+export interface Progress {
+  readonly phase: "run" | "shrink";
+  readonly runs: number;
+  readonly of: number;
+  readonly violations?: number;
+  /** Where a time decides how many runs there are, in ms. */
+  readonly time?: { readonly elapsed: number; readonly of: number };
+  /** What is being shrunk at this moment. */
+  readonly smaller?: readonly ShrinkProgress[];
+}
+
+/** The seeds that a campaign is to run. */
+interface Seeds {
+  readonly baseSeed: number;
+  /** `unlimited` where only the time ends the campaign. */
+  readonly count: number;
+  readonly bail: boolean;
+}
+
+const unlimited = Number.MAX_SAFE_INTEGER;
+const largestBatch = 50;
+
+function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail }: CampaignOptions): Seeds {
+  const own = extent(scenario);
+  // Counterexamples and regressions name their seeds, and no option changes those.
+  const named = scenario.from ?? scenario.explicit?.seed;
+  const asked = runs ?? (timeMs === undefined ? own.runs : unlimited);
+  return { baseSeed: named ?? baseSeed, count: named === undefined ? asked : own.runs, bail: own.bail || bail === true };
+}
+
+export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: CampaignOptions): Steps<Campaign> {
+  const startedAt = performance.now();
+  const seeds = seedsOf(prepared.scenario, options);
+  const totals = emptyTotals(prepared);
+  const recorded = options.journal?.entries ?? [];
+  const end = options.gather === true ? undefined : yield* runBatches(dispatch, prepared, seeds, totals, options);
+  for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
+  const failures = yield* shrinkFailures(dispatch, prepared.scenario, totals, options);
+  const endedEarly = end !== undefined || Number.isFinite(lastOf(recorded));
+  const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);
+  const { workers } = dispatch;
+  // Callers of the library compare whole campaigns, so those of the calling thread carry no time.
+  const timing = { wallMs: workers === 0 ? 0 : Math.round(performance.now() - startedAt), workers };
+  const campaign = judgeCampaign(prepared, totals, { baseSeed: seeds.baseSeed, failures, interrupted, timing });
+  return options.shard === undefined ? campaign : asShard(campaign, options.shard);
+}
+
+/** Whether runs are missing from a campaign that no run has ended early. */
+function lacksRuns(made: number, { count }: Seeds, { shard, interrupted, gather }: CampaignOptions): boolean {
+  // A shard makes only a part of the runs anyway.
+  if (made >= count || shard !== undefined) return false;
+  if (interrupted?.() === true) return true;
+  // Running out of time is no gap, but merged journals must hold all of a fixed number of runs.
+  return gather === true && count !== unlimited;
+}
+
+/** Adds the runs that the journal lacks to `totals`, in order. If one of them ends the campaign, returns the index behind it. */
+function* runBatches(
+  dispatch: Dispatch,
+  prepared: Prepared,
+  { baseSeed, count, bail }: Seeds,
+  totals: CampaignTotals,
+  { shard, turn = 0, journal, timeMs, twice = false, interrupted, onProgress }: CampaignOptions,
+): Steps<number | undefined> {
+  const startedAt = performance.now();
+  const elapsed = (): number => performance.now() - startedAt;
+  const { scenario } = prepared;
+  const recorded = journal?.entries ?? [];
+  const resumed = recorded.reduce((sum, { part }) => sum + part.runs, 0);
+  const writer = journal?.append && new JournalWriter(prepared, journal.append);
+
+  // A shard or a resumed campaign does not see the first runs, so it cannot tell that they were fruitless.
+  const seesAllRuns = shard === undefined && recorded.length === 0;
+  const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
+  // A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out.
+  const endsCampaign = (run: Run): boolean =>
+    isFruitlessEnd(run) || (bail && run.verdict === "invalid") || isEndless(run) || endsEnumeration(scenario, run);
+
+  // Each worker gets at least four batches, so that all finish together, and has its next one waiting.
+  const { workers } = dispatch;
+  const size = workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
+  const mostPending = Math.max(1, workers * 2);
+  const todo = stretches(count, size, (slice) => shard === undefined || owns(shard, slice, turn), recorded);
+  const pending: { readonly from: number; readonly runs: Pending<Run[] | undefined> }[] = [];
+  // However short the time is, one batch is run.
+  const hasTime = (): boolean => timeMs === undefined || elapsed() < timeMs || totals.runs + pending.length === 0;
+
+  let end: number | undefined;
+  while (end === undefined) {
+    while (pending.length < mostPending && interrupted?.() !== true && hasTime()) {
+      const stretch = todo.next().value;
+      if (stretch === undefined) break;
+      const { from, to } = stretch;
+      const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
+      pending.push({ from, runs: dispatch.batch({ kind: "batch", scenario, ...seeds, bail, twice }) });
+    }
+    const batch = pending.shift();
+    const runs = batch && (yield* wait(batch.runs));
+    if (batch === undefined || runs === undefined) break;
+    for (const [i, run] of runs.entries()) {
+      totals.add(run);
+      if (endsCampaign(run)) end = batch.from + i + 1;
+      writer?.add(batch.from + i, run, end !== undefined);
+      if (end !== undefined) break;
+    }
+    writer?.flushIfDue(performance.now());
+    const time = timeMs === undefined ? {} : { time: { elapsed: elapsed(), of: timeMs } };
+    onProgress?.({ phase: "run", runs: totals.runs + resumed, of: count, violations: totals.counts.invalid, ...time });
+  }
+  writer?.flush();
+  if (dispatch.dropBatches !== undefined) yield* wait(dispatch.dropBatches());
+  return end;
+}
+
+/** A shard reports the violations that it found. Whether something is missing only the merged campaign can say. */
+function asShard(campaign: Campaign, { index, of }: Shard): Campaign {
+  const { verdict, failures, runs } = campaign;
+  if (verdict === "as expected" || (verdict === "violation" && failures.length > 0)) return campaign;
+  const reason = `shard ${index} of ${of} has done its ${runs} runs; \`seedquake merge\` judges all of them together`;
+  return { ...campaign, verdict: "as expected", code: "shard-done", reason };
+}

@@ -1,0 +1,83 @@
+/** Runs a suite: one campaign after the other, of which the next begins while the failures of the last are shrunk. */
+
+import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
+import type { Campaign, Suite } from "./campaign.ts";
+import { type Executor, runSeed } from "./executors/executor.ts";
+import { inTurn } from "./in-turn.ts";
+import type { CampaignOptions, Progress } from "./loop.ts";
+import { runCampaign } from "./run-campaign.ts";
+
+export interface SuiteOptions {
+  readonly baseSeed: number;
+  /** For the whole suite. What remains is divided evenly among the remaining scenarios. */
+  readonly timeMs?: number | undefined;
+  /** The options of each campaign; they take precedence. */
+  readonly optionsOf: (scenario: Scenario) => Partial<CampaignOptions>;
+  /** Whether the suite ends with this campaign. */
+  readonly endsWith?: ((campaign: Campaign) => boolean) | undefined;
+  readonly interrupted: () => boolean;
+  /** Of the first campaign that is not finished: its place in the suite, and its start by `performance.now()`. */
+  readonly onProgress: (turn: number, sinceMs: number, progress: Progress) => void;
+  /** Called in the order of the scenarios, with the campaigns so far. */
+  readonly onCampaign: (campaigns: readonly Campaign[]) => void;
+}
+
+/** The runs of a journal cannot be used, because the code has changed. */
+export interface StaleJournal {
+  readonly stale: string;
+}
+
+export async function runSuite(
+  executor: Executor,
+  scenarios: readonly Scenario[],
+  catalogue: Catalogue,
+  { baseSeed, timeMs, optionsOf, endsWith, interrupted, onProgress, onCampaign }: SuiteOptions,
+): Promise<Suite | StaleJournal> {
+  const startedAt = performance.now();
+  const campaigns: Campaign[] = [];
+  const begin = async (turn: number, onRan: () => void): Promise<Campaign | StaleJournal> => {
+    const scenario = scenarios[turn]!;
+    const own = { baseSeed, ...optionsOf(scenario) };
+    const stale = await checkJournal(executor, scenario, own);
+    if (stale !== undefined) return stale;
+    const begunAt = performance.now();
+    return runCampaign(executor, scenario, catalogue, {
+      timeMs: timeMs === undefined ? undefined : Math.max(1, (startedAt + timeMs - begunAt) / (scenarios.length - turn)),
+      turn,
+      interrupted,
+      onRan,
+      onProgress: (progress) => {
+        if (turn === campaigns.length) onProgress(turn, begunAt, progress);
+      },
+      ...own,
+    });
+  };
+  // Where a campaign may end the suite, or leaves its time to the others, it must finish before the next one starts.
+  const ahead = endsWith !== undefined || timeMs !== undefined ? 0 : executor.workers;
+  for await (const campaign of inTurn({ count: scenarios.length, ahead, begin, more: () => !interrupted() })) {
+    if ("stale" in campaign) return campaign;
+    campaigns.push(campaign);
+    onCampaign(campaigns);
+    if (endsWith?.(campaign) === true) break;
+  }
+  return {
+    campaigns,
+    baseSeed,
+    interrupted: interrupted(),
+    wallMs: Math.round(performance.now() - startedAt),
+    ...(campaigns.length === scenarios.length ? {} : { notRun: scenarios.slice(campaigns.length) }),
+    ...(catalogue.own === undefined ? {} : { own: catalogue.own.sha256 }),
+  };
+}
+
+/** Repeats one run of the journal, to see whether the code is still the same. */
+async function checkJournal(executor: Executor, scenario: Scenario, options: CampaignOptions): Promise<StaleJournal | undefined> {
+  const first = options.journal?.entries[0];
+  if (first === undefined) return undefined;
+  const seed = (scenario.from ?? scenario.explicit?.seed ?? options.baseSeed) + first.from;
+  const { digest } = await runSeed(executor, scenario, seed);
+  if (digest === first.digest) return undefined;
+  return {
+    stale: `${fullName(scenario)}: seed ${seed} had the digest ${first.digest} and now has ${digest}, so the protocol or seedquake has changed; run it again`,
+  };
+}
