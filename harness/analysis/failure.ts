@@ -4,7 +4,7 @@ import { prepare } from "../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../run/prepared.ts";
 import type { Run, TracedRun, Violation } from "../run/run.ts";
 import { rootSeed } from "../run/seeds.ts";
-import { runTraced, type Watched } from "../run/simulate.ts";
+import { runTraced, tracedOf, type Watched } from "../run/simulate.ts";
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Need, necessity } from "./necessity.ts";
@@ -64,7 +64,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const plan = prepared.plan(run.seed);
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
-    const traced = runTraced(prepared, run.seed, watched);
+    const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run, watched), watched);
     const size = sizes(prepared.scenario, plan, run);
     return {
       seed: run.seed,
@@ -81,7 +81,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
   }
   const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
   const left = prepare(small.scenario, catalogue);
-  const traced = runTraced(left, small.scenario.explicit!.seed, watched);
+  const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run, watched), watched);
   if (traced.digest !== small.run.digest)
     throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
   return {
@@ -101,7 +101,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
   };
 }
 
-/** `traced` is the run of this prepared explicit scenario; without a violation there is nothing to say. */
+/** `traced` is the run of this prepared explicit scenario; without a violation, or if it does not repeat, there is nothing to say. */
 export function why(
   prepared: Prepared,
   catalogue: Catalogue,
@@ -109,7 +109,7 @@ export function why(
   futures: number | undefined,
   watched: Watched,
 ): FailureAnalysis {
-  if (traced.violation === undefined) return {};
+  if (traced.violation === undefined || !prepared.world.repeats) return {};
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
@@ -118,4 +118,11 @@ export function why(
     necessity: necessity(prepared, catalogue, traced.violation, watched),
     ...(lost === undefined ? {} : { noReturn: lost }),
   };
+}
+
+/** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */
+export function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun, watched: Watched): TracedRun {
+  const { mutant, mutation, ...right } = prepared.scenario;
+  if (run.violation === undefined || (mutant ?? mutation) === undefined || !prepared.world.repeats) return run;
+  return { ...run, correct: runTraced(prepare(right, catalogue), run.seed, { plan: run.plan, ...watched }) };
 }

@@ -5,7 +5,7 @@
 
 import type { Prepared } from "../run/prepared.ts";
 import type { TracedRun } from "../run/run.ts";
-import { runOnce, runTraced, type Watched } from "../run/simulate.ts";
+import { record, runOnce, type Watched } from "../run/simulate.ts";
 import { finish, mix, type Roots, roots } from "../sim/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -115,7 +115,8 @@ function marksOf(
   watched: Watched,
 ): { readonly marks: readonly Mark[]; readonly records: readonly TraceRecord[] } {
   const marks: Mark[] = [];
-  const { trace } = runTraced(prepared, seed, {
+  const { trace } = record(prepared, seed, {
+    trace: true,
     sites: false,
     states: false,
     ...watched,

@@ -1,6 +1,8 @@
 /** What failures of one bug have in common before any is shrunk: which check failed and how, without names, numbers and values. */
 
 import { releasedSentence } from "../compat/released-sentences.ts";
+import { linearizability } from "../checkers/linearizable.ts";
+import { releasedSentences } from "../compat/released-sentences.ts";
 import type { Violation } from "../run/run.ts";
 import { finish, hashText } from "../sim/index.ts";
 
@@ -25,7 +27,7 @@ export function violationShape(violation: Violation): string {
   const kind = kindOf(violation);
   const { family, check, code, sentence } = violation;
   // Every history violates linearizability in its own way, and other clients are left waiting in every run.
-  if (family === "linearizable" || family === "liveness") return kind;
+  if (family === linearizability || family === "liveness") return kind;
   // Which event differs first changes from run to run; the cause is one leak.
   if (check === "determinism") return kind;
   if (code === undefined) return `${kind}: ${sentenceShape(sentence)}`;

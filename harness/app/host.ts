@@ -1,9 +1,10 @@
-/** An app as a protocol: what scenarios, runs, shrinking and reports see of it. */
+/** An app as a system under test: what scenarios, runs, shrinking and reports see of it. */
 
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ClientContext, Context, Protocol } from "../protocol.ts";
+import type { ClientContext, Context } from "../protocol.ts";
+import { programsIn, type System } from "../worlds/world.ts";
 import { starts } from "./bundling/starts.ts";
 import { ClientMachine } from "./client.ts";
 import type { App, AppNode, AppRole } from "./define.ts";
@@ -17,6 +18,7 @@ import type { Segment } from "./tcp.ts";
 import { readDefinition } from "./telling/describe.ts";
 import { warnOfMissed } from "./telling/missed.ts";
 import { dropNotices, printNotices } from "./telling/notices.ts";
+import { hostedWorld } from "./world.ts";
 
 /** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
 export interface HostedApp {
@@ -45,7 +47,7 @@ export interface HostedRole {
 type Environment = Readonly<Record<string, string>>;
 
 /** `folder`: the URL of the folder that contains the bundled programs. */
-export function hostApp(hosted: HostedApp, folder: string): Protocol {
+export function hostApp(hosted: HostedApp, folder: string): System {
   const programs = new Map<string, Program>();
   const programOf = (file: string): Program => {
     const program = programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, folder)));
@@ -73,15 +75,11 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
       ...(role?.args === undefined ? {} : { argv: role.args }),
     };
   };
-  return {
+  return programsIn(hostedWorld, {
     name: hosted.name,
     description: hosted.description,
-    paper: "",
-    transport: "datagram",
     roles: hosted.roles.map(({ name, nodes }) => ({ name, default: nodes, min: 1 })),
-    workloads: [],
     client: { target: "any", tryMs: hosted.timeoutMs, timeoutMs: hosted.timeoutMs, retry: false },
-    tolerates: () => ({ wiped: 0 }),
     surround() {
       if (!canDrain()) throw new Error(misplaced);
       definition ??= readDefinition(programOf(hosted.client));
@@ -106,8 +104,7 @@ export function hostApp(hosted: HostedApp, folder: string): Protocol {
     goals: hosted.facts,
     // A fact named like a role gets no selector, so that the name still targets the role.
     selectors: Object.fromEntries(hosted.facts.filter((fact) => !images.has(fact)).map((fact) => [fact, selectorOf(fact)])),
-    mutants: [],
-  };
+  });
 }
 
 /** How long a client waits for an answer, in ms, unless the app overrides it. */

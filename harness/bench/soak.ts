@@ -9,7 +9,7 @@ import { openExecutor } from "../campaign/executors/open.ts";
 import { runCampaign } from "../campaign/run-campaign.ts";
 import { catalogueFor, findScenarioFiles, readCases } from "../project/load.ts";
 import { enumerates } from "../run/seeds.ts";
-import { isApp, protocolOf } from "../scenario/catalogue.ts";
+import { protocolOf, worldOf } from "../scenario/catalogue.ts";
 import { fullName, type Scenario } from "../scenario/index.ts";
 import { registry } from "./common.ts";
 
@@ -28,7 +28,7 @@ const appCost = 20;
 
 const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios", "harness/app/testing/controls"]);
 const catalogue = await catalogueFor(registry, files);
-const hostsApp = (scenario: Scenario): boolean => isApp(protocolOf(scenario, catalogue));
+const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).runs === "app";
 const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)

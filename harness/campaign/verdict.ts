@@ -1,6 +1,7 @@
 /** Whether the runs of a scenario show what the scenario expects. Pure. */
 
 import { type Code, codes } from "../codes.ts";
+import { limits } from "../observe/figures.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
@@ -113,8 +114,8 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
     const reason = `expected a violation of ${expect.check} within ${expect.within} runs, but ${countOf(runs, "run")} found none`;
     return { verdict: "not found", code: "violation-not-found", reason };
   }
-  const exceeded = totals.figures.exceeded();
-  if (exceeded !== undefined) return { verdict: "violation", code: "limit-exceeded", reason: `a limit is exceeded: ${exceeded}` };
+  const limited = limits.judge(totals.figures);
+  if (limited.verdict === "invalid") return { verdict: "violation", code: "limit-exceeded", reason: limited.violation.sentence };
   if (unjudged !== undefined) {
     const reason = `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged.seed}: ${unjudged.sentence}`;
     return { verdict: "unknown", code: "not-judged", cause: unjudged.code, reason };
@@ -128,7 +129,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
 
 /** What `seedquake explain` explains of a violation. */
 export function codeOf({ family, code }: Violation): Code | undefined {
-  if (family !== "contract") return family;
+  if (family !== "contract" && family !== "checker") return family;
   return codes.find((one) => one === code);
 }
 
@@ -186,11 +187,11 @@ function missedMoment(when: When | undefined): string {
 }
 
 /** That nothing was checked, or that a check which the scenario names observed nothing. */
-function uncheckedOf({ scenario, invariants, linearizable, workload }: Prepared, totals: CampaignTotals): string | undefined {
+function uncheckedOf({ scenario, invariants, checkers, workload }: Prepared, totals: CampaignTotals): string | undefined {
   const { silent } = totals;
   const named = silent.filter(({ check }) => scenario.check.includes(check));
   const [first] = named.length > 0 ? named : silent;
-  const nothing = !linearizable && scenario.limits.length === 0 && silent.length === invariants.length;
+  const nothing = checkers.length === 0 && scenario.limits.length === 0 && silent.length === invariants.length;
   if (named.length === 0 && !nothing) return undefined;
   const runs = countOf(totals.runs, "run");
   if (first === undefined) {

@@ -1,12 +1,12 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
 import type { Suite } from "../campaign/campaign.ts";
+import { contract } from "../checkers/invariants.ts";
+import { liveness } from "../checkers/liveness.ts";
 import { holders } from "../observe/holders.ts";
 import type { Setting } from "../report/index.ts";
-import { prepare } from "../run/prepare.ts";
-import type { TracedRun } from "../run/run.ts";
-import { runTraced } from "../run/simulate.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
+import { checkersOf } from "../workloads/checkers.ts";
 import { pageParts } from "./page-parts.ts";
 import { sourceLines } from "./source-lines.ts";
 import { missingParts, paint } from "./terminal.ts";
@@ -14,11 +14,14 @@ import { missingParts, paint } from "./terminal.ts";
 /** Longer lines are hard to read. */
 const widest = 120;
 
-/** The scenario's run without what was planted in it. */
-function runCorrectProtocol(scenario: Scenario, seed: number, catalogue: Catalogue): TracedRun | undefined {
-  const { mutant, mutation, ...right } = scenario;
-  if (mutant === undefined && mutation === undefined) return undefined;
-  return runTraced(prepare(right, catalogue), seed);
+function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): string | undefined {
+  const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
+  const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
+  const checkers = [...(workload === undefined ? [] : checkersOf(workload)), liveness(scenario.settleUs, 0), contract];
+  return (
+    [...(system?.invariants ?? []), ...(catalogue.invariants ?? [])].find(({ name }) => name === check)?.states ??
+    checkers.find(({ name }) => name === check)?.demands
+  );
 }
 
 export function setting(catalogue: Catalogue, outDir: string, failures: Suite["campaigns"] = []): Setting {
@@ -36,17 +39,13 @@ export function setting(catalogue: Catalogue, outDir: string, failures: Suite["c
         violation === undefined ? [] : [`${violation.check} is violated: ${violation.sentence}`],
       );
     },
-    demands: ({ protocol }, check) =>
-      [...(catalogue.protocols.find(({ name }) => name === protocol)?.invariants ?? []), ...(catalogue.invariants ?? [])].find(
-        ({ name }) => name === check,
-      )?.states,
+    demands: (scenario, check) => demandsOf(scenario, check, catalogue),
     breaks: ({ protocol, mutant }) =>
       catalogue.protocols.find(({ name }) => name === protocol)?.mutants.find(({ name }) => name === mutant)?.breaks,
     holders: (scenario, trace, endUs) => {
       const protocol = catalogue.protocols.find(({ name }) => name === scenario.protocol);
       return protocol === undefined ? [] : holders(protocol, scenario, trace, endUs);
     },
-    right: (scenario, seed) => runCorrectProtocol(scenario, seed, catalogue),
     source: (site) => sourceLines(site, own),
     ...(process.stdout.columns === undefined ? {} : { width: Math.min(process.stdout.columns, widest) }),
     missing: missingParts,

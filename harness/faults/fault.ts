@@ -17,7 +17,9 @@ export interface Cluster {
   readonly selectors: readonly string[];
   /** The protocol's transport, if known. Some faults apply to only one transport. */
   readonly transport?: "datagram" | "stream";
-  /** Whether it is a hosted app, where that is known. */
+  /** Whether its nodes, clients too, are machines with processes and connections, where that is known. */
+  readonly hasMachines?: boolean;
+  /** @deprecated Use `hasMachines`. */
   readonly isApp?: boolean;
   /** Names of the orders that the protocol's nodes understand, where the protocol is known. */
   readonly orders?: readonly string[];

@@ -1,5 +1,6 @@
 /** Figures of runs, in virtual time: what they were, and whether they keep to a scenario's limits. */
 
+import { type Checker, valid } from "../checkers/checker.ts";
 import { limitName } from "../scenario/index.ts";
 import type { FigureName, Limit } from "../scenario/scenario.ts";
 import { formatUs } from "../text/units.ts";
@@ -14,6 +15,8 @@ export interface TimedOperation {
   readonly invokedAtUs: number;
   /** When it returned, or the client gave up; Infinity when neither happened. */
   readonly returnedAtUs: number;
+  /** When the client gave up, in a recorded history. */
+  readonly infoAtUs?: number;
 }
 
 /**
@@ -56,7 +59,8 @@ function unavailable(operations: readonly TimedOperation[], endUs: number): numb
   const changes = new Float64Array(2 * operations.length);
   for (const [i, operation] of operations.entries()) {
     changes[2 * i] = 4 * operation.invokedAtUs + opening;
-    changes[2 * i + 1] = 4 * Math.min(operation.returnedAtUs, endUs) + (isAnswered(operation) ? answer : over);
+    changes[2 * i + 1] =
+      4 * Math.min(operation.infoAtUs ?? operation.returnedAtUs, endUs) + (isAnswered(operation) ? answer : over);
   }
   let [open, since, sum, longest] = [0, 0, 0, 0];
   for (const change of changes.sort()) {
@@ -212,6 +216,18 @@ export class FigureTotals {
     return this.values.get(figure)!.at(Number(quantile.slice(1)));
   }
 }
+
+/** A limit bounds a quantile over all runs, so this checker judges the figures of a campaign instead of one recording. */
+export const limits: Checker<FigureTotals> = {
+  name: "limits",
+  demands: "Each figure that the scenario limits stays within its limit, over all runs.",
+  judge(totals) {
+    const exceeded = totals.exceeded();
+    if (exceeded === undefined) return valid;
+    const sentence = `a limit is exceeded: ${exceeded}`;
+    return { verdict: "invalid", violation: { family: "checker", check: "limits", sentence, code: "limit-exceeded", atUs: 0 } };
+  },
+};
 
 /** "1.2s"; messages are a number. */
 export function amount(figure: FigureName, value: number): string {

@@ -1,6 +1,7 @@
 /** Metrics: what one run counted, measured from its trace; and what all runs of a campaign came to. All in virtual time. */
 
-import type { MessageFates, RecordedOperation, Run } from "../run/run.ts";
+import type { MessageFates, RecordedOperation } from "../checkers/recording.ts";
+import type { Run } from "../run/run.ts";
 import type { Sample, TraceRecord } from "../sim/model/trace.ts";
 import { figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
@@ -70,7 +71,7 @@ export function metricsOf(
         break;
     }
   }
-  const { latency, unavailable } = figuresOf(history.map(timingOf), 0, [], endUs);
+  const { latency, unavailable } = figuresOf(history, 0, [], endUs);
   return {
     messages,
     requests,
@@ -79,10 +80,6 @@ export function metricsOf(
     facts: toSortedRecord(facts),
     ...summariseSamples(samples),
   };
-}
-
-function timingOf({ outcome, invokedAtUs, returnedAtUs, infoAtUs }: RecordedOperation) {
-  return { outcome, invokedAtUs, returnedAtUs: infoAtUs ?? returnedAtUs };
 }
 
 function summariseSamples(samples: readonly Sample[]): Pick<RunMetrics, "counters" | "gauges" | "observed"> {

@@ -2,7 +2,6 @@
 
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
 import type { HolderPeriod } from "../observe/holders.ts";
-import type { TracedRun } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -42,14 +41,12 @@ export interface Setting extends MissingPartSink {
   readonly words: (workload: string) => Words;
   /** An explicit scenario as the YAML that replays it. */
   readonly yaml: (scenario: Scenario) => string;
-  /** What a check demands, in a sentence: an invariant's theorem. Undefined for well-known or undocumented checks. */
+  /** What a check demands, in a sentence: for an invariant, its theorem. Undefined for a check that does not say. */
   readonly demands: (scenario: Scenario, check: string) => string | undefined;
   /** What the scenario's mutant does wrong, in a sentence. */
   readonly breaks: (scenario: Scenario) => string | undefined;
   /** The nodes that the protocol's selectors pointed at during a run. Absent if the protocol is unknown. */
   readonly holders?: (scenario: Scenario, trace: readonly TraceRecord[], endUs: number) => readonly HolderPeriod[];
-  /** The same run with the correct code, where the scenario has a mutant or a planted bug; absent or undefined where there is none. */
-  readonly right?: (scenario: Scenario, seed: number) => TracedRun | undefined;
   /** The lines around a place in the source ("protocols/raft/log.ts:87"); undefined where it cannot be read. */
   readonly source?: (site: string) => SourceLines | undefined;
   /** The terminal's width in columns. Absent without a terminal; then only stories are wrapped, at 80. */

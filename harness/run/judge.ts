@@ -1,50 +1,93 @@
-/** Judges a run that has ended: its violation, or why there can be no verdict, and the figures that reports and limits need. */
+/** Judges a recording with a scenario's checkers: its violation, or why there can be no verdict, and the figures that reports need. */
 
-import { checkLinearizable } from "../check/index.ts";
+import type { Checker, Evidence, Finding, Judgement } from "../checkers/checker.ts";
+import { contract, invariants } from "../checkers/invariants.ts";
+import { liveness } from "../checkers/liveness.ts";
+import type { Recording } from "../checkers/recording.ts";
 import { figuresOf } from "../observe/figures.ts";
-import type { Plan, Scenario } from "../scenario/scenario.ts";
-import type { ClientOperation, Cluster } from "../sim/index.ts";
-import { countOf } from "../text/count.ts";
-import { formatUs } from "../text/units.ts";
-import type { Op } from "../workloads/workload.ts";
-import type { Settled } from "../worlds/settle.ts";
-import { memberCount, type Prepared, toleranceDuring } from "./prepared.ts";
-import type { RecordedOperation, Run, Violation } from "./run.ts";
+import type { Plan } from "../scenario/scenario.ts";
+import type { Prepared } from "./prepared.ts";
+import type { Run, TracedRun } from "./run.ts";
 import { givesOrders } from "./strategies/orders.ts";
 
-/** Steps that the linearizability checker may take for one run. */
-const checkingSteps = 2_000_000;
+const noMessages = { sent: 0, delivered: 0, lost: 0, cut: 0 };
 
-export function judgeRun(prepared: Prepared, seed: number, plan: Plan, cluster: Cluster, settled: Settled): Run {
-  const exceeded = exceededTolerance(prepared, plan, cluster);
-  const { violation, unknown, unknownCode } = verdictOf(prepared, plan, cluster, settled, exceeded);
+/** `findingOf` asks one checker. */
+export function judgeRun(
+  prepared: Prepared,
+  seed: number,
+  plan: Plan,
+  recording: Recording,
+  findingOf = (checker: Checker): Finding => checker.judge(recording),
+): Run {
+  const { history, exceeded, settled, endUs, messages = noMessages, silent = [], goals = [], facts = [] } = recording;
+  const finding = verdictOf(prepared, plan, recording, findingOf);
   const operations = { asked: plan.operations.length, ok: 0, fail: 0, info: 0 };
-  for (const { id, outcome } of cluster.operations) {
-    if (!id.startsWith("probe-")) operations[outcome === "open" ? "info" : outcome]++;
-  }
+  for (const { id, outcome } of history) if (!id.startsWith("probe-")) operations[outcome]++;
   const effects: Record<string, number> = {};
-  for (const { id } of plan.faults) effects[id] = cluster.effectCounts.get(id) ?? 0;
-  const silent = cluster.silentChecks;
+  for (const { id } of plan.faults) effects[id] = recording.effects.get(id) ?? 0;
   return {
     seed,
-    digest: settled.digest ?? cluster.digestText(),
-    verdict: violation !== undefined ? "invalid" : unknown !== undefined ? "unknown" : "valid",
-    ...(violation === undefined ? {} : { violation }),
-    ...(unknown === undefined ? {} : { unknown }),
-    ...(unknownCode === undefined ? {} : { unknownCode }),
+    digest: recording.digest,
+    verdict: finding.verdict,
+    ...(finding.verdict === "invalid" && { violation: finding.violation }),
+    ...(finding.verdict === "unknown" && { unknown: finding.sentence, unknownCode: finding.code }),
     ...(exceeded === undefined ? {} : { exceeded }),
     ...(hasExtras(prepared, plan) ? { hasExtras: true } : {}),
-    events: cluster.events,
-    messages: cluster.messages,
-    post: { sent: cluster.messages, ...cluster.fates },
-    virtualUs: cluster.nowUs,
+    events: recording.events,
+    messages: messages.sent,
+    post: messages,
+    virtualUs: endUs,
     operations,
-    ...(settled.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
+    ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
     effects,
-    goals: [...cluster.goals].sort(),
-    ...(silent.length === 0 ? {} : { silent, facts: [...cluster.statedFacts].sort() }),
-    figures: figuresOf(cluster.operations, cluster.messages, firstEffects(prepared, plan, cluster), cluster.nowUs),
+    goals: [...goals].sort(),
+    ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
+    figures: figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs),
   };
+}
+
+/** For a run that is reported, every checker is asked, and gives its evidence. */
+export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, recording: Recording): TracedRun {
+  const findings = new Map(prepared.checkers.map((checker) => [checker, checker.judge(recording)]));
+  const run = judgeRun(prepared, seed, plan, recording, (checker) => findings.get(checker) ?? checker.judge(recording));
+  const judgements = [...findings].flatMap(([{ name }, finding]): Judgement[] => {
+    const sentence = finding.verdict === "invalid" ? finding.violation.sentence : (finding.sentence ?? "");
+    return finding.evidence === undefined
+      ? []
+      : [{ check: name, verdict: finding.verdict, ...withEvidence(sentence, finding.evidence) }];
+  });
+  const { history, trace, samples = [], states = [] } = recording;
+  return { ...run, plan, history, trace, samples, states, judgements };
+}
+
+/** Evidence asks a user's model more than the verdict did. If it throws there, the verdict still stands. */
+function withEvidence(sentence: string, evidence: () => Evidence): Pick<Judgement, "sentence" | "evidence"> {
+  try {
+    return { sentence, evidence: evidence() };
+  } catch (error) {
+    return { sentence: `${sentence} Its evidence could not be worked out: ${String(error)}`, evidence: { core: [] } };
+  }
+}
+
+/** Any violation of safety counts, also in a run that was cut short. Liveness is judged only where all else is known to hold. */
+function verdictOf(
+  { checkers, scenario }: Prepared,
+  plan: Plan,
+  recording: Recording,
+  findingOf: (checker: Checker) => Finding,
+): Finding {
+  const { stop, history } = recording;
+  let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code: "run-too-long" };
+  for (const checker of [contract, invariants, ...checkers]) {
+    const finding = findingOf(checker);
+    if (finding.verdict === "invalid") return finding;
+    if (finding.verdict === "unknown") unknown ??= finding;
+  }
+  const last = unknown ?? liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording);
+  if (last.verdict === "valid" && plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
+    return { verdict: "unknown", sentence: "no operation was answered in this run, so it shows nothing", code: "not-answered" };
+  return last;
 }
 
 function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {
@@ -54,94 +97,8 @@ function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {
   return scenario.explicit === undefined && (plan.options !== undefined || plan.faults.some(({ fault }) => isExtra(fault)));
 }
 
-/** A run with neither is valid. */
-type Verdict = Pick<Run, "violation" | "unknown" | "unknownCode">;
-
-function verdictOf(prepared: Prepared, plan: Plan, cluster: Cluster, settled: Settled, exceeded: string | undefined): Verdict {
-  const { stop, operations, nowUs } = cluster;
-  if (stop !== undefined && stop.family !== "budget") return { violation: violationOf(stop) };
-  // A run that used up its budget may still have a history that no order explains.
-  let unknown = stop?.sentence;
-  if (prepared.linearizable) {
-    const result = checkLinearizable(operations.map(judgedOperation), prepared.workload.model!, { steps: checkingSteps });
-    if (result.verdict === "invalid") {
-      const returnedAtUs = result.culprit?.returnedAtUs ?? nowUs;
-      const atUs = Number.isFinite(returnedAtUs) ? returnedAtUs : nowUs;
-      const code = "linearizable";
-      return { violation: { family: code, check: code, sentence: result.reason, code, atUs } };
-    }
-    if (result.verdict === "unknown") unknown ??= result.reason;
-  }
-  if (unknown !== undefined) return { unknown, unknownCode: stop === undefined ? "too-hard-to-check" : "run-too-long" };
-  if (settled.unanswered.length > 0) {
-    const sentence = unansweredSentence(settled, prepared.scenario, plan);
-    if (exceeded !== undefined)
-      return { unknown: `${sentence}; but ${exceeded}: nothing can be said about liveness`, unknownCode: "beyond-what-it-bears" };
-    return { violation: { family: "liveness", check: "liveness", sentence, code: "liveness", atUs: nowUs } };
-  }
-  if (plan.operations.length > 0 && operations.every(({ outcome }) => outcome !== "ok"))
-    return { unknown: "no operation was answered in this run, so it shows nothing", unknownCode: "not-answered" };
-  return {};
-}
-
-function violationOf({ family, check, sentence, code, data, where, atUs }: NonNullable<Cluster["stop"]>): Violation {
-  return {
-    family: family === "invariant" ? family : "contract",
-    check,
-    sentence: where === undefined ? sentence : `${sentence} (${where})`,
-    ...(code === undefined ? {} : { code }),
-    ...(data === undefined ? {} : { data }),
-    atUs,
-  };
-}
-
-/** That more durable state was destroyed than the protocol tolerates, in a sentence without a stop. */
-function exceededTolerance(prepared: Prepared, plan: Plan, cluster: Cluster): string | undefined {
-  const destroyed = cluster.destroyedBeyond(toleranceDuring(prepared, plan));
-  if (destroyed === undefined) return undefined;
-  const count = memberCount(prepared.scenario);
-  return `more durable state was destroyed than ${prepared.protocol.name} states that it tolerates: of ${countOf(count, "member")}, ${destroyed}`;
-}
-
-/** When each fault first had an effect; faults that belong to ordinary network do not count. */
-function firstEffects({ faults }: Prepared, plan: Plan, cluster: Cluster): readonly number[] {
+/** When each fault first had an effect; faults that the ordinary network could have made do not count. */
+function firstEffects({ faults }: Prepared, plan: Plan, { firstEffectsUs = new Map() }: Recording): readonly number[] {
   const ordinary = new Set(plan.faults.filter(({ fault }) => faults.get(fault)?.ordinary).map(({ id }) => id));
-  return [...cluster.firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs);
-}
-
-function unansweredSentence({ unanswered }: Settled, { settleUs, policy }: Scenario, { healAtUs }: Plan): string {
-  const who = unanswered.map(({ client, asking }) => `${client} (asking: ${asking})`).join(", ");
-  const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
-  // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
-  const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - healAtUs > settleUs / 2);
-  if (short === undefined) return sentence;
-  const { client, sinceUs } = short;
-  const when = sinceUs === undefined ? "never got to ask" : `asked only ${formatUs(sinceUs - healAtUs)} after the heal`;
-  return `${sentence}; but ${client} ${when}, as it waited for an operation from before it: clients wait up to ${formatUs(policy.timeoutMs * 1_000)}, so \`settle\` should be clearly longer`;
-}
-
-/** What the checker gets: an open operation may still take effect at any time. */
-function judgedOperation(operation: ClientOperation): RecordedOperation {
-  const open = operation.outcome === "open" || operation.outcome === "info";
-  return {
-    id: operation.id,
-    client: operation.client.id,
-    process: operation.process,
-    input: operation.op as Op,
-    output: operation.output,
-    outcome: operation.outcome === "open" ? "info" : operation.outcome,
-    invoked: operation.invoked,
-    returned: open ? Number.POSITIVE_INFINITY : operation.returned,
-    invokedAtUs: operation.invokedAtUs,
-    returnedAtUs: open ? Number.POSITIVE_INFINITY : operation.returnedAtUs,
-  };
-}
-
-/** What histories and reports get. */
-export function recordedOperation(operation: ClientOperation): RecordedOperation {
-  return {
-    ...judgedOperation(operation),
-    ...(operation.outcome === "info" ? { infoAtUs: operation.returnedAtUs, infoAt: operation.returned } : {}),
-    ...(operation.reason === undefined ? {} : { reason: operation.reason }),
-  };
+  return [...firstEffectsUs].filter(([id]) => !ordinary.has(id)).map(([, atUs]) => atUs);
 }

@@ -1,12 +1,15 @@
 /** Prepares a scenario for its runs: looks up what it names, and chooses the strategy that plans its seeds. */
 
+import { linearizability } from "../checkers/linearizable.ts";
+import { worldOf } from "../scenario/catalogue.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import { clusterOf, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { parseMutation, roots } from "../sim/index.ts";
+import { checkersOf } from "../workloads/checkers.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
-import { runOnce } from "./simulate.ts";
+import { record } from "./simulate.ts";
 import { type Planner, planner } from "./strategies/index.ts";
 import { Census, type Profile } from "./strategies/profile.ts";
 import type { Site } from "./strategies/strategy.ts";
@@ -22,6 +25,8 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   const workload = workloadOf(scenario, catalogue);
   const mutant =
     scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`);
+  const world = worldOf(protocol);
+  const checkers = checkersOf(workload).filter(({ name }) => scenario.check.includes(name));
   const draw = planDrawer(scenario, catalogue);
   const drawn = (seed: number): Plan => draw(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
   const prepared: Prepared = {
@@ -39,7 +44,9 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
       ),
       ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
     ],
-    linearizable: scenario.check.includes("linearizable") && workload.model !== undefined,
+    world,
+    checkers,
+    linearizable: checkers.some(({ name }) => name === linearizability),
     plan: (seed) => scenario.explicit?.plan ?? plans.plan(seed),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
@@ -55,9 +62,10 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
       shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), drawn);
       return shared.profile;
     },
-    dry: (seed, plan, observer) => void runOnce(withoutLemmas(prepared), seed, { plan, observer }),
+    dry: (seed, plan, observer) => void record(withoutLemmas(prepared), seed, { plan, observer }),
   };
-  const plans: Planner = planner(strategyOf(scenario), site, drawn);
+  // The other strategies plan by dry runs, which say nothing about a run that will go differently.
+  const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, drawn);
   return prepared;
 }
 
@@ -78,7 +86,7 @@ function takeProfile(prepared: Prepared, drawn: (seed: number) => Plan): Profile
   const census = new Census();
   for (let i = 0; i < dryRuns; i++) {
     const seed = firstDrySeed - i;
-    runOnce(prepared, seed, { plan: drawn(seed), observer: census.begin() });
+    record(prepared, seed, { plan: drawn(seed), observer: census.begin() });
   }
   return census.profile();
 }

@@ -1,53 +1,14 @@
 /** The result of one run: its verdict, its digest, and what happened in it. Plain data. */
 
-import type { Operation } from "../check/history.ts";
+import type { Judgement, Violation } from "../checkers/checker.ts";
+import type { MessageFates, RecordedOperation } from "../checkers/recording.ts";
 import type { Code } from "../codes.ts";
 import type { Figures } from "../observe/figures.ts";
-import type { NodeId, ViolationData } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
-import type { Op } from "../workloads/workload.ts";
 
-/** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
-export interface Violation {
-  /** "contract": the protocol broke the rules of protocol.ts (threw, returned a Promise, sent a Map, never ended). */
-  readonly family: "linearizable" | "invariant" | "liveness" | "contract";
-  /** "linearizable", "liveness", "contract", or the invariant's name ("election safety"). */
-  readonly check: string;
-  /** The whole story in one sentence. */
-  readonly sentence: string;
-  /** What went wrong within the check ("two-leaders"), however it is worded; absent for an invariant that gives none. */
-  readonly code?: string;
-  /** The values that the sentence names. */
-  readonly data?: ViolationData;
-  readonly atUs: number;
-}
-
-/** A recorded operation: what the checkers judge, with what reports want to know beside it. */
-export interface RecordedOperation extends Operation<Op, unknown> {
-  /** Its id in the plan, or "probe-c1-0". */
-  readonly id: string;
-  readonly client: NodeId;
-  readonly invokedAtUs: number;
-  /** Infinity when it never returned; then `infoAtUs` is when the client gave up, if it did. */
-  readonly returnedAtUs: number;
-  readonly infoAtUs?: number;
-  /** The position of that moment among the invocations and returns. */
-  readonly infoAt?: number;
-  /** Why a `fail` or an `info`. */
-  readonly reason?: string;
-}
-
-/** How many messages, requests and answers were sent, and what became of them. A held or doubled one is sent once. */
-export interface MessageFates {
-  readonly sent: number;
-  readonly delivered: number;
-  /** By the ordinary network or by a fault. */
-  readonly lost: number;
-  /** By a partition, a broken connection, or because the receiver was down. */
-  readonly cut: number;
-}
+export type { MessageFates, RecordedOperation, Violation };
 
 export interface Run {
   readonly seed: number;
@@ -90,4 +51,8 @@ export interface TracedRun extends Run {
   readonly samples: readonly Sample[];
   /** What nodes showed of themselves through `inspect()`. */
   readonly states: readonly NodeState[];
+  /** The findings that have evidence, in the order of the checkers. */
+  readonly judgements?: readonly Judgement[];
+  /** For a report: the same run without the mutant or the planted bug, if it has one and failed. */
+  readonly correct?: TracedRun;
 }

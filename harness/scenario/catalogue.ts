@@ -3,11 +3,13 @@
 import type { Cluster, Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol } from "../protocol.ts";
 import type { Workload } from "../workloads/workload.ts";
+import { simulated } from "../worlds/simulated.ts";
+import type { System, World } from "../worlds/world.ts";
 import type { Scenario } from "./scenario.ts";
 import type { OwnFiles } from "./user-files.ts";
 
 export interface Catalogue {
-  readonly protocols: readonly Protocol[];
+  readonly protocols: readonly System[];
   readonly workloads: readonly Workload[];
   readonly faults: readonly Fault[];
   /** The user's own invariants. They judge only the scenarios that name them. */
@@ -17,13 +19,12 @@ export interface Catalogue {
 }
 
 /** The protocol of a loaded scenario. Loading has checked that it exists. */
-export function protocolOf(scenario: Pick<Scenario, "protocol">, catalogue: Catalogue): Protocol {
+export function protocolOf(scenario: Pick<Scenario, "protocol">, catalogue: Catalogue): System {
   return findOrThrow(catalogue.protocols, (protocol) => protocol.name === scenario.protocol, `protocol ${scenario.protocol}`);
 }
 
-/** A protocol that surrounds its runs hosts an app. */
-export function isApp({ surround }: Protocol): boolean {
-  return surround !== undefined;
+export function worldOf({ world = simulated }: System): World {
+  return world;
 }
 
 export function workloadOf(scenario: Pick<Scenario, "workload">, catalogue: Catalogue): Workload {
@@ -42,13 +43,15 @@ export function clusterOf(
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, transport, orders, client, createClient, tolerates, bears } = protocol;
+  const hasMachines = worldOf(protocol).runs === "app";
   return {
     servers: scenario.servers,
     clients: scenario.clients,
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
     selectors: Object.keys(selectors ?? {}),
     transport,
-    isApp: isApp(protocol),
+    hasMachines,
+    isApp: hasMachines,
     orders: Object.keys(orders ?? {}),
     bears: tolerates(scenario.servers.filter(({ spare }) => spare === undefined).length),
     survivesWithout: survivesWithout(protocol, scenario),

@@ -4,6 +4,7 @@ import type { ClientPolicy, NodeId, Protocol, Role } from "../protocol.ts";
 import { countOf } from "../text/count.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { formatUs, parseDuration } from "../text/units.ts";
+import { worldOf } from "./catalogue.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
@@ -15,11 +16,12 @@ const most = 100;
 const defaultClients = 3;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
-export function compileServers(file: ScenarioFile, { name, roles, surround }: Protocol, report: Report): Servers {
+export function compileServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
+  const { name, roles } = protocol;
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
-  const numbered = only !== undefined && surround === undefined;
+  const numbered = only !== undefined && worldOf(protocol).runs === "protocol";
   if (typeof asked === "number" || Array.isArray(asked)) {
     if (only !== undefined) return serversOfRole(only, asked, ["nodes"], numbered, file, report);
     const example = roles.map((role) => `${role.name}: ${role.default}`).join(", ");

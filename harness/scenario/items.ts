@@ -1,9 +1,10 @@
 /** The items under `faults:`: which fault it is, when it happens, and for how long. */
 
-import { unfit } from "../faults/apps.ts";
 import type { Cluster, Fault } from "../faults/fault.ts";
+import { parseTarget, type Target, target } from "../faults/target.ts";
 import { closest, didYouMean } from "../text/suggest.ts";
 import { formatUs } from "../text/units.ts";
+import type { World } from "../worlds/world.ts";
 import { type Hint, matchSchema } from "./problems/match-schema.ts";
 import { misplacedAmount } from "./problems/misplaced-amount.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
@@ -122,6 +123,7 @@ const mostOccurrences = 1_000;
 /** Compiles the items for this cluster. `explicit`: every time must be exact, as nothing is drawn. */
 export function compileItems(
   items: readonly ReadItem[],
+  world: World,
   cluster: Cluster,
   withinUs: number,
   explicit: boolean,
@@ -154,7 +156,9 @@ export function compileItems(
     if (read.for !== undefined && lengthOption !== undefined && Object.hasOwn(item, lengthOption)) {
       report([...path, "for"], "either-or", `"${lengthOption}" already sets the duration; remove one of the two`, "key");
     }
-    const reason = unfit(fault.word, cluster);
+    const reason = rolesOf(read, cluster)
+      .map((role) => world.refuses(fault.word, role))
+      .find((one) => one !== undefined);
     if (reason !== undefined) report([...path, fault.word], "does-not-go-together", reason, "key");
     else
       for (const problem of fault.check(item, cluster))
@@ -174,6 +178,15 @@ export function compileItems(
     const exact = explicit || "moment" in times.when || "enumerate" in times.when;
     return { id, fault: fault.word, item: (exact ? fault.exact?.(item) : undefined) ?? item, line, ...times };
   });
+}
+
+/** The roles that an item may strike: all, unless its target names some servers. */
+function rolesOf({ fault, item }: ReadItem, cluster: Cluster): readonly string[] {
+  const written = (item as Keys)[fault.word];
+  const choice = target.safeParse(written).success ? parseTarget(written as Target, cluster) : undefined;
+  const pool = typeof choice === "object" && "pool" in choice ? choice.pool : [];
+  const named = cluster.servers.filter(({ id }) => pool.includes(id));
+  return [...new Set((named.length > 0 ? named : cluster.servers).map(({ role }) => role))];
 }
 
 function compileTimes(

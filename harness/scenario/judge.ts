@@ -1,7 +1,9 @@
 /** The keys that judge a scenario's runs: check, expect, reach, out-of-reach, runs. */
 
+import { linearizability } from "../checkers/linearizable.ts";
 import type { Protocol } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
+import { checkersOf } from "../workloads/checkers.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Catalogue } from "./catalogue.ts";
 import type { Path, Report } from "./problems/problems.ts";
@@ -10,23 +12,32 @@ import type { ScenarioFile } from "./schema.ts";
 
 const defaultRuns = 100;
 
+/** The names of the checkers that any of these workloads offers. */
+export function checkerNames(workloads: readonly Workload[]): readonly string[] {
+  return [...new Set([linearizability, ...workloads.flatMap(({ checkers = [] }) => checkers.map(({ name }) => name))])];
+}
+
 /** The checks of a scenario. By default all that its workload and protocol offer. */
 export function compileChecks(
   file: ScenarioFile,
   protocol: Protocol,
   workload: Workload,
-  { invariants: own = [] }: Catalogue,
+  { invariants: own = [], workloads }: Catalogue,
   report: Report,
 ): readonly string[] {
   const invariants = protocol.invariants.map(({ name }) => name);
   const lemmas = new Set(protocol.invariants.filter(({ lemma }) => lemma === true).map(({ name }) => name));
   const paths = own.map(({ name }) => name);
+  const checkers = checkersOf(workload);
   const offered = new Map<string, boolean>([
-    ["linearizable", workload.model !== undefined],
+    ...checkerNames(workloads).map((check) => [check, checkers.some(({ name }) => name === check)] as const),
     ["invariants", invariants.length > 0],
   ]);
   const named = typeof file.check === "string" ? [file.check] : file.check;
-  if (named === undefined) return [...offered].filter(([, has]) => has).map(([check]) => check);
+  if (named === undefined) {
+    const usual = checkers.filter(({ onRequest }) => onRequest !== true).map(({ name }) => name);
+    return invariants.length > 0 ? [...usual, "invariants"] : usual;
+  }
   named.forEach((check, i) => {
     const path = typeof file.check === "string" ? ["check"] : ["check", i];
     if (named.indexOf(check) < i) report(path, "named-twice", `"${check}" is listed twice; list it once`);
@@ -46,7 +57,10 @@ export function compileChecks(
       return;
     }
     if (offered.get(check)) return;
-    const lack = check === "linearizable" ? `the workload ${workload.name} has no model` : `${protocol.name} has no invariants`;
+    const lack =
+      check === "invariants"
+        ? `${protocol.name} has no invariants`
+        : `the workload ${workload.name} ${check === linearizability ? "has no model" : "does not offer it"}`;
     report(path, "check-does-not-apply", `"${check}" cannot judge this scenario, because ${lack}; remove it`);
   });
   return named;
@@ -108,14 +122,15 @@ export function compileExpectation(
   const invariants = [...protocol.invariants, ...(catalogue.invariants ?? [])].map(({ name }) => name);
   const all = judging.includes("invariants") ? protocol.invariants.map(({ name }) => name) : [];
   const stated = invariants.filter((name) => all.includes(name) || judging.includes(name));
+  const checkers = checkerNames(catalogue.workloads);
   const judged = [
-    ...(judging.includes("linearizable") ? ["linearizable"] : []),
+    ...checkers.filter((name) => judging.includes(name)),
     ...stated,
     ...(stated.length > 0 ? ["invariants"] : []),
     ...["liveness", "contract", "any"],
   ];
   if (!judged.includes(check)) {
-    const known = ["linearizable", "invariants", ...invariants].includes(check);
+    const known = [...checkers, "invariants", ...invariants].includes(check);
     const why = known
       ? `this scenario does not check "${check}"; add it to "check"`
       : `there is no check "${check}"; ${didYouMean(check, judged)}`;

@@ -1,6 +1,7 @@
 /** Every element of a scenario: one valid file and three invalid ones each, with all their error messages. */
 
 import { describe, expect, test } from "vitest";
+import { hostedWorld } from "../app/world.ts";
 import { faults } from "../faults/index.ts";
 import type { Protocol } from "../protocol.ts";
 import { workloads } from "../workloads/index.ts";
@@ -17,7 +18,7 @@ const [paxos] = small.protocols;
 const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server: 1 }) };
 /** As paxos, on streams. */
 const piped: Protocol = { ...all, name: "piped", transport: "stream" };
-const hosted = { ...all, name: "hosted", surround: () => () => {} };
+const hosted = { ...all, name: "hosted", world: hostedWorld };
 const catalogue: Catalogue = { protocols: [all, piped, small.protocols[1]!, hosted], workloads: small.workloads, faults };
 
 const work = "workload: { key-value: { operations: 9, within: 8s } }";

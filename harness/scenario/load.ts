@@ -7,7 +7,7 @@ import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import { type Variant, variants } from "./cases.ts";
-import { type Catalogue, clusterOf, isApp } from "./catalogue.ts";
+import { type Catalogue, clusterOf, worldOf } from "./catalogue.ts";
 import { checkNames, compileClients, compilePolicy, compileServers, compileSpares, compileZones } from "./cluster.ts";
 import { checkClaim } from "./docs/claims.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
@@ -200,7 +200,7 @@ function compile(
   const [serving, settings] = Object.entries(file.workload)[0]!;
   const workload = catalogue.workloads.find((candidate) => candidate.name === serving)!;
   const isWrittenAsApp = variant.origin(["protocol"]).includes("app");
-  if (isWrittenAsApp !== isApp(protocol)) {
+  if (isWrittenAsApp !== (worldOf(protocol).runs === "app")) {
     report(
       ["protocol"],
       "unknown-name",
@@ -244,6 +244,7 @@ function compile(
   const aimed = cluster.servers.length === 0 ? [] : items;
   const faults = compileItems(
     aimed,
+    worldOf(protocol),
     clusterOf({ ...placed, options }, catalogue),
     workload.withinUs(settings),
     explicit,

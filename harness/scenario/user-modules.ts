@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Fault, Params } from "../faults/fault.ts";
 import type { Invariant, Protocol, Selector } from "../protocol.ts";
 import type { Workload } from "../workloads/workload.ts";
-import { type Catalogue, isApp } from "./catalogue.ts";
+import { type Catalogue, worldOf } from "./catalogue.ts";
 import type { Path } from "./problems/problems.ts";
 import type { OwnFiles } from "./user-files.ts";
 
@@ -43,18 +43,22 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
     workload === undefined ? [] : [{ own: workload.name, workload: { ...workload, name } }],
   );
   // A protocol that supports "queue" supports every workload of that name, also a user's own.
-  const serving = (protocol: Protocol): readonly string[] => [
+  const allWorkloads = [...catalogue.workloads, ...workloads.map(({ workload }) => workload)];
+  const serving = (protocol: Protocol): readonly string[] =>
     // An app answers what its file makes of an operation: that may be any.
-    ...(isApp(protocol) ? catalogue.workloads.map(({ name }) => name) : protocol.workloads),
-    ...workloads.filter(({ own }) => isApp(protocol) || protocol.workloads.includes(own)).map(({ workload }) => workload.name),
-  ];
+    worldOf(protocol).runs === "app"
+      ? allWorkloads.map(({ name }) => name)
+      : [
+          ...protocol.workloads,
+          ...workloads.filter(({ own }) => protocol.workloads.includes(own)).map(({ workload }) => workload.name),
+        ];
   return {
     protocols: [...catalogue.protocols, ...protocols].map((protocol) => ({
       ...protocol,
       workloads: serving(protocol),
       selectors: { ...protocol.selectors, ...selectors },
     })),
-    workloads: [...catalogue.workloads, ...workloads.map(({ workload }) => workload)],
+    workloads: allWorkloads,
     faults: [
       ...catalogue.faults,
       ...all.flatMap(([name, { fault }]) => (fault === undefined ? [] : [nameFaultByPath(fault, name)])),

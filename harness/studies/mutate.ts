@@ -7,7 +7,7 @@ import { judgeCampaign } from "../campaign/verdict.ts";
 import type { Protocol } from "../protocol.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
-import { isApp } from "../scenario/catalogue.ts";
+import { worldOf } from "../scenario/catalogue.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Mutation, mutationId, operators, type Way } from "../sim/index.ts";
 
@@ -76,7 +76,7 @@ export function mutationsOf(
     }
   }
   // An app's effects are calls, which have no record name.
-  if (isApp(protocol)) return planned.sort(inOrder);
+  if (worldOf(protocol).runs === "app") return planned.sort(inOrder);
   return [...planned, ...planStaleRecords(acts), ...planDuplicates(ways, scenario, protocol)].sort(inOrder);
 }
 

@@ -3,6 +3,8 @@
 import type * as fc from "fast-check";
 import type { z } from "zod";
 import type { Model } from "../check/model.ts";
+import type { Checker } from "../checkers/checker.ts";
+import type { Op } from "../checkers/recording.ts";
 import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
 
@@ -16,11 +18,7 @@ export interface PlannedOperation {
   readonly op: Op;
 }
 
-/** Every operation says what it is in `f`; the rest is the workload's own, plain JSON. */
-export interface Op {
-  readonly f: string;
-  readonly [field: string]: unknown;
-}
+export type { Op };
 
 /** How an operation appears in history.jsonl. */
 export interface HistoryFields {
@@ -58,6 +56,8 @@ export interface Workload<Settings = unknown> {
   finalReads?(settings: Settings, nth: number): readonly Op[];
   /** Judges histories of (op, result); absent when only monitors judge. */
   readonly model?: Model<unknown, Op, unknown>;
+  /** Further checkers of its runs, beside the linearizability that a model gives. */
+  readonly checkers?: readonly Checker[];
   /** Simpler operations to try when shrinking (a cas becomes a write), simplest first. */
   simpler(op: Op): readonly Op[];
   /** For history.jsonl; `result` is undefined on an invoke. `ok: false` writes a `fail` line (a compare-and-set that found another value). */

@@ -2,13 +2,13 @@
 
 import type { Params, PlannedMoment } from "../faults/fault.ts";
 import type { NodeId } from "../protocol.ts";
-import type { Prepared } from "../run/prepared.ts";
-import { inWords } from "../scenario/index.ts";
 import type { Plan } from "../scenario/scenario.ts";
+import { inWords } from "../scenario/text/flow.ts";
 import type { Cluster } from "../sim/index.ts";
+import type { Setup } from "./world.ts";
 
 /** Schedules the begin and end of each planned fault. The function that it returns ends those that are still active. */
-export function scheduleFaults(prepared: Prepared, cluster: Cluster, plan: Plan): () => void {
+export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () => void {
   const active = new Map<string, () => void>();
   const endFault = (id: string, word: string): void => {
     const undo = active.get(id);
@@ -18,7 +18,7 @@ export function scheduleFaults(prepared: Prepared, cluster: Cluster, plan: Plan)
     cluster.faultRecord(id, "end", word);
   };
   for (const { id, fault: word, atUs, forUs, moment, params } of plan.faults) {
-    const fault = prepared.faults.get(word);
+    const fault = setup.faults.get(word);
     if (fault === undefined) throw new Error(`no fault is called "${word}"`);
     const end = (): void => endFault(id, word);
     const begin = (): void => {

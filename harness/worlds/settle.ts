@@ -1,39 +1,25 @@
 /** The end of a run: after the heal every client must get answers again, within the time that the scenario gives. */
 
+import type { Settled } from "../checkers/recording.ts";
 import type { NodeId } from "../protocol.ts";
-import type { Prepared } from "../run/prepared.ts";
-import { isApp } from "../scenario/catalogue.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
-
-/** How the clients fared after the heal. */
-export interface Settled {
-  /** From the heal until the last client was answered; absent when not all were. */
-  readonly tookUs?: number;
-  /** The digest at the last client's answer: what monitors wait for after it does not count. */
-  readonly digest?: string;
-  /** Clients without an answer, each with the operation that it waits for. */
-  readonly unanswered: readonly UnansweredClient[];
-}
-
-interface UnansweredClient {
-  readonly client: NodeId;
-  readonly asking: string;
-  /** When it sent its first operation after the heal; undefined when it still waited for an older one. */
-  readonly sinceUs: number | undefined;
-}
+import type { Setup } from "./world.ts";
 
 /**
  * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all are answered or the
  * time is up. If a monitor judges the end of the run, the run always lasts that long, so that what must have happened by the end has as
- * much time as the clients have.
+ * much time as the clients have. `digest` is that at the last client's answer: what monitors wait for after it does not count.
  */
-export function settle(prepared: Prepared, cluster: Cluster): Settled {
-  const { scenario, workload } = prepared;
+export function settle(
+  { scenario, workload }: Setup,
+  cluster: Cluster,
+  finalReads: boolean,
+): Settled & { readonly digest?: string } {
   const healUs = cluster.nowUs;
   const { settings } = scenario.workload;
   const waiting = new Map<NodeId, { round: number; at: number; ops: readonly Op[] }>();
-  const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? isApp(prepared.protocol);
+  const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? finalReads;
   const probesOf = (client: NodeId, round: number): readonly Op[] => [
     ...(readsFirst ? (workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? []) : []),
     ...workload.probes(settings, client, round),

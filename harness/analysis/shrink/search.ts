@@ -3,7 +3,7 @@
 import type { PlannedFault } from "../../faults/fault.ts";
 import { type Prepared, withoutPlantedBug } from "../../run/prepared.ts";
 import type { Run, Violation } from "../../run/run.ts";
-import { runOnce, runTraced, type Watched } from "../../run/simulate.ts";
+import { record, runOnce, tracedOf, type Watched } from "../../run/simulate.ts";
 import { type Catalogue, survivesWithout } from "../../scenario/catalogue.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { defaultBudgets } from "../../sim/index.ts";
@@ -30,6 +30,9 @@ export interface Watch extends Watched {
 const eventsPerRun = 1_000;
 /** A candidate's run is aborted when it exceeds the best run's event count multiplied by `times`, plus `events`. */
 const longer = { times: 1.25, events: 1_500 } as const;
+
+/** How often a candidate is run in a world whose runs do not repeat. */
+const tries = 3;
 
 /** Two violations of the same kind: the same family and the same check. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
@@ -104,7 +107,7 @@ export class Search {
   accepts(candidate: Candidate, most = Number.POSITIVE_INFINITY): boolean {
     // The first run is needed in any case: without it there is nothing to keep.
     if (this.found !== undefined && this.over) return false;
-    const { plan, networkSeed } = candidate;
+    const { plan } = candidate;
     // The last operation must not move further past the heal: final checks need as much settle time as in the original run.
     if (this.found !== undefined && lateBy(plan) > Math.max(0, lateBy(this.candidate.plan))) return false;
     // With fewer servers the same loss may be more than any protocol survives, and the story would show no bug.
@@ -113,13 +116,7 @@ export class Search {
     // Skip every candidate that was tried before, accepted or not, so that the search cannot cycle.
     if (this.tried.has(name)) return false;
     this.tried.add(name);
-    this.runs++;
-    const run = runOnce(preparedFor(this.prepared, candidate), networkSeed, {
-      plan,
-      budgets: this.budgets(most),
-      ...this.watched(),
-    });
-    this.events += run.events;
+    const run = this.attempt(candidate, most);
     const { operations, faults } = this.candidate.plan;
     this.watch.progress?.(this.runs, operations.length, faults.length);
     if (!sameKind(run.violation, this.first.violation) || run.events > most) return false;
@@ -133,6 +130,19 @@ export class Search {
     this.candidate = candidate;
     this.found = run;
     return true;
+  }
+
+  /** Runs a candidate. Where runs do not repeat, one that passes proves little, so it gets several tries. */
+  private attempt(candidate: Candidate, most: number): Run {
+    const { repeats } = this.prepared.world;
+    if (!repeats && this.found === undefined) return this.first;
+    const options = { plan: candidate.plan, budgets: this.budgets(most), ...this.watched() };
+    for (let left = repeats ? 1 : tries; ; ) {
+      const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
+      this.runs++;
+      this.events += run.events;
+      if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
+    }
   }
 
   hasTried(candidate: Candidate): boolean {
@@ -225,8 +235,10 @@ export class Search {
   /** The trace of the best candidate's run. Empty if the budget is used up. */
   trace(): readonly TraceRecord[] {
     if (this.over) return [];
+    if (!this.prepared.world.repeats) return tracedOf(this.prepared, this.run).trace;
     this.runs++;
-    return runTraced(preparedFor(this.prepared, this.best), this.best.networkSeed, {
+    return record(preparedFor(this.prepared, this.best), this.best.networkSeed, {
+      trace: true,
       plan: this.best.plan,
       sites: false,
       states: false,

@@ -81,7 +81,8 @@ export function shrink(
     scenario: withNeededLemmas(prepared, catalogue, explicit, run),
     run,
     runs: search.runs,
-    minimal: !search.over,
+    // A part that chance has kept from failing may not be needed.
+    minimal: !search.over && prepared.world.repeats,
     cutShort: search.cutShort || search.over,
     before,
     after: sizes(best.scenario, best.plan, run),

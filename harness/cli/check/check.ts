@@ -5,6 +5,7 @@ import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role
 import type { LinearizabilityBudget, Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
+import { judgementOf, linearizability } from "../../checkers/linearizable.ts";
 import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
@@ -188,7 +189,7 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
   if (verdict !== "valid")
     noteProblem(
       verdict === "invalid"
-        ? "linearizable"
+        ? linearizability
         : history.operations.some(({ outcome }) => outcome === "ok")
           ? "too-hard-to-check"
           : "not-answered",
@@ -205,10 +206,9 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
       import("../../report/html/index.ts"),
       import("../../report/write.ts"),
     ]);
-    const page = historyHtml(
-      { file, model, operations: history.operations, faults: history.faults, result: judgement },
-      pageParts(),
-    );
+    const { operations, faults } = history;
+    const found = judgementOf(operations, model, judgement);
+    const page = historyHtml({ file, model, operations, faults, judgement: found, engine: judgement.engine }, pageParts());
     const path = writePage(flags.html, page);
     if (flags.json !== true) out(`  ${path}`);
   }

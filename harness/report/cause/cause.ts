@@ -67,7 +67,7 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     for (const n of eventsBehindState(run, changes, answer.from, answer.cause)) add(n, 0.85);
     for (const n of findRetriedDeliveries(trace, op, answer)) add(n, 0.9);
   }
-  if (violation?.family === "linearizable" && operations.length === 0) {
+  if (violation !== undefined && operations.length === 0 && run.judgements?.some(({ check }) => check === violation.check)) {
     // No operations are named, so use the answer at the time of the violation and those before it.
     const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-mostAnswers);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);

@@ -1,6 +1,5 @@
 /** What went wrong, in one sentence about the clients and nodes of this run. */
 
-import { checkLinearizable } from "../../check/index.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords } from "../words/operations.ts";
@@ -13,8 +12,6 @@ export interface Headline {
   readonly operations: readonly RecordedOperation[];
 }
 
-/** The search budget, which may take a fraction of a second. If it runs out, the checker's own sentence is used. */
-const steps = 2_000_000;
 const mostNamed = 4;
 
 /** Undefined when nothing was violated. An invariant's own sentence names its nodes and values already. */
@@ -22,15 +19,21 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   const { violation } = run;
   if (violation === undefined) return undefined;
   const own = { sentence: visible(violation.sentence), operations: [] };
-  if (violation.family === "linearizable") return contradictionHeadline(run, words) ?? own;
   if (violation.check === "liveness") return unansweredHeadline(run, words) ?? own;
-  return own;
+  const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
+  if (evidence === undefined) return own;
+  const core = evidence.core.map((place) => run.history[place]!);
+  // Without a culprit the checker's own sentence says best how the operations go together.
+  if (evidence.culprit === undefined) return { ...own, operations: core };
+  return contradictionHeadline(run, words, run.history[evidence.culprit]!, core);
 }
 
-function contradictionHeadline(run: TracedRun, words: Words): Headline | undefined {
-  if (words.model === undefined) return undefined;
-  const { verdict, culprit, core = [] } = checkLinearizable(run.history, words.model, { steps });
-  if (verdict !== "invalid" || culprit === undefined) return undefined;
+function contradictionHeadline(
+  run: TracedRun,
+  words: Words,
+  culprit: RecordedOperation,
+  core: readonly RecordedOperation[],
+): Headline {
   const phrase = phrases(operationWords(run, words));
   const others = core.filter((operation) => operation !== culprit).sort((a, b) => a.returned - b.returned);
   const before = others.filter(({ returned }) => returned < culprit.invoked);

@@ -19,11 +19,10 @@ const known = new WeakMap<TracedRun, Cause | undefined>();
 export function causeFor({ scenario, run, folder }: ReportedRun, setting: Setting): Cause | undefined {
   if (run.violation === undefined) return undefined;
   if (!known.has(run)) {
-    const right = partOf(setting, `${folder}, the run with the correct code`, () => setting.right?.(scenario, run.seed));
     const words = setting.words(scenario.workload.name);
     known.set(
       run,
-      partOf(setting, `${folder}, cause`, () => causeOf(run, words, right)),
+      partOf(setting, `${folder}, cause`, () => causeOf(run, words, run.correct)),
     );
   }
   return known.get(run);

@@ -175,11 +175,11 @@ export interface PageHistory {
   readonly judged?: PageJudgement;
 }
 
-/** The result of the linearizability check. Operations are indexes into the history. */
+/** A checker's finding. Operations are indexes into the history. */
 export interface PageJudgement {
   readonly verdict: "valid" | "invalid" | "unknown";
   readonly reason: string;
-  readonly model: string;
+  readonly model?: string;
   /** The part that is invalid or unknown. */
   readonly part?: string;
   /** The operation that cannot be placed. */

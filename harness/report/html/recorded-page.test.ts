@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { HistoryReader } from "../../check/formats/index.ts";
 import { checkLinearizable } from "../../check/index.ts";
 import { models } from "../../check/models/registry.ts";
+import { judgementOf } from "../../checkers/linearizable.ts";
 import type { RunPage } from "./model.ts";
 import { recordedPage } from "./recorded-page.ts";
 
@@ -12,7 +13,8 @@ function pageOf(text: string, name = "cas-register"): RunPage {
   reader.feed(text);
   const { operations, faults } = reader.end();
   const model = models[name]!;
-  return recordedPage({ file: "some.jsonl", model, operations, faults, result: checkLinearizable(operations, model) });
+  const result = checkLinearizable(operations, model);
+  return recordedPage({ file: "some.jsonl", model, operations, faults, judgement: judgementOf(operations, model, result), engine: result.engine });
 }
 
 const lines = (...events: object[]): string => events.map((event) => `${JSON.stringify(event)}\n`).join("");

@@ -2,10 +2,11 @@
 
 import type { FileOperation, RecordedFault } from "../../check/formats/index.ts";
 import { faultIntervals } from "../../check/formats/nemesis.ts";
-import type { LinearizabilityResult, Model } from "../../check/index.ts";
+import type { Model } from "../../check/model.ts";
 import { describeOperation } from "../../check/sentences.ts";
+import type { Judgement } from "../../checkers/checker.ts";
 import { count, cut, formatData, visible } from "../words/text.ts";
-import { judgement, startOf } from "./history-part.ts";
+import { pageJudgement } from "./history-part.ts";
 import { type FaultBand, type PageHistory, type PageOperation, pageFormat, type RunPage } from "./model.ts";
 
 export interface RecordedHistory {
@@ -13,7 +14,9 @@ export interface RecordedHistory {
   readonly model: Model;
   readonly operations: readonly FileOperation[];
   readonly faults: readonly RecordedFault[];
-  readonly result: LinearizabilityResult<FileOperation>;
+  readonly judgement: Judgement;
+  /** The algorithm that decided. */
+  readonly engine: string;
 }
 
 /** More operations are not drawn. */
@@ -21,21 +24,21 @@ const mostOperations = 20_000;
 /** Times beyond a day count from some epoch: the page counts from the first. */
 const dayUs = 86_400_000_000;
 
-export function recordedPage({ file, model, operations, faults, result }: RecordedHistory): RunPage {
+export function recordedPage({ file, model, operations, faults, judgement, engine }: RecordedHistory): RunPage {
   const timed = operations.every(({ invokedAtUs }) => invokedAtUs !== undefined);
-  const first = timed ? Math.min(...operations.slice(0, 1).map(startOf)) : 0;
+  const first = timed ? (operations[0]?.invokedAtUs ?? 0) : 0;
   const clock: Clock = { timed, sinceUs: first > dayUs ? first : 0 };
-  const { history, left } = selectOperations(operations, model, result, clock);
+  const { history, left } = selectOperations(operations, model, judgement, clock);
   const bands = faultBands(faults, operations, clock);
   const ends = [...history.operations.flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]), ...bands.map(({ toUs }) => toUs)];
-  const { verdict, reason, engine } = result;
+  const { check, verdict, sentence } = judgement;
   return {
     page: "run",
     format: pageFormat,
     title: file,
     verdict,
-    headline: { valid: "linearizable", invalid: "not linearizable", unknown: "undecided" }[verdict],
-    sentence: visible(reason),
+    headline: { valid: check, invalid: `not ${check}`, unknown: "undecided" }[verdict],
+    sentence: visible(sentence),
     about: [
       ["history", file],
       ["model", model.name],
@@ -67,10 +70,10 @@ function moment(operation: FileOperation, { timed, sinceUs }: Clock, end: boolea
 function selectOperations(
   operations: readonly FileOperation[],
   model: Model,
-  result: LinearizabilityResult<FileOperation>,
+  judgement: Judgement,
   clock: Clock,
 ): { readonly history: PageHistory; readonly left: number } {
-  const all = judgement(operations, model, result);
+  const all = pageJudgement(judgement);
   const end = Math.min(operations.length, Math.max(mostOperations, (all.culprit ?? 0) + mostOperations / 4));
   const from = Math.max(0, end - mostOperations);
   const shown = operations.slice(from, end);

@@ -11,7 +11,7 @@ import { stormy } from "../../sim/testing/stormy.ts";
 import { workloads } from "../../workloads/index.ts";
 import { reportedFailures, reportedRun } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
-import { failure, run, scenario, setting, suite, trace, traceOf, words } from "../testing/sample.ts";
+import { judgedBy, failure, run, scenario, setting, suite, trace, traceOf, words } from "../testing/sample.ts";
 import { json } from "../words/text.ts";
 import { htmlDocument } from "./document.ts";
 import { faultBands } from "./fault-bands.ts";
@@ -36,7 +36,7 @@ it("shows an order of operations some of which were still open when the contradi
     op(4, 6, 7, { granted: 9 }),
   ];
   const leases = workloads.find(({ name }) => name === "lease")!;
-  const { judged } = runHistory({ ...run, history }, leases, true);
+  const { judged } = runHistory(judgedBy(leases.model!, { ...run, history }), leases);
   expect(judged).toMatchObject({ verdict: "invalid", culprit: 3 });
   expect(judged!.order.map(({ operation, state }) => [operation, state])).toEqual([
     [0, "{token: 1, over: false}"],
@@ -163,15 +163,15 @@ describe("the bands of its faults", () => {
 describe("its history", () => {
   const judging: Words = { ...words, model: register } as Words;
 
-  it("is checked again if the scenario requires it, for the culprit, the core and the valid prefix", () => {
-    const { judged, operations } = runHistory(run, judging, true);
+  it("shows the evidence of its checker, if it has one: the culprit, the core and the valid prefix", () => {
+    const { judged, operations } = runHistory(judgedBy(judging.model!, run), judging);
     expect(judged).toMatchObject({ verdict: "invalid", culprit: 3 });
     expect(judged!.core.map((place) => operations[place]!.id)).toEqual(["o1", "o2", "o4"]);
     expect(judged!.order.map(({ operation, state }) => [operations[operation]!.id, state])).toEqual([
       ["o1", "1"],
       ["o2", "2"],
     ]);
-    expect(runHistory(run, judging, false).judged).toBeUndefined();
+    expect(runHistory(run, judging).judged).toBeUndefined();
   });
 });
 

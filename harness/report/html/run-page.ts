@@ -23,22 +23,13 @@ const longestStory = 30;
 /** More records are not drawn: the earliest are left out. */
 export const mostRecords = 20_000;
 
-/** What the built-in checks require. */
-const builtInRequirements: Readonly<Record<string, string>> = {
-  linearizable:
-    "There is one order of all operations, each between its request and its answer, in which a single correct copy of the object would have given the same answers.",
-  liveness: "Once all faults are over, every client is answered within the stated time.",
-  contract: "Handlers run to their end, return nothing, throw nothing, and pass on plain data only.",
-};
-
 export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   const { run, origin, scenario, failure, why } = reported;
   const { violation } = run;
   const words = setting.words(scenario.workload.name);
   const { steps, left } = storySteps(run, words, longestStory);
   const sentence = violation?.sentence ?? run.unknown;
-  const demands =
-    violation === undefined ? undefined : (setting.demands(scenario, violation.check) ?? builtInRequirements[violation.check]);
+  const demands = violation === undefined ? undefined : setting.demands(scenario, violation.check);
   const trace = judgedTrace(run);
   const lacks: string[] = [];
   /** A part that fails leaves the others as they are. */
@@ -76,7 +67,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     endUs: trace.at(-1)?.atUs ?? run.virtualUs,
     faults: faultBands(run),
     diagram: diagram(reported, numberViolation(trace, cause?.headline)),
-    ...part("history", () => runHistory(run, words, scenario.check.includes("linearizable"))),
+    ...part("history", () => runHistory(run, words)),
     ...part("metrics", () => metricsOf(run.trace, run.history, run.samples, run.virtualUs)),
     ...(run.samples.length === 0 ? {} : { samples: run.samples }),
     ...(held.length === 0 ? {} : { held }),

@@ -47,7 +47,7 @@ const scenario = z.looseObject({
 const failure = z.looseObject({
   seed: count.describe("At which it was found"),
   violation: z.looseObject({
-    family: z.enum(["linearizable", "invariant", "liveness", "contract"]),
+    family: z.enum(["linearizable", "invariant", "liveness", "contract", "checker"]),
     check: z.string(),
     sentence: z.string(),
     code: z

@@ -3,6 +3,8 @@
  * read, a follower that crashes meanwhile. Long enough that every kind of record occurs.
  */
 
+import { checkLinearizable, type Model } from "../../check/index.ts";
+import { judgementOf } from "../../checkers/linearizable.ts";
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { RecordedOperation, TracedRun, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -16,6 +18,11 @@ type Bare<T> = T extends unknown ? Omit<T, "n" | "atUs" | "node" | "cause"> : ne
 /** Numbers the records of a trace made by hand: [time in us, node, what happened, cause]. */
 export function traceOf(records: readonly (readonly [number, string, Bare<TraceRecord>, number?])[]): TraceRecord[] {
   return records.map(([atUs, node, own, cause = 0], index) => ({ n: index + 1, atUs, node, cause, ...own }) as TraceRecord);
+}
+
+/** The run with the evidence that checking its history by this model gives. */
+export function judgedBy(model: Model<unknown, Op, unknown>, run: TracedRun): TracedRun {
+  return { ...run, judgements: [judgementOf(run.history, model, checkLinearizable(run.history, model))] };
 }
 
 /** A register with a key, as its workload would put it. */

@@ -1,6 +1,7 @@
 /** Formatting helpers that all reports share: times, counts, percentages, and plain data on one line. */
 
 export { countOf as count } from "../../text/count.ts";
+export { cut, fields, formatData, visible } from "../../text/data.ts";
 
 /** Microseconds as milliseconds with three decimals: "812.345". */
 export function ms(us: number): string {
@@ -26,52 +27,12 @@ export function percent(part: number, whole: number): string {
   return `${Math.floor(tenths / 10)}${tenths % 10 === 0 ? "" : `.${tenths % 10}`}%`;
 }
 
-function isControl(code: number): boolean {
-  return code < 0x20 || (code >= 0x7f && code < 0xa0) || code === 0x2028 || code === 0x2029;
-}
-
-/**
- * Escapes control characters, as in \u001b, to give one line that is safe for a terminal. Text from a protocol is
- * printed through this.
- */
-export function visible(text: string): string {
-  let clean = "";
-  for (const character of text) {
-    const code = character.codePointAt(0)!;
-    clean += isControl(code) ? `\\u${code.toString(16).padStart(4, "0")}` : character;
-  }
-  return clean;
-}
-
-/** At most `width` characters; a "~" at the end says that something was cut off. */
-export function cut(text: string, width: number): string {
-  if (text.length <= width) return text;
-  const characters = [...text];
-  return characters.length <= width ? text : `${characters.slice(0, width - 1).join("")}~`;
-}
-
 /**
  * Splits a text into words, numbers and ids, without surrounding punctuation: "x, [n1]: c1#2." gives x, n1 and c1#2.
  */
 export function wordsOf(text: string): Set<string> {
   const words = text.split(/[\s,;=()[\]{}"'`]+/).map((word) => word.replace(/^[.:!?]+|[.:!?]+$/g, ""));
   return new Set(words.filter((word) => word !== ""));
-}
-
-/** Plain data on one line, without needless quotes: {term: 2, to: n1}. */
-export function formatData(value: unknown): string {
-  if (typeof value === "string") return /^[\w.:/#@-]+$/.test(value) ? value : JSON.stringify(visible(value));
-  if (typeof value === "number" && !Number.isInteger(value)) return String(Number(value.toFixed(3)));
-  if (typeof value !== "object" || value === null) return String(value);
-  if (Array.isArray(value)) return `[${value.map(formatData).join(", ")}]`;
-  return `{${fields(value)
-    .map(([key, field]) => `${visible(key)}: ${formatData(field)}`)
-    .join(", ")}}`;
-}
-
-/** The fields of a plain object; those that are undefined count as absent. */
-export function fields(value: object): [string, unknown][] {
-  return Object.entries(value).filter(([, field]) => field !== undefined);
 }
 
 /** JSON that knows bigints, as {"$bigint":"12"}; with `indent` on several lines. */

@@ -1,5 +1,6 @@
 /** Describes a scenario as an English paragraph: what happens in it, what judges it, and what it would prove. */
 
+import { linearizability } from "../../checkers/linearizable.ts";
 import type { NetworkConditions } from "../../sim/model/fault-target.ts";
 import { countOf } from "../../text/count.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
@@ -150,7 +151,9 @@ function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
   const { invariants } = protocolOf(scenario, catalogue);
   const { name } = scenario.workload;
   const checks = scenario.check.flatMap((check) => {
-    if (check === "linearizable")
+    const own = workloadOf(scenario, catalogue).checkers?.find((checker) => checker.name === check);
+    if (own !== undefined) return [`${check} (${uncapitalize(own.demands).replace(/\.$/, "")})`];
+    if (check === linearizability)
       return [
         `linearizability (the answers match one sequential order of all operations that respects real time, with the model of ${name})`,
       ];

@@ -2,7 +2,7 @@
 
 import type { Protocol } from "../../protocol.ts";
 import { formatUs } from "../../text/units.ts";
-import { type Catalogue, faultOf, isApp, protocolOf } from "../catalogue.ts";
+import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import type { Scenario } from "../scenario.ts";
 import { explicitMoment } from "../values/moments.ts";
@@ -23,11 +23,12 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   };
   add("format", 1);
   add("description", scenario.description);
-  add(isApp(protocol) ? "app" : "protocol", scenario.protocol);
+  const { runs } = worldOf(protocol);
+  add(runs, scenario.protocol);
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)
-    add(isApp(protocol) ? "env" : "options", explicitOptions(scenario.options, protocol));
+    add(runs === "app" ? "env" : "options", explicitOptions(scenario.options, protocol));
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));

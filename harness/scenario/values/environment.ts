@@ -1,13 +1,13 @@
 /** `env`: what a scenario puts into the environment of an app's servers. An app gets it where a protocol gets its options. */
 
 import type { Options, Protocol } from "../../protocol.ts";
-import { isApp } from "../catalogue.ts";
+import { worldOf } from "../catalogue.ts";
 import type { Report } from "../problems/problems.ts";
 import type { ScenarioFile } from "../schema.ts";
 
 /** The variables as programs see them: texts. */
 export function compileEnvironment(written: ScenarioFile["env"], protocol: Protocol, report: Report): Options {
-  if (written !== undefined && !isApp(protocol)) {
+  if (written !== undefined && worldOf(protocol).runs !== "app") {
     const instead = protocol.options === undefined ? "remove the key" : "write options instead, which the protocol declares";
     report(
       ["env"],

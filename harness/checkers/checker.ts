@@ -1,0 +1,67 @@
+/** What a checker is: it judges a recording, and returns a finding with its evidence. One file = one checker. */
+
+import type { Code } from "../codes.ts";
+import type { ViolationData } from "../protocol.ts";
+import type { Recording } from "./recording.ts";
+
+/** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
+export interface Violation {
+  /**
+   * "contract": the protocol broke the rules of protocol.ts (threw, returned a Promise, sent a Map, never ended). "checker": any
+   * checker that has no family of its own.
+   */
+  readonly family: "linearizable" | "invariant" | "liveness" | "contract" | "checker";
+  /** The checker's name, "contract", or the invariant's name ("election safety"). */
+  readonly check: string;
+  /** The whole story in one sentence. */
+  readonly sentence: string;
+  /** What went wrong within the check ("two-leaders"), however it is worded; absent for an invariant that gives none. */
+  readonly code?: string;
+  /** The values that the sentence names. */
+  readonly data?: ViolationData;
+  readonly atUs: number;
+}
+
+/** What a finding rests on, for reports to draw. Plain data; operations are indexes into the history. */
+export interface Evidence {
+  /** The model that judged the history, and the part (key) that is invalid or unknown. */
+  readonly model?: string;
+  readonly part?: string;
+  /** The operation whose answer nothing explains. */
+  readonly culprit?: number;
+  /** The fewest operations that show the violation. */
+  readonly core: readonly number[];
+  /** An order that explains everything, or all that returned before the culprit; with the model's state after each. */
+  readonly order?: readonly { readonly operation: number; readonly atUs: number; readonly state: string }[];
+}
+
+export type Finding = {
+  /** Called only for a run that is reported, since evidence may cost more than the verdict. */
+  readonly evidence?: () => Evidence;
+} & (
+  | { readonly verdict: "valid"; readonly sentence?: string }
+  | { readonly verdict: "invalid"; readonly violation: Violation }
+  /** `code` is what `seedquake explain` explains. */
+  | { readonly verdict: "unknown"; readonly sentence: string; readonly code: Code }
+);
+
+/** A checker is pure: the same subject gives the same finding on every machine, so its budgets are counted and never timed. */
+export interface Checker<Subject = Recording> {
+  /** Its word under `check:` and `expect:`. */
+  readonly name: string;
+  /** What it demands, in a sentence. */
+  readonly demands: string;
+  /** It judges only scenarios that name it under `check:`. */
+  readonly onRequest?: true;
+  judge(subject: Subject): Finding;
+}
+
+/** A finding as a traced run keeps it. Plain data. */
+export interface Judgement {
+  readonly check: string;
+  readonly verdict: Finding["verdict"];
+  readonly sentence: string;
+  readonly evidence: Evidence;
+}
+
+export const valid: Finding = { verdict: "valid" };

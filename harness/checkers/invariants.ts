@@ -1,0 +1,30 @@
+/** Invariants and the contract. They are watched while a run goes on, and the first that fails stops it. */
+
+import { type Checker, type Finding, valid } from "./checker.ts";
+import type { Recording } from "./recording.ts";
+
+export const invariants: Checker = {
+  name: "invariants",
+  demands: "No monitor of an invariant fails.",
+  judge: (recording) => stoppedBy("invariant", recording),
+};
+
+export const contract: Checker = {
+  name: "contract",
+  demands: "Handlers run to their end, return nothing, throw nothing, and pass on plain data only.",
+  judge: (recording) => stoppedBy("contract", recording),
+};
+
+function stoppedBy(family: "invariant" | "contract", { stop }: Recording): Finding {
+  if (stop?.family !== family) return valid;
+  const { check, sentence, code, data, where, atUs } = stop;
+  const violation = {
+    family,
+    check,
+    sentence: where === undefined ? sentence : `${sentence} (${where})`,
+    ...(code === undefined ? {} : { code }),
+    ...(data === undefined ? {} : { data }),
+    atUs,
+  };
+  return { verdict: "invalid", violation };
+}

@@ -1,0 +1,152 @@
+/** The simulator as a world: start, faults, heal, settle. Pure and synchronous: the same seed gives the same run. */
+
+import type { Op, RecordedOperation, Recording } from "../checkers/recording.ts";
+import type { ClusterView } from "../protocol.ts";
+import type { Plan } from "../scenario/scenario.ts";
+import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";
+import { countOf } from "../text/count.ts";
+import { scheduleFaults } from "./schedule-faults.ts";
+import { settle } from "./settle.ts";
+import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
+
+export const simulated: World = {
+  runs: "protocol",
+  repeats: true,
+  refuses: (fault) =>
+    fault === "kill" || fault === "power-cut" ? `${fault} is for apps, whose processes run on machines; write crash` : undefined,
+  run: (setup, plan, seed, options) => simulate(setup, plan, seed, options),
+};
+
+/** What a world that builds on the simulator does differently. */
+export interface Variation {
+  /** Called once the cluster stands, before it boots. */
+  readonly begin?: () => void;
+  /** Whether clients read before their probes, unless the workload's settings say so. */
+  readonly finalReads?: boolean;
+}
+
+export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions, variation: Variation = {}): Recording {
+  const cluster = createCluster(setup, plan, seed, options);
+  const release = setup.protocol.surround?.() ?? setGuards();
+  try {
+    variation.begin?.();
+    cluster.boot();
+    for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
+    const endFaults = scheduleFaults(setup, cluster, plan);
+    cluster.runUntil(plan.healAtUs);
+    if (cluster.stop !== undefined) return recordingOf(setup, plan, cluster, undefined);
+    endFaults();
+    cluster.heal();
+    cluster.dropBacklog();
+    const settled = settle(setup, cluster, variation.finalReads === true);
+    cluster.end(settled.unanswered.length > 0 || exceededTolerance(setup, plan, cluster) !== undefined);
+    return recordingOf(setup, plan, cluster, settled);
+  } finally {
+    cluster.close();
+    release();
+  }
+}
+
+function recordingOf(setup: Setup, plan: Plan, cluster: Cluster, settled: ReturnType<typeof settle> | undefined): Recording {
+  return {
+    history: cluster.operations.map(recordedOperation),
+    trace: cluster.trace,
+    samples: cluster.samples,
+    states: cluster.nodeStates,
+    effects: cluster.effectCounts,
+    firstEffectsUs: cluster.firstEffectsUs,
+    digest: settled?.digest ?? cluster.digestText(),
+    events: cluster.events,
+    messages: { sent: cluster.messages, ...cluster.fates },
+    healAtUs: plan.healAtUs,
+    endUs: cluster.nowUs,
+    settled,
+    stop: cluster.stop,
+    exceeded: exceededTolerance(setup, plan, cluster),
+    goals: cluster.goals,
+    facts: cluster.statedFacts,
+    silent: cluster.silentChecks,
+    mutationSeen: cluster.mutationSeen,
+  };
+}
+
+/** An operation without a known outcome may still take effect at any time, so it never returns. */
+function recordedOperation(operation: ClientOperation): RecordedOperation {
+  const { outcome, reason } = operation;
+  const open = outcome === "open" || outcome === "info";
+  const recorded: { -readonly [Field in keyof RecordedOperation]: RecordedOperation[Field] } = {
+    id: operation.id,
+    client: operation.client.id,
+    process: operation.process,
+    input: operation.op as Op,
+    output: operation.output,
+    outcome: open ? "info" : outcome,
+    invoked: operation.invoked,
+    returned: open ? Number.POSITIVE_INFINITY : operation.returned,
+    invokedAtUs: operation.invokedAtUs,
+    returnedAtUs: open ? Number.POSITIVE_INFINITY : operation.returnedAtUs,
+  };
+  if (outcome === "info") {
+    recorded.infoAtUs = operation.returnedAtUs;
+    recorded.infoAt = operation.returned;
+  }
+  if (reason !== undefined) recorded.reason = reason;
+  return recorded;
+}
+
+function exceededTolerance(setup: Setup, plan: Plan, cluster: Cluster): string | undefined {
+  const destroyed = cluster.destroyedBeyond(toleranceDuring(setup, plan));
+  if (destroyed === undefined) return undefined;
+  const count = memberCount(setup.scenario);
+  return `more durable state was destroyed than ${setup.protocol.name} states that it tolerates: of ${countOf(count, "member")}, ${destroyed}`;
+}
+
+function createCluster(setup: Setup, plan: Plan, seed: number, options: WorldOptions): Cluster {
+  const { scenario, protocol, mutant } = setup;
+  const protocolOptions = plan.options ?? scenario.options;
+  const mutation = options.mutation ?? setup.mutation;
+  const servers = mutant ?? protocol;
+  // A mutant of the servers keeps the protocol's own clients.
+  const clients = mutant?.createClient === undefined ? protocol : mutant;
+  const { step, observer } = options;
+  const beat =
+    step === undefined
+      ? options.beat
+      : (event: number, node: number, atUs: number): void => {
+          options.beat?.(event, node, atUs);
+          step(event, cluster);
+        };
+  let sharedView: ClusterView | undefined;
+  const cluster: Cluster = new Cluster({
+    roots: roots(seed),
+    servers: scenario.servers,
+    clients: scenario.clients,
+    conditions: scenario.weather,
+    ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
+    policy: scenario.policy,
+    transport: protocol.transport,
+    create: (ctx) => servers.create(ctx, protocolOptions),
+    ...(clients.createClient !== undefined && {
+      createClient: (ctx) => clients.createClient!(ctx, protocolOptions, scenario.workload.settings, scenario.policy),
+    }),
+    invariants: setup.invariants.map((invariant) => ({
+      ...invariant,
+      monitor: (view, fail) => {
+        sharedView ??= { ...view, options: protocolOptions, shared: new Map() };
+        return invariant.monitor(sharedView, fail);
+      },
+    })),
+    selectors: protocol.selectors ?? {},
+    goals: protocol.goals ?? [],
+    bears: toleranceDuring(setup, plan),
+    trace: options.trace === true,
+    ...(options.sites === undefined ? {} : { sites: options.sites }),
+    ...(options.states === undefined ? {} : { states: options.states }),
+    ...(options.budgets === undefined ? {} : { budgets: options.budgets }),
+    ...(beat === undefined ? {} : { beat }),
+    ...(observer === undefined ? {} : { observer }),
+    ...(options.survey === undefined ? {} : { survey: options.survey }),
+    ...(mutation === undefined ? {} : { mutation }),
+  });
+  return cluster;
+}
