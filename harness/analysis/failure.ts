@@ -120,8 +120,13 @@ export function why(
   };
 }
 
+/** A seed's run with everything that its report draws. */
+export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, watched: Watched): TracedRun {
+  return withCorrectRun(prepared, catalogue, runTraced(prepared, seed, watched), watched);
+}
+
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */
-export function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun, watched: Watched): TracedRun {
+function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun, watched: Watched): TracedRun {
   const { mutant, mutation, ...right } = prepared.scenario;
   if (run.violation === undefined || (mutant ?? mutation) === undefined || !prepared.world.repeats) return run;
   return { ...run, correct: runTraced(prepare(right, catalogue), run.seed, { plan: run.plan, ...watched }) };

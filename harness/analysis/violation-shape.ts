@@ -1,8 +1,7 @@
 /** What failures of one bug have in common before any is shrunk: which check failed and how, without names, numbers and values. */
 
-import { releasedSentence } from "../compat/released-sentences.ts";
 import { linearizability } from "../checkers/linearizable.ts";
-import { releasedSentences } from "../compat/released-sentences.ts";
+import { releasedSentence } from "../compat/released-sentences.ts";
 import type { Violation } from "../run/run.ts";
 import { finish, hashText } from "../sim/index.ts";
 

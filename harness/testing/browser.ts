@@ -14,13 +14,13 @@ import { runInProcess } from "../campaign/in-process.ts";
 import { HistoryReader } from "../check/formats/index.ts";
 import { checkLinearizable } from "../check/index.ts";
 import { models } from "../check/models/registry.ts";
+import { judgementOf } from "../checkers/linearizable.ts";
 import { setting } from "../cli/setting.ts";
 import { faults } from "../faults/index.ts";
 import { historyHtml } from "../report/html/index.ts";
 import { reportedRun } from "../report/index.ts";
 import { writePage, writeReports, writeRun } from "../report/write.ts";
 import { prepare } from "../run/prepare.ts";
-import { judgementOf } from "../checkers/linearizable.ts";
 import { runTraced } from "../run/simulate.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
@@ -90,7 +90,17 @@ function write(): void {
   const { operations, faults: nemesis } = reader.end();
   const model = models["cas-register"]!;
   const result = checkLinearizable(operations, model);
-  const html = historyHtml({ file: "recorded.jsonl", model, operations, faults: nemesis, judgement: judgementOf(operations, model, result), engine: result.engine }, page);
+  const html = historyHtml(
+    {
+      file: "recorded.jsonl",
+      model,
+      operations,
+      faults: nemesis,
+      judgement: judgementOf(operations, model, result),
+      engine: result.engine,
+    },
+    page,
+  );
   pages.set("recorded", writePage(join(out, "recorded.html"), html));
 }
 

@@ -39,4 +39,3 @@ export function formatData(value: unknown): string {
 export function fields(value: object): [string, unknown][] {
   return Object.entries(value).filter(([, field]) => field !== undefined);
 }
-

@@ -1,6 +1,6 @@
 /** The tasks that executors take, and how each is done. Pure and synchronous. */
 
-import { type FailureAnalysis, type FailureTask, type FoundFailure, failure, why } from "../../analysis/failure.ts";
+import { type FailureAnalysis, type FailureTask, type FoundFailure, failure, tracedForReport, why } from "../../analysis/failure.ts";
 import { checkRepetition } from "../../analysis/forensics.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../analysis/mutation.ts";
 import type { Watch } from "../../analysis/shrink/search.ts";
@@ -112,7 +112,7 @@ export class TaskRunner {
       case "find":
         return find(prepare(task.scenario, this.catalogue), task, watched, outside.begins);
       case "trace":
-        return runTraced(this.prepared(task.scenario), task.seed, watched);
+        return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed, watched);
       case "survey":
         return survey(this.prepared(task.scenario), task, watched);
       case "trial":

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Model } from "../../check/index.ts";
 import { reportedFailures } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
-import { judgedBy, failure, history, run, setting, violated, words } from "../testing/sample.ts";
+import { failure, history, judgedBy, run, setting, violated, words } from "../testing/sample.ts";
 import { describeDuplicate, headline } from "./headline.ts";
 import { headlineFor } from "./index.ts";
 
@@ -81,7 +81,10 @@ it("counts similar operations instead of listing each", () => {
     step: (sum, { f, value }, answer) => (f === "write" ? sum + Number(value) : answer === sum ? sum : undefined),
   };
   const violation = { family: "linearizable", check: "linearizable", sentence: "wrong", atUs: 3_000 } as const;
-  const headlineAfter = headline(judgedBy(model as never, { ...run, history: twice, violation }), { ...words, model } as Words)?.sentence;
+  const headlineAfter = headline(judgedBy(model as never, { ...run, history: twice, violation }), {
+    ...words,
+    model,
+  } as Words)?.sentence;
   expect(headlineAfter).toBe(
     'c1\'s read x returned 1, although just before that, two operations "write x = 1" of c1 had been acknowledged.',
   );

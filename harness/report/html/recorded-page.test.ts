@@ -14,7 +14,14 @@ function pageOf(text: string, name = "cas-register"): RunPage {
   const { operations, faults } = reader.end();
   const model = models[name]!;
   const result = checkLinearizable(operations, model);
-  return recordedPage({ file: "some.jsonl", model, operations, faults, judgement: judgementOf(operations, model, result), engine: result.engine });
+  return recordedPage({
+    file: "some.jsonl",
+    model,
+    operations,
+    faults,
+    judgement: judgementOf(operations, model, result),
+    engine: result.engine,
+  });
 }
 
 const lines = (...events: object[]): string => events.map((event) => `${JSON.stringify(event)}\n`).join("");

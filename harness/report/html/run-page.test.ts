@@ -11,7 +11,7 @@ import { stormy } from "../../sim/testing/stormy.ts";
 import { workloads } from "../../workloads/index.ts";
 import { reportedFailures, reportedRun } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
-import { judgedBy, failure, run, scenario, setting, suite, trace, traceOf, words } from "../testing/sample.ts";
+import { failure, judgedBy, run, scenario, setting, suite, trace, traceOf, words } from "../testing/sample.ts";
 import { json } from "../words/text.ts";
 import { htmlDocument } from "./document.ts";
 import { faultBands } from "./fault-bands.ts";

@@ -3,9 +3,9 @@
  * read, a follower that crashes meanwhile. Long enough that every kind of record occurs.
  */
 
+import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { checkLinearizable, type Model } from "../../check/index.ts";
 import { judgementOf } from "../../checkers/linearizable.ts";
-import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { RecordedOperation, TracedRun, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";

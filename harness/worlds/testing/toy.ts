@@ -12,7 +12,8 @@ let [runs, kills] = [0, 0];
 const toy: World = {
   runs: "protocol",
   repeats: false,
-  refuses: (fault, role) => (fault === "crash" && role === "counter" ? undefined : `a toy ${role} cannot get ${fault}; remove it`),
+  refuses: (fault, role) =>
+    fault === "crash" && role === "counter" ? undefined : `a toy ${role} cannot get ${fault}; remove it`,
   run(_setup, { operations, faults, healAtUs }) {
     const history: RecordedOperation[] = [];
     const trace: TraceRecord[] = [{ n: 1, cause: 0, atUs: 0, node: "counter", kind: "log", message: `run ${++runs}` }];
