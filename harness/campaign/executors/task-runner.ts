@@ -1,6 +1,13 @@
 /** The tasks that executors take, and how each is done. Pure and synchronous. */
 
-import { type FailureAnalysis, type FailureTask, type FoundFailure, failure, tracedForReport, why } from "../../analysis/failure.ts";
+import {
+  type FailureAnalysis,
+  type FailureTask,
+  type FoundFailure,
+  failure,
+  tracedForReport,
+  why,
+} from "../../analysis/failure.ts";
 import { checkRepetition } from "../../analysis/forensics.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../analysis/mutation.ts";
 import type { Watch } from "../../analysis/shrink/search.ts";

@@ -14,6 +14,8 @@ import { handlerOf, slice } from "./slice.ts";
 import { lastChangesOf, stateChanges } from "./state-changes.ts";
 import type { CauseStep } from "./step.ts";
 
+/** Violations of these families do not show in the answers of clients. */
+const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
 const mostAnswers = 4;
 
 export interface Cause {
@@ -67,7 +69,7 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     for (const n of eventsBehindState(run, changes, answer.from, answer.cause)) add(n, 0.85);
     for (const n of findRetriedDeliveries(trace, op, answer)) add(n, 0.9);
   }
-  if (violation !== undefined && operations.length === 0 && run.judgements?.some(({ check }) => check === violation.check)) {
+  if (violation !== undefined && operations.length === 0 && !otherCauses.has(violation.family)) {
     // No operations are named, so use the answer at the time of the violation and those before it.
     const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-mostAnswers);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);

@@ -4,8 +4,8 @@
  */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import { checkLinearizable, type Model } from "../../check/index.ts";
-import { judgementOf } from "../../checkers/linearizable.ts";
+import { checkLinearizable, type Model, models } from "../../check/index.ts";
+import { judgementOf, linearizability, linearizable } from "../../checkers/linearizable.ts";
 import type { RecordedOperation, TracedRun, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
@@ -315,7 +315,7 @@ export const suite: Suite = { campaigns: [valid, violated], baseSeed: 401, inter
 export const setting: Setting = {
   words: () => words,
   yaml: ({ name, explicit }) => `# ${name}\nformat: 1\nseed: ${explicit?.seed}\n`,
-  demands: () => undefined,
+  demands: (_scenario, check) => (check === linearizability ? linearizable(models["register"] as never).demands : undefined),
   breaks: () => undefined,
   page: noPage,
   out: "reports",
