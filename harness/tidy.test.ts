@@ -34,24 +34,38 @@ const harness = sources("harness");
 const protocols = sources("protocols");
 const shipped = [...harness, ...protocols].filter((source) => !isTest(source));
 
-const lower = ["scenario", "workloads", "faults", "check", "sim", "text", "protocol.ts"];
-const middle = ["observe", "worlds", "checkers", "run", "analysis", "project", "campaign", "studies", "compat"];
+/** The upper rooms, from the lowest. Each may import those before it. */
+const floors = ["observe", "run", "analysis", "project", "campaign", "studies", "report", "cli", "bench"];
+const lower = ["scenario", "worlds", "workloads", "checkers", "faults", "check", "sim", "compat", "text", "protocol.ts"];
+/** The upper rooms that bundle apps or start their runs. The others know an app only as a world. */
+const hosting = ["project", "campaign", "cli", "bench"];
 
-/** Folders, with the folders that each may import. */
+/** Folders, with the folders and files that each may import. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   text: [],
-  check: ["text"],
-  sim: ["protocol.ts"],
-  faults: ["sim", "text", "protocol.ts"],
-  workloads: ["check", "text", "protocol.ts"],
-  scenario: ["workloads", "faults", "check", "sim", "text", "protocol.ts"],
-  app: ["sim", "text", "protocol.ts"],
-  ...Object.fromEntries(middle.map((room) => [room, [...middle, "app", ...lower]])),
   compat: [],
-  report: [...middle, ...lower],
-  cli: ["app", "report", ...middle, ...lower],
-  bench: ["app", "report", ...middle, ...lower],
+  build: [],
+  check: ["text"],
+  sim: ["text", "protocol.ts"],
+  faults: ["sim", "text", "protocol.ts"],
+  checkers: ["check", "sim", "text", "protocol.ts"],
+  workloads: ["checkers", "check", "text", "protocol.ts"],
+  // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
+  worlds: ["scenario/scenario.ts", "workloads", "checkers", "faults", "sim", "text", "protocol.ts"],
+  scenario: lower,
+  app: ["worlds", "sim", "text", "protocol.ts"],
+  ...Object.fromEntries(
+    floors.map((room, i) => [room, [...floors.slice(0, i), ...(hosting.includes(room) ? ["app"] : []), ...lower]]),
+  ),
 };
+
+/** What runs or judges. Reports draw findings, and take only types from these. */
+const runsOrJudges =
+  /^harness\/(?:worlds\/|checkers\/|sim\/|check\/(?:index|linearizable|judge-recorded|search|forms)\b|run\/(?:simulate|prepare|judge)\.)/;
+
+/** More files side by side than a reader takes in. These folders have one file for each fault, closed form, format, or module of Node. */
+const mostFiles = 22;
+const lists = ["harness/faults", "harness/check/forms", "harness/check/formats", "harness/app/builtins"];
 
 /** The simulator's subfolders, each with those that it may import. Files directly in sim/ may import all of them. */
 const simMayImport: Readonly<Record<string, readonly string[]>> = {
@@ -231,6 +245,24 @@ describe("the source tree", () => {
       }
     }
     expect(wrong).toEqual([]);
+  });
+
+  it("reports import neither a checker nor a simulator", () => {
+    const wrong = shipped
+      .filter(({ path }) => path.startsWith("harness/report/"))
+      .flatMap(({ path, lines }) =>
+        [...lines.join("\n").matchAll(/^import (?!type )[^;]*? from "(\.[^"]+)";/gm)]
+          .map(([, from]) => join(dirname(path), from!).replaceAll("\\", "/"))
+          .filter((from) => runsOrJudges.test(from))
+          .map((from) => `${path} imports ${from}`),
+      );
+    expect(wrong).toEqual([]);
+  });
+
+  it("keeps about twenty files side by side", () => {
+    const folders = harness.filter((source) => !isTest(source)).map(({ path }) => dirname(path));
+    const crowded = [...new Set(folders)].filter((folder) => folders.filter((other) => other === folder).length > mostFiles);
+    expect(crowded.filter((folder) => !lists.includes(folder))).toEqual([]);
   });
 
   it("uses randomness, time, files and threads only in the allowed files", () => {

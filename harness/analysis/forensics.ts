@@ -68,7 +68,7 @@ function formatRecord({ n: _n, atUs, node, cause: _cause, kind, ...rest }: Trace
 
 /** The run, or the news that it cannot be repeated. */
 export function checkRepetition(prepared: Prepared, first: Run, second: Run): Run {
-  if (first.digest === second.digest || !prepared.world.repeats) return first;
+  if (first.digest === second.digest) return first;
   const where = describeDivergence(prepared, first.seed);
   return {
     ...first,

@@ -1,9 +1,8 @@
 /** Metrics: what one run counted, measured from its trace; and what all runs of a campaign came to. All in virtual time. */
 
 import type { MessageFates, RecordedOperation } from "../checkers/recording.ts";
-import type { Run } from "../run/run.ts";
 import type { Sample, TraceRecord } from "../sim/model/trace.ts";
-import { figuresOf } from "./figures.ts";
+import { type Figures, figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
 
 /** Of one run. Lengths are in microseconds. */
@@ -134,7 +133,7 @@ export class MetricsTotals {
   private readonly failover = new Histogram();
   private readonly unavailable = new Histogram();
 
-  add({ post, figures }: Run): void {
+  add({ post, figures }: { readonly post: MessageFates; readonly figures: Figures }): void {
     for (const key of ["sent", "delivered", "lost", "cut"] as const) this.post[key] += post[key];
     for (const figure of measured) for (const value of figures[figure]) this[figure].add(value);
   }

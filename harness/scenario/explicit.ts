@@ -2,6 +2,7 @@
 
 import type * as fc from "fast-check";
 import type { Params } from "../faults/fault.ts";
+import { flow } from "../text/flow.ts";
 import { parseDuration } from "../text/units.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "./catalogue.ts";
@@ -10,7 +11,6 @@ import { randomFrom } from "./plan/random.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { FaultItem, Plan, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
-import { flow } from "./text/flow.ts";
 
 /** Keys that only explicit scenarios have. */
 const keys = ["seed", "heal", "plan"] as const;

@@ -1,5 +1,6 @@
 /** What the other parts of the harness use of the scenario language. */
 
+export { flow, inWords } from "../text/flow.ts";
 export { type Catalogue, clusterOf, faultOf, protocolOf, workloadOf } from "./catalogue.ts";
 export { jsonSchema } from "./docs/json-schema.ts";
 export { asExplicit } from "./explicit.ts";
@@ -11,7 +12,6 @@ export { problemLine, ScenarioError } from "./problems/problems.ts";
 export { fullName, isCase, isNamed, type Scenario } from "./scenario.ts";
 export { isStrategy, type StrategyName, strategyNames, usualStrategy } from "./strategies.ts";
 export { type Regression, readSuite, regressionScenarios, withRegression } from "./suite.ts";
-export { flow, inWords } from "./text/flow.ts";
 export { formatScenario } from "./text/fmt.ts";
 export { why } from "./text/why.ts";
 export { writeExplicit } from "./text/write.ts";

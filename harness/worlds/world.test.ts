@@ -35,10 +35,10 @@ describe("a world whose runs do not repeat", () => {
     const file = write("kills.yaml", ...toy, counting, "faults: [{ crash: counter, every: 100ms..200ms }]");
     const { status, out } = await type(folder, "run", file, "--workers", "1", "--out", "kills");
     expect([status, out]).toEqual([1, expect.stringMatching(/read returned 0, although .* had been acknowledged/s)]);
-    const { after, minimal, run } = JSON.parse(reported("kills", "failure.json"));
+    const { after, minimal, digest } = JSON.parse(reported("kills", "failure.json"));
     expect([after.operations, after.faults, minimal]).toEqual([2, 1, false]);
     // The toy counts its runs in the digest and in the trace.
-    expect(reported("kills", "trace.jsonl")).toContain(`"run ${Number(run.digest)}"`);
+    expect(reported("kills", "trace.jsonl")).toContain(`"run ${Number(digest)}"`);
     expect(reported("kills", "report.html")).toContain("linearizable is violated");
   });
 

@@ -157,13 +157,13 @@ function batch(prepared: Prepared, task: BatchTask, options: Watched, begins?: T
   for (let i = 0; i < task.count; i++) {
     begins?.(i);
     const run = runOnce(prepared, task.firstSeed + i, options);
-    runs.push(task.twice ? checkRepetition(prepared, run, runOnce(prepared, run.seed, options)) : run);
+    runs.push(task.twice && prepared.world.repeats ? checkRepetition(prepared, run, runOnce(prepared, run.seed, options)) : run);
     if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;
     if (endsEnumeration(task.scenario, run)) break;
   }
   begins?.(0);
   // The first seed once more at the end of the batch: state that leaks from one run into the next shows here.
-  if (!task.twice && runs[0] !== undefined)
+  if (!task.twice && prepared.world.repeats && runs[0] !== undefined)
     runs[0] = checkRepetition(prepared, runs[0], runOnce(prepared, runs[0].seed, options));
   return runs;
 }

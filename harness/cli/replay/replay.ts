@@ -11,6 +11,7 @@ import { runCosts } from "../../report/reporters/costs.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { Run } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
+import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
@@ -100,9 +101,11 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       "until",
     );
   ensureWritable(flags.out);
+  const { repeats } = worldOf(protocolOf(scenario, catalogue));
   return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
-    const bare = await runSeed(executor, scenario, seed);
+    const untraced = repeats ? await runSeed(executor, scenario, seed) : undefined;
     const traced = await executor.submit({ kind: "trace", scenario, seed });
+    const bare = untraced ?? traced;
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
@@ -160,7 +163,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       }
     }
     // An earlier report describes the run without the mutation.
-    const recorded = flags.mutation === undefined ? readRecorded(file, scenario, seed, flags.out) : undefined;
+    const recorded = flags.mutation === undefined && repeats ? readRecorded(file, scenario, seed, flags.out) : undefined;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       complain(
         `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario or seedquake has changed; a counterexample.yaml keeps its plan despite such changes`,
@@ -169,6 +172,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       return exit.undecided;
     }
     if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
+    if (!repeats) out("these runs do not repeat exactly: the plan is the same each time, and what comes of it may differ");
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
     if (scenario.expect.kind === "violation") {
       complain(`expected a violation of ${scenario.expect.check}, found none in this run`, "violation-not-found");

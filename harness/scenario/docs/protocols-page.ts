@@ -1,8 +1,8 @@
 /** Generates protocols/README.md from the declarations of the protocols. */
 
 import type { Protocol } from "../../protocol.ts";
+import { flow } from "../../text/flow.ts";
 import type { Scenario } from "../scenario.ts";
-import { flow } from "../text/flow.ts";
 
 /** `scenarios`: every case of every file. */
 export function protocolsPage(protocols: readonly Protocol[], scenarios: readonly Scenario[]): string {

@@ -3,11 +3,11 @@
 import { z } from "zod";
 import { targetDoc } from "../../faults/target.ts";
 import type { Protocol } from "../../protocol.ts";
+import { flow } from "../../text/flow.ts";
 import type { Catalogue } from "../catalogue.ts";
 import { envelope } from "../schema.ts";
 import { strategies, strategyNames, usualStrategy } from "../strategies.ts";
 import { suiteSchema } from "../suite.ts";
-import { flow } from "../text/flow.ts";
 import { momentWords } from "../words.ts";
 import { jsonSchema } from "./json-schema.ts";
 

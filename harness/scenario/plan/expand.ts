@@ -1,7 +1,7 @@
 /** Writes a case as a separate file: the scenario with all changes of the case applied. */
 
+import { flow } from "../../text/flow.ts";
 import { variants } from "../cases.ts";
-import { flow } from "../text/flow.ts";
 import { readYaml } from "../text/yaml.ts";
 
 /** `text` must have been loaded before, so that its mistakes have been reported. `name` is the case; undefined in a file without cases. */

@@ -2,9 +2,9 @@
 
 import { z } from "zod";
 import type { Code } from "../../codes.ts";
+import { flow } from "../../text/flow.ts";
 import { nearCount, nearDurations, nearRange, nearShares } from "../../text/near-miss.ts";
 import { closest, didYouMean } from "../../text/suggest.ts";
-import { flow } from "../text/flow.ts";
 import { otherWords } from "../words.ts";
 import { describeValue, type Path, type Report } from "./problems.ts";
 

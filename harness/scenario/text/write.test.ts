@@ -2,12 +2,12 @@
 
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { flow } from "../../text/flow.ts";
 import { asExplicit } from "../explicit.ts";
 import { loadScenario } from "../load.ts";
 import { planArbitrary } from "../plan/plan.ts";
 import type { Plan, Scenario } from "../scenario.ts";
 import { catalogue, good } from "../testing/catalogue.ts";
-import { flow } from "./flow.ts";
 import { writeExplicit } from "./write.ts";
 
 const scenario = loadScenario(good, "scenarios/good.yaml", catalogue);

@@ -1,6 +1,7 @@
 /** Writes an explicit scenario as a file: a counterexample that can be replayed. */
 
 import type { Protocol } from "../../protocol.ts";
+import { flow } from "../../text/flow.ts";
 import { formatUs } from "../../text/units.ts";
 import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
@@ -8,7 +9,6 @@ import type { Scenario } from "../scenario.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
 import { explicitOptions } from "../values/options.ts";
-import { flow } from "./flow.ts";
 
 /** Text that `loadScenario` reads back as the same scenario. `comment`: lines for the top of the file, such as what was violated. */
 export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment: readonly string[] = []): string {
