@@ -81,6 +81,18 @@ describe("README.md", () => {
   });
 });
 
+describe("docs/library.md", () => {
+  it("lists every value that the package exports, and no other", async () => {
+    const page = readFileSync(join(dirname(file), "docs", "library.md"), "utf8");
+    const exported = Object.keys(await import("./index.ts"));
+    const reference = page.slice(page.indexOf("## Reference"));
+    expect(exported.filter((name) => !new RegExp(`\`${name}[(\`]`).test(reference))).toEqual([]);
+    const firstCells = reference.slice(0, reference.indexOf("### Other")).match(/^\| `[^|]+/gm)!;
+    const listed = firstCells.flatMap((cell) => cell.match(/(?<=`)\w+/g)!);
+    expect(listed.filter((name) => !exported.includes(name))).toEqual([]);
+  });
+});
+
 describe("docs/writing-a-protocol.md", () => {
   const { code, scenario } = protocolExample();
   const run = (text: string) => {
