@@ -3,8 +3,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { type } from "./testing/command.ts";
+import { command, type } from "./testing/command.ts";
 import { correctedServer, protocolExample, readmeExample } from "./testing/examples-in-docs.ts";
 
 const file = join(import.meta.dirname, "..", "README.md");
@@ -84,7 +85,7 @@ describe("README.md", () => {
 describe("docs/library.md", () => {
   it("lists every value that the package exports, and no other", async () => {
     const page = readFileSync(join(dirname(file), "docs", "library.md"), "utf8");
-    const exported = Object.keys(await import("./index.ts"));
+    const exported = Object.keys(await import(pathToFileURL(join(dirname(command), "index.js")).href));
     const reference = page.slice(page.indexOf("## Reference"));
     expect(exported.filter((name) => !new RegExp(`\`${name}[(\`]`).test(reference))).toEqual([]);
     const firstCells = reference.slice(0, reference.indexOf("### Other")).match(/^\| `[^|]+/gm)!;
