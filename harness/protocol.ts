@@ -193,8 +193,8 @@ export type Labels = Readonly<Record<string, string | number>>;
 
 /** The context of a protocol's own client. */
 export interface ClientContext<Msg = unknown, Result = unknown> extends Context<Msg, Result> {
-  /** Records the outcome "info": the operation may or may not have happened, or may still happen. */
-  giveUp(request: Request, reason: string): void;
+  /** Records the outcome "info": the operation may or may not have happened, or may still happen. `timedOut` tells reports that no answer came, as opposed to an error. */
+  giveUp(request: Request, reason: string, how?: { readonly timedOut?: boolean }): void;
 }
 
 /** A node's random numbers, the same each time a seed is replayed. */

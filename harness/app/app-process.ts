@@ -29,6 +29,8 @@ export interface Host {
   print(line: string): void;
   /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */
   state(what: string, data?: object): void;
+  /** States that an HTTP request, such as "GET /notes", was answered. */
+  answered(request: string, status: number, body?: object): void;
   /** Turns a line into the facts that the app's file finds in it. */
   match(line: () => string): void;
   /** The process has left the simulation: the run cannot be repeated. */

@@ -53,7 +53,7 @@ export class ClientMachine extends Machine {
     };
     const controller = new AbortController();
     const timer = proc.after(this.policy.timeoutMs, () => {
-      answer(() => client.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`));
+      answer(() => client.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`, { timedOut: true }));
       controller.abort(new DOMException("The client has given up", "TimeoutError"));
     });
     const nodes = (role?: string): readonly string[] => client.nodes(role);

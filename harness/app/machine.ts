@@ -2,6 +2,7 @@
 
 import type { Context, Node, NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
+import type { MachineContext, MachineOrder } from "../sim/contract/machine.ts";
 import { AppProcess, exit, type Host } from "./app-process.ts";
 import { cannotStart, failedStart } from "./bundling/starts.ts";
 import type { Facts } from "./define.ts";
@@ -107,6 +108,9 @@ export class Machine implements Node<Segment>, Host {
   state(what: string, data?: object): void {
     this.ctx.fact(what, data);
   }
+  answered(request: string, status: number, body?: object): void {
+    (this.ctx as MachineContext).answered(request, status, body);
+  }
 
   resolve(host: string): NodeId | undefined {
     if (host === "localhost" || host === "::1" || host === "0.0.0.0" || host === "::" || host.startsWith("127.")) return this.id;
@@ -161,12 +165,8 @@ export class Machine implements Node<Segment>, Host {
     this.attend(() => {});
   }
 
-  /**
-   * "kill" ends the process and leaves the machine running; "start" starts a new process. "reset c1" breaks the
-   * connections with c1 and notifies both ends at once. After "drop c1", the peer notices only when it next sends.
-   */
-  onOrder(order: string): void {
-    const [what, peer] = order.split(" ");
+  /** A kill leaves the machine running. A peer that does not hear of a broken connection notices when it next sends. */
+  onOrder(_order: string, what?: MachineOrder): void {
     this.attend(() => {
       if (what === "kill") {
         // The kill may have interrupted a handler, so its timer and its writes may not have taken effect.
@@ -177,7 +177,7 @@ export class Machine implements Node<Segment>, Host {
       } else if (what === "start") {
         this.isKilled = false;
         if (this.proc === undefined) this.boot();
-      } else this.act(() => this.breakConnections(peer!, what === "reset"));
+      } else if (what !== undefined) this.act(() => this.breakConnections(what.peer, what.heard));
     });
   }
 

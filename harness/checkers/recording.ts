@@ -26,6 +26,8 @@ export interface RecordedOperation extends Operation<Op, unknown> {
   readonly infoAt?: number;
   /** Why a `fail` or an `info`. */
   readonly reason?: string;
+  /** The client gave up because no answer came in time. */
+  readonly timedOut?: true;
 }
 
 /** How many messages, requests and answers were sent, and what became of them. A held or doubled one is sent once. */

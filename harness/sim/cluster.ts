@@ -254,11 +254,11 @@ export class Cluster implements FaultTarget {
     this.watches.add({ id, moment, counts, then, seen: 0 });
   }
 
-  /** Records that a planned fault begins or ends. */
-  faultRecord(id: FaultId, phase: "begin" | "end", description: string): void {
+  /** Records that a planned fault begins or ends. `fault` is its word, `what` its description. */
+  faultRecord(id: FaultId, phase: "begin" | "end", fault: string, what = fault): void {
     const { recorder } = this;
     recorder.addToDigest(digestKind.call, hashText(id), phase.length);
-    if (recorder.tracing) recorder.record("", 0, { kind: "fault", id, phase, what: description });
+    if (recorder.tracing) recorder.record("", 0, { kind: "fault", id, fault, phase, what });
   }
 
   /** Gives a client an operation at a time. It begins when the client is free. */
@@ -432,12 +432,15 @@ export class Cluster implements FaultTarget {
   }
 
   disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void {
+    const cutOff = (node: NodeId, peer: NodeId): void => {
+      const order = `${heard === "both" ? "reset" : "drop"} ${peer}`;
+      this.lifecycle.queueOrder(this.find(node), { order, meaning: { peer, heard: heard === "both" }, by: id });
+    };
     if (this.hasStreams) this.transport.disconnect(id, this.find(first), this.find(second), heard);
-    else if (heard !== "both") this.lifecycle.queueOrder(this.find(first), { order: `drop ${second}`, by: id, ifActs: true });
     else {
+      cutOff(first, second);
       // Both ends at once, so that what is on its way is lost in both directions.
-      this.lifecycle.queueOrder(this.find(first), { order: `reset ${second}`, by: id, ifActs: true });
-      this.lifecycle.queueOrder(this.find(second), { order: `reset ${first}`, by: id, ifActs: true });
+      if (heard === "both") cutOff(second, first);
     }
   }
 

@@ -10,12 +10,12 @@ import type { Setup } from "./world.ts";
 /** Schedules the begin and end of each planned fault. The function that it returns ends those that are still active. */
 export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () => void {
   const active = new Map<string, () => void>();
-  const endFault = (id: string, word: string): void => {
+  const endFault = (id: string, word: string, what = word): void => {
     const undo = active.get(id);
     if (undo === undefined) return;
     active.delete(id);
     undo();
-    cluster.faultRecord(id, "end", word);
+    cluster.faultRecord(id, "end", word, what);
   };
   for (const { id, fault: word, atUs, forUs, moment, params } of plan.faults) {
     const fault = setup.faults.get(word);
@@ -24,7 +24,7 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
     const begin = (): void => {
       if (cluster.healed) return;
       // Only a trace shows the words, and a run has hundreds of faults.
-      cluster.faultRecord(id, "begin", cluster.isTracing ? inWords(fault.explicit(params) as object) : word);
+      cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word);
       active.set(id, fault.begin(cluster, id, params, forUs));
       if (fault.lasts === "moment") active.delete(id);
       else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, end);
@@ -34,7 +34,7 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
     else cluster.watch(id, moment, nodesOfMoment(cluster, moment, params), begin);
   }
   return () => {
-    for (const { id } of plan.faults) endFault(id, "");
+    for (const { id, fault } of plan.faults) endFault(id, fault, "");
   };
 }
 

@@ -89,6 +89,7 @@ function recordedOperation(operation: ClientOperation): RecordedOperation {
   if (outcome === "info") {
     recorded.infoAtUs = operation.returnedAtUs;
     recorded.infoAt = operation.returned;
+    if (operation.timedOut) recorded.timedOut = true;
   }
   if (reason !== undefined) recorded.reason = reason;
   return recorded;

@@ -155,7 +155,7 @@ export class ConsensusLockClient extends LockClient<Ask, FromServer> {
     if (singleRequest === undefined) return;
     this.singleRequest = undefined;
     this.caller.drop();
-    this.ctx.giveUp(singleRequest, "no answer before patience was at an end");
+    this.ctx.giveUp(singleRequest, "no answer before patience was at an end", { timedOut: true });
   }
 
   inspect(): unknown {

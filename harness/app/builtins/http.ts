@@ -87,7 +87,7 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
       if (isMutated(proc, "reply")) return this;
       const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
       if (!this.writableEnded && !proc.dead) {
-        proc.host.state(`${method} ${originalUrl.replace(/\?.*/, "")} -> ${this.statusCode}`, objectIn(said));
+        proc.host.answered(`${method} ${originalUrl.replace(/\?.*/, "")}`, this.statusCode, objectIn(said));
         proc.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
       }
       return super.end(...(args as [unknown, BufferEncoding]));

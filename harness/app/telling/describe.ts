@@ -62,6 +62,7 @@ function nowhere(): Host {
     log: () => {},
     print: () => {},
     state: () => {},
+    answered: () => {},
     match: () => {},
     escaped: (error) => {
       throw error;

@@ -23,21 +23,22 @@ interface Reading {
   readonly firstSentUs?: number;
 }
 
+const httpHead = /^(?:HTTP\/1\.1 \d{3}|[A-Z]+ \S+ HTTP\/1\.[01]\r\n)/;
 const mostSaid = 400;
 const windowBytes = 32_768;
 const none = Buffer.alloc(0);
 
-/** Returns the trace with `says` in every segment of data. */
+/** Returns an app's trace with what the simulator cannot know: the kind of each segment, what it `says`, and which crashes are power cuts. */
 export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
   const streams = new Map<number, Stream>();
   const upgraded = new Set<number>();
   const firstSent = new Map<string, { readonly c: number; readonly atUs: number }>();
   const read = (segment: Segment & { kind: "data" }, stream: Stream, { node, atUs }: TraceRecord): Reading => {
-    const { c, type } = segment;
+    const { c } = segment;
     let bytes = Buffer.from(segment.bytes, "latin1");
-    const isHttp = /^(?:\d{3}$|[A-Z]+ )/.test(type);
+    const isHttp = !upgraded.has(Math.abs(c)) && httpHead.test(segment.bytes);
     if (isHttp) bytes = bytes.subarray(bytes.indexOf("\r\n\r\n") + 4);
-    if (type === "101") upgraded.add(Math.abs(c));
+    if (isHttp && segment.bytes.startsWith("HTTP/1.1 101")) upgraded.add(Math.abs(c));
     const messages = upgraded.has(Math.abs(c)) ? readFrames(stream, bytes) : [withoutChunking(bytes)];
     const says = messages.map(inWords).join(" ").slice(0, mostSaid);
     if (isHttp || says === "") return { says };
@@ -47,8 +48,10 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
     return first.c === c || first.atUs === atUs ? { says } : { says, firstSentUs: first.atUs };
   };
   return trace.map((record) => {
-    const segment = "channel" in record ? (record.message as Segment) : undefined;
-    if (segment?.kind !== "data") return record;
+    if (record.kind === "crash" && record.why === undefined) return { how: "power-cut", ...record };
+    if (!("channel" in record)) return record;
+    const segment = record.message as Segment;
+    if (segment.kind !== "data") return { ...record, tcp: segment.kind };
     const stream = streams.get(segment.c) ?? {
       readings: new Map(),
       rest: none,
@@ -59,7 +62,11 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
     streams.set(segment.c, stream);
     // A segment first appears in the trace when it is sent, so segments are read in order.
     if (!stream.readings.has(segment.n)) stream.readings.set(segment.n, read(segment, stream, record));
-    return { ...record, message: { ...segment, ...stream.readings.get(segment.n) } } as TraceRecord;
+    return {
+      ...record,
+      tcp: segment.bytes === "" ? "probe" : "data",
+      message: { ...segment, ...stream.readings.get(segment.n) },
+    };
   });
 }
 

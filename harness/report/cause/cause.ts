@@ -4,7 +4,7 @@ import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Words } from "../reporter.ts";
 import { messageName } from "../words/messages.ts";
-import { visible, wordsOf } from "../words/text.ts";
+import { valuesOf, visible } from "../words/text.ts";
 import { type Changes, chooseSteps } from "./choose-steps.ts";
 import { headline, openOperations } from "./headline.ts";
 import { missedMessages } from "./missed.ts";
@@ -101,7 +101,7 @@ function findRetriedDeliveries(trace: TracedRun["trace"], op: string, answer: De
   // Match a directly answered request by message name, and one that another node answered by id.
   const same =
     asked?.kind === "deliver" && asked.from === client
-      ? own.filter((record) => nameOf(record) === nameOf(asked))
+      ? own.filter((record) => messageName(record) === messageName(asked))
       : own.filter((record) => record.channel === "request" && idOf(record) === idOf(own.find(isRequest)));
   if (same.length < 2) return [];
   const wrote = same.find(({ n }) => trace.some(({ cause, kind }) => cause === n && (kind === "append" || kind === "write")));
@@ -109,10 +109,6 @@ function findRetriedDeliveries(trace: TracedRun["trace"], op: string, answer: De
 }
 
 type Deliver = Extract<TraceRecord, { kind: "deliver" }>;
-
-function nameOf({ channel, message }: Deliver): string {
-  return messageName(channel, message);
-}
 
 function isRequest({ channel }: Deliver): boolean {
   return channel === "request";
@@ -124,16 +120,12 @@ function idOf(record: Deliver | undefined): unknown {
 
 /** The latest facts that contain at least two of the values that the violation names, or its only value. */
 function findMentionedFacts({ trace, violation }: TracedRun): number[] {
-  const values = new Set(Object.values(violation?.data ?? {}).flatMap((value) => [...wordsOf(JSON.stringify(value) ?? "")]));
+  const values = valuesOf(Object.values(violation?.data ?? {}));
   if (values.size === 0) return [];
   const facts = new Map<string, { readonly n: number; readonly shared: number }>();
   for (const record of trace) {
     if (record.kind !== "fact") continue;
-    const shared = [
-      ...wordsOf(
-        `${record.node} ${JSON.stringify(record.data, (_key, value: unknown) => (typeof value === "bigint" ? String(value) : value))}`,
-      ),
-    ].filter((word) => values.has(word)).length;
+    const shared = [...valuesOf([record.node, record.data])].filter((word) => values.has(word)).length;
     if (shared >= Math.min(2, values.size)) facts.set(`${record.node} ${record.name}`, { n: record.n, shared });
   }
   return [...facts.values()]

@@ -2,9 +2,8 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { type Causes, rank, type StoryLine, storyLine } from "../failure/story-lines.ts";
+import { type Causes, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
-import { isHandshake } from "../words/messages.ts";
 import { operationWords } from "../words/operations.ts";
 import { wordsOf } from "../words/text.ts";
 import { handlerOf } from "./slice.ts";
@@ -35,7 +34,7 @@ export type Changes = ReadonlyMap<number, readonly StateChange[]>;
 export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights: Weights, changes: Changes): CauseStep[] {
   const { trace } = run;
   const operations = operationWords(run, words);
-  const causes: Causes = { of: (n) => trace[n - 1], cameAgain: () => false, begunWith: () => undefined };
+  const causes: Causes = { of: (n) => trace[n - 1] };
   const clients = new Set(run.history.map(({ client }) => client));
   const answered = new Set(trace.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
   const lines = new Map<number, StoryLine[]>();
@@ -54,7 +53,15 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
     const usual = weightOf(record, weights, own, answered);
     if (usual === 0) return [];
     const weight = Math.max(usual, usesLost(own, changes) ? 0.95 : 0, ends.get(record.n) ?? 0);
-    const step = stepOf(record, lines.get(record.n) ?? [], sortChanges(own, changes, weights), trace, ends.has(record.n), about);
+    const step = stepOf(
+      record,
+      lines.get(record.n) ?? [],
+      sortChanges(own, changes, weights),
+      trace,
+      ends.has(record.n),
+      about,
+      operations,
+    );
     return step === undefined ? [] : [{ step, weight }];
   });
   const violation = candidates.filter(({ step }) => step.weight === "violation");
@@ -108,10 +115,9 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "disk":
       return 0.7;
     case "fault":
-      // These have a record of their own, at their node.
-      if (record.phase !== "begin" || /^(?:crash|pause|power-cut)\b/.test(record.what)) return 0;
+      if (record.phase !== "begin" || stopsNode(record)) return 0;
       // A bias only picks among the delays that the network has anyway.
-      return record.what.startsWith("bias") ? 0.3 : 0.75;
+      return record.fault === "bias" ? 0.3 : 0.75;
     case "invoke":
       // An answered operation is shown at its answer.
       return answered.has(record.op) ? 0 : own;
@@ -121,7 +127,7 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "deliver":
     case "timer":
     case "order":
-      if (record.kind === "deliver" && isHandshake(record.message)) return 0;
+      if (record.kind === "deliver" && (record.tcp === "connect" || record.tcp === "accept")) return 0;
       return changes.length > 0 && !changes.some((change) => isSignificant(change)) ? own * 0.7 : own;
     default:
       return 0;

@@ -30,10 +30,10 @@ describe("a client that is never answered", () => {
     returned: Number.POSITIVE_INFINITY,
     returnedAtUs: Number.POSITIVE_INFINITY,
   } as const;
-  const headlineAfter = (reason: string, outcome: "fail" | "info"): string | undefined => {
+  const headlineAfter = (reason: string, outcome: "fail" | "info", more: { timedOut?: true } = {}): string | undefined => {
     const end = outcome === "fail" ? { outcome, returned: 12, returnedAtUs: 3_250_000 } : { infoAtUs: 3_250_000, infoAt: 12 };
     const tries = [
-      { ...probe(11, 300_000), ...open, ...end, reason },
+      { ...probe(11, 300_000), ...open, ...end, reason, ...more },
       { ...probe(13, 3_260_000), ...open },
     ];
     const violation = { family: "liveness", check: "liveness", sentence: "stuck", atUs: 3_300_000 } as const;
@@ -52,7 +52,8 @@ describe("a client that is never answered", () => {
   });
 
   it("gets no error detail for a request that timed out", () => {
-    expect(headlineAfter("no answer within 2000 ms", "info")).toBe(
+    expect(headlineAfter("no answer from the database", "info")).toContain("ended with: no answer from the database");
+    expect(headlineAfter("too slow", "info", { timedOut: true })).toBe(
       'c1 got no answer for 3 s, although all faults had ended; the last request was "read x".',
     );
   });

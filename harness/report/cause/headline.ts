@@ -181,7 +181,7 @@ function lastError({ history }: TracedRun, clients: readonly string[], sinceUs: 
     (one) =>
       clients.includes(one.client) &&
       one.reason !== undefined &&
-      !/^no answer\b/.test(one.reason) &&
+      one.timedOut !== true &&
       Number.isFinite(ended(one)) &&
       ended(one) >= sinceUs,
   );

@@ -1,7 +1,8 @@
 /** A cause as text: for terminals, story.txt and summaries. */
 
 import type { Paint, Style } from "../reporter.ts";
-import { ms, visible } from "../words/text.ts";
+import { shortSite } from "../words/events.ts";
+import { ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
 import type { Cause } from "./cause.ts";
 import type { Departure } from "./right-code.ts";
@@ -39,5 +40,5 @@ function joinWithAnd(effects: readonly string[]): string {
 
 /** " (server.ts:32)" */
 function formatSite(site: string | undefined): string {
-  return site === undefined ? "" : ` (${visible(site.slice(site.lastIndexOf("/") + 1))})`;
+  return site === undefined ? "" : ` (${shortSite(site)})`;
 }

@@ -1,8 +1,8 @@
 /** Finds messages that never arrived and were not resent. Such a loss can be a cause, but leaves no other trace. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { dropText, fateText } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
-import { visible } from "../words/text.ts";
 import type { CauseStep } from "./step.ts";
 
 type Send = Extract<TraceRecord, { kind: "send" }>;
@@ -11,8 +11,6 @@ type Drop = Extract<TraceRecord, { kind: "drop" }>;
 /** A message that is sent more often than this counts as periodic, like a heartbeat. */
 const mostSent = 2;
 const mostReported = 2;
-
-const reasons = { down: "is down", cut: "is cut off", broken: "has lost the connection", full: "has no room for it" } as const;
 
 /** `untilUs`: when the violation was found. */
 export function missedMessages(trace: readonly TraceRecord[], untilUs: number): CauseStep[] {
@@ -43,11 +41,10 @@ export function missedMessages(trace: readonly TraceRecord[], untilUs: number): 
 }
 
 function keyOf(from: string, to: string, { channel, message }: Pick<Send, "channel" | "message">): string {
-  return `${from} ${to} ${channel} ${messageName(channel, message)}`;
+  return `${from} ${to} ${channel} ${messageName({ channel, message })}`;
 }
 
 function textOf(record: Send | Drop): string {
-  const name = messageName(record.channel, record.message);
-  if (record.kind === "drop") return `its only ${name} to ${record.node} is lost: ${record.node} ${reasons[record.why]}`;
-  return `its only ${name} to ${record.to} ${record.fate === "lost" ? "is lost" : "is cut off"} (${visible(record.by!.join(", "))})`;
+  const fate = record.kind === "drop" ? `${record.node} is lost: ${dropText(record)}` : `${record.to} ${fateText(record)}`;
+  return `its only ${messageName(record)} to ${fate}`;
 }

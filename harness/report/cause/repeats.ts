@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isBookkeeping, isHandshake, messageName } from "../words/messages.ts";
+import { isBookkeeping, messageName } from "../words/messages.ts";
 import { count, fields, formatData, visible } from "../words/text.ts";
 
 export interface Repeat {
@@ -26,12 +26,7 @@ export function findRepeats({ trace }: TracedRun, clients: readonly string[], mo
   const heal = trace.findIndex(({ kind }) => kind === "heal");
   const groups = new Map<string, { readonly first: Send; readonly to: Set<string>; last: Send; times: number }>();
   for (const record of trace.slice(Math.max(0, heal))) {
-    if (
-      record.kind !== "send" ||
-      isBookkeeping(record.message) ||
-      (isHandshake(record.message) && Object(record.message).kind === "accept")
-    )
-      continue;
+    if (record.kind !== "send" || isBookkeeping(record) || record.tcp === "accept") continue;
     const key = `${record.node} ${wordsOf(record)}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, { first: record, to: new Set([record.to]), last: record, times: 1 });
@@ -46,7 +41,9 @@ export function findRepeats({ trace }: TracedRun, clients: readonly string[], mo
   return [...groups.values()]
     .filter(({ times }) => times >= least)
     .map(({ first, to, last, times }): Repeat => {
-      const refuses = flags(first).some(([, value]) => value === false) || Object(first.message).kind === "fail";
+      const refuses =
+        flags(first).some(([, value]) => value === false) ||
+        (first.channel === "answer" && Object(first.message).kind === "fail");
       return { who: first.node, to: [...to].sort(), what: wordsOf(first), times, refuses, n: last.n, atUs: last.atUs };
     })
     .sort((a, b) => weight(b) - weight(a))
@@ -63,11 +60,12 @@ function flags({ channel, message }: Send): [string, unknown][] {
   // An app's "refused" has a flag of the same name.
   return fields(message).filter(
     ([name, value]) =>
-      (typeof value === "boolean" && name !== messageName(channel, message)) || (name === "reason" && typeof value === "string"),
+      (typeof value === "boolean" && name !== messageName({ channel, message })) ||
+      (name === "reason" && typeof value === "string"),
   );
 }
 
 function wordsOf(record: Send): string {
   const own = flags(record).map(([name, value]) => `${visible(name)}: ${formatData(value)}`);
-  return `${messageName(record.channel, record.message)}${own.length === 0 ? "" : ` {${own.join(", ")}}`}`;
+  return `${messageName(record)}${own.length === 0 ? "" : ` {${own.join(", ")}}`}`;
 }

@@ -3,6 +3,7 @@
 import { places } from "../../analysis/diff.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { eventWords, occasionText } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import { cut, formatData, json, ms, visible } from "../words/text.ts";
 
@@ -146,7 +147,7 @@ function compareEvents({ right, wrong }: Pair): Omit<Departure, "mends"> {
 function describeEvent(record: TraceRecord): string {
   const where = record.node === "" ? "" : ` at ${record.node}`;
   return record.kind === "deliver"
-    ? `has ${messageName(record.channel, record.message)} from ${record.from} arrive${where}`
+    ? `has ${messageName(record)} from ${record.from} arrive${where}`
     : `has a ${record.kind}${where}`;
 }
 
@@ -182,54 +183,17 @@ function formatValue(value: unknown): string {
 
 /** "writes ballot", "sends AppendEntries to n3" */
 function nameEffect(record: TraceRecord): string {
-  switch (record.kind) {
-    case "write":
-      return `writes ${visible(record.record)}`;
-    case "append":
-      return `appends to ${visible(record.log)}`;
-    case "truncate":
-      return `truncates ${visible(record.log)}`;
-    case "sync":
-      return "syncs its disk";
-    case "send":
-      return record.channel === "answer"
-        ? `answers ${record.to}`
-        : `sends ${messageName(record.channel, record.message)} to ${record.to}`;
-    case "fact":
-      return `states ${visible(record.name)}`;
-    case "goal":
-      return `notes "${visible(record.name)}"`;
-    default:
-      return record.kind;
-  }
+  if (record.kind === "fact") return `states ${visible(record.name)}`;
+  if (record.kind !== "send") return eventWords(record, { asked: (op) => op, outcome: () => "returns" }).text;
+  return record.channel === "answer" ? `answers ${record.to}` : `sends ${messageName(record)} to ${record.to}`;
 }
 
 /** Describes an effect with its contents, but without its time or delivery outcome. */
 function describeEffect(record: TraceRecord): string {
-  switch (record.kind) {
-    case "write":
-    case "append":
-      return `${nameEffect(record)} ${formatData(record.value)}`;
-    case "send":
-      return nameEffect(record);
-    case "fact":
-      return record.data === undefined ? nameEffect(record) : `${nameEffect(record)} ${formatData(record.data)}`;
-    default:
-      return nameEffect(record);
-  }
+  const contents = "value" in record ? record.value : record.kind === "fact" ? record.data : undefined;
+  return contents === undefined ? nameEffect(record) : `${nameEffect(record)} ${formatData(contents)}`;
 }
 
 function occasionOf(record: TraceRecord | undefined): string {
-  switch (record?.kind) {
-    case "deliver":
-      return `on ${messageName(record.channel, record.message)} from ${record.from}`;
-    case "timer":
-      return `on its ${visible(record.name)} timer`;
-    case "restart":
-      return "when it restarts";
-    case "start":
-      return "when it starts";
-    default:
-      return "";
-  }
+  return record?.kind === "start" || record?.kind === "restart" ? `when it ${record.kind}s` : occasionText(record);
 }

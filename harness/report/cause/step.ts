@@ -2,7 +2,9 @@
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { rank, type StoryLine } from "../failure/story-lines.ts";
-import { isBookkeeping, isSegment, messageDetail } from "../words/messages.ts";
+import { crashText, eventWords, receiptText, shortSite } from "../words/events.ts";
+import { isBookkeeping, messageDetail } from "../words/messages.ts";
+import type { OperationWords } from "../words/operations.ts";
 import { formatRoughDuration, ms, visible, wordsOf } from "../words/text.ts";
 import { describeChange, isSignificant, type StateChange } from "./state-changes.ts";
 
@@ -38,12 +40,13 @@ export function stepOf(
   /** Whether to include the step even if it has no known effects. */
   isWanted: boolean,
   /** The words of the violation's sentence. The facts that share the most of them are shown. */
-  about: ReadonlySet<string> = new Set(),
+  about: ReadonlySet<string>,
+  operations: OperationWords,
 ): CauseStep | undefined {
   const { n, atUs, node } = record;
   const line = lines.find((one) => one.n === n) ?? lines.find(({ parts }) => parts !== undefined) ?? lines[0];
   if (line === undefined && own.length === 0 && !isWanted) return undefined;
-  const text = textOf(record, line, lines, trace, about);
+  const text = line === undefined ? describeHandler(record, operations) : textOf(record, line, lines, trace, about);
   // A timer that fired without visible effects explains nothing.
   if (text === undefined || (record.kind === "timer" && line === undefined && own.length === 0)) return undefined;
   const said = wordsOf(text);
@@ -67,13 +70,12 @@ export function stepOf(
 /** Describes an event. If its handler stated several facts, shows the two most relevant, and their trigger once. */
 function textOf(
   record: TraceRecord,
-  line: StoryLine | undefined,
+  line: StoryLine,
   lines: readonly StoryLine[],
   trace: readonly TraceRecord[],
   about: ReadonlySet<string>,
-): string | undefined {
-  if (line === undefined) return describeHandler(record);
-  if (record.kind === "crash") return withLostWrites(line.text, record, trace);
+): string {
+  if (record.kind === "crash") return withLostWrites(record, trace);
   const { parts, op } = line;
   if (parts !== undefined) {
     const facts = lines.flatMap((one) => (one.parts === undefined ? [] : [one.parts.what]));
@@ -103,17 +105,15 @@ function weightOfLine(line: StoryLine | undefined): CauseStep["weight"] {
 /** A message with longer details is shown by name only. */
 const longestDetail = 40;
 
-function describeHandler(record: TraceRecord): string | undefined {
-  if (record.kind === "timer") return record.name === "" ? "goes on" : `acts on its ${visible(record.name)} timer`;
-  if (record.kind !== "deliver" || isBookkeeping(record.message)) return undefined;
-  const { type, kind, firstSentUs } = Object(record.message) as Readonly<Record<string, unknown>>;
-  const name = record.channel === "message" ? type : `${record.channel} ${String(kind ?? "")}`.trim();
-  const detail = messageDetail(record.channel, record.message);
+function describeHandler(record: TraceRecord, operations: OperationWords): string | undefined {
+  if (record.kind === "timer") return eventWords(record, operations).text;
+  if (record.kind !== "deliver" || isBookkeeping(record)) return undefined;
+  const detail = messageDetail(record);
+  if (record.tcp === undefined) return receiptText(record, detail.length > longestDetail ? "" : detail);
+  const { firstSentUs } = record.message as { readonly firstSentUs?: number };
+  const again = firstSentUs === undefined ? "" : `, which had sent the same message at ${ms(firstSentUs)} ms`;
   // The messages of an app mostly have one name, and differ only in what they say.
-  const shown = isSegment(record.message) ? detail.replace(/(?<=^.{80}).+/u, "...") : detail.length > longestDetail ? "" : detail;
-  const said = shown === "" ? "" : ` {${shown}}`;
-  const again = typeof firstSentUs === "number" ? `, which had sent the same message at ${ms(firstSentUs)} ms` : "";
-  return `receives ${typeof name === "string" ? visible(name) : "a message"}${said} from ${record.from}${again}`;
+  return `${receiptText(record, detail.replace(/(?<=^.{80}).+/u, "..."))}${again}`;
 }
 
 type Crash = Extract<TraceRecord, { kind: "crash" }>;
@@ -142,19 +142,15 @@ function namesOf(written: readonly WriteRecord[]): readonly string[] {
 }
 
 /** "crashes; 1 of 2 unsynced writes lost: jobs (queue.ts:45)": which writes they were, where a crash lost some. */
-function withLostWrites(text: string, crash: Crash, trace: readonly TraceRecord[]): string {
-  const lost = crash.lost + crash.torn;
-  if (lost === 0) return text;
-  const written = unsyncedWrites(trace, crash);
-  const listed = namesOf(written);
-  if (listed.length === 0) return text;
-  const placed = listed.slice(0, 3).map((name) => {
-    const site = written.find((record) => nameOf(record) === name)?.site;
-    return site === undefined ? name : `${name} (${visible(site.slice(site.lastIndexOf("/") + 1))})`;
-  });
-  const some =
-    written.length > lost ? text.replace(/(\d+) unsynced writes? lost/, `$1 of ${written.length} unsynced writes lost`) : text;
-  return `${some}: ${placed.join(", ")}`;
+function withLostWrites(crash: Crash, trace: readonly TraceRecord[]): string {
+  const written = crash.lost + crash.torn === 0 ? [] : unsyncedWrites(trace, crash);
+  const placed = namesOf(written)
+    .slice(0, 3)
+    .map((name) => {
+      const site = written.find((record) => nameOf(record) === name)?.site;
+      return site === undefined ? name : `${name} (${shortSite(site)})`;
+    });
+  return `${crashText(crash, { unsynced: written.length })}${placed.length === 0 ? "" : `: ${placed.join(", ")}`}`;
 }
 
 function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
@@ -192,6 +188,10 @@ export function mergeWithEnd(
   if (over === undefined) return { ...step, text: `${step.text}, for good` };
   const lasted = formatRoughDuration(over.atUs - step.atUs);
   if (end === "resume") return { ...step, text: `${step.text} for ${lasted}` };
-  const lost = (changes.get(over.n) ?? []).toSorted((a, b) => Number(isSignificant(b)) - Number(isSignificant(a)));
+  // The machine of an app shows only its connections, whose loss goes without saying.
+  const isMachine = record?.kind === "crash" && record.how !== undefined;
+  const lost = (isMachine ? [] : (changes.get(over.n) ?? [])).toSorted(
+    (a, b) => Number(isSignificant(b)) - Number(isSignificant(a)),
+  );
   return { ...step, text: `${step.text}, restarts after ${lasted}`, changes: lost.slice(0, mostChanges).map(describeChange) };
 }

@@ -5,9 +5,9 @@ import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { judgedTrace } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";
+import { eventWords } from "../words/events.ts";
 import { type OperationWords, operationWords } from "../words/operations.ts";
 import { count, cut, formatData, ms, visible } from "../words/text.ts";
-import { cellOf, lineOf } from "./timeline-cells.ts";
 
 export interface Side {
   /** "right", a mutant's name, or a scenario's. */
@@ -117,10 +117,8 @@ function verdictLines(sides: readonly Side[]): string[] {
 /** One record: the time, who, what, and the line of the source where it is known. */
 function recordLine(record: TraceRecord, operations: OperationWords): string {
   const { atUs, node, site } = record;
-  const what =
-    record.kind === "return"
-      ? `gets the result: ${operations.asked(record.op)} ${operations.outcome(record)}`
-      : (cellOf(record, operations)?.text ?? lineOf(record));
+  const { sign, label, text } = eventWords(record, operations);
+  const what = record.kind === "return" ? `gets the result: ${text}` : `${sign} ${label}`.trimStart();
   return cut(`${ms(atUs)} ms  ${`${node} `.trimStart()}${what}${site === undefined ? "" : `  (${visible(site)})`}`, longestLine);
 }
 

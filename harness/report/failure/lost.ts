@@ -44,9 +44,9 @@ function nameEvent(record: TraceRecord): string {
   const { node } = record;
   switch (record.kind) {
     case "deliver":
-      return `${node}'s receipt of ${messageName(record.channel, record.message)} from ${record.from}`;
+      return `${node}'s receipt of ${messageName(record)} from ${record.from}`;
     case "drop":
-      return `the loss of ${messageName(record.channel, record.message)} on its way to ${node}`;
+      return `the loss of ${messageName(record)} on its way to ${node}`;
     case "timer":
       return `${node}'s timer ${visible(record.name)}`;
     case "fact":

@@ -1,10 +1,10 @@
 /** Turns a trace record into a story line: its importance, who acted, and what happened. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { crashText, eventWords, fateText, occasionText, type RecordOf, receiptText, shortSite } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import type { OperationWords } from "../words/operations.ts";
-import { orderText } from "../words/order-text.ts";
-import { count, formatData, ms, visible, wordsOf } from "../words/text.ts";
+import { ms, wordsOf } from "../words/text.ts";
 
 /** Priorities for when not everything fits. Lower ranks are kept first. */
 export const rank = { violation: 0, fault: 1, operation: 2, fact: 3, faultyMessage: 4, message: 5 } as const;
@@ -19,9 +19,9 @@ export interface StoryLine {
   /** What happened. For a message this is only its name; receivers and fate are added when it is printed. */
   readonly text: string;
   /** For a fact or an answer: the sender of the message that led to it. */
-  readonly from?: string;
+  readonly from?: string | undefined;
   /** Data was lost on a disk, which may break promises anywhere in the cluster. */
-  readonly loses?: true;
+  readonly loses?: boolean;
   /** Marks the begin or end of an interval, such as a crash and its restart. Both lines are shown, or neither. */
   readonly lasting?: { readonly what: string; readonly ends: boolean };
   /**
@@ -39,158 +39,97 @@ export interface StoryLine {
   readonly op?: { readonly id: string; readonly ends: boolean };
 }
 
-type Send = Extract<TraceRecord, { kind: "send" }>;
-
-const fates = { lost: "is lost", cut: "is cut off", held: "is held back", doubled: "is sent twice" } as const;
-
-/** How a fault tampered with the message before it was sent. */
-function lieOf({ meant, again }: Send): string | undefined {
-  return again === true ? "is replayed" : meant === undefined ? undefined : "is falsified";
-}
-
-const unsent = { unconnected: ", unconnected", "half-open": ", the connection is half-open" } as const;
-
-/** What the network did to a message. Only faults cut and hold; loss and doubling may be the ordinary network. */
-function sendLine(record: Send): StoryLine | undefined {
-  const { n, atUs, node, to, channel, message, fate, by, why } = record;
-  const lie = lieOf(record);
-  if (fate === "sent" && lie === undefined) return undefined;
-  const became = [...(lie === undefined ? [] : [lie]), ...(fate === "sent" ? [] : [fates[fate]])].join(" and ");
-  const blame = by === undefined || by.length === 0 ? "" : ` (${visible(by.join(", "))})`;
-  const isOrdinary = blame === "" && (fate === "lost" || fate === "doubled");
-  const text = messageName(channel, message);
-  return {
-    n,
-    atUs,
-    rank: isOrdinary ? rank.message : rank.faultyMessage,
-    who: node,
-    text,
-    message: { to: [to], fate: `${became}${why === undefined ? "" : unsent[why]}${blame}` },
-    fold: `${node} ${text} ${became}${blame}`,
-    times: 1,
-  };
-}
-
-/** Shortens a source location to "raft.ts:214". */
-function lineOf(site: string): string {
-  return visible(site.slice(site.lastIndexOf("/") + 1));
-}
-
-type Crash = Extract<TraceRecord, { kind: "crash" }>;
-
-/**
- * `begun`: the description of the fault that begins with this crash. It is included unless it names the node itself.
- */
-function crashText({ node, lost, torn, cut, by, why, site }: Crash, begun: string | undefined): string {
-  const next = site === undefined ? "" : `, before ${lineOf(site)}`;
-  const place =
-    cut === undefined
-      ? ""
-      : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, "effect")}${next}`;
-  const gone = lost === 0 ? "" : `; ${count(lost, "unsynced write")} lost`;
-  const half = torn === 0 ? "" : `; ${count(torn, "append")} torn`;
-  const more = begun === undefined || wordsOf(begun).has(node) ? "" : `: ${visible(begun)}`;
-  const blame = by === "" ? "" : ` (${visible(by)}${more})`;
-  const died = why === undefined ? "" : `: ${visible(why)}`;
-  return `crashes${place}${died}${gone}${half}${blame}`;
-}
-
 /** How a story finds what led to a record. */
 export interface Causes {
   of(n: number): TraceRecord | undefined;
   /** Whether this delivery is of a message that had come before: its second copy. */
-  cameAgain(n: number): boolean;
+  cameAgain?(n: number): boolean;
   /** The description of this fault if it begins with a crash. The crash's line then reports it. */
-  begunWith(id: string): string | undefined;
+  begunWith?(id: string): string | undefined;
+}
+
+const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "pause"]);
+
+/** Whether the fault only stops a node, which the node's own record tells as well. */
+export function stopsNode({ fault }: RecordOf<"fault">): boolean {
+  return stopping.has(fault);
 }
 
 /** A message that was in flight this long is shown with its send time. */
 const longUnderWayUs = 100_000;
 
 /** What a node was handling when it stated a fact. The trigger often explains the bug. */
-function trigger(cause: TraceRecord | undefined, causes: Causes): string {
-  // A process of an app has one timer without a name, for whatever it waits for.
-  if (cause?.kind === "timer") return cause.name === "" ? "" : `, on its ${visible(cause.name)} timer`;
-  if (cause?.kind !== "deliver") return "";
+function trigger({ cause: n, request }: RecordOf<"fact">, causes: Causes): string {
+  const cause = causes.of(n);
+  if (cause?.kind !== "deliver") return occasionText(cause) && `, ${occasionText(cause)}`;
   const sent = causes.of(cause.cause);
   const old = sent !== undefined && cause.atUs - sent.atUs >= longUnderWayUs ? `, sent at ${ms(sent.atUs)} ms` : "";
-  const copy = causes.cameAgain(cause.n) ? "a second copy of " : "";
-  return `, on ${copy}${messageName(cause.channel, cause.message)} from ${cause.from}${old}`;
-}
-
-const breaks = { crash: "the other end crashed", "time-out": "nothing arrived for too long", fault: "broken" } as const;
-
-function fromOf(from: string | undefined): Pick<StoryLine, "from"> {
-  return from === undefined ? {} : { from };
+  const copy = causes.cameAgain?.(n) === true ? "a second copy of " : "";
+  // An HTTP answer names its request already.
+  return `, ${request === messageName(cause) ? `asked by ${cause.from}` : occasionText(cause, copy)}${old}`;
 }
 
 /** The line of a record; `undefined` when a story does without it. */
 export function storyLine(record: TraceRecord, operations: OperationWords, causes: Causes): StoryLine | undefined {
   const { n, atUs, node } = record;
-  const line = (own: Rank, who: string, text: string): StoryLine => ({ n, atUs, rank: own, who, text, times: 1 });
+  const said = (): string => eventWords(record, operations).text;
+  const line = (own: Rank, text = said(), who = node): StoryLine => ({ n, atUs, rank: own, who, text, times: 1 });
   const lasting = (what: string, ends: boolean) => ({ lasting: { what: `${what} ${node}`, ends } });
+  const cause = causes.of(record.cause);
+  const from = cause?.kind === "deliver" ? cause.from : undefined;
   switch (record.kind) {
     case "fault":
-      return record.phase === "begin"
-        ? { ...line(rank.fault, "fault", `${visible(record.id)} begins: ${visible(record.what)}`), ...lasting(record.id, false) }
-        : { ...line(rank.fault, "fault", `${visible(record.id)} ends`), ...lasting(record.id, true) };
+      return { ...line(rank.fault, said(), "fault"), ...lasting(record.id, record.phase === "end") };
     case "heal":
-      return line(rank.fault, "heal", "all faults end");
+      return line(rank.fault, said(), "heal");
     case "crash": {
-      const loses = record.lost + record.torn > 0 ? ({ loses: true } as const) : {};
-      return { ...line(rank.fault, node, crashText(record, causes.begunWith(record.by))), ...loses, ...lasting("down", false) };
+      const begun = causes.begunWith?.(record.by);
+      const text = crashText(record, { fault: begun === undefined || wordsOf(begun).has(node) ? undefined : begun });
+      return { ...line(rank.fault, text), loses: record.lost + record.torn > 0, ...lasting("down", false) };
     }
     case "restart":
-      return { ...line(rank.fault, node, "restarts"), ...lasting("down", true) };
+      return { ...line(rank.fault), ...lasting("down", true) };
     case "wipe":
-      return { ...line(rank.fault, node, "has its disk wiped"), loses: true };
     case "disk":
-      return { ...line(rank.fault, node, `${visible(record.says)} (${visible(record.by)})`), loses: true };
+      return { ...line(rank.fault), loses: true };
     case "pause":
-      return { ...line(rank.fault, node, "is paused"), ...lasting("asleep", false) };
     case "resume":
-      return { ...line(rank.fault, node, "resumes"), ...lasting("asleep", true) };
+      return { ...line(rank.fault), ...lasting("paused", record.kind === "resume") };
     case "order":
-      return line(rank.fault, node, orderText(record.order));
+      return line(rank.fault);
     case "connect":
-      return line(rank.message, node, `is connected to ${record.peer}`);
-    case "disconnect": {
-      const blame = record.by === undefined ? "" : ` (${visible(record.by.join(", "))})`;
-      return line(rank.fact, node, `loses its connection to ${record.peer}: ${breaks[record.why]}${blame}`);
-    }
+      return line(rank.message);
+    case "disconnect":
+      return line(rank.fact);
     case "invoke":
-      return { ...line(rank.operation, node, `invokes ${operations.asked(record.op)}`), op: { id: record.op, ends: false } };
+      return { ...line(rank.operation), op: { id: record.op, ends: false } };
     case "return": {
-      const answer = causes.of(record.cause);
-      const by = answer?.kind === "deliver" && record.outcome === "ok" ? answer.from : undefined;
-      const text = `${operations.asked(record.op)} ${operations.outcome(record)}${by === undefined ? "" : `, from ${by}`}`;
-      return { ...line(rank.operation, node, text), ...fromOf(by), op: { id: record.op, ends: true } };
+      const op = { id: record.op, ends: true };
+      if (from === undefined || record.outcome !== "ok") return { ...line(rank.operation), op };
+      return { ...line(rank.operation, `${said()}, from ${from}`), from, op };
     }
     case "fact": {
-      const data = formatData(record.data ?? {});
-      const name = visible(record.name);
-      // For an HTTP request, the body goes before the status: POST /counter/add {by: 3} -> 200.
-      const what = data === "{}" ? name : name.replace(/(?= -> \d+$)|$/, () => ` ${data}`);
-      const cause = causes.of(record.cause);
-      const why = trigger(cause, causes);
-      const where = record.site === undefined ? "" : ` (${lineOf(record.site)})`;
-      return {
-        ...line(rank.fact, node, `${what}${why}${where}`),
-        ...fromOf(cause?.kind === "deliver" ? cause.from : undefined),
-        parts: { what, why, where },
-        fold: `${node} fact ${name}`,
+      const parts = {
+        what: said(),
+        why: trigger(record, causes),
+        where: record.site === undefined ? "" : ` (${shortSite(record.site)})`,
       };
+      return { ...line(rank.fact, parts.what + parts.why + parts.where), from, parts, fold: `${node} fact ${record.name}` };
     }
-    case "send":
-      return sendLine(record);
-    case "deliver": {
-      const send = causes.of(record.cause);
-      if (send?.kind !== "send" || send.fate !== "held") return undefined;
-      const name = messageName(record.channel, record.message);
-      return line(rank.faultyMessage, node, `receives ${name} from ${record.from}, held back since ${ms(send.atUs)} ms`);
+    case "send": {
+      const fate = fateText(record);
+      if (fate === "") return undefined;
+      // Only faults cut and hold; loss and doubling may be the ordinary network.
+      const isOrdinary = (record.by ?? []).length === 0 && (record.fate === "lost" || record.fate === "doubled");
+      const name = messageName(record);
+      const message = { to: [record.to], fate };
+      return { ...line(isOrdinary ? rank.message : rank.faultyMessage, name), message, fold: `${node} ${name} ${fate}` };
     }
+    case "deliver":
+      if (cause?.kind !== "send" || cause.fate !== "held") return undefined;
+      return line(rank.faultyMessage, `${receiptText(record)}, held back since ${ms(cause.atUs)} ms`);
     case "violation":
-      return line(rank.violation, "", `${visible(record.check)} is violated`);
+      return line(rank.violation);
     default:
       return undefined;
   }

@@ -1,16 +1,41 @@
-/** Finds the lines of a story that the violation's sentence speaks of. They are kept if there are too many. */
+/** Finds the lines of a story that the violation speaks of. They are kept if there are too many. */
 
-import { ms, wordsOf } from "../words/text.ts";
+import type { TracedRun } from "../../run/run.ts";
+import { headline } from "../cause/headline.ts";
+import type { Words } from "../reporter.ts";
+import { valuesOf, wordsOf } from "../words/text.ts";
 import { rank, type StoryLine } from "./story-lines.ts";
 
-/** A violation's sentence, and the names of all nodes and clients that it may speak of. */
+/** What a violation is about. */
 export interface Accusation {
-  readonly sentence: string;
+  /** The names and values that it mentions. */
+  readonly mentioned: ReadonlySet<string>;
+  /** The ids of its operations. */
+  readonly operations: ReadonlySet<string>;
+  /** All nodes and clients of the run. */
   readonly names: ReadonlySet<string>;
 }
 
+/** Undefined when nothing was violated. An invariant that gives no data has only its sentence to name values. */
+export function accusationOf(run: TracedRun, words: Words): Accusation | undefined {
+  const { violation, trace } = run;
+  if (violation === undefined) return undefined;
+  const named = headline(run, words)?.operations ?? [];
+  const last = trace.flatMap((record) => (record.kind === "return" && record.atUs === violation.atUs ? [record.op] : []));
+  // The numbers in operations would match terms and indexes by chance.
+  const texts = named.flatMap(({ input: { f: _name, ...input }, output }) =>
+    [...Object.values(input), output].filter((value) => typeof value === "string"),
+  );
+  const isBare = violation.family === "invariant" && violation.data === undefined;
+  return {
+    mentioned: isBare ? wordsOf(violation.sentence) : valuesOf([...Object.values(violation.data ?? {}), ...texts]),
+    operations: new Set([...named.map(({ id }) => id), ...last]),
+    names: new Set(trace.map(({ node }) => node).filter((node) => node !== "")),
+  };
+}
+
 export interface RelevantLines {
-  /** The violation, the facts and operations that its sentence speaks of, and the last facts of the nodes concerned. */
+  /** The violation, the facts and operations that it speaks of, and the last facts of the nodes concerned. */
   readonly kept: ReadonlySet<StoryLine>;
   /**
    * The faults and operations relevant to the nodes concerned: those that name them, faults that name no node or lost
@@ -22,9 +47,9 @@ export interface RelevantLines {
 const isFact = ({ parts }: StoryLine): boolean => parts !== undefined;
 const factText = ({ who, parts }: StoryLine): string => `${who} ${parts?.what}`;
 
-/** The facts that share words with the sentence, most relevant first. Rarer words weigh more. */
-function findMentionedFacts(facts: readonly StoryLine[], sentence: ReadonlySet<string>): StoryLine[] {
-  const inCommon = facts.map((fact) => [...wordsOf(factText(fact))].filter((word) => sentence.has(word)));
+/** The facts that share words with the violation, most relevant first. Rarer words weigh more. */
+function findMentionedFacts(facts: readonly StoryLine[], mentioned: ReadonlySet<string>): StoryLine[] {
+  const inCommon = facts.map((fact) => [...wordsOf(factText(fact))].filter((word) => mentioned.has(word)));
   const uses = new Map<string, number>();
   for (const word of inCommon.flat()) uses.set(word, (uses.get(word) ?? 0) + 1);
   const seen = new Set<string>();
@@ -68,19 +93,15 @@ function linesAbout(lines: readonly StoryLine[], nodes: readonly string[], names
 /** The lines that are relevant to a violation, of which about `most` at most are kept. A run without a violation has none. */
 export function findRelevantLines(lines: readonly StoryLine[], accusation: Accusation | undefined, most: number): RelevantLines {
   if (accusation === undefined) return { kept: new Set(), concerned: linesAbout(lines, [], new Set()) };
-  const { names } = accusation;
-  const sentence = wordsOf(accusation.sentence);
-  const facts = lines.filter(isFact);
-  // The sentences about histories name operations by their times.
-  const timed = lines.filter(({ op, atUs }) => op !== undefined && sentence.has(ms(atUs))).slice(-Math.ceil(most / 2));
-  const asked = new Set(timed.map(({ op }) => op?.id));
+  const { names, mentioned } = accusation;
+  const named = lines.filter(({ op }) => op !== undefined && accusation.operations.has(op.id)).slice(-Math.ceil(most / 2));
+  const asked = new Set(named.map(({ op }) => op?.id));
   const operations = lines.filter(({ op }) => op !== undefined && asked.has(op.id));
-  // In a sentence about operations, a bare number is a process number or a count.
-  const words = timed.length === 0 ? sentence : new Set([...sentence].filter((word) => !/^\d+$/.test(word)));
-  const mentions = findMentionedFacts(facts, words);
+  const facts = lines.filter(isFact);
+  const mentions = findMentionedFacts(facts, mentioned);
   const deciding = [...mentions.slice(0, 1), ...operations];
   const nodes = [
-    ...[...names].filter((name) => sentence.has(name)),
+    ...[...names].filter((name) => mentioned.has(name)),
     ...deciding.flatMap(({ who, from }) => [...(from === undefined ? [] : [from]), who]),
   ].filter((name, index, all) => all.indexOf(name) === index);
   const stating = nodes.filter((node) => facts.some(({ who }) => who === node));

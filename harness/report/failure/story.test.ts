@@ -219,8 +219,8 @@ describe("a story that does not fit", () => {
     const text = story(runOf(...many(40, named)), words).join("\n");
     // The last ten facts are shown individually; earlier ones of the same name are counted if there is room.
     const [thrice, twice] = [text.split("(the first of 3)").length - 1, text.split("(the first of 2)").length - 1];
-    expect([thrice, twice]).toEqual([5, 8]);
-    expect(text).toContain(`(${40 * 3 - 5 * 3 - 8 * 2 - 10} events left out in between;`);
+    expect([thrice, twice]).toEqual([3, 10]);
+    expect(text).toContain(`(${40 * 3 - 3 * 3 - 10 * 2 - 10} events left out in between;`);
   });
 
   it("keeps within whatever bound it is given", () => {
@@ -231,7 +231,7 @@ describe("a story that does not fit", () => {
 const begins = (atUs: number, id: string, what: string): Records[number] => [
   atUs,
   "",
-  { kind: "fault", id, phase: "begin", what },
+  { kind: "fault", id, fault: what.split(":")[0]!, phase: "begin", what },
 ];
 const ends = (atUs: number, id: string): Records[number] => [atUs, "", { kind: "fault", id, phase: "end", what: "" }];
 const crash = (atUs: number, node: string, by: string, lost = 0): Records[number] => [
@@ -316,7 +316,9 @@ describe("a story of a violation with many faults", () => {
     many(3, (i) => executed(950_000, "n2", 33 + i, `c3#${32 + i}`)),
     [executed(950_000, "n2", 36, "c1#11"), [950_000, "", { kind: "violation", check: "one entry an op", sentence }]],
   );
-  const lines = texts(story({ ...traced, violation: { ...violation, check: "one entry an op", sentence } }, words));
+  const lines = texts(
+    story({ ...traced, violation: { ...violation, family: "invariant", check: "one entry an op", sentence } }, words),
+  );
 
   it("keeps the facts that its sentence speaks of, each by itself", () => {
     expect(lines).toContain("n1     executed {op: 36, id: c1#10}");
@@ -336,20 +338,25 @@ describe("a story of a violation with many faults", () => {
     expect(lines.filter((line) => line.includes("crashes")).length).toBeLessThan(8);
   });
 
-  it("keeps the operations that a sentence about a history names by their times", () => {
-    const stale = 'key x: process 0, "write x = 3" in [103.200 ms, 103.700 ms], but nothing ran beside it.';
-    const about = texts(story({ ...traced, violation: { ...violation, sentence: stale } }, words));
-    expect(about.some((line) => line.includes("write x = 3 -> ok"))).toBe(true);
+  it("keeps the operation whose answer is wrong, however the checker words it", () => {
+    const about = (sentence: string): string[] =>
+      texts(story({ ...traced, violation: { ...violation, atUs: 103_700, sentence } }, words));
+    expect(about("wrong").some((line) => line.includes("write x = 3 -> ok"))).toBe(true);
     expect(lines.some((line) => line.includes("write x = 3 -> ok"))).toBe(false);
-    // A process number must not match numbers in facts.
-    const another = { ...violation, sentence: stale.replace("process 0", "process 36") };
-    expect(texts(story({ ...traced, violation: another }, words))).toEqual(about);
+    expect(about("process 36 at n4, in [110.200 ms, 110.700 ms]")).toEqual(about("wrong"));
+  });
+
+  it("prefers the data of an invariant to its sentence", () => {
+    const given = { ...violation, family: "invariant", atUs: 950_000, sentence: "it differs", data: { id: "c3#7" } } as const;
+    expect(texts(story({ ...traced, violation: given }, words))).toContain("n2     executed {op: 8, id: c3#7}");
   });
 
   it("keeps an operation that was not answered", () => {
     const asked = operation(90_000, 77).slice(0, 1);
     const trace = [...traced.trace.slice(0, 70), ...traceOf(asked), ...traced.trace.slice(70)];
-    expect(texts(story({ ...traced, trace, violation: { ...violation, sentence } }, words)).join()).toContain("write x = 77");
+    expect(
+      texts(story({ ...traced, trace, violation: { ...violation, family: "invariant", sentence } }, words)).join(),
+    ).toContain("write x = 77");
   });
 
   it("chooses lines by rank alone if there is no violation", () => {

@@ -10,7 +10,8 @@ import { count, cut, ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { chooseLines } from "./story-choice.ts";
-import { type Causes, type Rank, rank, type StoryLine, storyLine } from "./story-lines.ts";
+import { type Causes, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
+import { accusationOf } from "./story-relevance.ts";
 
 /** The maximum number of lines, so that a story fits on one screen. */
 export const longestStory = 25;
@@ -34,7 +35,7 @@ function findCrashBeginnings(trace: readonly TraceRecord[]): {
   const at = new Map<string, FaultRecord>();
   const later = new Set<TraceRecord>();
   for (const record of trace) {
-    if (record.kind === "fault" && record.phase === "begin" && /^crash\b/.test(record.what)) begun.set(record.id, record);
+    if (record.kind === "fault" && record.phase === "begin" && stopsNode(record)) begun.set(record.id, record);
     const beginning = record.kind === "crash" ? begun.get(record.by) : undefined;
     if (beginning?.atUs === record.atUs) at.set(beginning.id, beginning);
     else if (beginning !== undefined) later.add(beginning);
@@ -106,10 +107,7 @@ export interface Step {
 
 /** The story's steps in order, and the number of events omitted. The last step is the violation, if any. */
 export function storySteps(run: TracedRun, words: Words, most = longestStory): { readonly steps: Step[]; readonly left: number } {
-  const { violation, trace } = run;
-  const names = new Set(trace.map(({ node }) => node).filter((node) => node !== ""));
-  const accusation = violation === undefined ? undefined : { sentence: violation.sentence, names };
-  const { kept, left } = chooseLines(allLines(run, words), accusation, most);
+  const { kept, left } = chooseLines(allLines(run, words), accusationOf(run, words), most);
   const steps = kept.map((line) => {
     const { n, atUs, who, text, message, rank: own, parts } = line;
     const what = message === undefined ? text : `${text} to ${message.to.join(", ")} ${message.fate}`;

@@ -23,7 +23,7 @@ describe("timeline.txt", () => {
       "
            ms  n1                   n2                   n3                   c1                   c2
       -------  -------------------- -------------------- -------------------- -------------------- --------------------
-        0.000  ^ start              ^ start              ^ start
+        0.000  ^ starts             ^ starts             ^ starts
        12.000  @ election
        12.000  w term 1
        12.000  s sync
@@ -44,13 +44,13 @@ describe("timeline.txt", () => {
       110.000  -h n3 Heartbeat ter~
       120.000  -/ n2 Heartbeat ter~
       130.000  == crash-1 begins: crash n3 ============================================================================
-      130.000                                            X crash 1/3 message~
+      130.000                                            X crashes 1/3 messa~
       131.000                                            x- n2 Heartbeat
       140.000                                            x                                         [ write x = 2
       150.000  == crash-1 ends ========================================================================================
-      150.000                                            ^ restart                                 |
-      160.000                       Z pause                                                        |
-      165.000                       ^ resume                                                       |
+      150.000                                            ^ restarts                                |
+      160.000                       Z is paused                                                    |
+      165.000                       ^ resumes                                                      |
       170.000                       * leader {term: 2}                                             |
       171.000                       # won with 2 votes ~                                           |
       180.000                                                                                      ] -> ok
@@ -72,7 +72,7 @@ describe("timeline.txt", () => {
       expect(text.split("\n").slice(4, 9).join("\n")).toContain(sign);
   });
 
-  it("shows what is down, asleep or waiting while nothing happens there", () => {
+  it("shows what is down, paused or waiting while nothing happens there", () => {
     const rows = timeline(
       withTrace([
         [1000, "n2", { kind: "crash", lost: 0, torn: 0, by: "crash-1" }],

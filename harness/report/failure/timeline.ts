@@ -6,15 +6,46 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { headlineFor } from "../cause/index.ts";
 import { heading, judgedTrace } from "../reported-run.ts";
 import type { RunFile, Words } from "../reporter.ts";
+import { eventWords, legend } from "../words/events.ts";
+import { messageName } from "../words/messages.ts";
 import { operationWords } from "../words/operations.ts";
-import { cut, ms } from "../words/text.ts";
+import { cut, ms, visible } from "../words/text.ts";
 import { abridgeRows, type Row } from "./timeline-abridge.ts";
-import { type Cell, cellOf, legend, lineOf } from "./timeline-cells.ts";
 
 const narrowest = 14;
 const widest = 20;
 /** What a wide terminal shows: columns are as wide as fits, between the two bounds. */
 const screen = 132;
+
+interface Cell {
+  readonly text: string;
+  /** 0: always shown. 1: left out of a very long run. 2: the ordinary course of things, left out of the middle of quiet periods. */
+  readonly quiet: 0 | 1 | 2;
+  /** What it is counted as when it is left out; absent for what has been counted already (the arrival of a message). */
+  readonly name?: string;
+}
+
+function cellOf(record: TraceRecord, text: string): Cell {
+  switch (record.kind) {
+    case "send":
+      return { text, quiet: record.fate === "sent" ? 2 : record.fate === "held" ? 0 : 1, name: messageName(record) };
+    case "deliver":
+      return { text, quiet: 2 };
+    case "drop":
+      return { text, quiet: 1 };
+    case "timer":
+      return { text, quiet: 2, name: `timer ${visible(record.name)}` };
+    case "write":
+    case "append":
+    case "truncate":
+    case "sync":
+      return { text, quiet: 2, name: "disk" };
+    case "log":
+      return { text, quiet: 2, name: "log" };
+    default:
+      return { text, quiet: 0 };
+  }
+}
 
 /** Servers, then clients, then any other node in the trace. */
 function columnsOf(scenario: Scenario, trace: readonly TraceRecord[]): string[] {
@@ -26,23 +57,23 @@ function columnsOf(scenario: Scenario, trace: readonly TraceRecord[]): string[] 
 /** What a column shows while nothing happens in it. */
 class States {
   private readonly down = new Set<string>();
-  private readonly asleep = new Set<string>();
+  private readonly paused = new Set<string>();
   private readonly busy = new Set<string>();
 
   hear({ kind, node }: TraceRecord): void {
     if (kind === "crash") {
       this.down.add(node);
-      this.asleep.delete(node);
+      this.paused.delete(node);
     } else if (kind === "restart") this.down.delete(node);
-    else if (kind === "pause") this.asleep.add(node);
-    else if (kind === "resume") this.asleep.delete(node);
+    else if (kind === "pause") this.paused.add(node);
+    else if (kind === "resume") this.paused.delete(node);
     else if (kind === "invoke") this.busy.add(node);
     else if (kind === "return") this.busy.delete(node);
   }
 
   sign(node: string): string {
     if (this.down.has(node)) return "x";
-    if (this.asleep.has(node)) return "z";
+    if (this.paused.has(node)) return "z";
     return this.busy.has(node) ? "|" : "";
   }
 }
@@ -82,12 +113,12 @@ function rowsOf(trace: readonly TraceRecord[], grid: Grid, run: TracedRun, words
     cells = new Map();
   };
   for (const record of trace) {
-    const cell = cellOf(record, operations);
-    if (cell === undefined || record.atUs !== atUs || cells.has(record.node)) close();
+    const { sign, label } = eventWords(record, operations);
+    if (sign === "" || record.atUs !== atUs || cells.has(record.node)) close();
     atUs = record.atUs;
     states.hear(record);
-    if (cell === undefined) rows.push(lineRow(grid, atUs, lineOf(record)));
-    else cells.set(record.node, cell);
+    if (sign === "") rows.push(lineRow(grid, atUs, label));
+    else cells.set(record.node, cellOf(record, `${sign} ${label}`));
   }
   close();
   return rows;
@@ -114,6 +145,7 @@ export const timelineFile: RunFile = {
       ...heading(reported, reported.run.violation === undefined ? undefined : headlineFor(reported, setting)),
       "",
       ...legend,
+      "Cells are cut to their column's width (~ at the end); trace.jsonl has everything.",
       "",
       ...rows,
       "",

@@ -357,7 +357,7 @@ function Legend(): JSX.Element {
         </>,
       )}
       {arrow(
-        "asleep",
+        "paused",
         "held",
         <>
           <path d="M4 2 v10 M9 2 v10" stroke-width="2.5" />

@@ -14,7 +14,7 @@ export interface Field {
 export interface NodeNow {
   readonly node: string;
   /** "up", or the state that a fault has put the node in. */
-  readonly life: "up" | "down" | "asleep";
+  readonly life: "up" | "down" | "paused";
   readonly fields: readonly Field[];
 }
 
@@ -36,7 +36,7 @@ export function nodesAt(
     const { kind, node } = record;
     if (kind === "crash") life.set(node, "down");
     else if (kind === "restart" || kind === "resume") life.set(node, "up");
-    else if (kind === "pause") life.set(node, "asleep");
+    else if (kind === "pause") life.set(node, "paused");
   }
   for (const { n: after, node, first, changed, gone = [] } of states) {
     if (after > n) break;

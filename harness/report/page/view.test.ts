@@ -55,7 +55,7 @@ describe("spans of a node's life", () => {
     );
     expect(spans.map(({ lane: at, what, fromUs, toUs, text }) => [at, what, fromUs, toUs, text])).toEqual([
       [2, "down", 1, 2, "down"],
-      [3, "asleep", 3, 4, "asleep"],
+      [3, "paused", 3, 4, "paused"],
       [4, "clock", 5, 9, "+200 ms"],
     ]);
   });
@@ -156,10 +156,8 @@ describe("words", () => {
   it("describe every kind of record", () => {
     const sentences = view.records.map((record) => describeRecord(record, view, new Map()));
     expect(sentences.every((text) => text.length > 5 && !text.includes("undefined"))).toBe(true);
-    expect(sentences[21]).toBe("n1 sends Heartbeat to n3, which is held back on the way (lonely-leader)");
-    expect(sentences[24]).toContain(
-      "n3 crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write is lost",
-    );
+    expect(sentences[21]).toBe("n1 sends Heartbeat to n3, which is held back (lonely-leader)");
+    expect(sentences[24]).toContain("n3 crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write lost");
   });
 
   it("are more prominent for story events than for ordinary deliveries", () => {

@@ -3,6 +3,7 @@
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Diagram, Lane } from "../html/model.ts";
 import { unpack } from "../html/pack.ts";
+import { clockText } from "../words/events.ts";
 import { isBookkeeping, messageName } from "../words/messages.ts";
 
 /** The fate of a message. Late: it took far longer than most. Dropped: it reached the receiver, but was not delivered. */
@@ -30,7 +31,7 @@ export interface Message {
 /** A period in which a node was down, paused or had a wrong clock. */
 export interface Span {
   readonly lane: number;
-  readonly what: "down" | "asleep" | "clock";
+  readonly what: "down" | "paused" | "clock";
   readonly fromUs: number;
   readonly toUs: number;
   readonly text: string;
@@ -101,7 +102,7 @@ function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string,
   const lateUs = (took[took.length >> 1] ?? 0) * lateFactor;
   const messages: Message[] = [];
   for (const send of records) {
-    if (send.kind !== "send" || isBookkeeping(send.message)) continue;
+    if (send.kind !== "send" || isBookkeeping(send)) continue;
     const came = (arrivals.get(send.n) ?? []).map((record): Arrival => {
       const taken = record.kind === "deliver";
       const late = record.atUs - send.atUs > Math.max(lateUs, 1000);
@@ -120,7 +121,7 @@ function messagesOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string,
       send,
       from: laneOf.get(send.node) ?? 0,
       to: laneOf.get(send.to) ?? 0,
-      name: messageName(send.channel, send.message),
+      name: messageName(send),
       look: fateOf(send.fate, came),
       arrivals: came,
     });
@@ -150,27 +151,19 @@ function spansOf(records: readonly TraceRecord[], laneOf: ReadonlyMap<string, nu
       open.set(`${node} ${what}`, { lane, what, fromUs: atUs, toUs: endUs, text });
     };
     if (kind === "crash") {
-      close(`${node} asleep`, atUs);
+      close(`${node} paused`, atUs);
       begin("down", "down");
     } else if (kind === "restart") close(`${node} down`, atUs);
-    else if (kind === "pause") begin("asleep", "asleep");
-    else if (kind === "resume") close(`${node} asleep`, atUs);
+    else if (kind === "pause") begin("paused", "paused");
+    else if (kind === "resume") close(`${node} paused`, atUs);
     else if (kind === "clock") {
       close(`${node} clock`, atUs);
       const { offsetUs, ppm, frozen } = record;
-      if (offsetUs !== 0 || ppm !== 0 || frozen !== undefined) begin("clock", clockText(offsetUs, ppm, frozen));
+      if (offsetUs !== 0 || ppm !== 0 || frozen !== undefined) begin("clock", clockText(record));
     }
   }
   for (const key of [...open.keys()]) close(key, endUs);
   return spans;
-}
-
-/** "+200 ms", "-1.5 s, 5000 ppm fast" */
-export function clockText(offsetUs: number, ppm: number, frozen?: string): string {
-  const size = Math.abs(offsetUs);
-  const offset = `${offsetUs < 0 ? "-" : "+"}${size >= 1_000_000 ? `${size / 1_000_000} s` : `${size / 1000} ms`}`;
-  const still = frozen === undefined ? "" : `, ${frozen === "both" ? "both stand" : `the ${frozen} stands`} still`;
-  return ppm === 0 ? `${offset}${still}` : `${offset}, ${Math.abs(ppm)} ppm ${ppm < 0 ? "slow" : "fast"}${still}`;
 }
 
 /** 2: an event that a story may show. 1: a message that did not arrive normally. 0: a routine event. */

@@ -3,7 +3,7 @@
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/index.ts";
 import { isFound, type MutantRow, median, runsOf } from "../studies/mutants.ts";
-import { count, seconds, visible } from "../words/text.ts";
+import { count, seconds } from "../words/text.ts";
 
 /** The inputs of a measurement. It is stale once they change. */
 export interface MeasuredOn {
@@ -138,12 +138,7 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
   const all = confidence(suite, measured, scores);
   if (all.length === 0) return [];
   if (all.length <= mostLines)
-    return [
-      "what was tested:",
-      ...all.map((one) => `  ${one.protocol}: ${line(one)}`),
-      ...ruledOut(suite),
-      ...bestForecast(suite),
-    ];
+    return ["what was tested:", ...all.map((one) => `  ${one.protocol}: ${line(one)}`), ...ruledOut(suite)];
   const lacking = all.filter((one) => one.measured === undefined).length;
   const sum = (of: (one: Confidence) => number): number => all.reduce((total, one) => total + of(one), 0);
   const known = all.flatMap((one) => one.measured ?? []);
@@ -182,17 +177,6 @@ export function forecastSentence({ forecast }: Campaign): string | undefined {
   const { seeds, findPercent } = forecast;
   const advice = findPercent < 20 ? "; other faults would help more than more seeds" : "";
   return `if a bug is still hidden, ${seeds} more seeds find it with a chance of about ${findPercent}%${advice}`;
-}
-
-/** The forecast of the scenario in which more seeds help most. */
-function bestForecast({ campaigns }: Suite): string[] {
-  const [best, ...others] = campaigns
-    .filter(isCorrect)
-    .sort((a, b) => (b.forecast?.findPercent ?? 0) - (a.forecast?.findPercent ?? 0));
-  if (best?.forecast === undefined) return [];
-  return [
-    `  ${others.length === 0 ? "" : `${visible(fullName(best.scenario))} gains most from more seeds: `}${forecastSentence(best)}`,
-  ];
 }
 
 /** The thoroughness of the correct scenario with the fewest runs, which is a bound for all of them. */

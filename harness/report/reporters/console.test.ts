@@ -67,8 +67,8 @@ describe("the console", () => {
     };
     expect(shown(unsure)).toContain("? inconclusive  abd");
     expect(shown(unsure)).toContain("\n  only 3% of the operations were answered, 80% are required.\n");
-    // With its story, and by name at the end.
-    expect(shown(violated).replace(/\s+/g, " ").split(violation.sentence)).toHaveLength(3);
+    // With its story. The only failure does not repeat it at the end.
+    expect(shown(violated).replace(/\s+/g, " ").split(violation.sentence)).toHaveLength(2);
   });
 
   it("says when shrinking did not come to its end, or was not tried", () => {

@@ -218,7 +218,12 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
     return campaign.failures.map((failure) => {
       const own = reported.get(failure)!;
       return [
-        ...named(headlineFor(own, setting)),
+        // The only failure has its headline a few lines above.
+        ...named(
+          isAlone && campaign.failures.length === 1
+            ? `${visible(failure.violation.check)} is violated`
+            : headlineFor(own, setting),
+        ),
         `  report  ${inFolder(out, own.folder, "report.html")}`,
         `  replay  ${paint("cyan", replayOf(own, out))}`,
       ];

@@ -15,7 +15,7 @@ export function campaignCosts({ metrics, operations }: Campaign): string {
   );
 }
 
-/** The costs of one run, including its clients' retries and redirects. */
+/** The costs of one run, including its clients' retries and redirects. An app's clients send only messages. */
 export function runCosts(metrics: RunMetrics): string {
   const { sent, lost, cut, doubled } = metrics.messages;
   const { again, redirected } = metrics.requests;
@@ -25,7 +25,11 @@ export function runCosts(metrics: RunMetrics): string {
     ...(redirected === 0 ? [] : [`${redirected} redirected`]),
   ];
   const posted = [count(sent, "message"), ...formatShares(sent, { lost, cut, doubled })];
-  return [...formatDurations(metrics, metrics.unavailable), asked.join(", "), posted.join(", ")].join("; ");
+  return [
+    ...formatDurations(metrics, metrics.unavailable),
+    ...(metrics.requests.sent === 0 ? [] : [asked.join(", ")]),
+    posted.join(", "),
+  ].join("; ");
 }
 
 function formatDurations({ latency }: Pick<CampaignMetrics | RunMetrics, "latency">, unavailable: number | undefined): string[] {

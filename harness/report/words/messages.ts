@@ -1,6 +1,6 @@
 /** What a message is called in a story or a timeline. */
 
-import type { Channel } from "../../sim/model/trace.ts";
+import type { Carried } from "../../sim/model/trace.ts";
 import { fields, formatData, visible } from "./text.ts";
 
 function field(value: unknown, name: string): unknown {
@@ -8,7 +8,7 @@ function field(value: unknown, name: string): unknown {
 }
 
 /** A protocol's message by its `type`, a request by what is asked, an answer by what it says. */
-export function messageName(channel: Channel, message: unknown): string {
+export function messageName({ channel, message }: Carried): string {
   switch (channel) {
     case "message": {
       const type = field(message, "type") ?? message;
@@ -29,9 +29,9 @@ export function messageName(channel: Channel, message: unknown): string {
  * The fields of a protocol's message other than `type`. Empty for requests and answers, which the clients' columns
  * show.
  */
-export function messageDetail(channel: Channel, message: unknown): string {
+export function messageDetail({ channel, message, tcp }: Carried): string {
   if (channel !== "message" || typeof message !== "object" || message === null || Array.isArray(message)) return "";
-  const says = isSegment(message) ? String(field(message, "says") ?? "") : undefined;
+  const says = tcp !== undefined ? String(field(message, "says") ?? "") : undefined;
   const content = says === undefined ? message : parsePayload(says);
   if (content === undefined) return visible(says!);
   return fields(content)
@@ -40,21 +40,9 @@ export function messageDetail(channel: Channel, message: unknown): string {
     .join(", ");
 }
 
-/** Whether this is a TCP segment of a hosted app: see harness/app/tcp.ts. */
-export function isSegment(message: unknown): boolean {
-  return (
-    typeof field(message, "c") === "number" && /^(?:connect|accept|data|end|ack|reset)$/.test(String(field(message, "kind")))
-  );
-}
-
 /** Whether TCP sends this for itself, and no program ever sees it. */
-export function isBookkeeping(message: unknown): boolean {
-  return isSegment(message) && (field(message, "kind") === "ack" || field(message, "bytes") === "");
-}
-
-/** Whether this only opens a connection. */
-export function isHandshake(message: unknown): boolean {
-  return isSegment(message) && /^(?:connect|accept)$/.test(String(field(message, "kind")));
+export function isBookkeeping({ tcp }: Carried): boolean {
+  return tcp === "ack" || tcp === "probe";
 }
 
 /** Parses a segment's payload if it is a JSON object. The segment's other fields belong to TCP. */

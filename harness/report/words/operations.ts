@@ -1,19 +1,12 @@
 /** Operations in words, for stories and timelines. */
 
 import type { TracedRun } from "../../run/run.ts";
-import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Words } from "../reporter.ts";
+import type { OperationWords } from "./events.ts";
 import { visible } from "./text.ts";
 
-export type Return = Extract<TraceRecord, { kind: "return" }>;
-
-export interface OperationWords {
-  /** "write x = 7" */
-  asked(op: string): string;
-  /** "-> ok", "-> failed: not the leader", "-> unknown: no answer within 500 ms": what comes after `asked`. */
-  outcome(returned: Return): string;
-}
+export type { OperationWords };
 
 /** Looks operations up by id. Their inputs come from the trace alone. */
 export function operationWords(run: TracedRun, words: Words): OperationWords {

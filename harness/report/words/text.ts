@@ -1,5 +1,7 @@
 /** Formatting helpers that all reports share: times, counts, percentages, and plain data on one line. */
 
+import { formatData } from "../../text/data.ts";
+
 export { countOf as count } from "../../text/count.ts";
 export { cut, fields, formatData, visible } from "../../text/data.ts";
 
@@ -33,6 +35,11 @@ export function percent(part: number, whole: number): string {
 export function wordsOf(text: string): Set<string> {
   const words = text.split(/[\s,;=()[\]{}"'`]+/).map((word) => word.replace(/^[.:!?]+|[.:!?]+$/g, ""));
   return new Set(words.filter((word) => word !== ""));
+}
+
+/** The words, numbers and ids within plain values. */
+export function valuesOf(values: readonly unknown[]): Set<string> {
+  return wordsOf(values.map((value) => (value === undefined ? "" : formatData(value))).join(" "));
 }
 
 /** JSON that knows bigints, as {"$bigint":"12"}; with `indent` on several lines. */

@@ -80,7 +80,7 @@ export class DefaultClient implements Node<Answer> {
     if (name === "give up") {
       this.favourite = undefined;
       this.end(this.asked);
-      this.ctx.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`);
+      this.ctx.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`, { timedOut: true });
       return;
     }
     this.favourite = undefined;

@@ -25,6 +25,8 @@ export interface ClientOperation {
   outcome: "open" | "ok" | "fail" | "info";
   output: unknown;
   reason: string | undefined;
+  /** The client gave up because no answer came in time. */
+  timedOut: boolean;
 }
 
 interface ClientState {
@@ -104,6 +106,7 @@ export class Operations implements OperationHooks {
       outcome: "open",
       output: undefined,
       reason: undefined,
+      timedOut: false,
     };
     const channel = channelNumber.request;
     this.deps.deliver({ kind: eventKind.deliver, node: client, from: client, channel, subject: request, hash, cause: 0 });
@@ -121,7 +124,7 @@ export class Operations implements OperationHooks {
     return recorder.record(client.id, 0, { kind: "invoke", op: id, process, input: op });
   }
 
-  recordCompletion(client: NodeIdentity, { outcome, detail, hash, cause, site }: Completion): void {
+  recordCompletion(client: NodeIdentity, { outcome, detail, timedOut, hash, cause, site }: Completion): void {
     const state = this.states.get(client)!;
     const operation = state.open;
     if (operation === undefined || operation.invoked < 0) return;
@@ -132,6 +135,7 @@ export class Operations implements OperationHooks {
     operation.returned = this.position++;
     if (outcome === "ok") operation.output = detail;
     else operation.reason = String(detail);
+    operation.timedOut = timedOut;
     // After "info" the process number is never used again, as in Jepsen: its operation may still take effect.
     if (outcome === "info") state.process += this.states.size;
     recorder.addToDigest(digestKind.done, client.key, mix(hash, hashText(outcome)));
@@ -158,7 +162,14 @@ export class Operations implements OperationHooks {
     const { open } = state;
     if (open === undefined) return;
     if (open.invoked >= 0)
-      this.recordCompletion(client, { outcome: "info", detail: "the client crashed", hash: 0, cause, site: undefined });
+      this.recordCompletion(client, {
+        outcome: "info",
+        detail: "the client crashed",
+        timedOut: false,
+        hash: 0,
+        cause,
+        site: undefined,
+      });
     else {
       // It waited in the inbox of a paused client, and has not begun.
       state.open = undefined;

@@ -1,17 +1,18 @@
 /** Calls the handlers of a node, one for each kind of event, and reports those that it needs and lacks. */
 
-import type { Node, NodeId, Request } from "../../protocol.ts";
+import type { NodeId, Request } from "../../protocol.ts";
+import type { MachineNode, MachineOrder } from "./machine.ts";
 
 /** The handlers without which a node cannot handle an event that arrives for them. JavaScript may lack onMessage too, or misspell it. */
 export type MissingHandler = "onRequest" | "onMessage" | "onTimer" | "onOrder";
 
 /** Each method returns what the handler returned, which must be undefined. */
 export class Driver {
-  private readonly node: Node;
+  private readonly node: MachineNode;
   private readonly missing: (handler: MissingHandler) => never;
 
   /** `missing` is called when an event arrives for which the node has no handler. */
-  constructor(node: Node, missing: (handler: MissingHandler) => never) {
+  constructor(node: MachineNode, missing: (handler: MissingHandler) => never) {
     this.node = node;
     this.missing = missing;
   }
@@ -32,8 +33,8 @@ export class Driver {
     return this.node.onTimer === undefined ? this.missing("onTimer") : this.node.onTimer(name, data);
   }
 
-  order(order: string): unknown {
-    return this.node.onOrder === undefined ? this.missing("onOrder") : this.node.onOrder(order);
+  order(order: string, meaning?: MachineOrder): unknown {
+    return this.node.onOrder === undefined ? this.missing("onOrder") : this.node.onOrder(order, meaning);
   }
 
   connect(peer: NodeId): unknown {

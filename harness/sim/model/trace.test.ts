@@ -110,7 +110,7 @@ describe("a trace", () => {
       { clients: 1 },
     );
     cluster.offer(ms(1), "c1", "o1", "write");
-    at(cluster, 9, () => cluster.faultRecord("crash-1", "begin", "crash: n1"));
+    at(cluster, 9, () => cluster.faultRecord("crash-1", "begin", "crash", "crash: n1"));
     cluster.runUntil(ms(10));
     expect(traceLines(cluster, "c1")).toEqual(["start", "invoke", "send n1 ", "deliver n1 ok", "return"]);
     expect(traceLines(cluster, "n1")).toEqual(["start", "deliver c1 ", "write x", "send c1 ok"]);
@@ -120,6 +120,7 @@ describe("a trace", () => {
       node: "",
       cause: 0,
       kind: "fault",
+      fault: "crash",
       id: "crash-1",
       phase: "begin",
       what: "crash: n1",

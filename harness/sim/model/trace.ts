@@ -19,6 +19,22 @@ export interface RecordBase {
 /** A protocol's message, a client's request, or the answer to one. */
 export type Channel = "message" | "request" | "answer";
 
+/** What a TCP segment between hosted apps is for. A "probe" carries no data, and keeps a connection alive. */
+export type SegmentKind = "connect" | "accept" | "data" | "probe" | "end" | "ack" | "reset";
+
+/** What the records of one message share. `tcp` is set only between hosted apps, where each message is a segment. */
+export interface Carried {
+  readonly channel: Channel;
+  readonly message: unknown;
+  readonly tcp?: SegmentKind;
+}
+
+/** A fault breaks an app's connections with `peer`. `heard`: whether the peer learns of it at once. */
+export interface ConnectionBreak {
+  readonly peer: NodeId;
+  readonly heard: boolean;
+}
+
 export type TraceRecord = RecordBase &
   (
     | { readonly kind: "start" }
@@ -26,11 +42,9 @@ export type TraceRecord = RecordBase &
      * `fate`: what happened on the network. A doubled message arrives twice, a held one when it is released. `by`: the faults that had an
      * effect on it.
      */
-    | {
+    | (Carried & {
         readonly kind: "send";
-        readonly channel: Channel;
         readonly to: NodeId;
-        readonly message: unknown;
         readonly fate: "sent" | "doubled" | "lost" | "cut" | "held";
         readonly by?: readonly string[];
         /** Streams: there was no connection, or its other end had already closed. */
@@ -39,20 +53,14 @@ export type TraceRecord = RecordBase &
         readonly meant?: unknown;
         /** A fault sends an old message again. */
         readonly again?: true;
-      }
+      })
     /** `cause` is the record of the send. */
-    | { readonly kind: "deliver"; readonly channel: Channel; readonly from: NodeId; readonly message: unknown }
+    | (Carried & { readonly kind: "deliver"; readonly from: NodeId })
     /**
      * The message was lost at its receiver: the node was down, the link was cut or the connection closed meanwhile, or the queue of the
      * link was full.
      */
-    | {
-        readonly kind: "drop";
-        readonly channel: Channel;
-        readonly from: NodeId;
-        readonly message: unknown;
-        readonly why: "down" | "cut" | "broken" | "full";
-      }
+    | (Carried & { readonly kind: "drop"; readonly from: NodeId; readonly why: "down" | "cut" | "broken" | "full" })
     /** A connection to the peer was opened. `connection` counts the connections between these two servers. */
     | { readonly kind: "connect"; readonly peer: NodeId; readonly connection: number }
     /** This end learned that its connection is closed: the peer crashed, nothing arrived for too long, or a fault (`by`) closed it. */
@@ -64,14 +72,15 @@ export type TraceRecord = RecordBase &
         readonly by?: readonly string[];
       }
     /** The node received an order from the operator. `by`: the fault that gave it. */
-    | { readonly kind: "order"; readonly order: string; readonly by: string }
+    | { readonly kind: "order"; readonly order: string; readonly by: string; readonly breaks?: ConnectionBreak }
     | { readonly kind: "timer"; readonly name: string; readonly data?: unknown }
     | { readonly kind: "write"; readonly record: string; readonly value: unknown }
     | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown }
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }
     /** `of`: the record or log, if it covered only that. */
     | { readonly kind: "sync"; readonly of?: string }
-    | { readonly kind: "fact"; readonly name: string; readonly data: unknown }
+    /** `request`: for an app's HTTP answer, the method and path with which `name` begins. */
+    | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
     | { readonly kind: "goal"; readonly name: string }
     | { readonly kind: "log"; readonly message: string; readonly data?: unknown }
     /**
@@ -80,6 +89,8 @@ export type TraceRecord = RecordBase &
      */
     | {
         readonly kind: "crash";
+        /** Only for apps: whether the whole machine stopped, or its process alone. */
+        readonly how?: "power-cut" | "kill";
         readonly lost: number;
         readonly torn: number;
         readonly cut?: { readonly handler: string; readonly after: number; readonly of: number };
@@ -97,7 +108,14 @@ export type TraceRecord = RecordBase &
      * million. `frozen`: which stand still.
      */
     | { readonly kind: "clock"; readonly offsetUs: number; readonly ppm: number; readonly frozen?: string; readonly by?: string }
-    | { readonly kind: "fault"; readonly id: string; readonly phase: "begin" | "end"; readonly what: string }
+    /** `fault`: its word in scenarios, such as "partition". `what`: its description, for people. */
+    | {
+        readonly kind: "fault";
+        readonly id: string;
+        readonly fault?: string;
+        readonly phase: "begin" | "end";
+        readonly what: string;
+      }
     | { readonly kind: "heal" }
     /** A client's operation begins; `return`: it ends. `op` is its id in the plan ("o17", "probe-c1-0"). */
     | { readonly kind: "invoke"; readonly op: string; readonly process: number; readonly input: unknown }

@@ -3,6 +3,7 @@
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
 import type { Answer, AskingContext } from "../contract/client-context.ts";
 import { effectKind } from "../contract/effects.ts";
+import type { MachineContext } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
 import type { Recorder } from "../observe/recorder.ts";
@@ -27,7 +28,7 @@ export interface ContextDependencies extends RandomSource {
 /** Timers are set less than this far ahead. */
 const farthestMs = 1e9;
 
-export class NodeContext extends ContextChecks implements AskingContext {
+export class NodeContext extends ContextChecks implements AskingContext, MachineContext {
   readonly role: string;
   readonly peers: readonly NodeId[];
   readonly spares: readonly NodeId[];
@@ -111,9 +112,9 @@ export class NodeContext extends ContextChecks implements AskingContext {
     this.handler.effects.add(effectKind.send, this.deps.membership.find(to, "ctx.ask"), request, channelNumber.request, hash);
   }
 
-  giveUp(_request: Request, reason: string): void {
+  giveUp(_request: Request, reason: string, how?: { readonly timedOut?: boolean }): void {
     this.check("giveUp");
-    this.done("info", reason);
+    this.done("info", reason, how?.timedOut === true);
   }
 
   setTimer(name: string, afterMs: Ms, data?: unknown): void {
@@ -139,9 +140,18 @@ export class NodeContext extends ContextChecks implements AskingContext {
   }
 
   fact(name: string, data: object = nothing): void {
+    this.state(name, data, 0);
+  }
+
+  answered(request: string, status: number, body: object = nothing): void {
+    this.state(`${request} -> ${status}`, body, request.length);
+  }
+
+  /** `requestLength`: how much of the name is an HTTP request. */
+  private state(name: string, data: object, requestLength: number): void {
     this.check("fact");
     const hash = this.plain(data, `ctx.fact("${name}")`, "data");
-    this.handler.effects.add(effectKind.fact, name, data, 0, hash);
+    this.handler.effects.add(effectKind.fact, name, data, requestLength, hash);
   }
 
   sometimes(goal: string): void {
@@ -191,9 +201,9 @@ export class NodeContext extends ContextChecks implements AskingContext {
     );
   }
 
-  private done(outcome: "ok" | "fail" | "info", detail: unknown): void {
+  private done(outcome: "ok" | "fail" | "info", detail: unknown, timedOut = false): void {
     const hash = this.plain(detail, "ctx.reply", "result");
-    this.handler.effects.add(effectKind.done, outcome, detail, 0, hash);
+    this.handler.effects.add(effectKind.done, outcome, detail, timedOut ? 1 : 0, hash);
   }
 
   private drawOrder(to: readonly NodeId[]): readonly NodeId[] {

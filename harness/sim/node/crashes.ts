@@ -10,7 +10,7 @@ import type { Monitors } from "../observe/monitors.ts";
 import { digestKind, type Recorder } from "../observe/recorder.ts";
 import { type DiskFaults, faultOf } from "./disk-faults.ts";
 import type { MutationHooks, OperationHooks } from "./hooks.ts";
-import type { SimNode } from "./node.ts";
+import type { Order, SimNode } from "./node.ts";
 
 /** A process that died of a disk error is started again after a time in this range, drawn for each crash. */
 const restartAfterUs = { min: 500_000, max: 1_000_000 };
@@ -45,7 +45,7 @@ interface Dependencies {
   readonly mutation: MutationHooks | undefined;
   readonly restart: (node: SimNode) => void;
   /** Gives the node an order at once. */
-  readonly deliverOrder: (node: SimNode, order: string, cause: number) => void;
+  readonly deliverOrder: (node: SimNode, order: Order, cause: number) => void;
 }
 
 export class Crashes {
@@ -91,9 +91,11 @@ export class Crashes {
     node.disk.withdraw();
     recorder.addToDigest(digestKind.crash, node.key, 0);
     const cut = place === undefined ? {} : { cut: place };
-    const record = recorder.tracing ? recorder.record(node.id, cause, { kind: "crash", lost: 0, torn: 0, by, ...cut }, site) : 0;
+    const record = recorder.tracing
+      ? recorder.record(node.id, cause, { kind: "crash", how: "kill", lost: 0, torn: 0, by, ...cut }, site)
+      : 0;
     monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
-    deliverOrder(node, "kill", record);
+    deliverOrder(node, { order: "kill", meaning: "kill", by: undefined }, record);
   }
 
   /** The node's code did not catch a disk error: its process dies, and is started again after a while. */

@@ -113,7 +113,7 @@ export class EffectRunner {
           this.sync(node, subjects[i] as string | undefined, cause, site);
           break;
         case effectKind.fact:
-          this.stateFact(node, subjects[i] as string, details[i], hash, cause, site);
+          this.stateFact(node, subjects[i] as string, details[i], numbers[i]!, hash, cause, site);
           if (deps.loop.stop !== undefined) return;
           break;
         case effectKind.goal:
@@ -124,7 +124,14 @@ export class EffectRunner {
           this.log(node, subjects[i] as string, details[i], hash, cause, site);
           break;
         case effectKind.done:
-          deps.operations.recordCompletion(node, { outcome: subjects[i] as Outcome, detail: details[i], hash, cause, site });
+          deps.operations.recordCompletion(node, {
+            outcome: subjects[i] as Outcome,
+            detail: details[i],
+            timedOut: numbers[i] === 1,
+            hash,
+            cause,
+            site,
+          });
           break;
         case effectKind.skipped:
           this.skip(node, subjects[i] as SkippedEffect, cause, site);
@@ -260,10 +267,21 @@ export class EffectRunner {
     } else recorder.record(node.id, cause, { kind: "truncate", log: write.name, length: write.length }, site);
   }
 
-  private stateFact(node: SimNode, name: string, data: unknown, hash: number, cause: number, site: string | undefined): void {
+  private stateFact(
+    node: SimNode,
+    name: string,
+    data: unknown,
+    requestLength: number,
+    hash: number,
+    cause: number,
+    site: string | undefined,
+  ): void {
     const { recorder, monitors, loop } = this.deps;
     recorder.addToDigest(digestKind.fact, node.key, mix(hashText(name), hash));
-    if (recorder.tracing) recorder.record(node.id, cause, { kind: "fact", name, data }, site);
+    if (recorder.tracing) {
+      const request = requestLength === 0 ? {} : { request: name.slice(0, requestLength) };
+      recorder.record(node.id, cause, { kind: "fact", name, data, ...request }, site);
+    }
     monitors.fact(name, data, () => ({ node: node.id, atMs: loop.nowUs / 1000 }));
   }
 

@@ -162,26 +162,27 @@ export class HandlerCalls {
   private handleOrder(node: SimNode, event: ScheduledEvent): void {
     const { recorder, handler, faultEffects } = this.deps;
     const given = event.subject as Order;
-    const { order, by } = given;
+    const { order, meaning, by } = given;
     recorder.addToDigest(digestKind.order, node.key, event.hash);
     if (by === undefined) {
-      this.deliverOrder(node, order, 0);
+      this.deliverOrder(node, given, 0);
       return;
     }
-    const cause = recorder.tracing ? recorder.record(node.id, 0, { kind: "order", order, by }) : 0;
-    // A client may have nothing to send again.
-    const ifActs = node.isClient || given.ifActs === true;
+    const breaks = typeof meaning === "object" ? { breaks: meaning } : undefined;
+    const cause = recorder.tracing ? recorder.record(node.id, 0, { kind: "order", order, by, ...breaks }) : 0;
+    // A client may have nothing to send again, and a machine no connection to break.
+    const ifActs = node.isClient || breaks !== undefined;
     if (!ifActs) faultEffects.count(by);
     this.call(node, handlerKind.order, order, cause, (driver) => {
-      const result = driver.order(order);
+      const result = driver.order(order, meaning);
       if (ifActs && handler.effects.count > 0) faultEffects.count(by);
       return result;
     });
   }
 
   /** Gives the node an order at once, whatever it is doing. */
-  deliverOrder(node: SimNode, order: string, cause: number): void {
-    this.call(node, handlerKind.order, order, cause, (driver) => driver.order(order));
+  deliverOrder(node: SimNode, { order, meaning }: Order, cause: number): void {
+    this.call(node, handlerKind.order, order, cause, (driver) => driver.order(order, meaning));
   }
 
   fireTimer(node: SimNode, timer: Timer): void {

@@ -11,6 +11,7 @@ export type Outcome = "ok" | "fail" | "info";
 export interface Completion {
   readonly outcome: Outcome;
   readonly detail: unknown;
+  readonly timedOut: boolean;
   readonly hash: number;
   readonly cause: number;
   readonly site: string | undefined;

@@ -138,7 +138,7 @@ export class Lifecycle {
     recorder.addToDigest(digestKind.restart, node.key, node.incarnation);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "restart" });
     monitors.node(node.isClient ? "onClientRestart" : "onRestart", node.id);
-    this.queueOrder(node, { order: "start", by: undefined });
+    this.queueOrder(node, { order: "start", meaning: "start", by: undefined });
     return true;
   }
 

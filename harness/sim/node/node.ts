@@ -3,6 +3,7 @@
 import type { NodeId } from "../../protocol.ts";
 import type { Driver } from "../contract/driver.ts";
 import type { Effects } from "../contract/effects.ts";
+import type { MachineOrder } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { ScheduledEvent } from "../model/events.ts";
 import type { Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
@@ -13,10 +14,10 @@ import { SimDisk } from "./disk.ts";
 /** An operator's order, and the fault that gives it. */
 export interface Order {
   readonly order: string;
+  /** For the machine of an app. */
+  readonly meaning?: MachineOrder;
   /** Undefined: it is part of what a fault did before, and counts for nothing. */
   readonly by: FaultId | undefined;
-  /** It counts as an effect only if the node does something about it. */
-  readonly ifActs?: true;
 }
 
 /**

@@ -15,6 +15,8 @@
 key y: process c1, &quot;read y -&gt; null&quot; in [928.000 ms, 934.000 ms]: the operations before it do not lead to that answer (the state then is 14).
 seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 
+418.953 ms  n2     term {term: 1}, on RequestVote from n1 (server.ts:60)
+421.953 ms  n1     leader {term: 1}, on RequestVoteResponse from n4 (replication.ts:128)
 421.953 ms  n1     appended {index: 1, term: 1, request: null}, on RequestVoteResponse from n4 (server.ts:72)
 424.953 ms  n4     appended {index: 1, term: 1, request: null}, on AppendEntries from n1 (server.ts:72)
 424.953 ms  n2     appended {index: 1, term: 1, request: null}, on AppendEntries from n1 (server.ts:72)
@@ -26,19 +28,17 @@ seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 884.135 ms  n4     term {term: 2}, on its election timer (election.ts:157)
 887.135 ms  n2     term {term: 2}, on RequestVote from n4 (server.ts:60)
 890.135 ms  n4     leader {term: 2}, on RequestVoteResponse from n2 (replication.ts:128)
-890.135 ms  n4     appended {index: 2, term: 2, request: null}, on RequestVoteResponse from n2 (server.ts:72) (the first of 2)
-893.135 ms  n2     appended {index: 2, term: 2, request: null}, on AppendEntries from n4 (server.ts:72)
+890.135 ms  n4     appended {index: 2, term: 2, request: null}, on RequestVoteResponse from n2 (server.ts:72)
+893.135 ms  n2     appended {index: 2, term: 2, request: null}, on AppendEntries from n4 (server.ts:72) (the first of 2)
 896.135 ms  n4     committed {index: 2, term: 2}, on AppendEntriesResponse from n2 (replication.ts:179)
-896.135 ms  n4     applied {index: 1, term: 1, request: null}, on AppendEntriesResponse from n2 (server.ts:109)
-896.135 ms  n4     applied {index: 2, term: 2, request: null}, on AppendEntriesResponse from n2 (server.ts:109)
-912.000 ms  n2     appended {index: 3, term: 2, request: c2#1}, on AppendEntries from n4 (server.ts:72)
-912.000 ms  n2     applied {index: 1, term: 1, request: null}, on AppendEntries from n4 (server.ts:109)
-912.000 ms  n2     applied {index: 2, term: 2, request: null}, on AppendEntries from n4 (server.ts:109)
+896.135 ms  n4     applied {index: 1, term: 1, request: null}, on AppendEntriesResponse from n2 (server.ts:109) (the first of 2)
+909.000 ms  n4     appended {index: 3, term: 2, request: c2#1}, on request write from c2 (server.ts:72)
+912.000 ms  n2     applied {index: 1, term: 1, request: null}, on AppendEntries from n4 (server.ts:109) (the first of 2)
 915.000 ms  n4     committed {index: 3, term: 2}, on AppendEntriesResponse from n2 (replication.ts:179)
 915.000 ms  n4     applied {index: 3, term: 2, request: c2#1}, on AppendEntriesResponse from n2 (server.ts:109)
 918.000 ms  c2     write y = 14 -&gt; ok, from n4
 928.000 ms  c1     read y -&gt; null, from n1 (after 6.000 ms)
-                   (18 events left out in between; timeline.txt has them)
+                   (16 events left out in between; timeline.txt has them)
 934.000 ms         linearizable is violated
 
 replay:   npx seedquake replay reports/example-violation-30/counterexample.yaml

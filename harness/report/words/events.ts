@@ -1,0 +1,192 @@
+/** The one wording of each kind of trace record. Stories, causes, timelines and pages all take it from here. */
+
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import { messageDetail, messageName } from "./messages.ts";
+import { count, formatData, visible } from "./text.ts";
+
+export type RecordOf<K extends TraceRecord["kind"]> = Extract<TraceRecord, { kind: K }>;
+
+export interface OperationWords {
+  /** "write x = 7" */
+  asked(op: string): string;
+  /** "-> ok", "-> failed: not the leader", "-> unknown: no answer within 500 ms": what comes after `asked`. */
+  outcome(returned: RecordOf<"return">): string;
+}
+
+export interface EventWords {
+  /** Its symbol in a timeline. Empty for what concerns the whole cluster. */
+  readonly sign: string;
+  /** What happened, as a sentence without the name of the node: "is paused". */
+  readonly text: string;
+  /** The same for a narrow column or the side of a symbol. */
+  readonly label: string;
+}
+
+/** The key to the signs. ASCII only, because timelines are read in editors, terminals and mails. */
+export const legend: readonly string[] = [
+  "->  sends      =>  sends, arrives twice   -h  sends, held back      -x  sends, lost      -/  sends, cut off",
+  "<-  receives   x-  arrives, not received  @   timer                 w a t  disk: write, append, truncate; s  sync",
+  "[   invokes    ]   returns                *   fact                  !   goal             #   log",
+  "X   crash (x while down)                  ^   start, restart        Z   pause (z while paused)",
+  "<>  is connected                          ><  its connection is gone               o   order             c   clock",
+];
+
+const sendSigns = { sent: "->", doubled: "=>", lost: "-x", cut: "-/", held: "-h" } as const;
+const fates = { lost: "is lost", cut: "is cut off", held: "is held back", doubled: "is sent twice" } as const;
+const unsent = { unconnected: ", unconnected", "half-open": ", the connection is half-open" } as const;
+const drops = { down: "is down", cut: "is cut off", broken: "has lost the connection", full: "has no room for it" } as const;
+const breaks = { crash: "the other end crashed", "time-out": "nothing arrived for too long", fault: "broken" } as const;
+const stops = { crash: "crashes", "power-cut": "loses power", kill: "is killed" } as const;
+
+const say = (sign: string, text: string, label = text): EventWords => ({ sign, text, label });
+const withData = (text: string, data: unknown): string => (data === undefined ? text : `${text} ${formatData(data)}`);
+
+export function eventWords(record: TraceRecord, operations: OperationWords): EventWords {
+  switch (record.kind) {
+    case "start":
+      return say("^", "starts");
+    case "send": {
+      const fate = fateText(record);
+      const text = `sends ${messageName(record)} to ${record.to}${fate === "" ? "" : `, which ${fate}`}`;
+      return say(sendSigns[record.fate], text, `${record.to} ${messageName(record)} ${messageDetail(record)}`.trimEnd());
+    }
+    case "deliver":
+      return say("<-", receiptText(record), `${record.from} ${messageName(record)} ${messageDetail(record)}`.trimEnd());
+    case "drop":
+      return say(
+        "x-",
+        `misses ${messageName(record)} from ${record.from}: ${dropText(record)}`,
+        `${record.from} ${messageName(record)}`,
+      );
+    case "connect":
+      return say("<>", `is connected to ${record.peer}`, record.peer);
+    case "disconnect": {
+      const { peer, why, by } = record;
+      return say("><", `loses its connection to ${peer}: ${breaks[why]}${blame(by)}`, `${peer} ${why}`);
+    }
+    case "order": {
+      if (record.breaks === undefined) return say("o", `receives the order ${visible(record.order)}`, visible(record.order));
+      const { peer, heard } = record.breaks;
+      return say("><", `loses its connections to ${peer}${heard ? "" : ", which does not notice"}`, `${peer} fault`);
+    }
+    case "timer": {
+      // A process of an app has one timer without a name, for whatever it waits for.
+      const name = visible(record.name);
+      return say("@", name === "" ? "goes on" : `acts on its ${name} timer`, withData(name, record.data));
+    }
+    case "write":
+      return say("w", `writes ${visible(record.record)}`, `${visible(record.record)} ${formatData(record.value)}`);
+    case "append":
+      return say("a", `appends to ${visible(record.log)}`, `${visible(record.log)}[${record.index}] ${formatData(record.value)}`);
+    case "truncate":
+      return say("t", `truncates ${visible(record.log)} to ${record.length}`, `${visible(record.log)} to ${record.length}`);
+    case "sync":
+      return say("s", `syncs ${record.of === undefined ? "its disk" : visible(record.of)}`, "sync");
+    case "fact":
+      return say("*", factText(record));
+    case "goal":
+      return say("!", `reaches the goal "${visible(record.name)}"`, visible(record.name));
+    case "log":
+      return say("#", `logs: ${visible(record.message)}`, withData(visible(record.message), record.data));
+    case "crash": {
+      const { cut, how = "crash" } = record;
+      return say(
+        "X",
+        crashText(record),
+        `${stops[how]}${cut === undefined ? "" : ` ${cut.after}/${cut.of} ${visible(cut.handler)}`}`,
+      );
+    }
+    case "restart":
+      return say("^", "restarts");
+    case "wipe":
+      return say("X", "has its disk wiped");
+    case "disk":
+      return say("X", `${visible(record.says)}${blame([record.by])}`, visible(record.says));
+    case "pause":
+      return say("Z", "is paused");
+    case "resume":
+      return say("^", "resumes");
+    case "clock":
+      return say("c", `has its clocks at ${clockText(record)}${blame([record.by ?? ""])}`, `clock ${clockText(record)}`);
+    case "invoke":
+      return say("[", `invokes ${operations.asked(record.op)}`, operations.asked(record.op));
+    case "return": {
+      const outcome = operations.outcome(record);
+      return say("]", `${operations.asked(record.op)} ${outcome}`, outcome);
+    }
+    case "fault":
+      return say("", `${visible(record.id)} ${record.phase === "begin" ? `begins: ${visible(record.what)}` : "ends"}`);
+    case "heal":
+      return say("", "all faults end", "heal: all faults end");
+    case "violation": {
+      const text = `${visible(record.check)} is violated`;
+      return say("", text, `${text}: ${visible(record.sentence)}`);
+    }
+  }
+}
+
+/** " (crash-1)": the faults that are responsible, if any. */
+function blame(by: readonly string[] = []): string {
+  const names = by.join(", ");
+  return names === "" ? "" : ` (${visible(names)})`;
+}
+
+/** "is falsified and is lost (liar)": what became of a message. Empty for one that was simply sent. */
+export function fateText({ fate, why, by, meant, again }: RecordOf<"send">): string {
+  const lie = again === true ? ["is replayed"] : meant === undefined ? [] : ["is falsified"];
+  const became = [...lie, ...(fate === "sent" ? [] : [fates[fate]])].join(" and ");
+  return became === "" ? "" : `${became}${why === undefined ? "" : unsent[why]}${blame(by)}`;
+}
+
+/** "n2 is down": why a message was lost at its receiver. */
+export function dropText({ node, why }: RecordOf<"drop">): string {
+  return `${node} ${drops[why]}`;
+}
+
+/** "receives Vote {term: 2} from n1" */
+export function receiptText(record: RecordOf<"deliver">, detail = ""): string {
+  return `receives ${messageName(record)}${detail === "" ? "" : ` {${detail}}`} from ${record.from}`;
+}
+
+/** "on Vote from n1", "on its election timer": what a node was handling. Empty if that says nothing. */
+export function occasionText(record: TraceRecord | undefined, adjective = ""): string {
+  if (record?.kind === "timer") return record.name === "" ? "" : `on its ${visible(record.name)} timer`;
+  return record?.kind === "deliver" ? `on ${adjective}${messageName(record)} from ${record.from}` : "";
+}
+
+/** "leader {term: 2}". The body of an HTTP request goes before the status: "POST /add {by: 3} -> 200". */
+function factText({ name, data, request = name }: RecordOf<"fact">): string {
+  const shown = formatData(data ?? {});
+  return shown === "{}" ? visible(name) : `${visible(request)} ${shown}${visible(name.slice(request.length))}`;
+}
+
+/** Shortens a source location to "raft.ts:214". */
+export function shortSite(site: string): string {
+  return visible(site.slice(site.lastIndexOf("/") + 1));
+}
+
+/** `fault`: the description of the fault, to show beside its id. `unsynced`: how many writes could have been lost. */
+export function crashText(
+  { how, lost, torn, cut, by, why, site }: RecordOf<"crash">,
+  { fault, unsynced = 0 }: { readonly fault?: string | undefined; readonly unsynced?: number } = {},
+): string {
+  const next = site === undefined ? "" : `, before ${shortSite(site)}`;
+  const place =
+    cut === undefined
+      ? ""
+      : ` in its handler of ${visible(cut.handler.trim())}, after ${cut.after} of ${count(cut.of, "effect")}${next}`;
+  const share = unsynced > lost + torn ? `${lost} of ${unsynced} unsynced writes` : count(lost, "unsynced write");
+  // The files of an app are kept as logs, so each of its writes is an append to the simulated disk.
+  const half = torn === 0 ? "" : `; ${count(torn, how === undefined ? "append" : "write")} torn`;
+  const died = why === undefined ? "" : `: ${visible(why)}`;
+  const blamed = blame([fault === undefined ? by : `${by}: ${fault}`]);
+  return `${stops[how ?? "crash"]}${place}${died}${lost === 0 ? "" : `; ${share} lost`}${half}${blamed}`;
+}
+
+/** "+200 ms", "-1.5 s, 5000 ppm fast": how wrong the clocks of a node are. */
+export function clockText({ offsetUs, ppm, frozen }: Pick<RecordOf<"clock">, "offsetUs" | "ppm" | "frozen">): string {
+  const size = Math.abs(offsetUs);
+  const offset = `${offsetUs < 0 ? "-" : "+"}${size >= 1_000_000 ? `${size / 1_000_000} s` : `${size / 1000} ms`}`;
+  const still = frozen === undefined ? "" : `, ${frozen === "both" ? "both stand" : `the ${frozen} stands`} still`;
+  return ppm === 0 ? `${offset}${still}` : `${offset}, ${Math.abs(ppm)} ppm ${ppm < 0 ? "slow" : "fast"}${still}`;
+}
