@@ -1,4 +1,4 @@
-/** The registries of this repository under the scenario language: every file loads, and every drawn plan can be written and read. */
+/** The registries of this repository under the scenario language: every file loads, and an editor accepts it. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import * as fc from "fast-check";
@@ -9,16 +9,9 @@ import { faults } from "../faults/index.ts";
 import { workloads } from "../workloads/index.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { jsonSchema } from "./docs/json-schema.ts";
-import { asExplicit } from "./explicit.ts";
-import { loadScenario, loadScenarios } from "./load.ts";
-import { writeCase } from "./plan/expand.ts";
-import { drawPlan } from "./plan/plan.ts";
-import type { FaultItem } from "./scenario.ts";
+import { loadScenarios } from "./load.ts";
 import { accepts } from "./testing/draft7.ts";
 import { survives, swappedValueArbitrary } from "./testing/nonsense.ts";
-import { source } from "./testing/source.ts";
-import { formatScenario } from "./text/fmt.ts";
-import { writeExplicit } from "./text/write.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const schema = jsonSchema(catalogue);
@@ -28,39 +21,12 @@ const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
   (file) => file.endsWith(".yaml") && !file.startsWith("apps"),
 );
 
-describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed) => {
+describe.each(files)("%s", (file) => {
   const text = readFileSync(new URL(file, folder), "utf8");
 
   test("loads, and an editor agrees", () => {
     for (const { name } of loadScenarios(text, `scenarios/${file}`, catalogue)) expect(name).toBe(file.replace(".yaml", ""));
     expect(accepts(schema, parse(text))).toBe(true);
-  });
-
-  test("its plans are written and read back", () => {
-    for (const scenario of loadScenarios(text, file, catalogue)) {
-      const explicit = asExplicit(scenario, seed, drawPlan(scenario, catalogue, source(seed)), catalogue);
-      const written = writeExplicit(explicit, catalogue);
-      expect(accepts(schema, parse(written))).toBe(true);
-      expect(loadScenario(written, file, catalogue).explicit).toEqual(explicit.explicit);
-    }
-  });
-
-  test("a case that is written out is the same scenario", () => {
-    for (const scenario of loadScenarios(text, file, catalogue)) {
-      const { case: one, claim, line: _line, aliases: _aliases, faults, ...rest } = scenario;
-      const own = one === undefined && claim !== undefined ? { ...rest, claim } : rest;
-      const alone = loadScenario(writeCase(text, scenario.case), file, catalogue);
-      const lineless = ({ line: _nowhere, ...item }: FaultItem) => item;
-      expect(alone).toMatchObject({ ...own, description: alone.description });
-      expect(alone.faults.map(lineless)).toEqual(faults.map(lineless));
-    }
-  });
-
-  test("is formatted, and fmt is idempotent and preserves its meaning", () => {
-    const tidy = formatScenario(text, file);
-    expect(parse(tidy)).toEqual(parse(text));
-    expect(formatScenario(tidy, file)).toBe(tidy);
-    expect(tidy.match(/#.*/g)?.length).toBe(text.match(/#.*/g)?.length);
   });
 });
 

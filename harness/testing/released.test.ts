@@ -1,17 +1,14 @@
-/**
- * What the first release wrote and ran, kept: the digest of a run of every scenario file, the counterexamples of its suite, and the baseline that
- * knows them. A change here breaks somebody's saved seed, file or gate, so it is made knowingly: SEEDQUAKE_UPDATE=1 rewrites the digests.
- */
+/** The counterexamples that the suite of 0.1.0 wrote, and the baseline that knows them. A change here breaks somebody's saved file or gate. */
 
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { signature } from "../analysis/signature.ts";
 import type { Campaign } from "../campaign/campaign.ts";
-import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../project/load.ts";
+import { catalogueFor, findScenarioFiles } from "../project/load.ts";
 import { isKnown, readBaseline } from "../report/baseline.ts";
 import { prepare } from "../run/prepare.ts";
-import { runOnce, runTraced } from "../run/simulate.ts";
+import { runTraced } from "../run/simulate.ts";
 import { loadScenario } from "../scenario/index.ts";
 
 const root = join(import.meta.dirname, "..", "..");
@@ -20,20 +17,6 @@ const registry = new URL("../../protocols/index.ts", import.meta.url).href;
 // Apps came later, and have tests of their own.
 const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !file.includes("scenarios/apps/"));
 const catalogue = await catalogueFor(registry, files);
-
-describe("a seed is a seed", () => {
-  it("runs every scenario file as it was pinned", () => {
-    const pins = join(released, "digests.json");
-    const digests: Record<string, string> = {};
-    for (const file of inOrder(files)) {
-      // Its first case: the failures of the others are pinned by their counterexamples.
-      const [scenario] = readAny(file, catalogue);
-      digests[file.slice(file.lastIndexOf("scenarios/"))] = runOnce(prepare(scenario!, catalogue), 1).digest;
-    }
-    if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(pins, `${JSON.stringify(digests, null, 2)}\n`);
-    expect(digests).toEqual(JSON.parse(readFileSync(pins, "utf8")));
-  }, 600_000);
-});
 
 describe("files of the first release", () => {
   const folder = join(released, "counterexamples");

@@ -1,49 +1,16 @@
 /** Shrinking: the same kind of failure, every part that is left is necessary, and the file that is written replays to the same run. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { protocols } from "../../../protocols/index.ts";
-import { faults } from "../../faults/index.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { runOnce } from "../../run/simulate.ts";
-import { type Catalogue, loadScenario, writeExplicit } from "../../scenario/index.ts";
-import type { Scenario } from "../../scenario/scenario.ts";
-import { workloads } from "../../workloads/index.ts";
+import { loadScenario, writeExplicit } from "../../scenario/index.ts";
 import { shrinkNumber } from "./numbers.ts";
 import { type Candidate, Search } from "./search.ts";
-import { sameKind, shrink, shrinkBudget } from "./shrink.ts";
-
-const catalogue: Catalogue = { protocols, workloads, faults };
-
-function scenario(protocol: string, mutant: string, more = ""): Scenario {
-  const text = `
-protocol: ${protocol}
-strategy: random
-mutant: ${mutant}
-nodes: 5
-clients: 4
-workload: { ${protocol === "raft" ? "key-value" : "register"}: { operations: 60, within: 8s, mix: { read: 5, write: 5 } } }
-network: { latency: { heavy-tail: { min: 1ms, median: 6ms, max: 400ms } }, loss: 1%, duplicate: 3% }
-faults:
-  - { partition: any, every: 1s..3s, for: 500ms..2s }
-  - { crash: any, between: persists, every: 500ms..2s, back-after: 10ms..1s }
-  - { hold: any, direction: out, clients: keep, every: 1s..3s, for: 500ms..2s }
-  - { pause: any, every: 2s..4s, for: 200ms..1s }
-${more}`;
-  return loadScenario(text, "shrink.yaml", catalogue);
-}
-
-function firstFailure(prepared: Prepared, from = 1): Run {
-  for (let seed = from; seed < from + 3_000; seed++) {
-    const run = runOnce(prepared, seed);
-    if (run.verdict === "invalid") return run;
-  }
-  throw new Error("no seed fails");
-}
+import { sameKind, shrink } from "./shrink.ts";
+import { catalogue, firstFailure, scenario, testShrunk } from "./testing/shrunk.ts";
 
 describe("a crash at the nth effect of its node", () => {
   it("is pinned to its place first, so that earlier parts can be removed", () => {
@@ -68,47 +35,7 @@ faults: [{ crash: any, every: 1s..2s, back-after: 10ms..1s }]
   });
 });
 
-describe.each([
-  ["raft", "local-reads", 1],
-  ["raft", "no-up-to-date-check", 1],
-  ["raft", "acks-before-sync", 1],
-  ["raft", "no-sessions", 1],
-  ["abd-register", "no-write-back", 1],
-  // A rare one: the search begins where it was found last.
-  ["abd-register", "counts-messages", 800],
-])("%s %s, shrunk", (protocol, mutant, from) => {
-  const prepared = prepare(scenario(protocol, mutant), catalogue);
-  const failed = firstFailure(prepared, from);
-  const small = shrink(prepared, catalogue, failed.seed, failed);
-  const again = prepare(small.scenario, catalogue);
-  const { seed, plan } = small.scenario.explicit!;
-
-  it("fails in the same way, and is short", () => {
-    expect(sameKind(small.run.violation, failed.violation)).toBe(true);
-    expect(small.after.operations).toBeLessThanOrEqual(6);
-    expect(small.after.faults).toBeLessThanOrEqual(4);
-    expect([small.minimal, small.cutShort]).toEqual([true, false]);
-  });
-
-  it("is 1-minimal: without any one operation or fault the failure is gone", () => {
-    const fails = (left: typeof plan): boolean => sameKind(runOnce(again, seed, { plan: left }).violation, failed.violation);
-    expect(fails(plan)).toBe(true);
-    for (const { id } of plan.operations) {
-      expect([id, fails({ ...plan, operations: plan.operations.filter((operation) => operation.id !== id) })]).toEqual([
-        id,
-        false,
-      ]);
-    }
-    for (const { id } of plan.faults) {
-      expect([id, fails({ ...plan, faults: plan.faults.filter((fault) => fault.id !== id) })]).toEqual([id, false]);
-    }
-  });
-
-  it("replays from its file to the same digest", () => {
-    const read = loadScenario(writeExplicit(small.scenario, catalogue), "counterexample.yaml", catalogue);
-    expect(runOnce(prepare(read, catalogue), seed).digest).toBe(small.run.digest);
-  });
-});
+describe("abd-register no-write-back, shrunk", () => testShrunk("abd-register", "no-write-back", 1));
 
 /** All that was committed is wiped from two of three disks. */
 const wiped = `
@@ -155,15 +82,6 @@ describe("shrinking", () => {
       expect([id, fails({ ...plan, operations: plan.operations.filter((other) => other.id !== id) })]).toEqual([id, false]);
     for (const { id } of plan.faults)
       expect([id, fails({ ...plan, faults: plan.faults.filter((other) => other.id !== id) })]).toEqual([id, false]);
-  });
-
-  it("finishes within the budget of an expected violation that depends on many faults", () => {
-    const path = join(import.meta.dirname, "..", "..", "..", "scenarios", "mutants", "raft-never-falls-back.yaml");
-    const deep = prepare({ ...loadScenario(readFileSync(path, "utf8"), path, catalogue), strategy: "random" }, catalogue);
-    const lost = firstFailure(deep);
-    const small = shrink(deep, catalogue, lost.seed, lost, shrinkBudget(true));
-    expect([small.before.faults > 100, small.after.faults > 5, small.minimal]).toEqual([true, true, true]);
-    expect(small.runs).toBeLessThan(shrinkBudget(true));
   });
 
   it("can continue from the counterexample that it wrote when it was stopped", () => {

@@ -1,0 +1,58 @@
+/** Every scenario file of this repository survives being written and read: its drawn plans, its cases, and its formatted text. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { protocols } from "../../protocols/index.ts";
+import { faults } from "../faults/index.ts";
+import { workloads } from "../workloads/index.ts";
+import type { Catalogue } from "./catalogue.ts";
+import { jsonSchema } from "./docs/json-schema.ts";
+import { asExplicit } from "./explicit.ts";
+import { loadScenario, loadScenarios } from "./load.ts";
+import { writeCase } from "./plan/expand.ts";
+import { drawPlan } from "./plan/plan.ts";
+import type { FaultItem } from "./scenario.ts";
+import { accepts } from "./testing/draft7.ts";
+import { source } from "./testing/source.ts";
+import { formatScenario } from "./text/fmt.ts";
+import { writeExplicit } from "./text/write.ts";
+
+const catalogue: Catalogue = { protocols, workloads, faults };
+const schema = jsonSchema(catalogue);
+const folder = new URL("../../scenarios/", import.meta.url);
+const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
+  // Apps are bundled before they can be read: harness/app/testing/ has tests of them.
+  (file) => file.endsWith(".yaml") && !file.startsWith("apps"),
+);
+
+describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed) => {
+  const text = readFileSync(new URL(file, folder), "utf8");
+
+  test("its plans are written and read back", () => {
+    for (const scenario of loadScenarios(text, file, catalogue)) {
+      const explicit = asExplicit(scenario, seed, drawPlan(scenario, catalogue, source(seed)), catalogue);
+      const written = writeExplicit(explicit, catalogue);
+      expect(accepts(schema, parse(written))).toBe(true);
+      expect(loadScenario(written, file, catalogue).explicit).toEqual(explicit.explicit);
+    }
+  });
+
+  test("a case that is written out is the same scenario", () => {
+    for (const scenario of loadScenarios(text, file, catalogue)) {
+      const { case: one, claim, line: _line, aliases: _aliases, faults, ...rest } = scenario;
+      const own = one === undefined && claim !== undefined ? { ...rest, claim } : rest;
+      const alone = loadScenario(writeCase(text, scenario.case), file, catalogue);
+      const lineless = ({ line: _nowhere, ...item }: FaultItem) => item;
+      expect(alone).toMatchObject({ ...own, description: alone.description });
+      expect(alone.faults.map(lineless)).toEqual(faults.map(lineless));
+    }
+  });
+
+  test("is formatted, and fmt is idempotent and preserves its meaning", () => {
+    const tidy = formatScenario(text, file);
+    expect(parse(tidy)).toEqual(parse(text));
+    expect(formatScenario(tidy, file)).toBe(tidy);
+    expect(tidy.match(/#.*/g)?.length).toBe(text.match(/#.*/g)?.length);
+  });
+});
