@@ -37,7 +37,7 @@ Examples:
   seedquake init --app src/server.ts    an app and a scenario for your server
   seedquake init                        in your project: adds a scenario, a script, and a CI job
   seedquake init mine                   a new project in mine/
-  seedquake init mine --package seedquake-0.1.0.tgz`,
+  seedquake init mine --package seedquake-0.2.0.tgz`,
     )
     .action((folder: string, flags: { package?: string; app?: string }) => {
       const lines = flags.app === undefined ? init(folder, flags.package) : initApp(flags.app, folder);

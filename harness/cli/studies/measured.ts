@@ -7,6 +7,7 @@ import { fileURLToPath } from "node:url";
 import { readReport } from "../../project/load.ts";
 import type { Detection, MeasuredOn, Scored } from "../../report/reporters/confidence.ts";
 import { writePage } from "../../report/write.ts";
+import { ourPackage } from "../package.ts";
 import { dependenciesOf } from "../run/affected.ts";
 
 const name = "mutants.json";
@@ -36,7 +37,8 @@ export async function measuredOn(files: readonly string[]): Promise<MeasuredOn> 
   const paths = new Set(
     own.flatMap((file) => [...dependencies.get(file)!].flatMap((path) => (path.endsWith(sep) ? codeIn(path) : [path]))),
   );
-  const hash = createHash("sha256");
+  // In the package the built-in protocols are in the bundle, and the version stands for their code.
+  const hash = createHash("sha256").update(ourPackage.version);
   for (const path of [...paths].filter((path) => existsSync(path)).sort()) hash.update(readFileSync(path)).update("\0");
   return { files: own, code: hash.digest("hex") };
 }
