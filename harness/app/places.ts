@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { findSourceMap } from "node:module";
-import { findSitesWith, formatLine } from "../sim/contract/sites.ts";
+import { captureStack, findSitesWith, formatLine } from "../sim/contract/sites.ts";
 
 /** Bundles of programs: see bundle.ts. */
 const bundle = /[\\/][0-9a-f]{16}\.cjs$/;
@@ -46,25 +46,13 @@ export function lineToKeep(): string | undefined {
 
 /** The innermost stack line in the user's files, or else the innermost one in a package. */
 export function lineNow(): string | undefined {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  try {
-    Error.stackTraceLimit = deepest;
-    Error.prepareStackTrace = (_error, frames) => frames;
-    const holder: { stack?: unknown } = {};
-    Error.captureStackTrace(holder, lineNow);
-    const frames = holder.stack as readonly NodeJS.CallSite[];
-    let inPackage: string | undefined;
-    for (const frame of frames) {
-      const place = placeOf(frame);
-      if (place === undefined) continue;
-      if (!place.isPackage) return place.text;
-      inPackage ??= place.text;
-    }
-    return inPackage;
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace;
-    Error.stackTraceLimit = stackTraceLimit;
+  let inPackage: string | undefined;
+  for (const frame of captureStack(lineNow, deepest, (_error, frames) => frames)) {
+    const place = placeOf(frame);
+    if (place?.isPackage === false) return place.text;
+    inPackage ??= place?.text;
   }
+  return inPackage;
 }
 
 function placeOf(frame: NodeJS.CallSite): Place | undefined {

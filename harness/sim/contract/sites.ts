@@ -26,52 +26,29 @@ export function findSitesWith(find: (() => string | undefined) | undefined): voi
 /** The line that called ctx; undefined when the simulator itself did (the default client). */
 export function callSite(): string | undefined {
   if (finder !== undefined) return finder();
-  const { prepareStackTrace, stackTraceLimit } = Error;
   // The deepest call is Log.append; one more frame is its caller.
-  Error.stackTraceLimit = 6;
-  try {
-    Error.prepareStackTrace = rawPlace;
-    const place = stackFrom(callSite);
-    if (known.has(place)) return known.get(place);
-    // With source maps, as reports show it.
-    Error.prepareStackTrace = asWritten(prepareStackTrace);
-    const caller = framesOf(stackFrom(callSite)).find(({ file }) => !onTheWay.test(file));
-    const site = caller === undefined || simulator.test(caller.file) ? undefined : formatLine(caller);
-    known.set(place, site);
-    return site;
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace;
-    Error.stackTraceLimit = stackTraceLimit;
-  }
+  const place = captureStack(callSite, 6, rawPlace);
+  if (known.has(place)) return known.get(place);
+  const caller = writtenFrames(callSite, 6).find(({ file }) => !onTheWay.test(file));
+  const site = caller === undefined || simulator.test(caller.file) ? undefined : formatLine(caller);
+  known.set(place, site);
+  return site;
 }
 
 /** The lines of user code that led to this call on ctx, the innermost first; empty when the simulator itself called. */
 export function callPath(): readonly string[] {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  try {
-    Error.stackTraceLimit = usualDepth;
-    Error.prepareStackTrace = rawPath;
-    let way = stackFrom(callPath);
-    if (!way.endsWith(ended)) {
-      Error.stackTraceLimit = deepest;
-      way = stackFrom(callPath);
-    }
-    const seen = knownPaths.get(way);
-    if (seen !== undefined) return seen;
-    Error.stackTraceLimit = deepest;
-    Error.prepareStackTrace = asWritten(prepareStackTrace);
-    const frames = framesOf(stackFrom(callPath));
-    const from = frames.findIndex(({ file }) => !onTheWay.test(file));
-    const to = frames.findIndex(({ file }, i) => i > from && simulator.test(file));
-    const path = from < 0 || simulator.test(frames[from]!.file) ? [] : frames.slice(from, to < 0 ? frames.length : to);
-    for (const { file } of path) wholeNames.set(shortName(file), file);
-    const lines = path.map(formatLine);
-    knownPaths.set(way, lines);
-    return lines;
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace;
-    Error.stackTraceLimit = stackTraceLimit;
-  }
+  let way = captureStack(callPath, usualDepth, rawPath);
+  if (!way.endsWith(ended)) way = captureStack(callPath, deepest, rawPath);
+  const seen = knownPaths.get(way);
+  if (seen !== undefined) return seen;
+  const frames = writtenFrames(callPath, deepest);
+  const from = frames.findIndex(({ file }) => !onTheWay.test(file));
+  const to = frames.findIndex(({ file }, i) => i > from && simulator.test(file));
+  const path = from < 0 || simulator.test(frames[from]!.file) ? [] : frames.slice(from, to < 0 ? frames.length : to);
+  for (const { file } of path) wholeNames.set(shortName(file), file);
+  const lines = path.map(formatLine);
+  knownPaths.set(way, lines);
+  return lines;
 }
 
 /** Each frame costs time, and most paths are short. Of a path longer than `deepest` the outer end is missing. */
@@ -105,10 +82,24 @@ interface Frame {
   readonly line: string | number;
 }
 
-function stackFrom(above: () => unknown): string {
-  const holder: { stack?: unknown } = {};
-  Error.captureStackTrace(holder, above);
-  return String(holder.stack);
+/** What `format` makes of at most `depth` frames, from the caller of `above` outwards. */
+export function captureStack<T>(above: () => unknown, depth: number, format: (error: Error, frames: NodeJS.CallSite[]) => T): T {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  try {
+    Error.stackTraceLimit = depth;
+    Error.prepareStackTrace = format;
+    const holder: { stack?: unknown } = {};
+    Error.captureStackTrace(holder, above);
+    return holder.stack as T;
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+/** With source maps, as reports show them. */
+function writtenFrames(above: () => unknown, depth: number): Frame[] {
+  return framesOf(String(captureStack(above, depth, asWritten(Error.prepareStackTrace))));
 }
 
 function rawPlace(_error: Error, frames: readonly NodeJS.CallSite[]): string {
