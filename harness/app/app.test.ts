@@ -181,3 +181,25 @@ it("is read once more after the last fault, before anything is overwritten", asy
   const cases = [await load("memory.yaml"), await load("memory.yaml", 1)];
   expect(await inMacrotask(() => cases.map((prepared) => runOnce(prepared, 1).verdict))).toEqual(["invalid", "valid"]);
 });
+
+it("says in its records what reports must know, so that none has to read a text for it", async () => {
+  const faults = `faults:
+  - { power-cut: api, at: 200ms, back-after: 10ms, between: handlers }
+  - { kill: api, at: 400ms, back-after: 10ms, between: handlers }
+  - { disconnect: api, at: 500ms, heard: both }
+  - { pause: api, at: 600ms, for: 3s }
+strategy: random
+`;
+  writeFileSync(join(folder, "scenarios/typed.yaml"), scenario.slice(0, scenario.indexOf("faults:")) + faults);
+  const prepared = await load("typed.yaml");
+  const { trace, history } = await inMacrotask(() => runTraced(prepared, 1));
+  const all = (field: string): unknown[] => [...new Set(trace.flatMap((record) => Reflect.get(record, field) ?? []))];
+  expect(all("fault")).toEqual(["power-cut", "kill", "disconnect", "pause"]);
+  expect(all("how")).toEqual(["power-cut", "kill"]);
+  expect(all("breaks")).toContainEqual({ peer: "api", heard: true });
+  expect(all("tcp")).toEqual(expect.arrayContaining(["connect", "accept", "data", "ack"]));
+  expect(all("request").sort()).toEqual(["GET /counter", "POST /counter/add"]);
+  expect(new Set(history.flatMap(({ timedOut, reason }) => (timedOut ? reason : [])))).toEqual(
+    new Set(["no answer within 2000 ms"]),
+  );
+});

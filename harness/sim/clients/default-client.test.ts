@@ -129,6 +129,7 @@ describe("without an answer", () => {
     expect(outcomes).toEqual(["o1 info by 0: no answer within 300 ms", "o2 ok by 3"]);
     expect(cluster.operations.map(({ returnedAtUs }) => returnedAtUs)).toEqual([ms(301), ms(303)]);
     expect(cluster.operations[0]!.output).toBeUndefined();
+    expect(cluster.operations.map(({ timedOut }) => timedOut)).toEqual([true, false]);
   });
 
   it("each info costs one process number: process + number of clients", () => {
