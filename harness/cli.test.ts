@@ -13,6 +13,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const seedquake = (...args: string[]) => type(folder, ...args);
 /** Where the number of threads is not the point. */
 const one = ["--workers", "1"];
+/** Where the point of no return is not the point. */
+const quickly = ["--futures", "1"];
 
 async function each(commands: readonly (readonly string[])[]): Promise<Said[]> {
   const said: Said[] = [];
@@ -29,28 +31,31 @@ function file(name: string, text: string): string {
   return name;
 }
 
-const stale = (expectation: string): string => `
-description: an old leader must not answer
-protocol: raft
-mutant: local-reads
+const forgetful = (expectation: string): string => `
+description: what was acknowledged survives crashes
+protocol: abd-register
+mutant: never-syncs
 nodes: 3
-clients: 3
-workload: { key-value: { operations: 40, within: 4s, keys: 1 } }
+clients: 1
+workload: { register: { operations: 4, within: 200ms, mix: { read: 1, write: 1 } } }
 faults:
-  - { partition: leader, with: one client, at: 1s..2s, for: 2s..3s }
-check: [linearizable, election safety]
+  - { crash: all, at: 50ms..150ms, back-after: 5ms }
+check: [linearizable]
+settle: 1s
 runs: 200
 ${expectation}
 `;
 const calm =
-  "protocol: abd-register\nworkload: { register: { operations: 20, within: 2s, mix: { read: 1, write: 1 } } }\nruns: 20\n";
+  "protocol: abd-register\nworkload: { register: { operations: 20, within: 2s, mix: { read: 1, write: 1 } } }\nruns: 4\n";
 
 describe("seedquake", () => {
   it("shows how it is used, with an example for every command", async () => {
     expect(inProcess(["--version"])).toMatchObject({ status: 0, out: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
     const help = await seedquake("--help");
     expect(help.status).toBe(0);
-    for (const name of ["run", "replay", "check", "mutants", "list", "schema"]) {
+    const shown = [...help.out.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name!);
+    expect(shown.join(" ")).toBe("tour init run merge replay open explain check list show fmt mutate");
+    for (const name of [...shown, "mutants", "schema"]) {
       expect(help.out).toContain(name);
       expect((await seedquake(name, "--help")).out).toContain("Examples:");
     }
@@ -79,15 +84,23 @@ describe("seedquake", () => {
   });
 
   it("exits 1 for a violation, prints its story, and replays it in a new process to the same digest", async () => {
-    const { status, out } = await seedquake("run", file("stale.yaml", stale("")), "--bail", "--out", "reports", ...one);
+    const { status, out } = await seedquake(
+      "run",
+      file("forgetful.yaml", forgetful("")),
+      "--bail",
+      "--out",
+      "reports",
+      ...one,
+      ...quickly,
+    );
     expect(status).toBe(1);
     expect(out).toContain("linearizable is violated");
     const [, replayed] = /replay\s+npx seedquake replay (\S+)/.exec(out)!;
     const [, seed] = /is violated \(seed (\d+)/.exec(out)!;
-    const again = inProcess(["replay", replayed!]);
+    const again = inProcess(["replay", replayed!, ...quickly]);
     expect(again.status).toBe(1);
     expect(again.out).toContain("the digest matches");
-    const found = await seedquake("replay", "stale.yaml", "--seed", seed!);
+    const found = await seedquake("replay", "forgetful.yaml", "--seed", seed!);
     expect(found.status).toBe(1);
     expect(found.out).toContain("the digest matches");
     const report = replayed!.replace(/\/counterexample\.yaml$/, "");
@@ -107,9 +120,9 @@ describe("seedquake", () => {
 
   it("exits 0 for a violation that is expected, 1 when it is not found or another one is", async () => {
     const run = (name: string, text: string) => seedquake("run", file(name, text), "--shrink", "none", ...one);
-    expect(await run("expected.yaml", stale("expect: { violation: linearizable }"))).toMatchObject({ status: 0 });
-    expect(await run("other.yaml", stale("expect: { violation: election safety }"))).toMatchObject({ status: 1 });
-    const right = stale("expect: { violation: linearizable, within: 20 runs }").replace("mutant: local-reads\n", "");
+    expect(await run("expected.yaml", forgetful("expect: { violation: linearizable }"))).toMatchObject({ status: 0 });
+    expect(await run("other.yaml", forgetful("expect: { violation: liveness }"))).toMatchObject({ status: 1 });
+    const right = forgetful("expect: { violation: linearizable, within: 20 runs }").replace("mutant: never-syncs\n", "");
     const { status, out } = await run("not-found.yaml", right);
     expect(status).toBe(1);
     expect(out).toContain("within 20 runs, but 20 runs found none");
@@ -119,12 +132,12 @@ describe("seedquake", () => {
     const noEffect = `${calm}faults:\n  - { name: too-late, pause: n1, at: 1999ms, for: 1us }\n`;
     const { status, out } = await seedquake("run", file("proves-nothing.yaml", noEffect), "--out", "proves", ...one);
     expect([status, out.includes("too-late")]).toEqual([3, true]);
-    const args = ["run", file("changed.yaml", stale("")), "--bail", "--shrink", "none", "--out", "changed", ...one];
+    const args = ["run", file("changed.yaml", forgetful("")), "--bail", "--shrink", "none", "--out", "changed", ...one];
     expect(await seedquake(...args)).toMatchObject({ status: 1 });
     const [report] = readdirSync(join(folder, "changed")).filter((name) => name.startsWith("changed-"));
     const failure = join(folder, "changed", report!, "failure.json");
     writeFileSync(failure, readFileSync(failure, "utf8").replace(/"digest": "[0-9a-f]{16}"/, '"digest": "0123456789abcdef"'));
-    const replay = await seedquake("replay", `changed/${report}/counterexample.yaml`);
+    const replay = await seedquake("replay", `changed/${report}/counterexample.yaml`, ...quickly);
     expect(replay.status).toBe(3);
     expect(replay.err).toContain("0123456789abcdef");
   });
@@ -150,7 +163,7 @@ describe("seedquake", () => {
   it("keeps what was found when it is interrupted, and exits 130", async () => {
     const child = spawn(
       process.execPath,
-      [command, "run", file("long.yaml", stale("")), "--runs", "1000000", "--workers", "1", "--out", "cut"],
+      [command, "run", file("long.yaml", forgetful("")), "--runs", "1000000", "--workers", "1", "--out", "cut"],
       { cwd: folder, env: environment },
     );
     let out = "";

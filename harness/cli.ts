@@ -14,8 +14,10 @@ import { writeStacks } from "./project/written-stacks.ts";
 import { argument } from "./report/words/names.ts";
 import { didYouMean } from "./text/suggest.ts";
 
+type Commands = Readonly<Record<string, () => Promise<{ readonly add: Add }>>>;
+
 /** In the order of the help, by purpose. Only the typed command is loaded, so that checking a history does not wait for the simulator. */
-const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<{ readonly add: Add }>>>>> = {
+const groups: Readonly<Record<string, Commands>> = {
   "To start:": {
     tour: () => import("./cli/commands/tour.ts"),
     init: () => import("./cli/init/init.ts"),
@@ -27,7 +29,6 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<{ re
   "To examine a failure:": {
     replay: () => import("./cli/replay/replay.ts"),
     open: () => import("./cli/commands/open.ts"),
-    diff: () => import("./cli/replay/diff.ts"),
     explain: () => import("./cli/commands/explain.ts"),
   },
   "To check recorded histories:": {
@@ -35,20 +36,24 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<{ re
   },
   "To write scenarios:": {
     list: () => import("./cli/commands/list.ts"),
-    why: () => import("./cli/commands/why.ts"),
-    points: () => import("./cli/commands/points.ts"),
     show: () => import("./cli/commands/show.ts"),
     fmt: () => import("./cli/commands/fmt.ts"),
-    schema: () => import("./cli/commands/schema.ts"),
   },
   "To measure the tests:": {
-    mutants: () => import("./cli/studies/mutants.ts"),
     mutate: () => import("./cli/studies/mutate.ts"),
-    threshold: () => import("./cli/studies/threshold.ts"),
-    trend: () => import("./cli/studies/trend.ts"),
   },
 };
-const commands = Object.assign({}, ...Object.values(groups)) as (typeof groups)[string];
+/** Seldom needed, so the help only names them. */
+const further: Commands = {
+  diff: () => import("./cli/replay/diff.ts"),
+  why: () => import("./cli/commands/why.ts"),
+  points: () => import("./cli/commands/points.ts"),
+  schema: () => import("./cli/commands/schema.ts"),
+  mutants: () => import("./cli/studies/mutants.ts"),
+  threshold: () => import("./cli/studies/threshold.ts"),
+  trend: () => import("./cli/studies/trend.ts"),
+};
+const commands = Object.assign({}, ...Object.values(groups), further) as Commands;
 
 /** `help run` is `run --help`. @throws UsageError for a command that does not exist */
 function normalized(args: readonly string[]): readonly string[] {
@@ -82,7 +87,10 @@ async function program(typed: string | undefined, end: (status: number) => void)
     .description(
       "Runs distributed systems in a simulator, injects faults, and checks every answer that clients get. The same seed gives the same run on every machine.",
     )
-    .addHelpText("after", "\n`seedquake <command> --help` shows options and examples. Start with `seedquake tour`.")
+    .addHelpText(
+      "after",
+      `\nFurther commands: ${Object.keys(further).join(", ")}.\n\n\`seedquake <command> --help\` shows options and examples. Start with \`seedquake tour\`.`,
+    )
     .helpCommand(false)
     .version(ourPackage.version)
     .exitOverride()
@@ -92,10 +100,11 @@ async function program(typed: string | undefined, end: (status: number) => void)
   if (typed === "--version" || typed === "-V") return cli;
   // Before any protocol is loaded, so that reports name the lines of its source.
   writeStacks();
+  if (typed !== undefined && Object.hasOwn(commands, typed)) (await commands[typed]!()).add(cli, end);
+  if (typed !== undefined && typed !== "--help" && typed !== "-h") return cli;
   for (const [purpose, members] of Object.entries(groups)) {
     cli.commandsGroup(purpose);
-    for (const [name, load] of Object.entries(members))
-      if (typed === name || typed === undefined || typed === "--help" || typed === "-h") (await load()).add(cli, end);
+    for (const load of Object.values(members)) (await load()).add(cli, end);
   }
   return cli;
 }

@@ -16,7 +16,8 @@ async function optionsOf(command: string): Promise<ReadonlySet<string>> {
 
 it("documents every command, with options that exist", async () => {
   const help = (await type(root, "--help")).out;
-  const commands = [...help.matchAll(/^ {2}([a-z]+) .*/gm)].map(([, name]) => name!).filter((name) => name !== "help");
+  const shown = [...help.matchAll(/^ {2}([a-z]+) .*/gm)].map(([, name]) => name!);
+  const commands = [...shown, .../^Further commands: (.*)\.$/m.exec(help)![1]!.split(", ")];
   const text = page("command-line.md");
   expect([...text.matchAll(/^### `(\w+)`/gm)].map(([, name]) => name!).sort()).toEqual(commands.sort());
 

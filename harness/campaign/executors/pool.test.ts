@@ -6,13 +6,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type * as load from "../../project/load.ts";
+import type * as loading from "../../project/load.ts";
 import type * as preparing from "../../run/prepare.ts";
 import type * as simulating from "../../run/simulate.ts";
 import { pinned, pinnedSeeds } from "../../run/testing/pinned.ts";
 import type * as scenarioRoom from "../../scenario/index.ts";
+import type * as inProcess from "../in-process.ts";
 import type * as campaigns from "../run-campaign.ts";
+import { runSeed } from "./executor.ts";
 import type * as pool from "./pool.ts";
+import type * as thisThread from "./this-thread.ts";
 
 const dist = join(import.meta.dirname, "..", "..", "..", "dist");
 const url = (path: string): string => pathToFileURL(join(dist, path)).href;
@@ -20,30 +23,13 @@ const registry = url("protocols/index.js");
 
 const { Pool } = (await import(url("harness/campaign/executors/pool.js"))) as typeof pool;
 const { runCampaign } = (await import(url("harness/campaign/run-campaign.js"))) as typeof campaigns;
-const { catalogueFrom } = (await import(url("harness/project/load.js"))) as typeof load;
+const { ThisThread } = (await import(url("harness/campaign/executors/this-thread.js"))) as typeof thisThread;
+const { runInProcess } = (await import(url("harness/campaign/in-process.js"))) as typeof inProcess;
+const { catalogueFrom } = (await import(url("harness/project/load.js"))) as typeof loading;
 const { loadScenario } = (await import(url("harness/scenario/index.js"))) as typeof scenarioRoom;
 const { prepare } = (await import(url("harness/run/prepare.js"))) as typeof preparing;
 const { runOnce } = (await import(url("harness/run/simulate.js"))) as typeof simulating;
 const catalogue = await catalogueFrom(registry);
-
-const text = (mutant: string, expected: string, runs: number): string => `
-protocol: raft
-${mutant}
-nodes: 5
-clients: 3
-workload: { key-value: { operations: 30, within: 4s, keys: 2 } }
-faults:
-  - { partition: leader, with: one client, at: 500ms..2s, for: 1s..2s }
-  - { crash: any, every: 1s..3s, back-after: 50ms..500ms }
-settle: 3s
-runs: ${runs}
-${expected}
-`;
-const wrong = loadScenario(
-  text("mutant: local-reads", "expect: { violation: linearizable, within: 400 runs }", 400),
-  "wrong.yaml",
-  catalogue,
-);
 
 const pools = new Map<string, InstanceType<typeof Pool>>();
 afterAll(() => Promise.all([...pools.values()].map((threads) => threads.close())));
@@ -56,78 +42,14 @@ function poolOf(workers: number, from = registry): InstanceType<typeof Pool> {
   return threads;
 }
 
-describe("a campaign on worker threads", () => {
-  it.each(
-    Object.entries(pinned),
-  )("gives the pinned digests alone, with 1 and 3 workers, and in another process: %s", async (_name, text) => {
-    const scenario = loadScenario(text, "pinned.yaml", catalogue);
-    const prepared = prepare(scenario, catalogue);
-    const alone = pinnedSeeds.map((seed) => runOnce(prepared, seed).digest);
-    const campaigns: string[] = [];
-    for (const workers of [1, 3]) {
-      const threads = poolOf(workers);
-      const one = { kind: "batch", scenario, count: 1 } as const;
-      const runs = await Promise.all(pinnedSeeds.map((firstSeed) => threads.submit({ ...one, firstSeed })));
-      expect(runs.map(([run]) => run!.digest)).toEqual(alone);
-      campaigns.push((await runCampaign(threads, scenario, catalogue, { baseSeed: 1, runs: 24 })).digest);
-    }
-    expect(new Set(campaigns).size).toBe(1);
-    const script = `
-      import { prepare } from ${JSON.stringify(url("harness/run/prepare.js"))};
-      import { runOnce } from ${JSON.stringify(url("harness/run/simulate.js"))};
-      import { catalogueFrom } from ${JSON.stringify(url("harness/project/load.js"))};
-      const prepared = prepare(${JSON.stringify(scenario)}, await catalogueFrom(${JSON.stringify(registry)}));
-      const seeds = ${JSON.stringify(pinnedSeeds)}.reverse();
-      console.log(JSON.stringify(seeds.map((seed) => runOnce(prepared, seed).digest).reverse()));`;
-    const elsewhere = execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" });
-    expect(JSON.parse(elsewhere)).toEqual(alone);
-  });
+const folder = mkdtempSync(join(tmpdir(), "seedquake-"));
+const broken = join(folder, "protocols.mjs");
+const toys = pathToFileURL(broken).href;
 
-  it("reports the lowest failing seed, the same shrunk story and the same number of runs with any number of workers", async () => {
-    const found = [];
-    for (const workers of [1, 3]) {
-      const { timing: _, ...campaign } = await runCampaign(poolOf(workers), wrong, catalogue, { baseSeed: 1 });
-      found.push(campaign);
-    }
-    expect(found[0]!.verdict).toBe("as expected");
-    expect(found[0]!.failures[0]!.seed).toBe(found[0]!.runs);
-    expect(found[1]).toEqual(found[0]);
-  });
-
-  it("reports the original run of every failing seed when all are requested", async () => {
-    const surprise = loadScenario(text("mutant: local-reads", "", 3), "surprise.yaml", catalogue);
-    // Two of these three seeds fail.
-    const all = await runCampaign(poolOf(2), surprise, catalogue, { baseSeed: 30, shrink: "all", shrinkRuns: 1 });
-    expect(all.failures.length).toBeGreaterThan(1);
-    const prepared = prepare(surprise, catalogue);
-    const digests = all.failures.map(({ seed, foundDigest }) => [foundDigest, runOnce(prepared, seed).digest]);
-    expect(digests.filter(([there, here]) => there !== here)).toEqual([]);
-  });
-
-  it("keeps what was found when it is interrupted", async () => {
-    let runs = 0;
-    const campaign = await runCampaign(poolOf(1), { ...wrong, expect: { kind: "valid" } }, catalogue, {
-      baseSeed: 1,
-      runs: 100_000,
-      interrupted: () => runs > 50,
-      onProgress: (progress) => {
-        runs = progress.runs;
-      },
-    });
-    expect(campaign.runs).toBeLessThan(500);
-    expect(campaign.verdict).toBe("violation");
-    expect(campaign.failures.length).toBeGreaterThan(0);
-  });
-});
-
-describe("protocols that break the contract", () => {
-  const folder = mkdtempSync(join(tmpdir(), "seedquake-"));
-  const broken = join(folder, "protocols.mjs");
-
-  beforeAll(() => {
-    writeFileSync(
-      broken,
-      `
+beforeAll(() => {
+  writeFileSync(
+    broken,
+    `
       let leaked = 0;
       const base = {
         description: "", paper: "", transport: "datagram", roles: [{ name: "server", default: 2, min: 1 }], workloads: ["register"],
@@ -163,41 +85,120 @@ describe("protocols that break the contract", () => {
           if (request.serial === 2) void Promise.resolve().then(() => this.ctx.log("later"));
         }
       }
+      class Unreplicated {
+        value = null;
+        constructor(ctx) { this.ctx = ctx; }
+        onMessage() {}
+        onRequest(request) {
+          if (request.op.f === "write") this.value = request.op.value;
+          this.ctx.reply(request, this.value);
+        }
+      }
       export const protocols = [
+        { ...base, name: "unreplicated", create: (ctx) => new Unreplicated(ctx) },
         ...Object.entries(ambient).map(([name, use]) => ({ ...base, name, create: (ctx) => new Ambient(ctx, use) })),
         { ...base, name: "forgetful", create: (ctx) => new Forgetful(ctx) },
         { ...base, name: "endless", create: () => new Endless() },
         { ...base, name: "leaky", create: (ctx) => new Leaky(ctx) },
       ];`,
+  );
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const load = async (protocol: string) => {
+  const own = await catalogueFrom(toys);
+  const calm = `protocol: ${protocol}\nclients: 1\nworkload: { register: { operations: 5, within: 1s } }\nruns: 3`;
+  return { own, scenario: { ...loadScenario(calm, "calm.yaml", own), check: [] } };
+};
+
+/** Each server has a register of its own, so a read fails in the runs in which it goes to another server than the write before it. */
+async function unreplicated(more = "") {
+  const own = await catalogueFrom(toys);
+  const workload = "{ register: { operations: 2, within: 100ms, mix: { read: 1, write: 1 } } }";
+  return { own, scenario: loadScenario(`protocol: unreplicated\nclients: 1\nworkload: ${workload}\n${more}`, "wrong.yaml", own) };
+}
+
+describe("a campaign on worker threads", () => {
+  it("gives the pinned digests alone, on two workers, and in another process", async () => {
+    const scenarios = Object.values(pinned).map((text) => loadScenario(text, "pinned.yaml", catalogue));
+    const alone = scenarios
+      .map((scenario) => prepare(scenario, catalogue))
+      .map((prepared) => pinnedSeeds.map((seed) => runOnce(prepared, seed).digest));
+    const onWorkers = scenarios.map((scenario) =>
+      Promise.all(pinnedSeeds.map(async (seed) => (await runSeed(poolOf(2), scenario, seed)).digest)),
+    );
+    expect(await Promise.all(onWorkers)).toEqual(alone);
+    const script = `
+      import { faults, prepare, runOnce, workloads } from ${JSON.stringify(url("harness/index.js"))};
+      import { protocols } from ${JSON.stringify(registry)};
+      const seeds = ${JSON.stringify(pinnedSeeds)}.reverse();
+      const all = ${JSON.stringify(scenarios)}.map((scenario) => prepare(scenario, { protocols, workloads, faults }));
+      console.log(JSON.stringify(all.map((prepared) => seeds.map((seed) => runOnce(prepared, seed).digest).reverse())));`;
+    const elsewhere = execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" });
+    expect(JSON.parse(elsewhere)).toEqual(alone);
+  });
+
+  it.each([
+    "runs: 24",
+    "expect: { violation: linearizable, within: 400 runs }",
+  ])("has the same runs and shrunk stories with 1 and 3 workers, in this thread, and without an executor: %s", async (more) => {
+    const { own, scenario } = await unreplicated(more);
+    const found = [runInProcess(scenario, own)];
+    for (const executor of [poolOf(1, toys), poolOf(3, toys), new ThisThread(own)])
+      found.push(await runCampaign(executor, scenario, own, { baseSeed: 1 }));
+    const [first, ...others] = found.map(({ timing: _, ...campaign }) => campaign);
+    expect(others).toEqual([first, first, first]);
+    expect(first!.failures[0]!.shrinkRuns).toBeGreaterThan(0);
+    // An expected violation ends the campaign at the lowest failing seed.
+    expect(first).toMatchObject(
+      more === "runs: 24" ? { verdict: "violation", runs: 24 } : { verdict: "as expected", runs: first!.failures[0]!.seed },
     );
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
 
-  const load = async (protocol: string) => {
-    const own = await catalogueFrom(pathToFileURL(broken).href);
-    const calm = `protocol: ${protocol}\nclients: 1\nworkload: { register: { operations: 5, within: 1s } }\nruns: 3`;
-    return { own, scenario: { ...loadScenario(calm, "calm.yaml", own), check: [] } };
-  };
+  it("reports the original run of every failing seed when all are requested", async () => {
+    const { own, scenario } = await unreplicated("runs: 8");
+    const all = await runCampaign(poolOf(3, toys), scenario, own, { baseSeed: 1, shrink: "all", shrinkRuns: 1, futures: 1 });
+    expect(all.failures.length).toBeGreaterThan(1);
+    expect(all.failures).toHaveLength(all.invalid);
+    const prepared = prepare(scenario, own);
+    const digests = all.failures.map(({ seed, foundDigest }) => [foundDigest, runOnce(prepared, seed).digest]);
+    expect(digests.filter(([there, here]) => there !== here)).toEqual([]);
+  });
 
-  it("stops a handler that never returns, and says whose it was", async () => {
+  it("keeps what was found when it is interrupted", async () => {
+    const { own, scenario } = await unreplicated();
+    let runs = 0;
+    const campaign = await runCampaign(poolOf(1, toys), scenario, own, {
+      baseSeed: 1,
+      runs: 100_000,
+      interrupted: () => runs > 50,
+      onProgress: (progress) => {
+        runs = Math.max(runs, progress.runs);
+      },
+    });
+    expect(campaign.runs).toBeLessThan(500);
+    expect(campaign.verdict).toBe("violation");
+    expect(campaign.failures.length).toBeGreaterThan(0);
+  });
+});
+
+describe("protocols that break the contract", () => {
+  it("stops at the first handler that never returns, and says whose it was", async () => {
     const { own, scenario } = await load("endless");
-    const threads = new Pool({ workers: 1, registry: pathToFileURL(broken).href, watchdogMs: 400 });
-    const campaign = await runCampaign(threads, scenario, own, { baseSeed: 5, runs: 1 });
+    const threads = new Pool({ workers: 2, registry: toys, watchdogMs: 200 });
+    const campaign = await runCampaign(threads, scenario, own, { baseSeed: 5, runs: 2 });
     await threads.close();
+    expect(campaign).toMatchObject({ runs: 1, invalid: 1, verdict: "violation" });
     expect(campaign.failures[0]!.violation.sentence).toMatch(
       /^n[12] did not return from a handler: event \d+ of seed 5 never came to an end/,
     );
   });
 
-  it("stops at the first endless handler, and waits for none when asked to finish", async () => {
+  it("waits for no such handler when asked to finish", async () => {
     const { own, scenario } = await load("endless");
-    const threads = new Pool({ workers: 2, registry: pathToFileURL(broken).href, watchdogMs: 400 });
-    const campaign = await runCampaign(threads, scenario, own, { baseSeed: 5, runs: 40 });
-    await threads.close();
-    expect(campaign).toMatchObject({ runs: 1, invalid: 1, verdict: "violation" });
-    const patient = new Pool({ workers: 1, registry: pathToFileURL(broken).href, watchdogMs: 600_000 });
+    const patient = new Pool({ workers: 1, registry: toys, watchdogMs: 600_000, hurriedMs: 50 });
     let asked = false;
-    const ended = runCampaign(patient, scenario, own, { baseSeed: 5, runs: 40, interrupted: () => asked });
+    const ended = runCampaign(patient, scenario, own, { baseSeed: 5, runs: 2, interrupted: () => asked });
     asked = true;
     expect(await ended).toMatchObject({ runs: 0, verdict: "interrupted" });
     await patient.close();
@@ -205,7 +206,7 @@ describe("protocols that break the contract", () => {
 
   it("catches work that was started and not waited for, and says at which seed", async () => {
     const { own, scenario } = await load("forgetful");
-    const campaign = await runCampaign(poolOf(1, pathToFileURL(broken).href), scenario, own, { baseSeed: 1 });
+    const campaign = await runCampaign(poolOf(1, toys), scenario, own, { baseSeed: 1 });
     expect(campaign.failures[0]).toMatchObject({ seed: 1, violation: { family: "contract", check: "async" } });
     expect(campaign.failures[0]!.violation.sentence).toMatch(/used ctx\.log outside a handler/);
   });
@@ -218,13 +219,13 @@ describe("protocols that break the contract", () => {
     ["module-map", /gave a different run when it was repeated in the same process\. .*The first difference is event/],
   ])("detects %s", async (name, sentence) => {
     const { own, scenario } = await load(name);
-    const campaign = await runCampaign(poolOf(1, pathToFileURL(broken).href), scenario, own, { baseSeed: 1 });
+    const campaign = await runCampaign(poolOf(1, toys), scenario, own, { baseSeed: 1 });
     expect(campaign.failures[0]!.violation.sentence).toMatch(sentence);
   });
 
   it("catches state that leaks from one run into the next", async () => {
     const { own, scenario } = await load("leaky");
-    const campaign = await runCampaign(poolOf(1, pathToFileURL(broken).href), scenario, own, { baseSeed: 1 });
+    const campaign = await runCampaign(poolOf(1, toys), scenario, own, { baseSeed: 1 });
     expect(campaign.failures[0]!.violation).toMatchObject({ family: "contract", check: "determinism" });
     expect(campaign.failures[0]!.violation.sentence).toMatch(
       /The first difference is event \d+: send at n[12] .*\. It was caused by deliver at n[12] /,

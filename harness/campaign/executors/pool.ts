@@ -16,6 +16,8 @@ export interface PoolOptions {
   readonly own?: OwnFiles | undefined;
   /** How long one event may take before its handler counts as one that never returns; default 30 s. */
   readonly watchdogMs?: number;
+  /** The same for a task that was asked to end; default 2 s. */
+  readonly hurriedMs?: number;
 }
 
 interface Job {
@@ -42,7 +44,6 @@ interface WorkerSlot extends Thread {
 const idleWorkers = new Map<WorkerSlot, string>();
 const mostIdle = 4;
 
-const usualWatchdogMs = 30_000;
 /** A handler that uses no processor is given up after this many times as long. */
 const mostPatience = 20;
 
@@ -57,13 +58,10 @@ function readClocks(): ClockReading {
   return { wallMs: performance.now(), cpuMs: (user + system) / 1_000 };
 }
 
-/** How long one event may take after the user has interrupted the campaign. */
-const hurriedMs = 2_000;
-
 /** Worker threads that live as long as the pool. Jobs start in the order in which they were given. */
 export class Pool implements Executor {
   readonly workers: number;
-  private readonly options: PoolOptions;
+  private readonly options: PoolOptions & { readonly watchdogMs: number; readonly hurriedMs: number };
   private readonly slots: WorkerSlot[] = [];
   private readonly queue: Job[] = [];
   private next = 0;
@@ -71,10 +69,11 @@ export class Pool implements Executor {
   private readonly watch: NodeJS.Timeout;
 
   constructor(options: PoolOptions) {
-    this.options = options;
+    const { watchdogMs = 30_000, hurriedMs = 2_000 } = options;
+    this.options = { ...options, watchdogMs, hurriedMs };
     this.workers = Math.max(1, options.workers);
     for (let i = 0; i < this.workers; i++) this.slots.push(this.startWorker());
-    this.watch = setInterval(() => this.checkWatchdog(), Math.min(1_000, (options.watchdogMs ?? usualWatchdogMs) / 4));
+    this.watch = setInterval(() => this.checkWatchdog(), Math.min(hurriedMs / 2, watchdogMs / 4));
     this.watch.unref();
   }
 
@@ -196,7 +195,7 @@ export class Pool implements Executor {
         slot.seenAt = now;
         continue;
       }
-      const patience = this.options.watchdogMs ?? usualWatchdogMs;
+      const { watchdogMs: patience, hurriedMs } = this.options;
       const hurried = this.hurried || slot.unneeded;
       const forMs = now.wallMs - slot.seenAt.wallMs;
       const dropped = hurried && forMs < patience;

@@ -65,7 +65,7 @@ async function measure(executor: Executor, cell: CellName, task: FindTask): Prom
     const measured = { ...cell, runs, seconds: seconds(), ...(run && { check: run.violation!.check }) };
     if (run === undefined || cell.campaign > 0) return measured;
     // A mutant that hangs or does not repeat while it is shrunk was found all the same.
-    return await executor.submit({ kind: "failure", scenario: task.scenario, run, budget: shrinkBudget(true) }).then(
+    return await executor.submit({ kind: "failure", scenario: task.scenario, run, budget: shrinkBudget(true), futures: 1 }).then(
       ({ after }) => ({ ...measured, after }),
       () => measured,
     );

@@ -90,7 +90,7 @@ describe("the mutants of a user's protocol", () => {
   });
 
   it("all run by default; a subset does not count as a measurement of the protocol", async () => {
-    const { status, out } = await mutants("--mutants", "mirror/answers-early", "--slice", "--out", "part");
+    const { status, out } = await mutants("--mutants", "mirror/answers-early", "--no-shrink", "--out", "part");
     expect([status, out.split("\n").filter((line) => line.startsWith("mirror"))]).toEqual([
       0,
       [expect.stringContaining("mirror.right (scenarios/mirror.yaml)"), expect.stringContaining("answers-early")],
@@ -107,7 +107,7 @@ describe("the mutants of a user's protocol", () => {
   });
 
   it("are reported for the named scenario, if one is given", async () => {
-    expect((await mutants("scenarios/other.yaml", "--slice", "--out", "other")).status).toBe(0);
+    expect((await mutants("scenarios/other.yaml", "--no-shrink", "--out", "other")).status).toBe(0);
     expect(kept("other")).toEqual([{ ...measured, scenario: "other" }]);
   });
 

@@ -1,6 +1,6 @@
 /** seedquake mutate end to end: the score, its files, --at-least, resuming, and the cases without a score. */
 
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -81,6 +81,27 @@ describe("seedquake mutate", () => {
     expect(read("reports").mutations.map(({ id, outcome }) => `${id} ${outcome}`)).toEqual(
       whole.mutations.map(({ id, outcome }, i) => `${id} ${i === 0 ? "unreached" : outcome}`),
     );
+  });
+
+  it("resumes from the journal of a killed command, without the lines that are cut off or of other conditions", async () => {
+    const { key, mutations } = JSON.parse(readFileSync(scoreOf("others"), "utf8")) as Scored & { key: string };
+    const [first, second] = mutations.map((outcome) => ({ ...outcome, outcome: "unreached" }));
+    const journal = join(scoreOf("others"), "..", "outcomes.jsonl");
+    const lines = [JSON.stringify({ ...first, under: key }), JSON.stringify({ ...second, under: "other" }), '{"id":'];
+    writeFileSync(journal, lines.join("\n"));
+    expect((await mutate("abd-register", "--out", "others")).out).toContain("an interrupted score: 1 mutations are done\n");
+    expect(read("others").mutations).toEqual([first, ...mutations.slice(1)]);
+    expect(existsSync(journal)).toBe(false);
+  });
+
+  it("replays a caught mutation of an app, and writes its report", async () => {
+    cpSync(join(import.meta.dirname, "../../../scenarios/apps/counter"), join(folder, "scenarios/c"), { recursive: true });
+    const lines = readFileSync(join(folder, "scenarios/c/synced-server.ts"), "utf8").split("\n");
+    const id = `no-sync@c/synced-server.ts:${lines.findIndex((line) => line.includes("written.sync()")) + 1}`;
+    const args = ["replay", "scenarios/c/counter.yaml", "--case", "synced", "--seed", "4", "--mutation", id];
+    const { status, out, err } = await type(folder, ...args);
+    expect([status, err]).toEqual([1, ""]);
+    expect(existsSync(join(folder, /^report (.*)$/m.exec(out)![1]!))).toBe(true);
   });
 
   it("replays a caught mutation by its id", async () => {
