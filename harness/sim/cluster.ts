@@ -1,12 +1,12 @@
 /** A simulated cluster: builds its parts, and is what runs and faults call. */
 
-import type { NodeId, Tolerance } from "../protocol.ts";
+import type { Node, NodeId, Tolerance } from "../protocol.ts";
+import { DefaultClient } from "./clients/default-client.ts";
 import { type ClientOperation, Operations } from "./clients/operations.ts";
 import { Effects } from "./contract/effects.ts";
 import { forgetHashes } from "./contract/plain.ts";
 import { type CurrentRoots, drawForFault, hashText, type Roots } from "./core/chance.ts";
 import { EventLoop } from "./core/loop.ts";
-import { createDriver } from "./create-driver.ts";
 import { defaultBudgets, type Stop } from "./model/budgets.ts";
 import type {
   Clocks,
@@ -178,7 +178,13 @@ export class Cluster implements FaultTarget {
       diskFaults,
       operations,
       createContext: (node) => new NodeContext(contextDependencies, node),
-      createDriver: (context, node) => createDriver({ options, membership, handler }, context, node),
+      create(context, node) {
+        const { createClient, policy } = options;
+        if (!node.isClient) return options.create(context, node.id);
+        return createClient === undefined
+          ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)
+          : createClient(context);
+      },
     });
     this.hasStreams = options.transport === "stream";
     this.random = random;

@@ -1,7 +1,7 @@
 /** One event of a cause: what happened, and what it changed. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { rank, type StoryLine } from "../failure/story-lines.ts";
+import { type StoryLine, weightOfRank } from "../failure/story-lines.ts";
 import { crashText, eventWords, receiptText, shortSite } from "../words/events.ts";
 import { isBookkeeping, messageDetail } from "../words/messages.ts";
 import type { OperationWords } from "../words/operations.ts";
@@ -63,7 +63,7 @@ export function stepOf(
     changes: news.slice(0, mostChanges).map(describeChange),
     ...(site === undefined ? {} : { site }),
     ...(marks.length === 0 ? {} : { marks }),
-    weight: weightOfLine(line),
+    weight: weightOfRank(line?.rank),
   };
 }
 
@@ -85,21 +85,6 @@ function textOf(
   }
   const asked = op?.ends === true ? trace.find((one) => one.kind === "invoke" && one.op === op.id) : undefined;
   return asked === undefined ? line.text : `${line.text}, after ${formatRoughDuration(line.atUs - asked.atUs)}`;
-}
-
-function weightOfLine(line: StoryLine | undefined): CauseStep["weight"] {
-  switch (line?.rank) {
-    case rank.violation:
-      return "violation";
-    case rank.fault:
-      return "fault";
-    case rank.operation:
-      return "operation";
-    case rank.fact:
-      return "fact";
-    default:
-      return "message";
-  }
 }
 
 /** A message with longer details is shown by name only. */

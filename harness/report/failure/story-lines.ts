@@ -10,6 +10,10 @@ import { ms, wordsOf } from "../words/text.ts";
 export const rank = { violation: 0, fault: 1, operation: 2, fact: 3, faultyMessage: 4, message: 5 } as const;
 export type Rank = (typeof rank)[keyof typeof rank];
 
+const weights = ["violation", "fault", "operation", "fact", "message", "message"] as const;
+/** The name of a rank, by which causes and pages style a step. */
+export const weightOfRank = (own: Rank = rank.message): (typeof weights)[Rank] => weights[own];
+
 export interface StoryLine {
   /** The number of its record in the trace. */
   readonly n: number;

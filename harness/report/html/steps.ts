@@ -1,23 +1,14 @@
 /** The steps of a page's story: those of the text, with the same fact at several nodes as one step. */
 
 import type { Step } from "../failure/story.ts";
-import { type Rank, rank } from "../failure/story-lines.ts";
+import { weightOfRank } from "../failure/story-lines.ts";
 import type { StoryStep } from "./model.ts";
-
-const weights: ReadonlyMap<Rank, StoryStep["weight"]> = new Map<Rank, StoryStep["weight"]>([
-  [rank.violation, "violation"],
-  [rank.fault, "fault"],
-  [rank.operation, "operation"],
-  [rank.fact, "fact"],
-  [rank.faultyMessage, "message"],
-  [rank.message, "message"],
-]);
 
 /** Facts of the same words that follow each other become one step, at the first of them. */
 export function storyStepsOf(all: readonly Step[]): StoryStep[] {
   const steps: (StoryStep & { readonly what?: string })[] = [];
   for (const { n, atUs, who, text, rank: own, parts } of all) {
-    const weight = weights.get(own)!;
+    const weight = weightOfRank(own);
     const last = steps.at(-1);
     if (parts !== undefined && last?.what === parts.what && !last.who.split(", ").includes(who)) {
       steps[steps.length - 1] = { ...last, who: `${last.who}, ${who}`, also: [...(last.also ?? []), n] };

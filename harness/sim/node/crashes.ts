@@ -63,7 +63,7 @@ export class Crashes {
     mutation?.afterCrash(node);
     node.crashes++;
     node.killed = false;
-    node.driver = undefined;
+    node.code = undefined;
     node.context = undefined;
     node.timers = new Map();
     node.busy = undefined;

@@ -2,9 +2,9 @@
 
 import type { Request } from "../../protocol.ts";
 import { breachFromResult } from "../contract/breach.ts";
-import type { Driver } from "../contract/driver.ts";
 import { leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
+import type { MachineNode } from "../contract/machine.ts";
 import type { Observer } from "../contract/observer.ts";
 import { hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
@@ -71,7 +71,7 @@ export class HandlerCalls {
   private handleMessage(node: SimNode, event: ScheduledEvent): void {
     const { recorder, handler, operations, transport, loop, mutation, monitors } = this.deps;
     const { channel, subject, hash } = event;
-    const driver = node.driver!;
+    const code = node.code!;
     if (mutation?.repeats(node, event) === true) loop.push(loop.nowUs, event);
     if (channel === channelNumber.message) {
       if (transport.byzantine !== undefined) transport.byzantine.countHandled(event);
@@ -84,12 +84,12 @@ export class HandlerCalls {
       handler.begin(node, handlerKind.message, subject);
       let result: unknown;
       try {
-        result = driver.message(from.id, subject);
+        result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(from.id, subject);
       } catch (error) {
         handler.threw(node, error);
       }
       this.end(node, result, cause);
-      if (afterwards !== undefined) this.confirm(node, driver, afterwards);
+      if (afterwards !== undefined) this.confirm(node, code, afterwards);
       return;
     }
     const isRequest = channel === channelNumber.request;
@@ -107,12 +107,13 @@ export class HandlerCalls {
     handler.begin(node, isRequest ? handlerKind.request : handlerKind.answer, subject);
     let result: unknown;
     try {
-      result = isRequest ? driver.request(subject as Request) : driver.message(event.from!.id, subject);
+      if (isRequest) result = code.onRequest === undefined ? this.missing(node, "onRequest") : code.onRequest(subject as Request);
+      else result = code.onMessage === undefined ? this.missing(node, "onMessage") : code.onMessage(event.from!.id, subject);
     } catch (error) {
       handler.threw(node, error);
     }
     this.end(node, result, cause);
-    if (afterwards !== undefined) this.confirm(node, driver, afterwards);
+    if (afterwards !== undefined) this.confirm(node, code, afterwards);
   }
 
   /** Shows monitors what the node is about to handle. */
@@ -129,8 +130,8 @@ export class HandlerCalls {
   }
 
   /** Lets monitors check what the handler has done, unless the node crashed meanwhile or some effects still wait. */
-  private confirm(node: SimNode, driver: Driver, afterwards: readonly Afterwards[]): void {
-    const isDone = node.up && node.driver === driver && node.busy === undefined;
+  private confirm(node: SimNode, code: MachineNode, afterwards: readonly Afterwards[]): void {
+    const isDone = node.up && node.code === code && node.busy === undefined;
     if (isDone && this.deps.loop.stop === undefined) this.deps.monitors.handled(node.id, afterwards);
   }
 
@@ -154,8 +155,8 @@ export class HandlerCalls {
           : { kind: "disconnect", ...about, why: closed, ...(by.length === 0 ? {} : { by: [...by] }) },
       );
     }
-    this.call(node, isOpen ? handlerKind.connect : handlerKind.disconnect, peer.id, cause, (driver) =>
-      isOpen ? driver.connect(peer.id) : driver.disconnect(peer.id),
+    this.call(node, isOpen ? handlerKind.connect : handlerKind.disconnect, peer.id, cause, (code) =>
+      isOpen ? code.onConnect?.(peer.id) : code.onDisconnect?.(peer.id),
     );
   }
 
@@ -173,8 +174,8 @@ export class HandlerCalls {
     // A client may have nothing to send again, and a machine no connection to break.
     const ifActs = node.isClient || breaks !== undefined;
     if (!ifActs) faultEffects.count(by);
-    this.call(node, handlerKind.order, order, cause, (driver) => {
-      const result = driver.order(order, meaning);
+    this.call(node, handlerKind.order, order, cause, (code) => {
+      const result = code.onOrder === undefined ? this.missing(node, "onOrder") : code.onOrder(order, meaning);
       if (ifActs && handler.effects.count > 0) faultEffects.count(by);
       return result;
     });
@@ -182,7 +183,9 @@ export class HandlerCalls {
 
   /** Gives the node an order at once, whatever it is doing. */
   deliverOrder(node: SimNode, { order, meaning }: Order, cause: number): void {
-    this.call(node, handlerKind.order, order, cause, (driver) => driver.order(order, meaning));
+    this.call(node, handlerKind.order, order, cause, (code) =>
+      code.onOrder === undefined ? this.missing(node, "onOrder") : code.onOrder(order, meaning),
+    );
   }
 
   fireTimer(node: SimNode, timer: Timer): void {
@@ -204,11 +207,11 @@ export class HandlerCalls {
       const record = data === undefined ? ({ kind: "timer", name } as const) : ({ kind: "timer", name, data } as const);
       cause = recorder.record(node.id, timer.cause, record, timer.site);
     }
-    const driver = node.driver!;
+    const code = node.code!;
     handler.begin(node, handlerKind.timer, name);
     let result: unknown;
     try {
-      result = driver.timer(name, data);
+      result = code.onTimer === undefined ? this.missing(node, "onTimer") : code.onTimer(name, data);
     } catch (error) {
       handler.threw(node, error);
     }
@@ -217,20 +220,33 @@ export class HandlerCalls {
 
   start(node: SimNode, cause: number): void {
     node.punctualSinceUs = node.clock.elapsedUs(this.deps.loop.nowUs);
-    this.call(node, handlerKind.start, undefined, cause, (driver) => driver.start());
+    this.call(node, handlerKind.start, undefined, cause, (code) => code.onStart?.());
   }
 
   /** One call from its beginning to its end. Messages and timers spell it out, as it happens for each event. */
-  private call(node: SimNode, kind: number, subject: unknown, cause: number, run: (driver: Driver) => unknown): void {
+  private call(node: SimNode, kind: number, subject: unknown, cause: number, run: (code: MachineNode) => unknown): void {
     const { handler } = this.deps;
     handler.begin(node, kind, subject);
     let result: unknown;
     try {
-      result = run(node.driver!);
+      result = run(node.code!);
     } catch (error) {
       handler.threw(node, error);
     }
     this.end(node, result, cause);
+  }
+
+  /** An event has arrived for which the node has no handler. JavaScript may lack onMessage too, or misspell it. */
+  private missing({ id, role }: SimNode, call: "onRequest" | "onMessage" | "onTimer" | "onOrder"): never {
+    const { handler } = this.deps;
+    const subject = String(handler.subject);
+    const sentences = {
+      onRequest: `${id} got a request, but its node has no onRequest; a ${role} that clients talk to must have one`,
+      onMessage: `${id} got a message, but its node has no onMessage; give it one, or check how it is spelt`,
+      onTimer: `${id} set the timer "${subject}", but its node has no onTimer`,
+      onOrder: `${id} got the order "${subject}", but its node has no onOrder; give it one, or aim the order at another role`,
+    };
+    throw handler.breakContract(sentences[call], "handler-missing", { call, node: id, role, subject });
   }
 
   /** The call has returned: its effects are applied. */

@@ -42,7 +42,7 @@ export class Inbox {
   receive(event: ScheduledEvent): void {
     const { nodes, transport, faultEffects, calls } = this.deps;
     const node = nodes[event.node!.index]!;
-    if (node.driver === undefined) {
+    if (node.code === undefined) {
       transport.drop(event, "down");
       return;
     }

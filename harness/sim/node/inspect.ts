@@ -1,5 +1,6 @@
 /** Reads the state that a node reports through `inspect()`, under the same guards as a handler and without ctx. */
 
+import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import type { SimNode } from "./node.ts";
 
@@ -8,9 +9,17 @@ export function inspect<T>(node: SimNode, read: (state: unknown) => T): T {
   node.inspecting = true;
   enterHandler();
   try {
-    return read(node.driver!.inspect());
+    return read(stateOf(node.code!));
   } finally {
     leaveHandler();
     node.inspecting = false;
   }
+}
+
+/** By default a node's state is its fields without ctx. */
+export function stateOf(node: Node): unknown {
+  return (
+    node.inspect?.() ??
+    Object.fromEntries(Object.entries(node).filter(([name, value]) => name !== "ctx" && typeof value !== "function"))
+  );
 }

@@ -1,6 +1,6 @@
 /** Starts, crashes, pauses and restarts nodes. */
 
-import type { Driver } from "../contract/driver.ts";
+import type { Node } from "../../protocol.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import { hashText } from "../core/chance.ts";
@@ -40,7 +40,7 @@ interface Dependencies {
   readonly operations: OperationHooks;
   readonly createContext: (node: SimNode) => NodeContext;
   /** Calls the protocol's constructor. */
-  readonly createDriver: (context: NodeContext, node: SimNode) => Driver;
+  readonly create: (context: NodeContext, node: SimNode) => Node;
 }
 
 export class Lifecycle {
@@ -63,7 +63,7 @@ export class Lifecycle {
 
   private start(node: SimNode, isBoot: boolean): void {
     if (node.stoppedForGood) return;
-    const { loop, recorder, handler, calls, monitors, operations, transport, createContext, createDriver } = this.deps;
+    const { loop, recorder, handler, calls, monitors, operations, transport, createContext, create } = this.deps;
     node.incarnation++;
     node.clock.boot(loop.nowUs);
     const context = createContext(node);
@@ -75,12 +75,12 @@ export class Lifecycle {
     handler.kind = handlerKind.start;
     enterHandler();
     try {
-      node.driver = createDriver(context, node);
+      node.code = create(context, node);
     } catch (error) {
       handler.threw(node, error);
     }
     leaveHandler();
-    if (node.driver === undefined || loop.stop !== undefined) return;
+    if (node.code === undefined || loop.stop !== undefined) return;
     calls.start(node, cause);
     if (!node.isClient) transport.nodeStarted(node);
     operations.onClientStarted(node);

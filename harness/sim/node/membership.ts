@@ -2,6 +2,7 @@
 
 import type { ClientPolicy, NodeId } from "../../protocol.ts";
 import type { ActiveHandler } from "./active-handler.ts";
+import { stateOf } from "./inspect.ts";
 import { SimNode } from "./node.ts";
 
 export interface ServerSetup {
@@ -102,6 +103,6 @@ export class Membership {
   /** The state of each server, for reports; null for one that is down. */
   inspect(): Readonly<Record<NodeId, unknown>> {
     const servers = this.nodes.filter(({ isClient }) => !isClient);
-    return Object.fromEntries(servers.map(({ id, driver }) => [id, driver === undefined ? null : driver.inspect()]));
+    return Object.fromEntries(servers.map(({ id, code }) => [id, code === undefined ? null : stateOf(code)]));
   }
 }

@@ -1,9 +1,8 @@
 /** The state of one simulated node: what survives a crash, and the incarnation, which does not. */
 
 import type { NodeId } from "../../protocol.ts";
-import type { Driver } from "../contract/driver.ts";
 import type { Effects } from "../contract/effects.ts";
-import type { MachineOrder } from "../contract/machine.ts";
+import type { MachineNode, MachineOrder } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { ScheduledEvent } from "../model/events.ts";
 import type { Clocks, CutCondition, CutPlace, FaultId, ProcessOnly } from "../model/fault-target.ts";
@@ -70,7 +69,7 @@ export class SimNode implements NodeIdentity {
   readonly clock = new NodeClock();
 
   /** The running protocol code; undefined while the node is down. */
-  driver: Driver | undefined = undefined;
+  code: MachineNode | undefined = undefined;
   /** The ctx of this incarnation. */
   context: { readonly id: NodeId } | undefined = undefined;
   /** Whether its `inspect()` is running, where using ctx throws but does not end the run. */
@@ -111,7 +110,7 @@ export class SimNode implements NodeIdentity {
   }
 
   get up(): boolean {
-    return this.driver !== undefined;
+    return this.code !== undefined;
   }
 
   get paused(): boolean {
@@ -120,7 +119,7 @@ export class SimNode implements NodeIdentity {
 
   /** Drops the state of a node whose run is over. */
   release(): void {
-    this.driver = undefined;
+    this.code = undefined;
     this.busy = undefined;
     this.timers.clear();
     this.waiting.length = 0;
