@@ -3,10 +3,11 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
-import { findScenarioFiles, LoadError } from "../project/load.ts";
+import { catalogueFor, findScenarioFiles, LoadError, readScenario } from "../project/load.ts";
 import { argument } from "../report/words/names.ts";
-import { isCase, type Scenario } from "../scenario/index.ts";
+import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";
+import { registry } from "./command.ts";
 
 /** For the help. */
 export const scenarioDoc = "a scenario: a file, a name as reports print it, or the folder of a report";
@@ -38,6 +39,16 @@ export function openScenario(what: string): OpenedScenario {
   const found = findByName(what);
   if (found !== undefined) return found;
   throw new LoadError(`${what}: expected a scenario file, found nothing; ${suggestFile(what)}`, "no-such-file");
+}
+
+/** A single scenario, with all that it names. `chosen`: the value of --case. */
+export async function loadNamed(
+  what: string,
+  chosen?: string,
+): Promise<{ file: string; catalogue: Catalogue; scenario: Scenario }> {
+  const { file, case: own = chosen } = openScenario(what);
+  const catalogue = await catalogueFor(registry, [file]);
+  return { file, catalogue, scenario: readScenario(file, catalogue, own) };
 }
 
 /** The files of any number of arguments. `includes`: whether an argument chose this scenario, as a name may mean a single case. */

@@ -33,15 +33,9 @@ export interface BatchTask {
   readonly twice?: boolean;
 }
 
-export interface TraceTask {
-  readonly kind: "trace";
-  readonly scenario: Scenario;
-  readonly seed: number;
-}
-
-/** The plan of a seed: drawing it may take dry runs, which are the protocol's code. */
-export interface PlanTask {
-  readonly kind: "plan";
+/** The traced run of a seed, or its plan: drawing a plan may take dry runs, which are the protocol's code. */
+export interface SeedTask<Kind extends "trace" | "plan"> {
+  readonly kind: Kind;
   readonly scenario: Scenario;
   readonly seed: number;
 }
@@ -73,7 +67,7 @@ export interface TaskObserver extends Watch {
   readonly begins?: (index: number) => void;
 }
 
-export type Task = PlanTask | FindTask | WhyTask | BatchTask | FailureTask | TraceTask | SurveyTask | TrialTask;
+export type Task = SeedTask<"plan"> | FindTask | WhyTask | BatchTask | FailureTask | SeedTask<"trace"> | SurveyTask | TrialTask;
 
 /** The result of each kind of task. */
 interface Results {

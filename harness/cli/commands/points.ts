@@ -3,9 +3,8 @@
 import { Option } from "commander";
 import { pointLines, points } from "../../analysis/points.ts";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import { catalogueFor, readScenario } from "../../project/load.ts";
-import { type Add, registry } from "../command.ts";
-import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import type { Add } from "../command.ts";
+import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, usualSeed } from "../options.ts";
 import { exit, out } from "../terminal.ts";
 
@@ -26,9 +25,7 @@ export const add: Add = (cli, end) => {
 };
 
 async function pointsOf(what: string, flags: PointsFlags): Promise<number> {
-  const { file, case: own = flags.case } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file]);
-  const scenario = readScenario(file, catalogue, own);
+  const { catalogue, scenario } = await loadNamed(what, flags.case);
   const seed = scenario.explicit?.seed ?? flags.seed;
   // The faults are left out, as the list helps to place them.
   const { trace } = await new ThisThread(catalogue).submit({ kind: "trace", scenario: { ...scenario, faults: [] }, seed });

@@ -2,11 +2,11 @@
 
 import { Option } from "commander";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import { catalogueFor, readScenario, readText } from "../../project/load.ts";
+import { readText } from "../../project/load.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { asExplicit, fullName, type StrategyName, writeCase, writeExplicit } from "../../scenario/index.ts";
-import { type Add, registry } from "../command.ts";
-import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import type { Add } from "../command.ts";
+import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, strategyOption, usualSeed, withStrategy } from "../options.ts";
 import { exit } from "../terminal.ts";
 
@@ -37,9 +37,8 @@ Examples:
 };
 
 async function show(what: string, flags: ShowFlags): Promise<number> {
-  const { file, case: own = flags.case } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file]);
-  const scenario = withStrategy(readScenario(file, catalogue, own), flags.strategy);
+  const { file, catalogue, scenario: written } = await loadNamed(what, flags.case);
+  const scenario = withStrategy(written, flags.strategy);
   if (flags.explicit !== true) {
     process.stdout.write(writeCase(readText(file), scenario.case));
     return exit.asExpected;

@@ -5,7 +5,7 @@ import { runSeed } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { metricsOf } from "../../observe/metrics.ts";
-import { catalogueFor, readRecorded, readScenario } from "../../project/load.ts";
+import { readRecorded } from "../../project/load.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
@@ -15,7 +15,7 @@ import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
-import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
 import { saveRegression } from "../run/save.ts";
 import { setting } from "../setting.ts";
@@ -82,9 +82,8 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 }
 
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
-  const { file, case: own = flags.case } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file]);
-  const scenario = withStrategy(withMutation(readScenario(file, catalogue, own), flags.mutation), flags.strategy);
+  const { file, catalogue, scenario: written } = await loadNamed(what, flags.case);
+  const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   const seed = scenario.explicit?.seed ?? flags.seed;
   if (seed === undefined)
     throw new UsageError(

@@ -11,7 +11,7 @@ import { closest } from "../../text/suggest.ts";
 import { registry } from "../command.ts";
 import { isYaml } from "../open-scenario.ts";
 import { UsageError } from "../usage.ts";
-import { chooseScenario, findScenario, rightCase } from "./find-scenario.ts";
+import { chooseScenario, findScenario, refuseExplicit, rightCase } from "./find-scenario.ts";
 
 export interface Asked {
   /** The folder with the scenarios. */
@@ -137,11 +137,7 @@ function rightOf({ what, file }: Target, catalogue: Catalogue, asked: Asked): Ri
       `${what}: expected the file of a protocol, but ${file} uses it for something else; its protocol is ${name}`,
       "whose-scenario",
     );
-  if (right.explicit !== undefined)
-    throw new UsageError(
-      `${file}: expected a scenario with many runs, found an explicit one (format: 1), which has one fixed run; use the scenario that it came from`,
-      "seed-needed",
-    );
+  refuseExplicit(right);
   if (mutants.length === 0) throw new UsageError(noMutants(what, name, file), "no-wrong-variants");
   const only = isYaml(what) || asked.general === true;
   const needs = only

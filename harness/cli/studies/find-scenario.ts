@@ -36,6 +36,15 @@ export function rightCase(file: string, catalogue: Catalogue, own: string | unde
   return right.length === 1 ? right[0]! : readScenario(file, catalogue, own);
 }
 
+/** A study needs many runs. */
+export function refuseExplicit({ file, explicit }: Scenario): void {
+  if (explicit !== undefined)
+    throw new UsageError(
+      `${file}: expected a scenario with many runs, found an explicit one (format: 1), which has one fixed run; use the scenario that it came from`,
+      "seed-needed",
+    );
+}
+
 function isCorrect({ expect, mutant }: Scenario): boolean {
   return expect.kind === "valid" && mutant === undefined;
 }

@@ -18,14 +18,12 @@ interface MeasuredFile {
   readonly scenarios?: readonly Scored[];
 }
 
-function read(folder: string): Pick<MeasuredFile, "protocols" | "scenarios"> {
+function read(folder: string): Required<Pick<MeasuredFile, "protocols" | "scenarios">> {
   const file = readReport(folder, name) as Partial<MeasuredFile> | undefined;
-  if (file?.schemaVersion !== 1) return { protocols: [] };
-  const list = <T>(some: readonly T[] | undefined): readonly T[] => (Array.isArray(some) ? (some as readonly T[]) : []);
-  return { protocols: list(file.protocols), scenarios: list(file.scenarios) };
+  const list = <T>(some: readonly T[] | undefined): readonly T[] =>
+    file?.schemaVersion === 1 && Array.isArray(some) ? some : [];
+  return { protocols: list(file?.protocols), scenarios: list(file?.scenarios) };
 }
-
-const readMeasured = (folder: string): readonly Detection[] => read(folder).protocols;
 
 /** The compiled built-in protocols. */
 const builtIn = fileURLToPath(new URL("../../../protocols", import.meta.url));
@@ -58,22 +56,19 @@ export async function readCurrent(
     for (const one of all) if (one.on !== undefined && (await measuredOn(one.on.files)).code === one.on.code) kept.push(one);
     return kept;
   };
-  return { measured: await current(readMeasured(folder)), scored: await current(readScores(folder)) };
+  return { measured: await current(read(folder).protocols), scored: await current(read(folder).scenarios) };
 }
-
-/** The mutation scores by scenario. */
-const readScores = (folder: string): readonly Scored[] => read(folder).scenarios ?? [];
 
 export function keepScore(folder: string, now: Scored): void {
   const { protocols } = read(folder);
-  const others = readScores(folder).filter(({ scenario }) => scenario !== now.scenario);
+  const others = read(folder).scenarios.filter(({ scenario }) => scenario !== now.scenario);
   write(folder, protocols, [...others, now]);
 }
 
 /** Keeps new results. They replace older ones of the same protocols or scenarios. */
 export function keepMeasured(folder: string, now: readonly Detection[]): void {
-  const others = readMeasured(folder).filter((old) => !now.some((one) => keyOf(one) === keyOf(old)));
-  write(folder, [...others, ...now], readScores(folder));
+  const others = read(folder).protocols.filter((old) => !now.some((one) => keyOf(one) === keyOf(old)));
+  write(folder, [...others, ...now], read(folder).scenarios);
 }
 
 function keyOf({ protocol, scenario = "" }: Detection): string {

@@ -1,9 +1,10 @@
 /** seedquake mutants: runs every mutant and reports how many runs it takes to find it. */
 
 import { Option } from "commander";
+import { extent } from "../../campaign/verdict.ts";
 import { type Detection, detections } from "../../report/reporters/confidence.ts";
 import { isFound, type MutantRow, mutantHead, mutantLine, mutantSum } from "../../report/studies/mutants.ts";
-import type { StrategyName } from "../../scenario/index.ts";
+import { fullName, type StrategyName } from "../../scenario/index.ts";
 import { firstSeedOf } from "../../studies/compare.ts";
 import type { MutantJob } from "../../studies/mutants.ts";
 import { closest } from "../../text/suggest.ts";
@@ -22,7 +23,7 @@ import {
 import { exit, noteProblem, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { type CompareFlags, compare } from "./compare.ts";
-import { CorrectProtocol } from "./correct-protocol.ts";
+import { correctProtocol, keyOf } from "./correct-protocol.ts";
 import { findMutants } from "./find-mutants.ts";
 import { keepMeasured, measuredOn } from "./measured.ts";
 import { runStudy, type Study } from "./runner.ts";
@@ -88,6 +89,8 @@ Examples:
 
 /** `--slice` takes one mutant of so many, unless some are named. The tests catch each of them; the slice checks the command and its stories. */
 const sliceOf = 8;
+/** The runs of the correct protocol at first. More are made only when finding a mutant takes more. */
+const usualRuns = 300;
 
 async function mutants(what: string[], flags: MutantFlags): Promise<number> {
   const { jobs: all, catalogue } = await findMutants(what, flags);
@@ -95,9 +98,16 @@ async function mutants(what: string[], flags: MutantFlags): Promise<number> {
   const named = isPart ? all.filter((_, i) => i % sliceOf === 0) : chosen(all, flags.mutants);
   const jobs = named.map((job) => searched(job, flags.strategy));
   return runStudy(catalogue, flags, async (study) => {
-    const rights = new CorrectProtocol(study, flags.seed);
-    if (!(await rights.hold(jobs, flags.runs))) return exit.violation;
-    return flags.compare === true ? compare(study, jobs, flags) : table(study, rights, jobs, flags, isPart);
+    const passes = correctProtocol(study, flags.seed);
+    const seen = new Set<string>();
+    for (const { right, protocol } of jobs) {
+      if (right === undefined || seen.has(keyOf(right))) continue;
+      seen.add(keyOf(right));
+      const runs = Math.min(usualRuns, flags.runs, extent(right).runs);
+      if (!(await passes(right, runs))) return exit.violation;
+      out(`${protocol}: the correct protocol passes ${runs} runs of ${fullName(right)} (${right.file}) from seed ${flags.seed}`);
+    }
+    return flags.compare === true ? compare(study, jobs, flags) : table(study, passes, jobs, flags, isPart);
   });
 }
 
@@ -111,7 +121,7 @@ const withCode =
 
 async function table(
   study: Study,
-  rights: CorrectProtocol,
+  passes: ReturnType<typeof correctProtocol>,
   jobs: readonly MutantJob[],
   flags: MutantFlags,
   isPart: boolean,
@@ -122,7 +132,8 @@ async function table(
     const limit = flags.slice === true ? { runs: Math.min(flags.runs, 2_000), shrinkRuns: 200, futures: 1 } : {};
     const campaign = await study.campaign(job.scenario, { ...limit, shrink: flags.shrink ? "first" : "none" });
     // If finding the mutant took more runs than the correct protocol has passed, the failure may not be the mutant's.
-    if (campaign.failures.length > 0 && !(await rights.holdsFor(job, campaign.runs))) return exit.violation;
+    if (campaign.failures.length > 0 && job.right !== undefined && !(await passes(job.right, campaign.runs)))
+      return exit.violation;
     const others: MutantRow["others"][number][] = [];
     while (others.length + 1 < (flags.campaigns ?? 1)) {
       const baseSeed = firstSeedOf(others.length + 1, flags.seed);

@@ -2,7 +2,7 @@
 
 import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { catalogueFor, readScenario, readText } from "../../project/load.ts";
+import { readText } from "../../project/load.ts";
 import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
 import { replayOf } from "../../report/reported-run.ts";
 import {
@@ -27,12 +27,13 @@ import {
   withAmount,
 } from "../../scenario/index.ts";
 import { search } from "../../studies/threshold.ts";
-import { type Add, registry } from "../command.ts";
-import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import type { Add } from "../command.ts";
+import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";
 import { setting } from "../setting.ts";
 import { exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { refuseExplicit } from "./find-scenario.ts";
 import { runStudy, type Study, type StudyFlags } from "./runner.ts";
 
 interface ThresholdFlags extends StudyFlags {
@@ -74,14 +75,8 @@ Examples:
 };
 
 async function threshold(what: string, flags: ThresholdFlags): Promise<number> {
-  const { file, case: own = flags.case } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file]);
-  const base = readScenario(file, catalogue, own);
-  if (base.explicit !== undefined)
-    throw new UsageError(
-      `${file}: expected a scenario with many runs, found an explicit one (format: 1), which has one fixed run; use the scenario that it came from`,
-      "seed-needed",
-    );
+  const { file, catalogue, scenario: base } = await loadNamed(what, flags.case);
+  refuseExplicit(base);
   const text = readText(file);
   const parts = spread(text, file, base.case, catalogue);
   const amount = amountAt(parts.amounts, flags.over);

@@ -17,9 +17,11 @@ export interface Comparison {
 /** What all others are measured against. */
 const yardstick: StrategyName = "random";
 
+function totalsOf(cells: readonly Cell[], mutant: string, strategy: StrategyName): CellTotals {
+  return sumCells(cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy));
+}
+
 export function table({ mutants, strategies, cells, cap }: Comparison): readonly string[] {
-  const of = (mutant: string, strategy: StrategyName): CellTotals =>
-    sumCells(cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy));
   const campaigns = Math.max(0, ...cells.map(({ campaign }) => campaign + 1));
   const lines = [
     `Runs until a mutant is found: median / 95th percentile of ${campaigns} campaigns (median seconds of one thread). A campaign stops at ${cap} runs and then counts as ${cap}.`,
@@ -29,7 +31,7 @@ export function table({ mutants, strategies, cells, cap }: Comparison): readonly
     `|---|${strategies.map(() => "---:|").join("")}---|---|`,
   ];
   for (const mutant of mutants) {
-    const all = strategies.map((strategy) => of(mutant, strategy));
+    const all = strategies.map((strategy) => totalsOf(cells, mutant, strategy));
     const [first] = all.filter(({ check }) => check !== undefined);
     const after = all.find((one) => one.after !== undefined)?.after;
     const size = after === undefined ? "" : `${after.nodes} nodes, ${after.operations} operations, ${after.faults} faults`;
@@ -51,11 +53,7 @@ function ratios({ mutants, strategies, cells }: Comparison): readonly string[] {
   return strategies
     .filter((strategy) => strategy !== yardstick)
     .flatMap((strategy) => {
-      const pairs = mutants.map((mutant) => {
-        const by = (one: StrategyName): CellTotals =>
-          sumCells(cells.filter((cell) => cell.mutant === mutant && cell.strategy === one));
-        return [by(yardstick), by(strategy)] as const;
-      });
+      const pairs = mutants.map((mutant) => [totalsOf(cells, mutant, yardstick), totalsOf(cells, mutant, strategy)] as const);
       const both = pairs.filter(([a, b]) => a.campaigns > 0 && b.campaigns > 0);
       if (both.length === 0) return [];
       const mean = (of: (one: CellTotals) => number): number => geometricMean(both.map(([a, b]) => of(a) / of(b)));
@@ -98,9 +96,7 @@ export function plot({ mutants, strategies, cells, cap }: Comparison): string {
     const y = top + i * row + row / 2;
     children.push(text(left - 10, y + 4, mutant, "end"));
     strategies.forEach((strategy, k) => {
-      const { campaigns, medianRuns, p95Runs } = sumCells(
-        cells.filter((cell) => cell.mutant === mutant && cell.strategy === strategy),
-      );
+      const { campaigns, medianRuns, p95Runs } = totalsOf(cells, mutant, strategy);
       if (campaigns === 0) return;
       const at = y + (k - (strategies.length - 1) / 2) * (14 / strategies.length);
       const colour = colours[k % colours.length]!;
