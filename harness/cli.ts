@@ -10,6 +10,7 @@ import { ourPackage } from "./cli/package.ts";
 import { complain, exit, missingParts, paint, takeProblems } from "./cli/terminal.ts";
 import { UsageError } from "./cli/usage.ts";
 import { usageErrorOf } from "./cli/wrong-words.ts";
+import { describeForeignError } from "./project/foreign-code.ts";
 import { writeStacks } from "./project/written-stacks.ts";
 import { argument } from "./report/words/names.ts";
 import { didYouMean } from "./text/suggest.ts";
@@ -165,10 +166,18 @@ async function run(args: readonly string[]): Promise<number> {
       complainAbout(plain);
       return exit.usage;
     }
+    const thrown = describeForeignError(error);
+    if (thrown !== undefined) {
+      complain(`your code threw ${thrown}`, "code-threw");
+      return exit.usage;
+    }
     complain(ownFault(error), "own-fault");
     return exit.ours;
   }
 }
+
+/** How long the process may stay after its command has ended. */
+const lingerMs = 1_000;
 
 /** Whether this command line will need a worker thread as soon as it has read its files. */
 function usesWorkers([command = "", ...rest]: readonly string[]): boolean {
@@ -184,8 +193,18 @@ if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLTo
       if (error.code !== "EPIPE") throw error;
     });
   if (usesWorkers(process.argv.slice(2))) startThreadEarly();
+  // The user's code may call process.exit(0) from a timer, or leave Node nothing to wait for. Neither is a pass.
+  let hasResult = false;
+  process.on("exit", (status) => {
+    if (hasResult || status !== exit.asExpected) return;
+    complain("the process ended before seedquake had a result; look for process.exit in the files that the command names");
+    process.exitCode = exit.usage;
+  });
   // No `await` here: the bundle has modules that Node can load at once.
   void main(process.argv.slice(2)).then((status) => {
+    hasResult = true;
     process.exitCode = status;
+    // A timer or a server that the user's files have started must not keep the command from ending.
+    setTimeout(() => process.stdout.write("", () => process.stderr.write("", () => process.exit())), lingerMs).unref();
   });
 }

@@ -376,6 +376,11 @@ export interface Invariant {
    * violation of another check leaves lemmas out, so that a counterexample keeps failing at the check that it was found by.
    */
   readonly lemma?: true;
+  /**
+   * What the monitor waits for need not happen in a correct system. Without this, a campaign in which it observed nothing is inconclusive,
+   * unless the monitor fails at every one of its facts.
+   */
+  readonly never?: true;
   /** The property in one sentence. */
   readonly states: string;
   /** Called once for each run. `fail` ends the run with a violation. */

@@ -21,6 +21,7 @@ import { failureLines, noPaint, reportedFailures } from "./report/index.ts";
 import { writeRun } from "./report/write.ts";
 import type { Catalogue } from "./scenario/index.ts";
 import { fullName, type Scenario } from "./scenario/scenario.ts";
+import { withoutCommands } from "./text/data.ts";
 import { didYouMean } from "./text/suggest.ts";
 
 const registry = new URL("../protocols/index.js", import.meta.url).href;
@@ -56,9 +57,14 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
   for (const file of files) {
     describe(file.replaceAll("\\", "/"), () => {
       for (const scenario of readCases(file, catalogue)) {
-        test(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate }) => {
+        test(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
           executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
-          const attached = await judge(executor, scenario, catalogue, options);
+          // A test that has timed out must not keep the workers from the next one.
+          signal.addEventListener("abort", () => {
+            void executor?.close();
+            executor = undefined;
+          });
+          const attached = await judge(executor, scenario, catalogue, options, signal);
           if (attached === undefined) return;
           for (const { message, path } of attached.files) await annotate(message, { path });
           throw attached.error;
@@ -78,9 +84,11 @@ async function judge(
   scenario: Scenario,
   catalogue: Catalogue,
   options: ScenarioTests,
+  signal: AbortSignal,
 ): Promise<TestFailure | undefined> {
   const { seed: baseSeed = 1, runs, out = "reports" } = options;
-  const campaign = await runCampaign(executor, scenario, catalogue, { baseSeed, runs, shrink: "unexpected" });
+  const interrupted = (): boolean => signal.aborted;
+  const campaign = await runCampaign(executor, scenario, catalogue, { baseSeed, runs, shrink: "unexpected", interrupted });
   if (campaign.verdict === "as expected") return undefined;
   const how = { ...setting(catalogue, out, [campaign]), paint: noPaint };
   const lines = [`${fullName(scenario)}: ${campaign.verdict}`, campaign.reason];
@@ -100,9 +108,9 @@ async function judge(
 
 /** An error that points at the scenario's line, and not into the harness. */
 function failureAt({ file, line }: Scenario, message: string): Error {
-  const error = new Error(message);
+  const error = new Error(withoutCommands(message));
   error.name = "seedquake";
-  error.stack = `${error.name}: ${message}\n    at scenario (${resolve(file)}:${line}:1)`;
+  error.stack = `${error.name}: ${error.message}\n    at scenario (${resolve(file)}:${line}:1)`;
   return error;
 }
 

@@ -4,7 +4,8 @@ import { prepare } from "../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../run/prepared.ts";
 import type { Run, TracedRun, Violation } from "../run/run.ts";
 import { rootSeed } from "../run/seeds.ts";
-import { runTraced, tracedOf, type Watched } from "../run/simulate.ts";
+import { runTraced, tracedOf } from "../run/simulate.ts";
+import { stoppable } from "../run/stoppable.ts";
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Need, necessity } from "./necessity.ts";
@@ -50,6 +51,8 @@ export interface FailureTask {
   readonly budget: number;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
   readonly futures?: number | undefined;
+  /** Shrinking ends at this time, in ms since 1970. */
+  readonly untilMs?: number | undefined;
 }
 
 export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;
@@ -57,31 +60,18 @@ export type FoundFailure = Omit<Failure, "otherSeeds">;
 
 export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, watch: Watch): FoundFailure {
   const { run, budget, futures } = task;
-  const watched: Watched = watch.beat === undefined ? {} : { beat: watch.beat };
   const violation = run.violation!;
   // What is not repeatable, or happened after the run, cannot be searched for.
   if (budget === 0 || violation.check === "determinism" || violation.check === "async") {
     const plan = prepared.plan(run.seed);
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
-    const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run, watched), watched);
-    const size = sizes(prepared.scenario, plan, run);
-    return {
-      seed: run.seed,
-      foundDigest: run.digest,
-      violation,
-      scenario,
-      run: traced,
-      before: size,
-      after: size,
-      shrinkRuns: 0,
-      minimal: false,
-      signature: violationShape(violation),
-    };
+    const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
+    return asFound(run, scenario, traced);
   }
   const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
   const left = prepare(small.scenario, catalogue);
-  const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run, watched), watched);
+  const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));
   if (traced.digest !== small.run.digest)
     throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
   return {
@@ -96,38 +86,50 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     minimal: small.minimal,
     cutShort: small.cutShort,
     // Whoever interrupts wants what there is.
-    ...(watch.interrupted?.() === true ? {} : why(left, catalogue, traced, futures, watched)),
+    ...stoppable(watch.interrupted, () => why(left, catalogue, traced, futures)),
     signature: signature(small.scenario, traced),
   };
 }
 
+/** A failure from which nothing was taken away. `scenario` is the explicit one of `traced`. */
+export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundFailure {
+  const violation = run.violation!;
+  const size = sizes(scenario, traced.plan, run);
+  return {
+    seed: run.seed,
+    foundDigest: run.digest,
+    violation,
+    scenario,
+    run: traced,
+    before: size,
+    after: size,
+    shrinkRuns: 0,
+    minimal: false,
+    signature: violationShape(violation),
+  };
+}
+
 /** `traced` is the run of this prepared explicit scenario; without a violation, or if it does not repeat, there is nothing to say. */
-export function why(
-  prepared: Prepared,
-  catalogue: Catalogue,
-  traced: TracedRun,
-  futures: number | undefined,
-  watched: Watched,
-): FailureAnalysis {
+export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun, futures: number | undefined): FailureAnalysis {
   if (traced.violation === undefined || !prepared.world.repeats) return {};
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
-  const lost = isBare ? undefined : noReturn(prepared, traced, futures === undefined ? fewFutures : futuresOf(futures), watched);
+  const lost = isBare ? undefined : noReturn(prepared, traced, futures === undefined ? fewFutures : futuresOf(futures));
   return {
-    necessity: necessity(prepared, catalogue, traced.violation, watched),
+    necessity: necessity(prepared, catalogue, traced.violation),
     ...(lost === undefined ? {} : { noReturn: lost }),
   };
 }
 
 /** A seed's run with everything that its report draws. */
-export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, watched: Watched): TracedRun {
-  return withCorrectRun(prepared, catalogue, runTraced(prepared, seed, watched), watched);
+export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number): TracedRun {
+  return withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */
-function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun, watched: Watched): TracedRun {
+function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun): TracedRun {
   const { mutant, mutation, ...right } = prepared.scenario;
   if (run.violation === undefined || (mutant ?? mutation) === undefined || !prepared.world.repeats) return run;
-  return { ...run, correct: runTraced(prepare(right, catalogue), run.seed, { plan: run.plan, ...watched }) };
+  return { ...run, correct: runTraced(prepare(right, catalogue), run.seed, { plan: run.plan }) };
 }

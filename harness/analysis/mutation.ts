@@ -2,7 +2,7 @@
 
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
-import { runMutated, runOnce, type Watched } from "../run/simulate.ts";
+import { runMutated, runOnce } from "../run/simulate.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { filesOfPaths, type Mutation, Survey, type Way } from "../sim/index.ts";
 
@@ -26,12 +26,12 @@ export interface FoundWay extends Way {
 }
 
 /** Runs seeds without a mutation, and records the call paths of the nodes' effects. */
-export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask, options: Watched = {}): SurveyResult {
+export function survey(prepared: Prepared, { firstSeed, count }: SurveyTask): SurveyResult {
   const runs: Run[] = [];
   const seeds = new Map<string, { way: Way; seeds: number[] }>();
   const stock = new Survey();
   for (let seed = firstSeed; seed < firstSeed + count; seed++) {
-    runs.push(runOnce(prepared, seed, { ...options, survey: stock }));
+    runs.push(runOnce(prepared, seed, { survey: stock }));
     for (const way of stock.take()) {
       const key = JSON.stringify(way);
       const found = seeds.get(key);
@@ -65,11 +65,11 @@ export interface Trial {
 }
 
 /** Plays the seeds with the mutation, up to the first run that is not valid. */
-export function trial(prepared: Prepared, { mutation, seeds, digests }: TrialTask, options: Watched = {}): Trial {
+export function trial(prepared: Prepared, { mutation, seeds, digests }: TrialTask): Trial {
   const runs: Run[] = [];
   const sum = { executed: 0, mattered: 0, differed: 0, tested: false };
   for (const [i, seed] of seeds.entries()) {
-    const { run, seen } = runMutated(prepared, seed, mutation, options);
+    const { run, seen } = runMutated(prepared, seed, mutation);
     runs.push(run);
     if (seen.executed > 0) sum.executed++;
     if (seen.mattered > 0) sum.mattered++;

@@ -2,7 +2,7 @@
 
 import type { Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
-import { runOnce, type Watched } from "../run/simulate.ts";
+import { runOnce } from "../run/simulate.ts";
 import { type Catalogue, faultOf, inWords, workloadOf } from "../scenario/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
 import { formatShare, formatUs } from "../text/units.ts";
@@ -33,12 +33,7 @@ const shortestUs = 1_000;
 const mostNeeds = 60;
 
 /** The run that has the violation is that of this prepared explicit scenario. */
-export function necessity(
-  prepared: Prepared,
-  catalogue: Catalogue,
-  violation: Violation,
-  watched: Watched = {},
-): readonly Need[] {
+export function necessity(prepared: Prepared, catalogue: Catalogue, violation: Violation): readonly Need[] {
   const { explicit } = prepared.scenario;
   const whole: Candidate = { scenario: prepared.scenario, plan: explicit!.plan, networkSeed: explicit!.seed };
   return [...faults(whole, catalogue), ...operations(whole, catalogue), ...nodes(prepared, whole), ...noise(whole)]
@@ -46,7 +41,7 @@ export function necessity(
     .map(({ part, what, candidate }) => {
       if (candidate === undefined)
         return { part, what, needed: true, without: `${prepared.protocol.name} needs it to run at all` };
-      const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets, ...watched });
+      const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets });
       return { part, what, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
     });
 }

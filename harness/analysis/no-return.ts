@@ -5,7 +5,7 @@
 
 import type { Prepared } from "../run/prepared.ts";
 import type { TracedRun } from "../run/run.ts";
-import { record, runOnce, type Watched } from "../run/simulate.ts";
+import { record, runOnce } from "../run/simulate.ts";
 import { finish, mix, type Roots, roots } from "../sim/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -59,16 +59,11 @@ const longer = { times: 2, events: 2_000 } as const;
 const leastJump = 0.1;
 
 /** `run` is the failing run of this prepared explicit scenario, with its trace. Undefined when nothing led to the violation. */
-export function noReturn(
-  prepared: Prepared,
-  run: TracedRun,
-  budget: FutureBudget = fewFutures,
-  watched: Watched = {},
-): NoReturn | undefined {
+export function noReturn(prepared: Prepared, run: TracedRun, budget: FutureBudget = fewFutures): NoReturn | undefined {
   const seed = prepared.scenario.explicit!.seed;
-  const { marks, records } = marksOf(prepared, seed, run, watched);
+  const { marks, records } = marksOf(prepared, seed, run);
   if (marks.length < 2) return undefined;
-  const player = new Futures(prepared, marks, run, budget, watched);
+  const player = new Futures(prepared, marks, run, budget);
   const last = marks.length - 1;
   const looks = Array.from({ length: firstLooks + 1 }, (_, i) => Math.round((i * last) / firstLooks));
   for (const place of new Set(looks)) player.play(place, glance);
@@ -112,14 +107,12 @@ function marksOf(
   prepared: Prepared,
   seed: number,
   { violation }: TracedRun,
-  watched: Watched,
 ): { readonly marks: readonly Mark[]; readonly records: readonly TraceRecord[] } {
   const marks: Mark[] = [];
   const { trace } = record(prepared, seed, {
     trace: true,
     sites: false,
     states: false,
-    ...watched,
     step: (next, world) => {
       if (world.nowUs > violation!.atUs) return;
       const latest = world.trace.at(-1);
@@ -177,16 +170,14 @@ class Futures {
   private readonly marks: readonly Mark[];
   private readonly failing: TracedRun;
   private readonly budget: FutureBudget;
-  private readonly watched: Watched;
   private readonly shares = new Map<number, Share>();
   private readonly roots = new Map<number, Roots>();
 
-  constructor(prepared: Prepared, marks: readonly Mark[], failing: TracedRun, budget: FutureBudget, watched: Watched) {
+  constructor(prepared: Prepared, marks: readonly Mark[], failing: TracedRun, budget: FutureBudget) {
     this.prepared = prepared;
     this.marks = marks;
     this.failing = failing;
     this.budget = budget;
-    this.watched = watched;
   }
 
   get over(): boolean {
@@ -202,7 +193,6 @@ class Futures {
       let turned = false;
       const run = runOnce(this.prepared, seed, {
         budgets: { ...defaultBudgets, events: this.failing.events * longer.times + longer.events },
-        ...this.watched,
         step: (event, world) => {
           if (turned || event < next) return;
           turned = true;

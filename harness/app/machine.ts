@@ -14,6 +14,7 @@ import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { makeScope } from "./scope.ts";
 import { type Segment, TcpStack } from "./tcp.ts";
+import { printing } from "./telling/printing.ts";
 
 /** When the virtual world begins: 2026-01-01T00:00:00Z. */
 const epochMs = 1_767_225_600_000;
@@ -91,6 +92,7 @@ export class Machine implements Node<Segment>, Host {
     this.ctx.log(message);
   }
   print(line: string): void {
+    printing.onLine(line);
     this.ctx.log(line);
     this.match(() => line);
   }
@@ -131,6 +133,7 @@ export class Machine implements Node<Segment>, Host {
     const line = lineOfError(error);
     proc.origin = line;
     this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
+    if (error === undefined && code !== 0) (this.ctx as MachineContext).exitedWithError(code);
     if (this.elapsed() - proc.startedMs < startingMs) this.failedStarts++;
     else this.failedStarts = 0;
     if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };

@@ -5,13 +5,13 @@ import type { Run } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
-import { isEndless } from "./endless-handlers.ts";
 import type { ShrinkProgress } from "./executors/executor.ts";
 import { fruitlessEnd } from "./fruitless.ts";
 import { type Entry, lastOf, owns, type Shard, selectCountedEntries, stretches } from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";
 import { type ShrinkOptions, shrinkFailures } from "./shrink-failures.ts";
 import { type CampaignTotals, emptyTotals } from "./totals.ts";
+import { isUnfinished } from "./unfinished-runs.ts";
 import { endsEnumeration, extent, judgeCampaign } from "./verdict.ts";
 
 export interface CampaignOptions extends ShrinkOptions {
@@ -53,6 +53,10 @@ interface Seeds {
 
 const unlimited = Number.MAX_SAFE_INTEGER;
 const largestBatch = 50;
+/** Where a time ends the campaign, a batch is to take about this long, or one run. */
+const timedBatchMs = 200;
+/** With a time, shrinking may take as long again as the runs, and at least this long. */
+const leastShrinkMs = 30_000;
 
 function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail }: CampaignOptions): Seeds {
   const own = extent(scenario);
@@ -69,13 +73,16 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const recorded = options.journal?.entries ?? [];
   const end = options.gather === true ? undefined : yield* runBatches(dispatch, prepared, seeds, totals, options);
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
-  const failures = yield* shrinkFailures(dispatch, prepared.scenario, totals, options);
+  const { timeMs } = options;
+  const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + performance.now() + Math.max(timeMs, leastShrinkMs);
+  const failures = yield* shrinkFailures(dispatch, prepared.scenario, totals, options, untilMs);
   const endedEarly = end !== undefined || Number.isFinite(lastOf(recorded));
   const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);
+  const asked = seeds.count === unlimited ? undefined : seeds.count;
   const { workers } = dispatch;
   // Callers of the library compare whole campaigns, so those of the calling thread carry no time.
   const timing = { wallMs: workers === 0 ? 0 : Math.round(performance.now() - startedAt), workers };
-  const campaign = judgeCampaign(prepared, totals, { baseSeed: seeds.baseSeed, failures, interrupted, timing });
+  const campaign = judgeCampaign(prepared, totals, { baseSeed: seeds.baseSeed, failures, interrupted, asked, timing });
   return options.shard === undefined ? campaign : asShard(campaign, options.shard);
 }
 
@@ -108,13 +115,22 @@ function* runBatches(
   const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
   // A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out.
   const endsCampaign = (run: Run): boolean =>
-    isFruitlessEnd(run) || (bail && run.verdict === "invalid") || isEndless(run) || endsEnumeration(scenario, run);
+    isFruitlessEnd(run) || (bail && run.verdict === "invalid") || isUnfinished(run) || endsEnumeration(scenario, run);
 
   // Each worker gets at least four batches, so that all finish together, and has its next one waiting.
   const { workers } = dispatch;
   const size = workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
   const mostPending = Math.max(1, workers * 2);
-  const todo = stretches(count, size, (slice) => shard === undefined || owns(shard, slice, turn), recorded);
+  const timedSize = (): number =>
+    Math.max(1, Math.min(size, Math.floor((timedBatchMs * totals.runs) / Math.max(1, workers * elapsed()))));
+  const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
+  let submitted = 0;
+  const todo = stretches(
+    count,
+    timeMs === undefined ? size : timedSize,
+    (slice) => shard === undefined || owns(shard, slice, turn),
+    recorded,
+  );
   const pending: { readonly from: number; readonly runs: Pending<Run[] | undefined> }[] = [];
   // However short the time is, one batch is run.
   const hasTime = (): boolean => timeMs === undefined || elapsed() < timeMs || totals.runs + pending.length === 0;
@@ -126,11 +142,15 @@ function* runBatches(
       if (stretch === undefined) break;
       const { from, to } = stretch;
       const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
-      pending.push({ from, runs: dispatch.batch({ kind: "batch", scenario, ...seeds, bail, twice }) });
+      // Short batches repeat no more seeds than those of the full size would.
+      const once = timeMs !== undefined && Math.ceil(submitted / size) * size >= submitted + seeds.count;
+      const time = { once, untilMs: submitted === 0 ? undefined : untilMs };
+      submitted += seeds.count;
+      pending.push({ from, runs: dispatch.batch({ kind: "batch", scenario, ...seeds, ...time, bail, twice }) });
     }
     const batch = pending.shift();
-    const runs = batch && (yield* wait(batch.runs));
-    if (batch === undefined || runs === undefined) break;
+    if (batch === undefined) break;
+    const runs = (yield* wait(batch.runs)) ?? [];
     for (const [i, run] of runs.entries()) {
       totals.add(run);
       if (endsCampaign(run)) end = batch.from + i + 1;

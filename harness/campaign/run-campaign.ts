@@ -5,9 +5,9 @@ import type { Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending } from "./dispatch.ts";
-import { runBatch, shrinkFailure } from "./endless-handlers.ts";
 import type { Executor } from "./executors/executor.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
+import { runBatch, shrinkFailure } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */
 const pollMs = 100;

@@ -30,6 +30,7 @@ export function* shrinkFailures(
   scenario: Scenario,
   totals: CampaignTotals,
   { shrink = "first", shrinkRuns, futures, interrupted, onRan }: ShrinkOptions,
+  untilMs?: number,
 ): Steps<Failure[]> {
   const budgetOf = (run: Run): number => {
     const expected = isExpected(scenario, run.violation!);
@@ -45,7 +46,7 @@ export function* shrinkFailures(
       for (const first of (yield* wait(again)) ?? []) groups.push({ first, others: [], count: 1 });
   }
   const pending = groups.map(({ first: run }) =>
-    dispatch.failure({ kind: "failure", scenario, run, budget: budgetOf(run), futures }),
+    dispatch.failure({ kind: "failure", scenario, run, budget: budgetOf(run), futures, untilMs }),
   );
   onRan?.();
   const failures: Failure[] = [];

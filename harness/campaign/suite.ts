@@ -2,10 +2,11 @@
 
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
 import type { Campaign, Suite } from "./campaign.ts";
-import { type Executor, runSeed } from "./executors/executor.ts";
+import type { Executor } from "./executors/executor.ts";
 import { inTurn } from "./in-turn.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
 import { runCampaign } from "./run-campaign.ts";
+import { runBatch } from "./unfinished-runs.ts";
 
 export interface SuiteOptions {
   readonly baseSeed: number;
@@ -75,9 +76,11 @@ async function checkJournal(executor: Executor, scenario: Scenario, options: Cam
   const first = options.journal?.entries[0];
   if (first === undefined) return undefined;
   const seed = (scenario.from ?? scenario.explicit?.seed ?? options.baseSeed) + first.from;
-  const { digest } = await runSeed(executor, scenario, seed);
+  const [run] = (await runBatch(executor, { kind: "batch", scenario, firstSeed: seed, count: 1 })) ?? [];
+  // There is no run after an interrupt.
+  const digest = run?.digest ?? first.digest;
   if (digest === first.digest) return undefined;
   return {
-    stale: `${fullName(scenario)}: seed ${seed} had the digest ${first.digest} and now has ${digest}, so the protocol or seedquake has changed; run it again`,
+    stale: `${fullName(scenario)}: seed ${seed} had the digest ${first.digest} and now has ${digest}, so the protocol, seedquake or the version of Node.js has changed; run it again`,
   };
 }

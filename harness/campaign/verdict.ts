@@ -12,6 +12,7 @@ import { closest } from "../text/suggest.ts";
 import { formatShare } from "../text/units.ts";
 import type { Campaign, Failure } from "./campaign.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
+import { holdsBySilence } from "./never.ts";
 import { thoroughnessOf } from "./thoroughness.ts";
 import type { CampaignTotals } from "./totals.ts";
 
@@ -53,14 +54,16 @@ export interface CampaignEnd {
   readonly failures: readonly Failure[];
   /** Runs are missing, as the campaign was interrupted. */
   readonly interrupted: boolean;
+  /** How many runs were to be made; undefined where only a time ends the campaign. */
+  readonly asked?: number | undefined;
   readonly timing: Campaign["timing"];
 }
 
 /** The campaign's result, with its verdict. */
 export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: CampaignEnd): Campaign {
   const { scenario } = prepared;
-  const { baseSeed, failures, interrupted, timing } = end;
-  const { verdict, code, cause, reason } = verdictOf(prepared, totals, baseSeed, interrupted);
+  const { baseSeed, failures, timing } = end;
+  const { verdict, code, cause, reason } = verdictOf(prepared, totals, end);
   const exceeded = exceededFaultModel(prepared, totals);
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
@@ -82,7 +85,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
 
 type Verdict = Pick<Campaign, "verdict" | "code" | "reason"> & { readonly cause?: Code | undefined };
 
-function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number, interrupted: boolean): Verdict {
+function verdictOf(prepared: Prepared, totals: CampaignTotals, { baseSeed, interrupted, asked }: CampaignEnd): Verdict {
   const { scenario } = prepared;
   const { runs, counts, unjudged } = totals;
   const { expect } = scenario;
@@ -107,7 +110,7 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, baseSeed: number,
     return { verdict: "as expected", code: "found-as-expected", reason };
   }
   if (interrupted) {
-    const reason = `interrupted after ${runs} of ${scenario.runs} runs, without a violation until then`;
+    const reason = `interrupted after ${asked === undefined ? countOf(runs, "run") : `${runs} of ${asked} runs`}, without a violation until then`;
     return { verdict: "interrupted", code: "interrupted", reason };
   }
   if (expect.kind === "violation") {
@@ -161,6 +164,8 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
     return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
   }
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
+  if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)
+    return { code: "not-answered", reason: `none of ${countOf(asked, "operation")} succeeded, so the runs show nothing` };
   const unchecked = uncheckedOf(prepared, totals);
   if (unchecked !== undefined) return { code: "nothing-checked", reason: unchecked };
   // Such a strategy puts other faults in the place of those that recur.
@@ -187,8 +192,10 @@ function missedMoment(when: When | undefined): string {
 }
 
 /** That nothing was checked, or that a check which the scenario names observed nothing. */
-function uncheckedOf({ scenario, invariants, checkers, workload }: Prepared, totals: CampaignTotals): string | undefined {
-  const { silent } = totals;
+function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undefined {
+  const { scenario, invariants, checkers, workload } = prepared;
+  const facts = [...totals.facts].sort();
+  const silent = totals.silent.filter((check) => !holdsBySilence(prepared, check, facts));
   const named = silent.filter(({ check }) => scenario.check.includes(check));
   const [first] = named.length > 0 ? named : silent;
   const nothing = checkers.length === 0 && scenario.limits.length === 0 && silent.length === invariants.length;
@@ -198,7 +205,6 @@ function uncheckedOf({ scenario, invariants, checkers, workload }: Prepared, tot
     return `nothing was checked in ${runs}: there is no invariant to check, and the workload ${workload.name} has no model to judge histories by`;
   }
   const { check, waitsFor } = first;
-  const facts = [...totals.facts].sort();
   const waits = waitsFor.length === 0 ? "answers of clients" : waitsFor.map((name) => `"${name}"`).join(", ");
   const near = waitsFor.flatMap((name) => closest(name, facts) ?? []);
   const stated =
@@ -207,8 +213,9 @@ function uncheckedOf({ scenario, invariants, checkers, workload }: Prepared, tot
       : near.length > 0
         ? `did you mean "${near[0]}"? The nodes stated ${facts.join(", ")}`
         : `the nodes stated ${facts.join(", ")}`;
+  const never = near.length > 0 ? "" : "; if a correct system may never do that, give the invariant `never: true`";
   const others = silent.length > 1 && named.length === 0 ? `, and neither did the other ${silent.length - 1}` : "";
-  return `the check "${check}" observed nothing in ${runs}${others}: it waits for ${waits}; ${stated}`;
+  return `the check "${check}" observed nothing in ${runs}${others}: it waits for ${waits}; ${stated}${never}`;
 }
 
 /** Names the byzantine faults that had an effect and that the protocol does not claim to tolerate: a failure may be due to them. */

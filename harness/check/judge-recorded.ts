@@ -7,8 +7,8 @@ import type { Model } from "./model.ts";
 import { isAnswered } from "./remarks.ts";
 
 /**
- * Judges a history as it was read. It is "unknown", and not valid, when nothing in it was answered: a failure is an answer, a read of nil
- * that may mean anything is none.
+ * Judges a history as it was read. It is "unknown", and not valid, when nothing in it was answered: a failure is no answer, and
+ * neither is a read of nil that may mean anything.
  *
  * @throws HistoryError when the history is malformed
  */
@@ -20,11 +20,6 @@ export function judgeRecorded(
   const { operations, loose } = history;
   if (!isAnswered(history)) return unansweredResult(history);
   const strict = checkLinearizable(operations, model, budget);
-  if (strict.verdict === "valid" && !operations.some(({ outcome }) => outcome === "ok"))
-    return {
-      ...strict,
-      reason: `no operation succeeded, so there is nothing to explain: ${countOf(history.failed.length, "operation")} failed.`,
-    };
   if (loose === undefined || strict.verdict !== "invalid") return strict;
   const result = restoreOperations(checkLinearizable(loose, model, budget), operations);
   if (result.verdict !== "valid") return result;

@@ -3,9 +3,9 @@
 import { countOf } from "../text/count.ts";
 import type { RecordedHistory } from "./formats/index.ts";
 
-/** Whether anything in a history was answered. A failure is an answer; a read of nil that may mean anything is none. */
-export function isAnswered({ operations, failed, nilReads }: RecordedHistory): boolean {
-  return operations.some(({ outcome }) => outcome === "ok") || (failed.length > 0 && nilReads === 0);
+/** Whether anything in a history was answered. A failure is no answer, and neither is a read of nil that may mean anything. */
+export function isAnswered({ operations }: RecordedHistory): boolean {
+  return operations.some(({ outcome }) => outcome === "ok");
 }
 
 /** What was not judged, as numbers: for programs. */

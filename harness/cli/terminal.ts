@@ -4,21 +4,32 @@ import { styleText } from "node:util";
 import type { Code } from "../codes.ts";
 import type { MissingPart } from "../report/missing.ts";
 import type { Paint } from "../report/reporter.ts";
+import { withoutCommands } from "../text/data.ts";
 
 /** When several apply, the first of 130, 70, 2, 1, 3 counts. */
 export const exit = { asExpected: 0, violation: 1, usage: 2, undecided: 3, ours: 70, interrupted: 130 } as const;
 
 export const paint: Paint = (style, text) => styleText(style, text);
 
+/** GitHub's runner reads commands in the output, and users' text must not become one. */
+function forLog(text: string): string {
+  return process.env["GITHUB_ACTIONS"] === undefined ? text : withoutCommands(text);
+}
+
+/** Prints text that has its own line ends. */
+export function write(text: string): void {
+  process.stdout.write(forLog(text));
+}
+
 export function out(text: string): void {
-  process.stdout.write(`${text}\n`);
+  write(`${text}\n`);
 }
 
 /** The problems that were reported since the command started. */
 let problems: Code[] = [];
 
 export function complain(text: string, ...codes: readonly Code[]): void {
-  process.stderr.write(`${text}\n`);
+  process.stderr.write(forLog(`${text}\n`));
   problems.push(...codes);
 }
 

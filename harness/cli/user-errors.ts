@@ -1,5 +1,6 @@
 /** Errors that are the user's mistakes. Their message is printed as it is; any other error is a bug in seedquake. */
 
+import { UnfinishedRunError } from "../campaign/executors/executor.ts";
 import { CodedError } from "../codes.ts";
 import { HistoryFileError } from "../project/histories.ts";
 import { LoadError } from "../project/load.ts";
@@ -22,6 +23,7 @@ const userErrors = [
   BaselineError,
   SummaryError,
   TrendError,
+  UnfinishedRunError,
 ];
 
 export function isUserError(error: unknown): error is Error {

@@ -9,6 +9,7 @@ import { FormatError, HistoryReader, type Reading, type RecordedHistory } from "
 import type { Model } from "../check/index.ts";
 import { plainModel } from "../check/plain-model.ts";
 import { CodedError } from "../codes.ts";
+import { withinTime } from "./foreign-code.ts";
 import { importBundled, UserModuleError } from "./user-modules.ts";
 
 /** A history or a model that cannot be used; the message is a whole sentence that begins with the file. */
@@ -21,16 +22,28 @@ const PIECE = 1 << 20;
  * The history in a file, or in standard input when it is "-". Text is UTF-8 or UTF-16, and may be packed with gzip.
  * @throws HistoryFileError
  */
-export async function readHistory(file: string, reading: Reading): Promise<RecordedHistory> {
+export async function readHistory(file: string, reading: Reading): Promise<RecordedHistory>;
+/** The same; undefined when it was not read within `ms`. */
+export async function readHistory(file: string, reading: Reading, ms: number): Promise<RecordedHistory | undefined>;
+export async function readHistory(file: string, reading: Reading, ms = 2 ** 31): Promise<RecordedHistory | undefined> {
   const name = file === "-" ? "standard input" : file;
   const source: Readable = file === "-" ? process.stdin : createReadStream(file, { highWaterMark: PIECE });
+  const untilMs = performance.now() + ms;
+  const late = new Error("the time is up");
+  const timer = setTimeout(() => source.destroy(late), Math.min(ms, 2 ** 31 - 1));
   try {
     const reader = new HistoryReader(reading);
     const text = new TextDecoding();
-    for await (const piece of await unpackBytes(source)) reader.feed(text.decode(piece));
-    reader.feed(text.end());
-    return reader.end();
+    for await (const piece of await unpackBytes(source)) {
+      if (performance.now() > untilMs) return undefined;
+      reader.feed(text.decode(piece));
+    }
+    return withinTime(untilMs - performance.now(), () => {
+      reader.feed(text.end());
+      return reader.end();
+    });
   } catch (error) {
+    if (error === late) return undefined;
     if (error instanceof FormatError) {
       const place = `${name}${error.line > 0 ? `:${error.line}` : ""}`;
       throw new HistoryFileError(`${place}: ${error.message}${historyBeside(file)}`, error.code);
@@ -40,6 +53,8 @@ export async function readHistory(file: string, reading: Reading): Promise<Recor
     const found =
       unreadable[code] ?? (code.startsWith("Z_") ? "a gzip archive that is damaged or cut off" : `an error (${code})`);
     throw new HistoryFileError(`${name}: expected a readable history, found ${found}`, "history-format");
+  } finally {
+    clearTimeout(timer);
   }
 }
 

@@ -14,6 +14,7 @@ import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../sce
 import { importing } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
+import { finishedImport } from "./foreign-code.ts";
 import { importModule } from "./import-module.ts";
 import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
@@ -133,7 +134,9 @@ async function prepareApps(files: ReadonlyMap<string, string>): Promise<Apps> {
 async function bundle(found: readonly (readonly [name: string, path: string])[], apps: Apps = new Map()): Promise<Bundle> {
   const contents = [
     'import "seedquake:begin";',
-    ...found.map(([, path], i) => `import * as m${i} from ${JSON.stringify(path)};`),
+    ...found.map(
+      ([name, path], i) => `import ${JSON.stringify(`seedquake:next ${name}`)}; import * as m${i} from ${JSON.stringify(path)};`,
+    ),
     `export const own = { ${found.map(([name], i) => `${JSON.stringify(name)}: m${i}`).join(", ")} };`,
     'import { importing } from "seedquake:guards";',
     "importing(false);",
@@ -170,13 +173,25 @@ async function bundle(found: readonly (readonly [name: string, path: string])[],
 
 /** One file of the user's, bundled and imported: TypeScript too, where Node cannot. @throws UserModuleError */
 export async function importBundled(path: string): Promise<Readonly<Record<string, unknown>>> {
-  const url = keep(await bundle([["file", resolve(path)]]));
+  const name = canonical(resolve(path));
+  return (await importBundle<Readonly<Record<string, unknown>>>(keep(await bundle([[name, resolve(path)]]))))[name]!;
+}
+
+/** Under this key of globalThis a bundle notes each file before it is evaluated. */
+const nextFile = Symbol.for("seedquake.importing");
+
+/** What the files of a bundle export, by their names. @throws UserModuleError when the import does not finish, else what it throws */
+async function importBundle<Exports>(url: string): Promise<Readonly<Record<string, Exports>>> {
   try {
-    return ((await importModule(url)) as { readonly own: Readonly<Record<string, Readonly<Record<string, unknown>>>> }).own[
-      "file"
-    ]!;
+    const bundled = (await finishedImport(() => importModule(url))) as { readonly own: Record<string, Exports> } | undefined;
+    if (bundled !== undefined) return bundled.own;
+    throw new UserModuleError(
+      `${Reflect.get(globalThis, nextFile)}: its import did not finish: it, or a file that it imports, awaits something at the top level that does not come; remove that await`,
+      "own-file",
+    );
   } finally {
     importing(false);
+    Reflect.deleteProperty(globalThis, nextFile);
   }
 }
 
@@ -211,6 +226,10 @@ const ourselves: Plugin = {
     onLoad({ filter: /./, namespace: "seedquake" }, () => ({
       contents: 'import { importing } from "seedquake:guards"; importing(true);',
     }));
+    onResolve({ filter: /^seedquake:next / }, ({ path }) => ({ path: path.slice(path.indexOf(" ") + 1), namespace: "next" }));
+    onLoad({ filter: /./, namespace: "next" }, ({ path }) => ({
+      contents: `globalThis[Symbol.for(${JSON.stringify(nextFile.description)})] = ${JSON.stringify(path)};`,
+    }));
     onResolve({ filter: /^(zod|fast-check)$/ }, ({ path }) => ({ path: import.meta.resolve(path), external: true }));
   },
 };
@@ -221,11 +240,10 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
   writeStacks();
   let modules: Readonly<Record<string, OwnModule>>;
   try {
-    modules = ((await importModule(own.url)) as { readonly own: Readonly<Record<string, OwnModule>> }).own;
+    modules = await importBundle(own.url);
   } catch (error) {
+    if (error instanceof UserModuleError) throw error;
     throw new UserModuleError(`a file that a scenario names could not be imported: ${formatErrorWithPlace(error)}`, "own-file");
-  } finally {
-    importing(false);
   }
   for (const [name, module] of Object.entries(modules)) {
     const here = kinds.filter((kind) => module[kind] !== undefined);

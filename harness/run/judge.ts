@@ -6,6 +6,8 @@ import { liveness } from "../checkers/liveness.ts";
 import type { Recording } from "../checkers/recording.ts";
 import { figuresOf } from "../observe/figures.ts";
 import type { Plan } from "../scenario/scenario.ts";
+import type { TraceRecord } from "../sim/model/trace.ts";
+import { shortened } from "../text/data.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { givesOrders } from "./strategies/orders.ts";
@@ -58,7 +60,15 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
       : [{ check: name, verdict: finding.verdict, ...withEvidence(sentence, finding.evidence) }];
   });
   const { history, trace, samples = [], states = [] } = recording;
-  return { ...run, plan, history, trace, samples, states, judgements };
+  return { ...run, plan, history, trace: trace.map(withShortLine), samples, states, judgements };
+}
+
+/** The most characters of a log line that a trace keeps. Digests and facts come from the whole line. */
+export const longestLogLine = 2_000;
+
+function withShortLine(record: TraceRecord): TraceRecord {
+  if (record.kind !== "log" || !(record.message?.length > longestLogLine)) return record;
+  return { ...record, message: shortened(record.message, longestLogLine) };
 }
 
 /** Evidence asks a user's model more than the verdict did. If it throws there, the verdict still stands. */

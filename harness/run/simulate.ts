@@ -3,7 +3,7 @@
 import type { Recording } from "../checkers/recording.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
-import type { WorldOptions } from "../worlds/world.ts";
+import type { Heartbeat, WorldOptions } from "../worlds/world.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
@@ -18,12 +18,46 @@ export interface RunOptions extends WorldOptions {
   readonly scout?: Observer;
 }
 
-export type Watched = Pick<RunOptions, "beat">;
+/** Hears of every run, also of those that only plan or shrink another. It may throw to end the work. */
+export interface RunWatcher {
+  begins?(prepared: Prepared, seed: number, plan: Plan): void;
+  readonly beat?: Heartbeat | undefined;
+  ends?(): void;
+}
+
+let watchers: readonly RunWatcher[] = [];
+
+/** Does `work`, which must be synchronous, with one more watcher of this thread's runs. */
+export function watchingRuns<T>(watcher: RunWatcher, work: () => T): T {
+  const outer = watchers;
+  watchers = [...outer, watcher];
+  try {
+    return work();
+  } finally {
+    watchers = outer;
+  }
+}
+
+function both(one: Heartbeat | undefined, other: Heartbeat | undefined): Heartbeat | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  return (event, node, atUs) => {
+    one(event, node, atUs);
+    other(event, node, atUs);
+  };
+}
 
 /** Runs a seed and judges nothing. */
 export function record(prepared: Prepared, seed: number, options: RunOptions): Recording {
   const { plan = prepared.plan(seed), observer = options.scout } = options;
-  return prepared.world.run(prepared, plan, rootSeed(prepared.scenario, seed), { ...options, observer });
+  for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
+  const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);
+  const recording = prepared.world.run(prepared, plan, rootSeed(prepared.scenario, seed), {
+    ...options,
+    observer,
+    ...(beat && { beat }),
+  });
+  for (const watcher of watchers) watcher.ends?.();
+  return recording;
 }
 
 /** Runs a seed and keeps no trace: the fast way. A failing run that cannot be repeated keeps it: see `tracedOf`. */

@@ -175,7 +175,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       z.literal(1),
       "Marks an explicit scenario: a single run in which only message delays and losses are drawn.",
     ).optional(),
-    seed: doc(z.int().min(0), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
+    seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
     plan: doc(z.array(planned), "Explicit scenarios: every operation of every client.").optional(),
   } satisfies Record<Exclude<Key, "cases" | "matrix">, z.ZodType>);

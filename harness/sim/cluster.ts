@@ -161,7 +161,8 @@ export class Cluster implements FaultTarget {
       observer,
     });
     const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
-    const contextDependencies = { loop, random, recorder, handler, membership, clockFaults, diskFaults };
+    const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs ?? 0);
+    const contextDependencies = { loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
     const lifecycle: Lifecycle = new Lifecycle({
       loop,
       recorder,
@@ -291,6 +292,11 @@ export class Cluster implements FaultTarget {
   /** Ends the run: no further events are handled. */
   finish(): void {
     this.loop.finished = true;
+  }
+
+  /** Ends the run from outside, with a breach of the contract. */
+  halt({ check, sentence, ...details }: Pick<Stop, "check" | "sentence" | "code" | "data">): void {
+    this.recorder.halt("contract", check, sentence, details);
   }
 
   // The results of a run

@@ -17,11 +17,23 @@ export function visible(text: string): string {
   return clean;
 }
 
+/** Escapes what GitHub's runner would read as a command: "::" at the start of a line, and "##[" anywhere. JSON keeps its meaning. */
+export function withoutCommands(text: string): string {
+  return text.replace(/^((?:[^\S\r\n]|\x85)*):(?=:)/gm, "$1\\u003a").replaceAll("##[", "##\\u005b");
+}
+
 /** At most `width` characters; a "~" at the end says that something was cut off. */
 export function cut(text: string, width: number): string {
   if (text.length <= width) return text;
   const characters = [...text];
   return characters.length <= width ? text : `${characters.slice(0, width - 1).join("")}~`;
+}
+
+/** The first `most` characters, and a note of how many are left out. */
+export function shortened(text: string, most: number): string {
+  if (text.length <= most) return text;
+  const kept = text.slice(0, most).replace(/[\ud800-\udbff]$/, "");
+  return `${kept}... (${text.length - kept.length} more characters are cut)`;
 }
 
 /** Plain data on one line, without needless quotes: {term: 2, to: n1}. */

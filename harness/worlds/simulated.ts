@@ -25,6 +25,9 @@ export interface Variation {
   readonly finalReads?: boolean;
 }
 
+/** Thrown out of the event loop in the place of the handler that `halt` names. */
+const halted = Symbol("halted");
+
 export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions, variation: Variation = {}): Recording {
   const cluster = createCluster(setup, plan, seed, options);
   const release = setup.protocol.surround?.() ?? setGuards();
@@ -41,6 +44,9 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     const settled = settle(setup, cluster, variation.finalReads === true);
     cluster.end(settled.unanswered.length > 0 || exceededTolerance(setup, plan, cluster) !== undefined);
     return recordingOf(setup, plan, cluster, settled);
+  } catch (error) {
+    if (error !== halted) throw error;
+    return recordingOf(setup, plan, cluster, undefined);
   } finally {
     cluster.close();
     release();
@@ -109,13 +115,17 @@ function createCluster(setup: Setup, plan: Plan, seed: number, options: WorldOpt
   const servers = mutant ?? protocol;
   // A mutant of the servers keeps the protocol's own clients.
   const clients = mutant?.createClient === undefined ? protocol : mutant;
-  const { step, observer } = options;
+  const { step, observer, halt } = options;
   const beat =
-    step === undefined
+    step === undefined && halt === undefined
       ? options.beat
       : (event: number, node: number, atUs: number): void => {
           options.beat?.(event, node, atUs);
-          step(event, cluster);
+          step?.(event, cluster);
+          if (event !== halt?.event) return;
+          const { event: _, ...breach } = halt;
+          cluster.halt(breach);
+          throw halted;
         };
   let sharedView: ClusterView | undefined;
   const cluster: Cluster = new Cluster({
@@ -140,6 +150,10 @@ function createCluster(setup: Setup, plan: Plan, seed: number, options: WorldOpt
     selectors: protocol.selectors ?? {},
     goals: protocol.goals ?? [],
     bears: toleranceDuring(setup, plan),
+    firstFaultUs: plan.faults.reduce(
+      (first, { fault, atUs }) => (atUs < first && setup.faults.get(fault)?.ordinary !== true ? atUs : first),
+      Number.POSITIVE_INFINITY,
+    ),
     trace: options.trace === true,
     ...(options.sites === undefined ? {} : { sites: options.sites }),
     ...(options.states === undefined ? {} : { states: options.states }),

@@ -5,6 +5,7 @@ import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Budgets, Cluster, Mutation, Observer, Survey } from "../sim/index.ts";
+import type { Stop } from "../sim/model/budgets.ts";
 import type { Workload } from "../workloads/workload.ts";
 
 export interface World {
@@ -63,6 +64,8 @@ export interface WorldOptions {
   /** Whether a trace keeps what nodes show of their state; default true. */
   readonly states?: boolean;
   readonly beat?: Heartbeat;
+  /** Ends the run before the handler of this event, with a breach of the contract: that handler is known not to return. */
+  readonly halt?: Pick<Stop, "check" | "sentence" | "code" | "data"> & { readonly event: number };
   /** Called before each handler, with the cluster; it may change the cluster's chance from there on. */
   readonly step?: (event: number, cluster: Cluster) => void;
   /** Called after each handler, also when no trace is kept. */

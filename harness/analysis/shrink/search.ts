@@ -3,7 +3,7 @@
 import type { PlannedFault } from "../../faults/fault.ts";
 import { type Prepared, withoutPlantedBug } from "../../run/prepared.ts";
 import type { Run, Violation } from "../../run/run.ts";
-import { record, runOnce, tracedOf, type Watched } from "../../run/simulate.ts";
+import { type Heartbeat, record, runOnce, tracedOf } from "../../run/simulate.ts";
 import { type Catalogue, survivesWithout } from "../../scenario/catalogue.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { defaultBudgets } from "../../sim/index.ts";
@@ -19,7 +19,9 @@ export interface Candidate {
 }
 
 /** Callbacks to observe or interrupt a search. */
-export interface Watch extends Watched {
+export interface Watch {
+  /** Called before each event of each run. */
+  readonly beat?: Heartbeat;
   /** Asked before each run; true ends the search with the best so far. */
   readonly interrupted?: () => boolean;
   /** Called after each run with the number of runs and the size of the smallest plan so far. */
@@ -122,6 +124,7 @@ export class Search {
     if (!sameKind(run.violation, this.first.violation) || run.events > most) return false;
     // A failure within the protocol's fault tolerance must stay within it.
     if (run.exceeded !== undefined && this.first.exceeded === undefined) return false;
+    if (this.found !== undefined && this.hasAnotherCause(candidate, run.violation!)) return false;
     // A failure caused by a planted bug must still depend on that bug.
     const without = this.withoutBug(candidate);
     if (this.found !== undefined) {
@@ -132,11 +135,34 @@ export class Search {
     return true;
   }
 
+  /**
+   * Whether the candidate fails for a reason that the original did not have: it breaks the contract in another way, or its smaller cluster
+   * does not work at all. That shows when it fails without the faults that the larger one needs. A wrong answer of a cluster that still has
+   * peers is not suspected, as timing alone may take the place of a fault there.
+   */
+  private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
+    const isBreach = violation.family === "contract";
+    if (isBreach && breachOf(violation) !== breachOf(this.first.violation!)) return true;
+    const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
+    if (after.length >= before.length) return false;
+    const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
+    if (!isBreach && violation.family !== "liveness" && !isAlone) return false;
+    return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
+  }
+
+  /** Not charged to the budget: it happens only when servers go. */
+  private failsWithoutFaults(candidate: Candidate): boolean {
+    if (candidate.plan.faults.length === 0) return true;
+    const plan = { ...candidate.plan, faults: [] };
+    const { violation } = runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan });
+    return sameKind(violation, this.first.violation);
+  }
+
   /** Runs a candidate. Where runs do not repeat, one that passes proves little, so it gets several tries. */
   private attempt(candidate: Candidate, most: number): Run {
     const { repeats } = this.prepared.world;
     if (!repeats && this.found === undefined) return this.first;
-    const options = { plan: candidate.plan, budgets: this.budgets(most), ...this.watched() };
+    const options = { plan: candidate.plan, budgets: this.budgets(most) };
     for (let left = repeats ? 1 : tries; ; ) {
       const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
       this.runs++;
@@ -153,7 +179,7 @@ export class Search {
   private withoutBug(candidate: Candidate): Run | undefined {
     if (this.right === undefined) return undefined;
     const { plan, networkSeed } = candidate;
-    return runOnce(preparedFor(this.right, candidate), networkSeed, { plan, ...this.watched() });
+    return runOnce(preparedFor(this.right, candidate), networkSeed, { plan });
   }
 
   /** Multiplies the event budget. The run budget does not change. */
@@ -242,7 +268,6 @@ export class Search {
       plan: this.best.plan,
       sites: false,
       states: false,
-      ...this.watched(),
     }).trace;
   }
 
@@ -272,10 +297,16 @@ export class Search {
     const patience = this.patient ? defaultBudgets.events : this.found.events * longer.times + longer.events;
     return { ...defaultBudgets, events: Math.min(defaultBudgets.events, patience, most) };
   }
+}
 
-  private watched(): Watched {
-    return this.watch.beat === undefined ? {} : { beat: this.watch.beat };
-  }
+function countIn(servers: Scenario["servers"], role: string): number {
+  return servers.filter((server) => server.role === role).length;
+}
+
+/** How the contract was broken. The values in an error's message change with the plan, so only its class and its line count. */
+function breachOf({ code, data, sentence }: Violation): string {
+  const name = /^\w*Error\b/.exec(String(data?.["error"]));
+  return `${code} ${name} ${data?.["code"]} ${/\([^()]+:\d+\)$/.exec(sentence)}`;
 }
 
 function nameOf({ scenario, plan, networkSeed }: Candidate): string {

@@ -12,7 +12,7 @@ import { prepare } from "../../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
-import { runOnce } from "../../run/simulate.ts";
+import { runOnce, watchingRuns } from "../../run/simulate.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { minimise } from "./passes.ts";
@@ -72,9 +72,11 @@ export function shrink(
   const networkSeed = rootSeed(prepared.scenario, seed);
   const original = { scenario: prepared.scenario, plan: prepared.plan(seed), networkSeed };
   const search = new Search(prepared, catalogue, original, first, budget, watch);
-  if (!search.accepts(original)) throw new Error(`seed ${seed} did not fail in the same way when it was run again`);
+  const watched = <T>(work: () => T): T => watchingRuns({ beat: watch.beat }, work);
+  if (!watched(() => search.accepts(original)))
+    throw new Error(`seed ${seed} did not fail in the same way when it was run again`);
   const before = sizes(original.scenario, original.plan, search.run);
-  minimise(search);
+  watched(() => minimise(search));
   const { best, run } = search;
   const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
   return {

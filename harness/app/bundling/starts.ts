@@ -23,6 +23,7 @@ export function failedStart(times: number, error: string, line: string | undefin
 
 export const starts: Invariant = {
   name: "starts",
+  never: true,
   states: "A process that was stopped by a fault can be started again.",
   monitor: (_cluster, fail) => ({
     facts: {

@@ -1,5 +1,6 @@
 /** What campaigns and commands get their runs from. Tasks and results are plain data, so an executor may do them anywhere. */
 
+import { CodedError } from "../../codes.ts";
 import type { Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { ResultOf, Task } from "./task-runner.ts";
@@ -7,11 +8,11 @@ import type { ResultOf, Task } from "./task-runner.ts";
 export interface Executor {
   /** How many tasks it works at side by side, away from the calling thread; 0 when the calling thread does them. */
   readonly workers: number;
-  /** Tasks start in the order in which they were submitted. Rejects with EndlessHandlerError, TaskDroppedError, or the task's own error. */
+  /** Tasks start in the order in which they were submitted. Rejects with UnfinishedRunError, TaskDroppedError, or the task's own error. */
   submit<T extends Task>(task: T): Promise<ResultOf<T>>;
   /** The results of this scenario's batches are no longer needed, so they may be dropped. */
   dropBatches?(scenario: Scenario): void;
-  /** Ends shrinking everywhere with its best result so far, and waits only briefly for handlers that do not return. */
+  /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for handlers that do not return. */
   cutShort?(): void;
   /** The violations that are being shrunk at this moment. */
   shrinking?(): readonly ShrinkProgress[];
@@ -26,13 +27,34 @@ export interface ShrinkProgress {
   readonly faults: number;
 }
 
-/** A handler did not return. */
-export class EndlessHandlerError extends Error {
-  /** The indexes of the run in its task, of the event in that run, and of the node. */
-  readonly at: { readonly run: number; readonly event: number; readonly node: number };
-  constructor(at: EndlessHandlerError["at"]) {
-    super("a handler did not return");
+/** Where a worker stood. */
+export interface Position {
+  /** The index of the run in its task. */
+  readonly run: number;
+  /** The seed of the run that began last, which may be a dry run; undefined if none has begun for this index. */
+  readonly seed: number | undefined;
+  /** The number of the event in that run; 0 before its first event and after its last. */
+  readonly event: number;
+  /** The index of the event's node. */
+  readonly node: number;
+  readonly atUs: number;
+  /** The last lines that an app printed during that event. */
+  readonly printed: readonly string[];
+}
+
+const unfinished = { endless: "never came to an end", "out-of-memory": "ran out of memory", "code-threw": "threw" } as const;
+
+/** The user's code kept a run from ending. `code` says how. */
+export class UnfinishedRunError extends CodedError {
+  readonly at: Position;
+  /** "never came to an end", "threw TypeError: ..." */
+  readonly how: string;
+
+  constructor(code: keyof typeof unfinished, at: Position, thrown?: string) {
+    const how = thrown === undefined ? unfinished[code] : `${unfinished[code]} ${thrown}`;
+    super(`your code ${how}, so this command has no result; \`seedquake run\` on the same scenario shows where`, code);
     this.at = at;
+    this.how = how;
   }
 }
 

@@ -1,5 +1,8 @@
 /** A few numbers in memory that a worker shares with the pool, so that the pool sees how far a run has come, even if it never ends. */
 
+import { lastLines } from "../../sim/model/budgets.ts";
+import type { Position } from "./executor.ts";
+
 /** The index of each number. */
 export const beatAt = {
   /** 1 while a task is worked at. */
@@ -7,7 +10,7 @@ export const beatAt = {
   /** Of the run that is under way, how many events it has had, and the node of the last one. */
   event: 1,
   node: 2,
-  /** 1 when the pool wants what there is: shrinking ends. */
+  /** 1 when the pool wants what there is: batches and shrinking end. */
   hurry: 3,
   /** Which run of a batch is under way, from 0. */
   run: 4,
@@ -15,15 +18,58 @@ export const beatAt = {
   shrinkRuns: 5,
   operations: 6,
   faults: 7,
+  /** Changes with every event and every run: a worker whose pulse stands still is stuck. */
+  pulse: 8,
+  /** How many lines were printed during this event. */
+  lines: 9,
 } as const;
+
+/** The indexes of numbers that may be large: the seed of the run that began last, or NaN, and the virtual time of its last event in microseconds. */
+export const wideAt = { seed: 0, atUs: 1 } as const;
 
 /** Written at every event, so no other worker's numbers may lie near: two cores that write to one line of memory wait for each other. */
 const apart = 256;
 
+/** A line is its length, and then its characters. */
+const lineSize = 1 + lastLines.length;
+
 export function makeHeartbeat(): SharedArrayBuffer {
-  return new SharedArrayBuffer(3 * apart);
+  return new SharedArrayBuffer(3 * apart + 2 * lineSize * lastLines.count);
 }
 
-export function beatsOf(heartbeat: SharedArrayBuffer): Int32Array {
-  return new Int32Array(heartbeat, apart, Object.keys(beatAt).length);
+/** The views of one heartbeat. */
+export interface Heart {
+  /** See `beatAt`. */
+  readonly beats: Int32Array;
+  /** See `wideAt`. */
+  readonly wide: Float64Array;
+  /** A ring of the last lines. */
+  readonly text: Uint16Array;
+}
+
+export function heartOf(heartbeat: SharedArrayBuffer): Heart {
+  return {
+    beats: new Int32Array(heartbeat, apart, Object.keys(beatAt).length),
+    wide: new Float64Array(heartbeat, apart + 64, Object.keys(wideAt).length),
+    text: new Uint16Array(heartbeat, 2 * apart, lineSize * lastLines.count),
+  };
+}
+
+export function keepLine({ beats, text }: Heart, line: string): void {
+  const start = (beats[beatAt.lines]!++ % lastLines.count) * lineSize;
+  const length = Math.min(line.length, lastLines.length);
+  text[start] = length;
+  for (let i = 0; i < length; i++) text[start + 1 + i] = line.charCodeAt(i);
+}
+
+export function positionOf({ beats, wide, text }: Heart): Position {
+  const printed: string[] = [];
+  const lines = beats[beatAt.lines]!;
+  for (let n = Math.max(0, lines - lastLines.count); n < lines; n++) {
+    const start = (n % lastLines.count) * lineSize;
+    printed.push(String.fromCharCode(...text.subarray(start + 1, start + 1 + text[start]!)));
+  }
+  const seed = wide[wideAt.seed]!;
+  const [run, event, node] = [beats[beatAt.run]!, beats[beatAt.event]!, beats[beatAt.node]!];
+  return { run, seed: Number.isNaN(seed) ? undefined : seed, event, node, atUs: wide[wideAt.atUs]!, printed };
 }

@@ -190,7 +190,7 @@ describe("protocols that break the contract", () => {
     await threads.close();
     expect(campaign).toMatchObject({ runs: 1, invalid: 1, verdict: "violation" });
     expect(campaign.failures[0]!.violation.sentence).toMatch(
-      /^n[12] did not return from a handler: event \d+ of seed 5 never came to an end/,
+      /^n[12] did not return from a handler: event \d+ of seed 5, at \S+, never came to an end/,
     );
   });
 

@@ -1,12 +1,15 @@
-/** The executor of worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return. */
+/** The executor of worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return or eats the memory. */
 
+import { getHeapStatistics } from "node:v8";
+import { describeForeignError } from "../../project/foreign-code.ts";
+import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import { EndlessHandlerError, type Executor, type ShrinkProgress, TaskDroppedError } from "./executor.ts";
-import { beatAt } from "./heartbeat.ts";
+import { type Executor, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
+import { beatAt, positionOf } from "./heartbeat.ts";
 import type { ResultOf, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";
-import type { WorkerSetting } from "./worker.ts";
+import type { WorkerMessage, WorkerSetting } from "./worker.ts";
 
 export interface PoolOptions {
   readonly workers: number;
@@ -18,6 +21,8 @@ export interface PoolOptions {
   readonly watchdogMs?: number;
   /** The same for a task that was asked to end; default 2 s. */
   readonly hurriedMs?: number;
+  /** Called as soon as a run has a violation, which may be long before its batch ends. */
+  readonly onViolation?: ((scenario: Scenario, run: Pick<Run, "seed" | "violation">) => void) | undefined;
 }
 
 interface Job {
@@ -47,15 +52,23 @@ const mostIdle = 4;
 /** A handler that uses no processor is given up after this many times as long. */
 const mostPatience = 20;
 
+/** Outside handlers a checker may be at work on a long history, so the watchdog waits this many times as long. */
+const patienceOutside = 4;
+
+/** Buffers lie outside the heap, whose limit ends a worker by itself. One event may take as much again of them, and at least 1 GB. */
+const mostBytesOfEvent = (): number => Math.max(1e9, getHeapStatistics().heap_size_limit);
+
 interface ClockReading {
   readonly wallMs: number;
   /** What this process has used of all processors. */
   readonly cpuMs: number;
+  /** The memory that it holds. */
+  readonly bytes: number;
 }
 
 function readClocks(): ClockReading {
   const { user, system } = process.cpuUsage();
-  return { wallMs: performance.now(), cpuMs: (user + system) / 1_000 };
+  return { wallMs: performance.now(), cpuMs: (user + system) / 1_000, bytes: process.memoryUsage.rss() };
 }
 
 /** Worker threads that live as long as the pool. Jobs start in the order in which they were given. */
@@ -66,6 +79,7 @@ export class Pool implements Executor {
   private readonly queue: Job[] = [];
   private next = 0;
   private hurried = false;
+  private closed = false;
   private readonly watch: NodeJS.Timeout;
 
   constructor(options: PoolOptions) {
@@ -73,7 +87,7 @@ export class Pool implements Executor {
     this.options = { ...options, watchdogMs, hurriedMs };
     this.workers = Math.max(1, options.workers);
     for (let i = 0; i < this.workers; i++) this.slots.push(this.startWorker());
-    this.watch = setInterval(() => this.checkWatchdog(), Math.min(hurriedMs / 2, watchdogMs / 4));
+    this.watch = setInterval(() => this.checkWatchdog(), Math.min(hurriedMs / 8, watchdogMs / 4));
     this.watch.unref();
   }
 
@@ -100,10 +114,14 @@ export class Pool implements Executor {
       .filter(({ runs }) => runs > 0);
   }
 
-  /** Drops the scenario's waiting batches, whose results are no longer needed; those that are running may end, but are not waited for when they hang. */
+  /** Drops the scenario's waiting batches, whose results are no longer needed; those that are running end after their current run, and are not waited for when they hang. */
   dropBatches(scenario: Scenario): void {
     const isOne = ({ task }: Job): boolean => task.kind === "batch" && task.scenario === scenario;
-    for (const slot of this.slots) if (slot.job !== undefined && isOne(slot.job)) slot.unneeded = true;
+    for (const slot of this.slots) {
+      if (slot.job === undefined || !isOne(slot.job)) continue;
+      slot.unneeded = true;
+      Atomics.store(slot.beats, beatAt.hurry, 1);
+    }
     for (const job of this.queue.filter(isOne)) {
       this.queue.splice(this.queue.indexOf(job), 1);
       job.reject(new TaskDroppedError("its result is no longer needed"));
@@ -112,6 +130,7 @@ export class Pool implements Executor {
 
   async close(): Promise<void> {
     clearInterval(this.watch);
+    this.closed = true;
     await Promise.all(
       this.slots.map((slot) => {
         if (this.hurried || slot.job !== undefined || idleWorkers.size >= mostIdle) return slot.worker.terminate();
@@ -136,13 +155,15 @@ export class Pool implements Executor {
   }
 
   private assignJobs(): void {
+    while (this.queue.length > 0 && this.slots.length < this.workers) this.slots.push(this.startWorker());
     for (const slot of this.slots) {
       if (slot.job !== undefined) continue;
       const job = this.queue.shift();
       if (job === undefined) return;
       slot.job = job;
       slot.unneeded = false;
-      slot.seenAt = readClocks();
+      slot.seen = -1;
+      Atomics.store(slot.beats, beatAt.hurry, Number(this.hurried));
       slot.worker.postMessage({ id: job.id, task: job.task });
     }
   }
@@ -150,62 +171,91 @@ export class Pool implements Executor {
   private startWorker(): WorkerSlot {
     const idle = this.idleWorker();
     if (idle !== undefined) return idle;
-    const { worker, beats } = takeThread();
+    const thread = takeThread();
+    const { worker } = thread;
     worker.postMessage({ registry: this.options.registry, own: this.options.own } satisfies WorkerSetting);
-    if (this.hurried) Atomics.store(beats, beatAt.hurry, 1);
     const slot: WorkerSlot = {
-      worker,
+      ...thread,
       pool: this,
-      beats,
       job: undefined,
       unneeded: false,
       seen: -1,
       seenAt: readClocks(),
     };
-    worker.on("message", ({ id, result, error }: { id: number; result?: unknown; error?: string }) => {
-      const { job } = slot;
+    worker.on("message", ({ id, result, error, thrown, found }: WorkerMessage) => {
+      const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
+      if (found !== undefined) {
+        if (!slot.unneeded) pool.options.onViolation?.(job.task.scenario, found);
+        return;
+      }
       slot.job = undefined;
-      if (error === undefined) job.resolve(result);
-      else job.reject(new Error(error));
-      slot.pool.assignJobs();
+      if (thrown !== undefined) job.reject(new UnfinishedRunError("code-threw", positionOf(slot), thrown));
+      else if (error !== undefined) job.reject(new Error(error));
+      else job.resolve(result);
+      pool.assignJobs();
     });
-    worker.on("exit", () => idleWorkers.delete(slot));
-    worker.on("error", (error) => slot.job?.reject(error instanceof Error ? error : new Error(String(error))));
+    worker.on("error", (error: NodeJS.ErrnoException) => {
+      const isFull = error?.code === "ERR_WORKER_OUT_OF_MEMORY";
+      const thrown = isFull ? undefined : describeForeignError(error);
+      const isTheirs = isFull || thrown !== undefined;
+      slot.pool.retire(
+        slot,
+        isTheirs ? new UnfinishedRunError(isFull ? "out-of-memory" : "code-threw", positionOf(slot), thrown) : error,
+      );
+    });
+    worker.on("exit", (status) => {
+      const thrown = `nothing, but ended its thread with status ${status}`;
+      slot.pool.retire(slot, new UnfinishedRunError("code-threw", positionOf(slot), thrown));
+    });
     return slot;
   }
 
+  /** Ends a worker, and its job with this error. The next job that needs its place starts another. */
+  private retire(slot: WorkerSlot, error: Error): void {
+    idleWorkers.delete(slot);
+    const place = this.slots.indexOf(slot);
+    if (place === -1 || this.closed) return;
+    this.slots.splice(place, 1);
+    const { job } = slot;
+    slot.job = undefined;
+    void slot.worker.terminate();
+    job?.reject(error);
+    this.assignJobs();
+  }
+
   /**
-   * An endless handler uses a processor all the time. On a busy machine a worker may also stand still because it gets none, so its share of the
-   * process's time counts too; a handler that waits for something else is given up later.
+   * Why a worker whose pulse stands still must end, if it must. An endless handler uses a processor all the time. On a busy machine a worker
+   * may also stand still because it gets none, so its share of the process's time counts too; a handler that waits for something else is
+   * given up later.
    */
-  private hangs({ seenAt }: WorkerSlot, now: ClockReading, patience: number): boolean {
+  private troubleOf(slot: WorkerSlot, now: ClockReading): Error | undefined {
+    const { seenAt, beats, job } = slot;
     const forMs = now.wallMs - seenAt.wallMs;
-    const working = this.slots.filter(({ job }) => job !== undefined).length;
+    // The trace of a failure is wanted after an interrupt too.
+    const mayBeDropped = job!.task.kind === "failure" ? job!.task.budget > 0 : job!.task.kind !== "unfinished";
+    if ((this.hurried || slot.unneeded) && mayBeDropped && forMs >= this.options.hurriedMs)
+      return new TaskDroppedError("it hung after it was asked to stop");
+    const working = this.slots.filter((one) => one.job !== undefined).length;
+    if ((now.bytes - seenAt.bytes) / working > mostBytesOfEvent())
+      return new UnfinishedRunError("out-of-memory", positionOf(slot));
+    const patience = this.options.watchdogMs * (beats[beatAt.event] === 0 ? patienceOutside : 1);
     const usedMs = (now.cpuMs - seenAt.cpuMs) / working;
-    return forMs >= patience && (usedMs >= patience / 2 || forMs >= patience * mostPatience);
+    const hangs = forMs >= patience && (usedMs >= patience / 2 || forMs >= patience * mostPatience);
+    return hangs ? new UnfinishedRunError("endless", positionOf(slot)) : undefined;
   }
 
   private checkWatchdog(): void {
     const now = readClocks();
-    for (const [i, slot] of this.slots.entries()) {
-      const event = slot.beats[beatAt.event]!;
-      if (slot.job === undefined || slot.beats[beatAt.busy] === 0 || event !== slot.seen) {
-        slot.seen = event;
+    for (const slot of [...this.slots]) {
+      const pulse = slot.beats[beatAt.pulse]!;
+      if (slot.job === undefined || slot.beats[beatAt.busy] === 0 || pulse !== slot.seen) {
+        slot.seen = pulse;
         slot.seenAt = now;
         continue;
       }
-      const { watchdogMs: patience, hurriedMs } = this.options;
-      const hurried = this.hurried || slot.unneeded;
-      const forMs = now.wallMs - slot.seenAt.wallMs;
-      const dropped = hurried && forMs < patience;
-      if (hurried ? forMs < Math.min(hurriedMs, patience) : !this.hangs(slot, now, patience)) continue;
-      const { job } = slot;
-      void slot.worker.terminate();
-      this.slots[i] = this.startWorker();
-      const at = { run: slot.beats[beatAt.run]!, event, node: slot.beats[beatAt.node]! };
-      job.reject(dropped ? new TaskDroppedError("it hung after it was asked to stop") : new EndlessHandlerError(at));
-      this.assignJobs();
+      const trouble = this.troubleOf(slot, now);
+      if (trouble !== undefined) this.retire(slot, trouble);
     }
   }
 }

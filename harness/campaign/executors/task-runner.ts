@@ -11,10 +11,12 @@ import {
 import { checkRepetition } from "../../analysis/forensics.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../analysis/mutation.ts";
 import type { Watch } from "../../analysis/shrink/search.ts";
+import { type UnfinishedTask, unfinishedFailure } from "../../analysis/unfinished.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
-import { runOnce, runTraced, type Watched } from "../../run/simulate.ts";
+import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
+import { stoppable } from "../../run/stoppable.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
@@ -31,6 +33,10 @@ export interface BatchTask {
   readonly opens?: boolean;
   /** Run every seed twice, not only the first. */
   readonly twice?: boolean;
+  /** Do not run the first seed again. */
+  readonly once?: boolean;
+  /** After this time, in ms since 1970, the batch does not begin, and repeats no seed. */
+  readonly untilMs?: number | undefined;
 }
 
 /** The traced run of a seed, or its plan: drawing a plan may take dry runs, which are the protocol's code. */
@@ -65,9 +71,23 @@ export interface Finding {
 export interface TaskObserver extends Watch {
   /** Called before each run of a batch or a search, with its index. */
   readonly begins?: (index: number) => void;
+  /** Called with each run of a batch that has a violation. */
+  readonly found?: (run: Run) => void;
+  readonly watcher?: RunWatcher;
+  /** The time in ms since 1970. Without it, `untilMs` of a task never comes. */
+  readonly nowMs?: () => number;
 }
 
-export type Task = SeedTask<"plan"> | FindTask | WhyTask | BatchTask | FailureTask | SeedTask<"trace"> | SurveyTask | TrialTask;
+export type Task =
+  | SeedTask<"plan">
+  | FindTask
+  | WhyTask
+  | BatchTask
+  | FailureTask
+  | UnfinishedTask
+  | SeedTask<"trace">
+  | SurveyTask
+  | TrialTask;
 
 /** The result of each kind of task. */
 interface Results {
@@ -76,6 +96,7 @@ interface Results {
   readonly plan: Plan;
   readonly trace: TracedRun;
   readonly failure: FoundFailure;
+  readonly unfinished: FoundFailure;
   readonly why: FailureAnalysis;
   readonly survey: SurveyResult;
   readonly trial: Trial;
@@ -93,37 +114,56 @@ export class TaskRunner {
     this.catalogue = catalogue;
   }
 
-  /** An interrupt cuts shrinking short, which keeps the best so far. */
+  /** An interrupt ends a batch after its current run, and cuts shrinking short, which keeps the best so far. */
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
-    return this.resultOf(task, outside) as ResultOf<T>;
+    return watchingRuns(outside.watcher ?? {}, () => this.resultOf(task, outside)) as ResultOf<T>;
   }
 
   private resultOf(task: Task, outside: TaskObserver): ResultOf<Task> {
-    const { beat } = outside;
-    const watched = beat === undefined ? {} : { beat };
     switch (task.kind) {
       case "batch":
-        return batch(this.prepared(task.scenario), task, watched, outside.begins);
-      case "failure":
-        return failure(this.prepared(task.scenario), this.catalogue, task, outside);
+        return this.batch(task, outside);
+      case "failure": {
+        const interrupted = (): boolean => outside.interrupted?.() === true || isLate(task, outside);
+        return failure(this.prepared(task.scenario), this.catalogue, task, { ...outside, interrupted });
+      }
+      case "unfinished":
+        return unfinishedFailure(prepare(task.scenario, this.catalogue), this.catalogue, task);
       case "why":
-        return this.why(task, watched);
+        return this.why(task);
       case "plan":
         return this.prepared(task.scenario).plan(task.seed);
       case "find":
-        return find(prepare(task.scenario, this.catalogue), task, watched, outside.begins);
+        return find(prepare(task.scenario, this.catalogue), task, outside.begins);
       case "trace":
-        return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed, watched);
+        return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed);
       case "survey":
-        return survey(this.prepared(task.scenario), task, watched);
+        return survey(this.prepared(task.scenario), task);
       case "trial":
-        return trial(this.prepared(task.scenario), task, watched);
+        return trial(this.prepared(task.scenario), task);
     }
   }
 
-  private why({ scenario, futures }: WhyTask, watched: Watched): FailureAnalysis {
+  private batch(task: BatchTask, outside: TaskObserver): Run[] {
+    const runs: Run[] = [];
+    if (isLate(task, outside)) return runs;
+    const prepared = this.prepared(task.scenario);
+    let isPlanning = false;
+    const plan = (seed: number): Plan => {
+      isPlanning = true;
+      const planned = prepared.plan(seed);
+      isPlanning = false;
+      return planned;
+    };
+    stoppable(outside.interrupted, () => batch({ ...prepared, plan }, task, outside, runs));
+    // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
+    if (isPlanning) this.kept = undefined;
+    return runs;
+  }
+
+  private why({ scenario, futures }: WhyTask): FailureAnalysis {
     const prepared = this.prepared(scenario);
-    return why(prepared, this.catalogue, runTraced(prepared, scenario.explicit!.seed, watched), futures, watched);
+    return why(prepared, this.catalogue, runTraced(prepared, scenario.explicit!.seed), futures);
   }
 
   private prepared(scenario: Scenario): Prepared {
@@ -136,28 +176,35 @@ export class TaskRunner {
   }
 }
 
-function find(prepared: Prepared, { firstSeed, runs }: FindTask, options: Watched, begins?: TaskObserver["begins"]): Finding {
+function isLate({ untilMs }: BatchTask | FailureTask, { nowMs }: TaskObserver): boolean {
+  return untilMs !== undefined && nowMs !== undefined && nowMs() >= untilMs;
+}
+
+function find(prepared: Prepared, { firstSeed, runs }: FindTask, begins?: TaskObserver["begins"]): Finding {
   for (let i = 0; i < runs; i++) {
     begins?.(i);
-    const run = runOnce(prepared, firstSeed + i, options);
+    const run = runOnce(prepared, firstSeed + i);
     if (run.verdict === "invalid") return { runs: i + 1, run };
   }
   return { runs };
 }
 
-function batch(prepared: Prepared, task: BatchTask, options: Watched, begins?: TaskObserver["begins"]): Run[] {
-  const runs: Run[] = [];
+/** Adds each run to `runs` as soon as it has ended, as the batch may be stopped at any time. */
+function batch(prepared: Prepared, task: BatchTask, outside: TaskObserver, runs: Run[]): void {
   const isFruitlessEnd = fruitlessEnd();
+  const repeat = (i: number): void => {
+    if (prepared.world.repeats) runs[i] = checkRepetition(prepared, runs[i]!, runOnce(prepared, runs[i]!.seed));
+  };
   for (let i = 0; i < task.count; i++) {
-    begins?.(i);
-    const run = runOnce(prepared, task.firstSeed + i, options);
-    runs.push(task.twice && prepared.world.repeats ? checkRepetition(prepared, run, runOnce(prepared, run.seed, options)) : run);
+    outside.begins?.(i);
+    const run = runOnce(prepared, task.firstSeed + i);
+    runs.push(run);
+    if (run.verdict === "invalid") outside.found?.(run);
+    if (task.twice) repeat(i);
     if ((task.bail && run.verdict === "invalid") || (task.opens === true && isFruitlessEnd(run))) break;
     if (endsEnumeration(task.scenario, run)) break;
   }
-  begins?.(0);
+  outside.begins?.(0);
   // The first seed once more at the end of the batch: state that leaks from one run into the next shows here.
-  if (!task.twice && prepared.world.repeats && runs[0] !== undefined)
-    runs[0] = checkRepetition(prepared, runs[0], runOnce(prepared, runs[0].seed, options));
-  return runs;
+  if (!task.twice && !task.once && runs.length > 0 && !isLate(task, outside)) repeat(0);
 }

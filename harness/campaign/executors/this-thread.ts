@@ -1,6 +1,7 @@
 /** The executor that works in the calling thread, without a watchdog. Every worker has one too, so all tasks start here. */
 
 import { inMacrotask } from "../../app/drain.ts";
+import { withoutExit } from "../../project/foreign-code.ts";
 import type { Run } from "../../run/run.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { type Breach, lateBreaches } from "../../sim/index.ts";
@@ -30,7 +31,7 @@ export class ThisThread implements Executor {
 
   /** The run of an app must start in a macrotask: behind an `await`, Node would run none of its promises. */
   private start<T extends Task>(task: T, observer = this.observer): Promise<ResultOf<T>> {
-    return inMacrotask(() => this.runner.do(task, observer));
+    return inMacrotask(() => withoutExit(() => this.runner.do(task, { ...observer, nowMs })));
   }
 
   /** A batch whose protocol used ctx after the end of a run is run again one seed at a time, to find out which. */
@@ -40,9 +41,10 @@ export class ThisThread implements Executor {
     const runs: Run[] = [];
     for (let i = 0; i < all.length; i++) {
       const observer = { ...this.observer, begins: () => this.observer.begins?.(i) };
-      const [run] = await this.start({ ...task, firstSeed: task.firstSeed + i, count: 1 }, observer);
+      const [run] = await this.start({ ...task, firstSeed: task.firstSeed + i, count: 1, untilMs: undefined }, observer);
       const breach = await breachAfterwards();
-      runs.push(breach === undefined ? run! : addBreach(run!, breach));
+      if (run === undefined) break;
+      runs.push(breach === undefined ? run : addBreach(run, breach));
       if (task.bail === true && runs.at(-1)!.verdict === "invalid") break;
     }
     return runs;
@@ -50,6 +52,11 @@ export class ThisThread implements Executor {
 }
 
 function ignore(): void {}
+
+/** The time in ms since 1970, the same in every thread. */
+function nowMs(): number {
+  return performance.timeOrigin + performance.now();
+}
 
 /** The first breach of the contract by code that a run left behind, once everything that waits only for its turn has had it. */
 async function breachAfterwards(): Promise<Breach | undefined> {

@@ -2,13 +2,11 @@
 
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
-import { beatsOf, makeHeartbeat } from "./heartbeat.ts";
+import { type Heart, heartOf, makeHeartbeat } from "./heartbeat.ts";
 
 /** A worker that waits for its `WorkerSetting`, which must be its first message. */
-export interface Thread {
+export interface Thread extends Heart {
   readonly worker: Worker;
-  /** See `beatAt`. */
-  readonly beats: Int32Array;
 }
 
 /** Nearly all that a run allocates dies with it. With room for several runs, little of it is copied to the old generation first. */
@@ -20,7 +18,7 @@ function startThread(): Thread {
   const heartbeat = makeHeartbeat();
   return {
     worker: new Worker(new URL("./worker.js", import.meta.url), { workerData: heartbeat, resourceLimits }),
-    beats: beatsOf(heartbeat),
+    ...heartOf(heartbeat),
   };
 }
 

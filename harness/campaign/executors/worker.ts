@@ -1,12 +1,16 @@
 /** A worker thread: receives tasks and sends back their results. */
 
 import { parentPort, workerData } from "node:worker_threads";
+import { printing } from "../../app/telling/printing.ts";
+import { describeForeignError } from "../../project/foreign-code.ts";
 import { catalogueFrom } from "../../project/load.ts";
 import { writeStacks } from "../../project/written-stacks.ts";
+import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
+import { recordLateBreach } from "../../sim/contract/breach.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
-import { beatAt, beatsOf } from "./heartbeat.ts";
-import type { Task } from "./task-runner.ts";
+import { beatAt, heartOf, keepLine, wideAt } from "./heartbeat.ts";
+import type { Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";
 
 /** The first message to a worker. */
@@ -17,6 +21,18 @@ export interface WorkerSetting {
   readonly own: OwnFiles | undefined;
 }
 
+/** What a worker says about a job. Only `found` may come before its last word. */
+export interface WorkerMessage {
+  readonly id: number;
+  readonly result?: unknown;
+  /** The stack of an error in seedquake. */
+  readonly error?: string;
+  /** What the user's code threw outside a handler. */
+  readonly thrown?: string;
+  /** A run of a batch that goes on has a violation. */
+  readonly found?: Pick<Run, "seed" | "violation">;
+}
+
 /** The bundle's entry file uses this to keep the compiled code. */
 export const hooks = { afterBatch(): void {} };
 
@@ -24,50 +40,89 @@ const port = parentPort!;
 // Before any protocol is loaded: traces and errors name the lines that somebody wrote.
 writeStacks();
 /** Shared with the pool and its watchdog. */
-const beats = beatsOf(workerData as SharedArrayBuffer);
+const heart = heartOf(workerData as SharedArrayBuffer);
+const { beats, wide } = heart;
+printing.onLine = (line) => keepLine(heart, line);
 
 async function load({ registry, own }: WorkerSetting): Promise<ThisThread> {
   // The host of apps keeps the real clock and timers, so it comes before the traps.
   if (own !== undefined) await import("../../app/host.ts");
   // Before any protocol is loaded: a protocol that saves Math.random or Date.now for later then saves the trap.
   setGuards();
-  return new ThisThread(await catalogueFrom(registry, own), { beat, begins, interrupted, progress });
+  return new ThisThread(await catalogueFrom(registry, own), observer);
 }
 
 // A protocol that leaves promises running breaks the contract. This is reported as a violation and does not end the process.
 process.on("unhandledRejection", (error) => {
-  if (!(error instanceof ContractError)) throw error;
+  if (error instanceof ContractError) return;
+  const thrown = describeForeignError(error) ?? String(error);
+  recordLateBreach({ sentence: `a handler left a promise behind, which was rejected with ${thrown}`, code: "async", data: {} });
 });
 
-const beat = (event: number, node: number): void => {
+let job = 0;
+/** The checks whose violations this job has announced. */
+const announced = new Set<string>();
+
+function beat(event: number, node: number, atUs: number): void {
+  beats[beatAt.pulse]!++;
   beats[beatAt.event] = event;
   beats[beatAt.node] = node;
-};
-const begins = (index: number): void => {
+  beats[beatAt.lines] = 0;
+  wide[wideAt.atUs] = atUs;
+}
+
+function begins(index: number): void {
+  beat(0, 0, 0);
   beats[beatAt.run] = index;
+  wide[wideAt.seed] = Number.NaN;
+}
+
+const observer: TaskObserver = {
+  watcher: {
+    beat,
+    begins(_prepared, seed) {
+      beat(0, 0, 0);
+      wide[wideAt.seed] = seed;
+    },
+    ends: () => beat(0, 0, wide[wideAt.atUs]!),
+  },
+  begins,
+  found({ seed, violation }) {
+    if (announced.has(violation!.check)) return;
+    announced.add(violation!.check);
+    say({ id: job, found: { seed, violation: violation! } });
+  },
+  progress(runs, operations, faults) {
+    beats[beatAt.shrinkRuns] = runs;
+    beats[beatAt.operations] = operations;
+    beats[beatAt.faults] = faults;
+  },
+  interrupted: () => Atomics.load(beats, beatAt.hurry) === 1,
 };
-const progress = (runs: number, operations: number, faults: number): void => {
-  beats[beatAt.shrinkRuns] = runs;
-  beats[beatAt.operations] = operations;
-  beats[beatAt.faults] = faults;
-};
-const interrupted = (): boolean => Atomics.load(beats, beatAt.hurry) === 1;
+
+function say(message: WorkerMessage): void {
+  port.postMessage(message);
+}
 
 async function answer({ id, task }: { readonly id: number; readonly task: Task }, loaded: Promise<ThisThread>): Promise<void> {
   try {
     const executor = await loaded;
+    job = id;
+    announced.clear();
+    begins(0);
     beats[beatAt.shrinkRuns] = 0;
     beats[beatAt.busy] = 1;
     const result = await executor.submit(task);
     if (task.kind === "batch") hooks.afterBatch();
-    port.postMessage({ id, result });
+    say({ id, result });
   } catch (error) {
-    port.postMessage({ id, error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
+    const thrown = describeForeignError(error);
+    say(thrown === undefined ? { id, error: (error as Error).stack ?? String(error) } : { id, thrown });
   }
   beats[beatAt.busy] = 0;
 }
 
 port.once("message", (setting: WorkerSetting) => {
   const loaded = load(setting);
-  port.on("message", (job) => answer(job, loaded));
+  port.on("message", (next) => answer(next, loaded));
 });

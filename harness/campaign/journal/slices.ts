@@ -34,7 +34,7 @@ export function owns({ index, of }: Shard, slice: number, turn: number): boolean
 /** The stretches of runs below `most` that are still to be done, in order, none longer than `size`, each within one slice. */
 export function* stretches(
   most: number,
-  size: number,
+  size: number | (() => number),
   mine: (slice: number) => boolean,
   done: readonly Entry[],
 ): Generator<Stretch, undefined> {
@@ -54,7 +54,7 @@ export function* stretches(
       at = entry.to;
       continue;
     }
-    const upTo = Math.min(end, to, at + size, entry?.from ?? end);
+    const upTo = Math.min(end, to, at + (typeof size === "number" ? size : size()), entry?.from ?? end);
     yield { from: at, to: upTo };
     at = upTo;
   }

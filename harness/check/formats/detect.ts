@@ -18,7 +18,9 @@ export function detectFormat(beginning: string, isWhole = false): FormatName | u
   if (/^(?:#[\w.\-/]+\s*)?[[(]?\s*(?:;[^\n]*\n\s*)*(?:#[\w.\-/]+\s*)?\{\s*:/.test(text) || /^[[(]\s*[\])]/.test(text))
     return "edn";
   if (/^\[?\s*\{\s*(?:["']|[A-Za-z_$][\w$]*\s*:)/.test(text)) return isJsonLines(text, isWhole) ? "jsonl" : "json";
-  if (/^[^\n]{1,200}?\{\s*"[^\n]*\}\s*$/m.test(text) && !/^[^\n]*[,;\t]\s*"?\{/m.test(text)) return "jsonl";
+  // The error of an operation may quote JSON.
+  const isJepsen = hasJepsenLines(text.replace(/\{.*/g, "{}"));
+  if (!isJepsen && /^[^\n]{1,200}?\{\s*"[^\n]*\}\s*$/m.test(text) && !/^[^\n]*[,;\t]\s*"?\{/m.test(text)) return "jsonl";
   if (/^.*jepsen\.util\s+-\s/m.test(text)) return "etcd-log";
   if (hasJepsenLines(text)) return "jepsen-text";
   return looksLikeTable(text) ? "csv" : undefined;

@@ -8,6 +8,10 @@ import { formatOperation } from "../sentences.ts";
 const STEPS = 100_000;
 /** At most this many operations that did not happen are tried one by one, and fewer in a long history. */
 const TRIED = 50;
+/** So many operations of a core are looked at, and so many unexplained values of each. Each costs a pass over the history. */
+const SUSPECTS = 10;
+const VALUES = 10;
+const EARLY = 10_000;
 
 /** An invalid history, for the search of its cause. */
 interface Invalid {
@@ -17,6 +21,8 @@ interface Invalid {
   readonly modelName: string;
   /** How the user says what the object holds at first, given as JSON: "--initial 0". */
   initially(value: string): string;
+  /** See `firstWrites`. */
+  readonly written: ReadonlyMap<unknown, FileOperation>;
 }
 
 /**
@@ -32,8 +38,8 @@ export function findLikelyCause(
 ): string | undefined {
   const { culprit, core = [], verdict } = result;
   if (verdict !== "invalid" || culprit === undefined) return undefined;
-  const invalid: Invalid = { history, model, modelName, initially };
-  const suspects = [...new Set([culprit, ...core])];
+  const invalid: Invalid = { history, model, modelName, initially, written: firstWrites(culprit, history.operations, model) };
+  const suspects = [...new Set([culprit, ...core])].slice(0, SUSPECTS);
   const firstOf = (causeOf: typeof explainByLostWrite): string | undefined => {
     for (const suspect of suspects) {
       const cause = causeOf(suspect, invalid);
@@ -45,9 +51,17 @@ export function findLikelyCause(
     firstOf(explainByLostWrite) ??
     firstOf(explainBySpelling) ??
     explainByLostEffect(culprit, invalid) ??
-    firstOf(explainByInitialValue) ??
+    // Each try checks all before the suspect.
+    firstOf((suspect) =>
+      suspect === culprit || isEarly(suspect, history) ? explainByInitialValue(suspect, invalid) : undefined,
+    ) ??
     explainByBooleanTokens(invalid)
   );
+}
+
+/** Whether an operation is invoked among the first of a history. */
+function isEarly({ invoked }: FileOperation, { operations }: RecordedHistory): boolean {
+  return invoked <= (operations[EARLY]?.invoked ?? Infinity);
 }
 
 /** The operations on the same object up to the return of one, where those that had not returned by then are open. */
@@ -88,11 +102,11 @@ function lostSentence(lost: FileOperation, { history, model }: Invalid): string 
 
 /** The answer shows a value that only an operation wrote that did not happen. */
 function explainByLostWrite(suspect: FileOperation, invalid: Invalid): string | undefined {
-  const lost = lostBefore(suspect, invalid);
-  if (lost.length === 0) return undefined;
-  const written = valuesBefore(suspect, invalid);
-  for (const value of seenBy(suspect)) {
-    const writer = written.has(value) ? undefined : lost.find((one) => writtenBy(one).includes(value));
+  const values = unwritten(suspect, invalid);
+  if (values.length === 0) return undefined;
+  const writers = firstWrites(suspect, lostBefore(suspect, invalid), invalid.model);
+  for (const value of values) {
+    const writer = writers.get(value);
     if (writer !== undefined) return lostSentence(writer, invalid);
   }
   return undefined;
@@ -116,19 +130,31 @@ function explainByLostEffect(suspect: FileOperation, invalid: Invalid): string |
   return found && lostSentence(found, invalid);
 }
 
-function valuesBefore(suspect: FileOperation, { history, model }: Invalid): ReadonlySet<unknown> {
-  const part = model.partition?.(suspect.input);
-  const isNear = (one: FileOperation): boolean => one.invoked < suspect.returned && model.partition?.(one.input) === part;
-  return new Set(history.operations.filter(isNear).flatMap(writtenBy));
+/** For each value, the operation on the same object as `near` that was invoked first of those that write it. */
+function firstWrites(
+  near: FileOperation,
+  operations: readonly FileOperation[],
+  model: Model,
+): ReadonlyMap<unknown, FileOperation> {
+  const part = model.partition?.(near.input);
+  const first = new Map<unknown, FileOperation>();
+  for (const one of operations) {
+    if (model.partition?.(one.input) !== part) continue;
+    for (const value of writtenBy(one)) if (one.invoked < (first.get(value)?.invoked ?? Infinity)) first.set(value, one);
+  }
+  return first;
+}
+
+/** The values in an answer that nothing wrote before it returned. */
+function unwritten(suspect: FileOperation, { written }: Invalid): readonly unknown[] {
+  return seenBy(suspect).filter((value) => (written.get(value)?.invoked ?? Infinity) >= suspect.returned);
 }
 
 /** The answer shows a value that was written in another type or spelling. */
 function explainBySpelling(suspect: FileOperation, invalid: Invalid): string | undefined {
-  const written = valuesBefore(suspect, invalid);
-  for (const value of seenBy(suspect)) {
-    if (written.has(value)) continue;
-    for (const other of written) {
-      const difference = differenceOf(value, other);
+  for (const value of unwritten(suspect, invalid).slice(0, VALUES)) {
+    for (const [other, { invoked }] of invalid.written) {
+      const difference = invoked < suspect.returned ? differenceOf(value, other) : undefined;
       if (difference === undefined) continue;
       const [answer, what] = [JSON.stringify(value), JSON.stringify(other)];
       return `${formatOperation(suspect, invalid.model)} answers ${answer}, but what was written is ${what}: ${difference}`;
@@ -178,8 +204,7 @@ function explainByInitialValue(suspect: FileOperation, invalid: Invalid): string
 function initialCandidates(suspect: FileOperation, invalid: Invalid): readonly unknown[] {
   if (invalid.modelName === "mutex") return ["locked"];
   if (invalid.modelName === "lock") return [(suspect.input as { readonly owner: unknown }).owner];
-  const written = valuesBefore(suspect, invalid);
-  const value = seenBy(suspect).find((one) => !written.has(one));
+  const [value] = unwritten(suspect, invalid);
   return value === undefined ? [] : [suspect.output, value, [value]];
 }
 

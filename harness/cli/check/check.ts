@@ -6,7 +6,9 @@ import type { LinearizabilityBudget, Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
 import { judgementOf, linearizability } from "../../checkers/linearizable.ts";
+import { withinTime } from "../../project/foreign-code.ts";
 import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
+import { visible } from "../../text/data.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
 import { duration } from "../options.ts";
@@ -17,6 +19,8 @@ import { explanation, type Judged, jsonLine, verdictLine } from "./check-lines.t
 
 /** Eight words, and as many again while the tables grow. */
 const bytesOfConfiguration = 64;
+/** Work that does not heed --timeout by itself is ended this much later. */
+const graceMs = 500;
 
 interface CheckFlags {
   readonly model: string;
@@ -60,7 +64,7 @@ export const add: Add = (cli, end) => {
     )
     .option("--json", "print only JSON, one object per file")
     .addOption(
-      new Option("--timeout <duration>", "after this time the verdict on a file is unknown")
+      new Option("--timeout <duration>", "the time for reading, judging and explaining one file")
         .argParser(duration)
         .default(60_000, "60s"),
     )
@@ -153,29 +157,53 @@ async function check(files: string[], flags: CheckFlags): Promise<number> {
   return [exit.usage, exit.violation, exit.undecided].find((status) => statuses.includes(status)) ?? exit.asExpected;
 }
 
+/** A verdict without what takes time to work out. */
+function unexplained({ judgement: { verdict, operations, engine, steps }, ...rest }: Judged): Judged {
+  const reason = "The verdict stands, but --timeout ended the work on its explanation. Allow more time.";
+  return { ...rest, judgement: { verdict, operations, engine, steps, reason } };
+}
+
+/** Prints that a file has no verdict, and returns the exit status. */
+function timeIsUp(file: string, model: Model, { json }: CheckFlags, done: "read" | "judged"): number {
+  const reason = `undecided, because --timeout ended before the history was ${done}. Allow more time.`;
+  const name = visible(file === "-" ? "standard input" : file);
+  out(
+    json
+      ? JSON.stringify({ file, model: model.name, verdict: "unknown", reason })
+      : `${name}: ${paint("yellow", "unknown")}\n  ${reason}`,
+  );
+  noteProblem("too-hard-to-check");
+  return exit.undecided;
+}
+
 async function checkFile(file: string, model: Model, flags: CheckFlags): Promise<number> {
   const own = isModelFile(flags.model);
   const known = own ? "" : modelName(flags.model)!;
   // Elle's name for it, with Elle's meaning of nil: the initial value.
   const nilReads = flags.nil ?? (flags.model === "rw-register" ? "absent" : undefined);
-  const history = await readHistory(file, {
+  const begunAt = performance.now();
+  /** The time that is left. A step that begins late still gets a moment, in which the search ends by itself and says why. */
+  const leftMs = (): number => Math.max(graceMs, begunAt + flags.timeout + graceMs - performance.now());
+  const reading = {
     format: flags.format,
     model: known,
     ...(flags.columns && { columns: flags.columns }),
     ...(nilReads && { nilReads }),
     ...(flags.order && { order: flags.order }),
-  });
+  };
+  const history = await readHistory(file, reading, leftMs());
+  if (history === undefined) return timeIsUp(file, model, flags, "read");
   const start = performance.now();
   const budget: LinearizabilityBudget = {
     steps: Number.MAX_SAFE_INTEGER,
     configurations: Math.floor(flags.memory / 2 / bytesOfConfiguration),
     stateBytes: flags.memory / 2,
     engine: flags.engine,
-    stop: () => performance.now() - start > flags.timeout,
+    stop: () => performance.now() - begunAt > flags.timeout,
   };
-  let judged: Judged;
+  let judgement: Judged["judgement"] | undefined;
   try {
-    judged = { judgement: judgeRecorded(history, model, budget), history, model, modelName: known };
+    judgement = withinTime(leftMs(), () => judgeRecorded(history, model, budget));
   } catch (error) {
     if (!own) throw error;
     throw new HistoryFileError(
@@ -184,7 +212,8 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
     );
   }
   const took = performance.now() - start;
-  const { judgement } = judged;
+  if (judgement === undefined) return timeIsUp(file, model, flags, "judged");
+  const judged: Judged = { judgement, history, model, modelName: known };
   const { verdict } = judgement;
   if (verdict !== "valid")
     noteProblem(
@@ -194,13 +223,13 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
           ? "too-hard-to-check"
           : "not-answered",
     );
-  if (flags.json === true) {
-    out(jsonLine(file, took, judged, flags.witness === true));
-  } else {
-    out(verdictLine(file === "-" ? "standard input" : file, model, took, judgement, paint));
-    for (const line of explanation(judged, flags.witness === true)) out(line);
-  }
-  if (flags.html !== undefined) {
+  if (flags.json !== true) out(verdictLine(file === "-" ? "standard input" : file, model, took, judgement, paint));
+  const linesOf = (what: Judged): readonly string[] =>
+    flags.json === true ? [jsonLine(file, took, what, flags.witness === true)] : explanation(what, flags.witness === true);
+  const lines = withinTime(leftMs(), () => linesOf(judged));
+  for (const line of lines ?? linesOf(unexplained(judged))) out(line);
+  if (flags.html !== undefined && lines === undefined) complain(`${flags.html}: not written, as the time was up`);
+  else if (flags.html !== undefined) {
     // Loaded only here: whoever wants a verdict does not wait for the pages.
     const [{ historyHtml }, { writePage }] = await Promise.all([
       import("../../report/html/index.ts"),

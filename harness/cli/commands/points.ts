@@ -2,8 +2,8 @@
 
 import { Option } from "commander";
 import { pointLines, points } from "../../analysis/points.ts";
-import { ThisThread } from "../../campaign/executors/this-thread.ts";
-import type { Add } from "../command.ts";
+import { withExecutor } from "../../campaign/executors/open.ts";
+import { type Add, registry } from "../command.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, usualSeed } from "../options.ts";
 import { exit, out } from "../terminal.ts";
@@ -28,7 +28,9 @@ async function pointsOf(what: string, flags: PointsFlags): Promise<number> {
   const { catalogue, scenario } = await loadNamed(what, flags.case);
   const seed = scenario.explicit?.seed ?? flags.seed;
   // The faults are left out, as the list helps to place them.
-  const { trace } = await new ThisThread(catalogue).submit({ kind: "trace", scenario: { ...scenario, faults: [] }, seed });
+  const { trace } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
+    executor.submit({ kind: "trace", scenario: { ...scenario, faults: [] }, seed }),
+  );
   for (const line of pointLines(points(trace), [...scenario.servers.map(({ id }) => id), ...scenario.clients])) out(line);
   return exit.asExpected;
 }

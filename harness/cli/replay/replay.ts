@@ -1,18 +1,27 @@
 /** seedquake replay: repeats one run with its trace and judges it like `run`. */
 
 import { Option } from "commander";
-import { runSeed } from "../../campaign/executors/executor.ts";
+import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
+import { failureOfUnfinished, isUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { metricsOf } from "../../observe/metrics.ts";
 import { readRecorded } from "../../project/load.ts";
+import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
-import type { Run } from "../../run/run.ts";
+import type { Run, TracedRun } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
-import { asExplicit, fullName, mutationExpected, type Scenario, type StrategyName } from "../../scenario/index.ts";
+import {
+  asExplicit,
+  type Catalogue,
+  fullName,
+  mutationExpected,
+  type Scenario,
+  type StrategyName,
+} from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
@@ -70,9 +79,26 @@ Examples:
 };
 
 /** Whether the violation can be analysed: only in an explicit scenario, and only when the run is deterministic. */
-function canAnalyse({ explicit }: Scenario, { violation }: Run): boolean {
-  const { check } = violation ?? {};
-  return explicit !== undefined && check !== undefined && check !== "determinism" && check !== "async";
+function canAnalyse({ explicit }: Scenario, run: Run): boolean {
+  const { check } = run.violation ?? {};
+  return explicit !== undefined && !isUnfinished(run) && check !== undefined && check !== "determinism" && check !== "async";
+}
+
+/** The run as a campaign makes it, and with its trace. `halted`: the explicit scenario of a run that cannot come to its end. */
+async function runAgain(
+  executor: Executor,
+  scenario: Scenario,
+  seed: number,
+  catalogue: Catalogue,
+): Promise<{ readonly bare: Run; readonly traced: TracedRun; readonly halted?: Scenario }> {
+  const { repeats } = worldOf(protocolOf(scenario, catalogue));
+  const [bare] = (repeats && (await runBatch(executor, { kind: "batch", scenario, firstSeed: seed, count: 1 }))) || [];
+  if (bare !== undefined && isUnfinished(bare)) {
+    const { run, scenario: halted } = await failureOfUnfinished(executor, scenario, bare, catalogue);
+    return { bare: run, traced: run, halted };
+  }
+  const traced = await executor.submit({ kind: "trace", scenario, seed });
+  return { bare: bare ?? traced, traced };
 }
 
 function withMutation(scenario: Scenario, mutation: string | undefined): Scenario {
@@ -93,7 +119,11 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   if (scenario.explicit !== undefined && flags.seed !== undefined && flags.seed !== seed) {
     throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
   }
-  if (flags.until !== undefined) return await replayUntil(scenario, seed, catalogue, flags.until, flags.inspectBrk);
+  const workers = { workers: 1, registry, own: catalogue.own };
+  if (flags.until !== undefined) {
+    const { traced } = await withExecutor(workers, (executor) => runAgain(executor, scenario, seed, catalogue));
+    return replayUntil(scenario, traced, catalogue, flags.until, flags.inspectBrk);
+  }
   if (flags.inspectBrk !== undefined)
     throw new UsageError(
       "--inspect-brk: expected --until <moment> beside it, which says where the debugger pauses, found none",
@@ -101,14 +131,13 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     );
   ensureWritable(flags.out);
   const { repeats } = worldOf(protocolOf(scenario, catalogue));
-  return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
-    const untraced = repeats ? await runSeed(executor, scenario, seed) : undefined;
-    const traced = await executor.submit({ kind: "trace", scenario, seed });
-    const bare = untraced ?? traced;
+  return withExecutor(workers, async (executor) => {
+    const { bare, traced, halted } = await runAgain(executor, scenario, seed, catalogue);
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
-    const why = canAnalyse(scenario, bare) ? await executor.submit({ kind: "why", scenario, futures: flags.futures }) : {};
+    const whyTask = { kind: "why", scenario, futures: flags.futures } as const;
+    const why = (canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : undefined) ?? {};
     // The folder gets its own name, so that the campaign's report is not overwritten.
     const reported = { ...alone, folder: `${alone.folder}.replay`, why };
     const shown =
@@ -126,6 +155,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
           ? `${paint("green", "valid")}: nothing was violated`
           : `${paint("yellow", "unknown")}: ${bare.unknown}`,
       );
+    for (const line of lastLinesOf(traced)) out(line);
     for (const line of whyLines(why, traced)) out(line);
     if (flags.save !== undefined) {
       if (violation === undefined)
@@ -135,9 +165,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
         );
       const root = rootSeed(scenario, seed);
       const explicit =
-        scenario.explicit === undefined
-          ? asExplicit(scenario, root, await executor.submit({ kind: "plan", scenario, seed }), catalogue)
-          : scenario;
+        scenario.explicit === undefined ? (halted ?? asExplicit(scenario, root, traced.plan, catalogue)) : scenario;
       const was = `${violation.check} at seed ${seed} of ${fullName(scenario)}`;
       const saved = saveRegression(flags.save, explicit, { violation, goals: traced.goals, was }, catalogue);
       out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);
@@ -162,10 +190,12 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       }
     }
     // An earlier report describes the run without the mutation.
-    const recorded = flags.mutation === undefined && repeats ? readRecorded(file, scenario, seed, flags.out) : undefined;
+    // The moment at which the memory runs out depends on the machine.
+    const isComparable = flags.mutation === undefined && repeats && violation?.check !== "out-of-memory";
+    const recorded = isComparable ? readRecorded(file, scenario, seed, flags.out) : undefined;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       complain(
-        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario or seedquake has changed; a counterexample.yaml keeps its plan despite such changes`,
+        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario or seedquake has changed, or the version of Node.js, on whose own code apps run (this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,
         "other-digest",
       );
       return exit.undecided;

@@ -42,19 +42,18 @@ function momentOf(text: string, { trace, virtualUs }: TracedRun): Moment {
   return { atUs: us, last: first === -1 ? (trace.at(-1)?.n ?? 0) : (trace[first - 1]?.n ?? 0) };
 }
 
-/** Runs in this thread, so that a debugger can attach. */
+/** `whole`: the run to its end. For a debugger it is made again in this thread. */
 export async function replayUntil(
   scenario: Scenario,
-  seed: number,
+  whole: TracedRun,
   catalogue: Catalogue,
   until: string,
   inspect: string | true | undefined,
 ): Promise<number> {
-  const task = { kind: "trace", scenario, seed } as const;
-  const whole = await new ThisThread(catalogue).submit(task);
+  const task = { kind: "trace", scenario, seed: whole.seed } as const;
   const moment = momentOf(until, whole);
   if (inspect !== undefined)
-    return pauseInDebugger(inspect, (beat) => new ThisThread(catalogue, { beat }).submit(task), moment, whole);
+    return pauseInDebugger(inspect, (beat) => new ThisThread(catalogue, { watcher: { beat } }).submit(task), moment, whole);
   const trace = whole.trace.filter(({ n }) => n <= moment.last);
   const words = setting(catalogue, "").words(scenario.workload.name);
   const { violation: _later, ...before } = whole;

@@ -35,9 +35,10 @@ import {
 import { ourPackage } from "../package.ts";
 import { setting } from "../setting.ts";
 import { readCurrent } from "../studies/measured.ts";
-import { complain, exit, noteProblem, out } from "../terminal.ts";
+import { complain, exit, noteProblem, out, write } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { complainAbout } from "../user-errors.ts";
+import { announcer } from "./announce.ts";
 import { Gate } from "./baseline.ts";
 import { ciPrefix, summarize } from "./ci.ts";
 import { destinations, reporterDoc } from "./destinations.ts";
@@ -202,12 +203,18 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     onProgress: (turn, sinceMs, progress) =>
       status.campaign(`[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`, sinceMs, progress),
     onCampaign: (done) => {
-      if (shard === undefined) recordSeeds(ledger, done.at(-1)!);
+      // Several workers that were interrupted leave gaps between their seeds.
+      if (shard === undefined && !(interrupts.came() && flags.workers > 1)) recordSeeds(ledger, done.at(-1)!);
       status.clear();
-      if (terminal.live !== undefined) process.stdout.write(terminal.live.each(done, reportedFailures(done), settle(done), look));
+      if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
     },
   };
-  const suite = await withExecutor({ workers: flags.workers, registry, own: catalogue.own }, (executor) =>
+  const announce = announcer((line) => {
+    status.clear();
+    complain(line);
+  });
+  const onViolation = terminal.live === undefined || shrink === "none" ? undefined : announce;
+  const suite = await withExecutor({ workers: flags.workers, registry, own: catalogue.own, onViolation }, (executor) =>
     runSuite(executor, scenarios, catalogue, options),
   ).finally(() => {
     status.clear();
@@ -224,7 +231,9 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   if (!interrupts.came()) journals.done();
   if (flags.save === true) for (const line of saveFailures(campaigns, catalogue)) note(line);
   for (const { reporter, file } of into) writePage(file, reporter.render(suite, { ...how, paint: noPaint }));
-  process.stdout.write(terminal.live?.end(suite, how) ?? terminal.render(suite, how));
+  const text = terminal.live?.end(suite, how) ?? terminal.render(suite, how);
+  if (terminal.beside === true) process.stdout.write(text);
+  else write(text);
   for (const reporter of beside) process.stdout.write(reporter.render(suite, how));
   if (beside.length > 0) summarize(process.env, suite, { ...how, paint: noPaint });
   for (const line of known) note(line);

@@ -2,8 +2,7 @@
 
 import { join } from "node:path";
 import { shrinkBudget } from "../../analysis/shrink/shrink.ts";
-import { endless } from "../../campaign/endless-handlers.ts";
-import { EndlessHandlerError, type Executor } from "../../campaign/executors/executor.ts";
+import { type Executor, UnfinishedRunError } from "../../campaign/executors/executor.ts";
 import type { FindTask } from "../../campaign/executors/task-runner.ts";
 import { bundleUserModules } from "../../project/user-modules.ts";
 import { plot, table } from "../../report/studies/compare.ts";
@@ -70,7 +69,7 @@ async function measure(executor: Executor, cell: CellName, task: FindTask): Prom
       () => measured,
     );
   } catch (error) {
-    if (!(error instanceof EndlessHandlerError)) throw error;
-    return { ...cell, runs: error.at.run + 1, seconds: seconds(), check: endless };
+    if (!(error instanceof UnfinishedRunError)) throw error;
+    return { ...cell, runs: error.at.run + 1, seconds: seconds(), check: error.code };
   }
 }

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InvalidArgumentError, Option } from "commander";
 import type { SurveyResult } from "../../analysis/mutation.ts";
-import { unlessHung } from "../../campaign/endless-handlers.ts";
+import { unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, extent } from "../../campaign/verdict.ts";
 import { catalogueFor, readReport } from "../../project/load.ts";
 import { folderName, inFolder, replayCommand } from "../../report/index.ts";

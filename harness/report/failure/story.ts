@@ -8,6 +8,7 @@ import { noPaint, type RunFile, type Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
 import { count, cut, ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
+import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { chooseLines } from "./story-choice.ts";
 import { type Causes, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
@@ -158,6 +159,7 @@ export const storyFile: RunFile = {
       ...wrapped(cause.headline, "", "", fileWidth),
       "",
       ...causeLines(cause, fileWidth, noPaint),
+      ...lastLinesOf(reported.run),
       "",
       ...excerpts.flatMap((excerpt) => [...excerptLines(excerpt), ""]),
       `See it again: ${replayOf(reported, out)}`,

@@ -1,6 +1,7 @@
 /** Packs a trace for a page, and unpacks it there: each text and each content once, each record a row of small numbers. */
 
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
+import { shortened } from "../../text/data.ts";
 import { json } from "../words/text.ts";
 import type { PackedState, PackedTrace } from "./model.ts";
 
@@ -38,12 +39,28 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
 };
 const kinds = Object.keys(shapes) as readonly Kind[];
 
+/** The most characters of a text on a page, and the most once all values together have `mostCharacters`. */
+const longestValue = 10_000;
+const shortestValue = 500;
+const mostCharacters = 10_000_000;
+
+/** The value with its texts and lists cut, each with a note. */
+function withShortTexts(value: unknown, most: number): unknown {
+  if (typeof value === "string") return shortened(value, most);
+  if (typeof value !== "object" || value === null) return value;
+  if (!Array.isArray(value))
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withShortTexts(inner, most)]));
+  const kept = value.slice(0, most / 10).map((inner) => withShortTexts(inner, most));
+  return kept.length === value.length ? kept : [...kept, `... (${value.length - kept.length} more items are cut)`];
+}
+
 /** Gives each value a number, from 1; 0 stands for none. */
 export class Values {
   readonly all: unknown[] = [];
   private readonly places = new Map<string, number>();
   /** By identity first: a message is the same object wherever it turns up. */
   private readonly known = new Map<unknown, number>();
+  private characters = 0;
 
   place(value: unknown): number {
     if (value === undefined) return 0;
@@ -52,7 +69,10 @@ export class Values {
     const text = json(value);
     let place = this.places.get(text);
     if (place === undefined) {
-      place = this.all.push(value);
+      // A page with every byte of large messages would not open.
+      const most = this.characters > mostCharacters ? shortestValue : longestValue;
+      this.characters += Math.min(text.length, most);
+      place = this.all.push(text.length > most ? withShortTexts(value, most) : value);
       this.places.set(text, place);
     }
     this.known.set(value, place);

@@ -4,6 +4,7 @@ import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { causeFor, causeLines, headlineFor } from "../cause/index.ts";
+import { lastLinesOf } from "../failure/last-lines.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
@@ -136,6 +137,7 @@ function storyLines(campaign: Campaign, failure: Failure, reported: ReportedRun,
     `${paint(style, `${visible(failure.violation.check)} is violated`)} (${nth})`,
     ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
     ...(cause === undefined ? [] : ["", ...causeLines(cause, inner, paint)]),
+    ...lastLinesOf(reported.run),
   ];
 }
 

@@ -2,6 +2,7 @@
 
 import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/scenario.ts";
+import { visible, withoutCommands } from "../../text/data.ts";
 import { describeBaselineEntry } from "../baseline.ts";
 import { replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
@@ -11,9 +12,10 @@ import { count } from "../words/text.ts";
 
 type Command = "error" | "warning" | "notice";
 
-/** As actions/toolkit writes a command's message. */
+/** As actions/toolkit writes a command's message, and without control characters. */
 function escapeData(text: string): string {
-  return text.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
+  const safe = withoutCommands(text.replace(/[^\r\n]+/g, visible));
+  return safe.replaceAll("%", "%25").replaceAll("\r", "%0D").replaceAll("\n", "%0A");
 }
 
 /** As actions/toolkit writes a command's properties. */

@@ -14,4 +14,6 @@ export interface MachineNode extends Node {
 export interface MachineContext extends Context {
   /** States the fact that an HTTP request, such as "GET /notes", was answered. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
+  /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
+  exitedWithError(code: number): void;
 }

@@ -6,6 +6,7 @@ import { type Effects, effectKind } from "../contract/effects.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import type { EventLoop } from "../core/loop.ts";
+import { lastLines } from "../model/budgets.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import type { MutationHooks } from "./hooks.ts";
 import type { SimNode } from "./node.ts";
@@ -85,8 +86,21 @@ export class ActiveHandler {
   reportBreach(breach: Breach): ContractError {
     const { sentence, ...details } = breach;
     if (this.closed) recordLateBreach(breach);
-    this.deps.recorder.halt("contract", "contract", sentence, details);
+    const printed = this.lastLogLines();
+    const data = printed === "" ? breach.data : { ...breach.data, printed };
+    this.deps.recorder.halt("contract", "contract", sentence, { ...details, data });
     return new ContractError(sentence);
+  }
+
+  /** The effects of a handler that ends the run are never applied, so its log lines would be lost. */
+  private lastLogLines(): string {
+    if (this.context === undefined) return "";
+    const { kinds, subjects, count } = this.effects;
+    const lines = subjects.filter((_, i) => i < count && kinds[i] === effectKind.log);
+    return lines
+      .slice(-lastLines.count)
+      .map((line) => String(line).slice(0, lastLines.length))
+      .join("\n");
   }
 
   /** The run was judged. Whoever uses ctx from now on does so in a promise or a callback that outlived it. */

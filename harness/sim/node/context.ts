@@ -23,6 +23,8 @@ export interface ContextDependencies extends RandomSource {
   readonly clockFaults: ClockFaults;
   readonly diskFaults: DiskFaults;
   readonly recorder: Recorder;
+  /** Whether no fault has begun yet. */
+  readonly isCalm: () => boolean;
 }
 
 /** Timers are set less than this far ahead. */
@@ -145,6 +147,12 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   answered(request: string, status: number, body: object = nothing): void {
     this.state(`${request} -> ${status}`, body, request.length);
+  }
+
+  exitedWithError(code: number): void {
+    if (!this.deps.isCalm()) return;
+    const node = this.node.id;
+    this.handler.breakContract(`${node} exited with code ${code}, although there was no fault`, "error-exit", { node, code });
   }
 
   /** `requestLength`: how much of the name is an HTTP request. */
