@@ -59,12 +59,13 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
       for (const scenario of readCases(file, catalogue)) {
         test(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
           executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
-          // A test that has timed out must not keep the workers from the next one.
+          const own = executor;
+          // A test that has timed out interrupts its executor, so the next one needs another.
           signal.addEventListener("abort", () => {
-            void executor?.close();
-            executor = undefined;
+            if (executor === own) executor = undefined;
           });
-          const attached = await judge(executor, scenario, catalogue, options, signal);
+          const attached = await judge(own, scenario, catalogue, options, signal).finally(() => signal.aborted && own.close());
+          if (signal.aborted) return;
           if (attached === undefined) return;
           for (const { message, path } of attached.files) await annotate(message, { path });
           throw attached.error;

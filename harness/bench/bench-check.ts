@@ -10,12 +10,13 @@ import { checkLinearizable } from "../check/index.ts";
 import { models } from "../check/models/registry.ts";
 import { atoms, fewValues } from "../check/testing/atoms.ts";
 import { falsified, simulated } from "../check/testing/simulated.ts";
+import { timeCommand } from "./check-command.ts";
 import { explain } from "./check-explain.ts";
 import { porcupine } from "./check-porcupine.ts";
 import { milliseconds, number, peakMb, print, read, timed, type Verdict, watch } from "./check-timing.ts";
 
 const usage = `
-npm run bench:check -- [--part forms|engine|etcd|explain]... [--model NAME]... [--sizes 1000,10000] [--clients 5,100]
+npm run bench:check -- [--part forms|engine|etcd|explain|command]... [--model NAME]... [--sizes 1000,10000] [--clients 5,100]
 npm run bench:check -- --part porcupine --porcupine ./porcupine-bench
 npm run bench:check -- --files history.jsonl --files etcd.log --model cas-register [--format NAME]
 
@@ -23,13 +24,14 @@ forms    every model on generated histories, valid and with one wrong answer aft
 engine   cas-register with 5 values, 10 clients, 10,000 operations, 0 to 20 of them crashed
 etcd     the etcd logs of SEEDQUAKE_HISTORIES (default ../shared/histories), all together, once warm
 explain  a verdict with its explanation against the bare verdict
+command  the whole command on an invalid file of every model, with reading and explaining
 porcupine  the same files by Porcupine (a binary made of harness/bench/porcupine/main.go) and by us
 --files  times the given files, without the reading`;
 
 const { values: flags } = parseArgs({
   options: {
-    part: { type: "string", multiple: true, default: ["forms", "engine", "etcd", "explain"] },
-    model: { type: "string", multiple: true, default: Object.keys(atoms) },
+    part: { type: "string", multiple: true, default: ["forms", "engine", "etcd", "explain", "command"] },
+    model: { type: "string", multiple: true },
     sizes: { type: "string", default: "1000,10000,100000,1000000" },
     clients: { type: "string", default: "5,100" },
     files: { type: "string", multiple: true, default: [] },
@@ -40,6 +42,7 @@ const { values: flags } = parseArgs({
   },
 });
 
+const names = flags.model ?? Object.keys(atoms);
 const sizes = flags.sizes.split(",").map(Number);
 const clients = flags.clients.split(",").map(Number);
 
@@ -97,7 +100,7 @@ const columns = [-15, 7, -7, 10, 9, 12, 8, -8, -30] as const;
 function forms(): void {
   console.log("\nclosed forms: generated histories\n");
   print(["model", "clients", "history", "operations", "ms", "operations/s", "peak MB", "verdict", "engine"], columns);
-  for (const name of flags.model) {
+  for (const name of names) {
     for (const busy of clients) {
       const rows = child(name, busy);
       for (const bad of [false, true]) {
@@ -214,7 +217,11 @@ function etcd(): void {
 }
 
 function explanations(): void {
-  wrong += explain(flags.model, [100, ...sizes]);
+  wrong += explain(names, [100, ...sizes]);
+}
+
+function command(): void {
+  wrong += timeCommand(flags.model ?? Object.keys(models), sizes);
 }
 
 function sideBySide(): void {
@@ -233,7 +240,7 @@ function sideBySide(): void {
 function timeFiles(): void {
   const widths = [-50, 10, 10, 10, -8, -30];
   print(["file", "operations", "first ms", "best ms", "verdict", "engine"], widths);
-  const [name] = flags.model;
+  const [name] = names;
   let sum = 0;
   for (const file of flags.files) {
     const history = read(file, flags.format as FormatName | "auto", name!);
@@ -251,12 +258,19 @@ if (flags.help) {
   console.log(usage.trim());
 } else if (flags.child) {
   // What is measured first must not pay for the compiling.
-  for (let i = 0; i < 2; i++) measure(flags.model[0]!, clients[0]!, 5_000);
-  for (const size of sizes) for (const row of measure(flags.model[0]!, clients[0]!, size)) console.log(JSON.stringify(row));
+  for (let i = 0; i < 2; i++) measure(names[0]!, clients[0]!, 5_000);
+  for (const size of sizes) for (const row of measure(names[0]!, clients[0]!, size)) console.log(JSON.stringify(row));
 } else if (flags.files.length > 0) {
   timeFiles();
 } else {
-  const parts: Readonly<Record<string, () => void>> = { forms, engine, etcd, explain: explanations, porcupine: sideBySide };
+  const parts: Readonly<Record<string, () => void>> = {
+    forms,
+    engine,
+    etcd,
+    explain: explanations,
+    command,
+    porcupine: sideBySide,
+  };
   for (const part of flags.part) {
     const run = parts[part];
     if (run === undefined) throw new Error(`--part takes ${Object.keys(parts).join(", ")}; found "${part}".`);

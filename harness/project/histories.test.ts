@@ -44,7 +44,7 @@ async function judge({ path, model: name, initial }: Known) {
   const first = initial === undefined ? undefined : initialState(name, initial);
   if (first !== undefined && "expected" in first) throw new Error(`${path}: the initial value should be ${first.expected}`);
   const model = { ...models[name]!, ...(first !== undefined && { init: first.state }) };
-  return judgeRecorded(history, model);
+  return Object.assign(judgeRecorded(history, model), { hasSuccess: history.operations.some(({ outcome }) => outcome === "ok") });
 }
 
 describe.skipIf(!existsSync(table))("recorded histories", () => {
@@ -65,8 +65,9 @@ describe.skipIf(!existsSync(table))("recorded histories", () => {
   });
 
   it.each(all)("$path ($model) is $expected", async (one) => {
-    const { verdict, reason } = await judge(one);
-    expect(verdict, reason).toBe(one.expected);
+    const { verdict, reason, hasSuccess } = await judge(one);
+    // Knossos passes two histories in which every operation failed. They show nothing, as Elle says of such histories too.
+    expect(verdict, reason).toBe(hasSuccess ? one.expected : "unknown");
   });
 
   it.skipIf(!all.some(({ path }) => path === "real/redis-failover.jsonl"))(

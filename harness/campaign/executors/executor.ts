@@ -12,7 +12,7 @@ export interface Executor {
   submit<T extends Task>(task: T): Promise<ResultOf<T>>;
   /** The results of this scenario's batches are no longer needed, so they may be dropped. */
   dropBatches?(scenario: Scenario): void;
-  /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for handlers that do not return. */
+  /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for handlers that do not return. This lasts until it is closed. */
   cutShort?(): void;
   /** The violations that are being shrunk at this moment. */
   shrinking?(): readonly ShrinkProgress[];

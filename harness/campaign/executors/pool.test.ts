@@ -168,7 +168,8 @@ describe("a campaign on worker threads", () => {
   it("keeps what was found when it is interrupted", async () => {
     const { own, scenario } = await unreplicated();
     let runs = 0;
-    const campaign = await runCampaign(poolOf(1, toys), scenario, own, {
+    const threads = new Pool({ workers: 1, registry: toys });
+    const campaign = await runCampaign(threads, scenario, own, {
       baseSeed: 1,
       runs: 100_000,
       interrupted: () => runs > 50,
@@ -176,6 +177,7 @@ describe("a campaign on worker threads", () => {
         runs = Math.max(runs, progress.runs);
       },
     });
+    await threads.close();
     expect(campaign.runs).toBeLessThan(500);
     expect(campaign.verdict).toBe("violation");
     expect(campaign.failures.length).toBeGreaterThan(0);

@@ -72,6 +72,33 @@ describe("a suite on three machines", () => {
     expect([status, err]).toEqual([2, expect.stringMatching(what)]);
   });
 
+  it("counts the runs that the shards were asked for when some are missing", async () => {
+    for (const index of [1, 2]) await run(`gap${index}`, "--shard", `${index}/2`, "--runs", "60", "--case", "fenced");
+    const journal = join(folder, "gap2", "journal.jsonl");
+    writeFileSync(journal, `${readFileSync(journal, "utf8").split("\n")[0]}\n`);
+    const merged = await seedquake("merge", "gap1", "gap2", "--out", "gap", "--workers", "1");
+    expect([merged.status, merged.out]).toEqual([3, expect.stringContaining("interrupted after 50 of 60 runs")]);
+  });
+
+  it("resumes and merges regressions, whose runs begin at a seed of their own", async () => {
+    writeFileSync(join(folder, "calm.yaml"), "protocol: raft\nworkload: { register: { operations: 2, within: 1s } }\n");
+    const suite =
+      "description: kept\nsuite:\n  regressions:\n    - { file: calm.yaml, seed: 40, around: 3 runs, expect: valid }\n";
+    writeFileSync(join(folder, "kept.yaml"), suite);
+    const kept = (...more: string[]): Promise<Said> => seedquake("run", "kept.yaml", "--workers", "1", ...more);
+    await kept("--out", "kept-whole");
+    await kept("--out", "kept", "--shard", "1/1");
+    expect(await kept("--out", "kept", "--shard", "1/1", "--resume")).toMatchObject({ status: 0, err: "" });
+    expect(await seedquake("merge", "kept", "--out", "kept-merged", "--workers", "1")).toMatchObject({ status: 0, err: "" });
+    expect(summary("kept-merged")).toEqual(summary("kept-whole"));
+    expect(summary("kept-merged")).toMatchObject({
+      campaigns: [
+        { baseSeed: 40, runs: 1 },
+        { baseSeed: 41, runs: 3 },
+      ],
+    });
+  });
+
   it("refuses shards of other runs", async () => {
     const other = await run("other", "--shard", "2/3", "--seed", "7", "--runs", "1");
     expect(other.status).toBe(0);

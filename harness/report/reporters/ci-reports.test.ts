@@ -26,7 +26,7 @@ describe("GitHub's annotations", () => {
     const text = github(suiteOf({ ...campaignSaying(evil), scenario: { ...scenario, name: "a:b,c" } }), setting);
     expect(text.split("\n")).toHaveLength(2);
     expect(text).toContain(
-      "::error file=scenarios/mutants/raft-local-reads.yaml,line=2,title=a%3Ab%2Cc%3A linearizable is violated::50%25: a,b%0D%0A::set-output",
+      "::error file=scenarios/mutants/raft-local-reads.yaml,line=2,title=a%3Ab%2Cc%3A linearizable is violated::50%25: a,b%0D%0A\\u003a:set-output name=x::y\\u001b[31m",
     );
   });
 
