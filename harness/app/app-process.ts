@@ -50,6 +50,19 @@ export class AppProcess {
   /** Process id. */
   readonly pid: number;
   dead = false;
+  /** Whether it has ever listened on a port. */
+  hasListened = false;
+  /** True until its entry has been evaluated, with every top-level `await`. */
+  isLoading = true;
+  /** Its open servers and sockets. Each says whether it keeps the process alive just now. */
+  readonly handles = new Set<() => boolean>();
+  /** Emits an event on the program's `process`. Returns true if it has a listener for it. */
+  emit: (event: string, ...args: unknown[]) => boolean = () => false;
+  /** The program's `process.exitCode`. */
+  exitCode: () => number | undefined = () => undefined;
+  private isLeaving = false;
+  /** System calls that the thread pool has been given, and has not made yet. */
+  private readonly pool = new Set<() => void>();
   /** The globals of the program, by name. */
   globals: Readonly<Record<string, unknown>> = {};
   /** Own properties of its globalThis. */
@@ -103,6 +116,52 @@ export class AppProcess {
     );
   }
 
+  /**
+   * Makes a system call in the thread pool, and passes its result to `done`. A slow sync delays only that. The call is made even if the
+   * process exits first, as Node waits for its threads.
+   */
+  inPool<T>(call: () => T, done: (result: T) => void): void {
+    const job = (): void => void call();
+    this.pool.add(job);
+    this.soon(() => {
+      this.pool.delete(job);
+      const { result, slow } = this.host.files.withoutWaiting(call);
+      if (slow === undefined) done(result);
+      else
+        this.after(slow.ms, () => {
+          slow.finish();
+          done(result);
+        });
+    });
+  }
+
+  /** Whether anything is left that the process waits for. */
+  get isAlive(): boolean {
+    if (this.loop.isAlive) return true;
+    for (const keepsAlive of this.handles) if (keepsAlive()) return true;
+    return false;
+  }
+
+  /** Ends a process that has nothing left to do, unless a listener for `beforeExit` gives it more. */
+  endIfIdle(): void {
+    if (this.dead || this.isAlive) return;
+    this.act(() => this.emit("beforeExit", this.exitCode() ?? 0));
+    // Node's code for a top-level await that never settles is 13.
+    if (!this.isAlive) this.act(() => this.leave(this.exitCode() ?? (this.isLoading ? 13 : 0)));
+  }
+
+  /** Ends the process in order: its `exit` listeners run, and may change the code. `error`: what it dies of. */
+  leave(code: number, error?: unknown): void {
+    if (this.dead) return;
+    const before = this.exitCode();
+    if (!this.isLeaving) {
+      this.isLeaving = true;
+      this.attempt(() => this.emit("exit", code));
+      for (const job of this.pool) if (!this.dead) this.attempt(job);
+    }
+    this.host.exited(this, this.exitCode() === before ? code : (this.exitCode() ?? code), error);
+  }
+
   /** Uniform in [0, 1). */
   random(): number {
     return this.host.draw() / 4294967296;
@@ -146,7 +205,7 @@ export class AppProcess {
       if (another === exit) return;
       error = another;
     }
-    this.host.exited(this, 1, error);
+    this.leave(1, error);
   }
 
   /** Marks the process as dead. Code of it that still runs has no effect. */

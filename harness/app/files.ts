@@ -3,24 +3,36 @@
  * power cut is what was synced: a file's sync covers its contents, a directory's sync the names in it.
  *
  * A directory is one record with all of its names, so names change atomically and in order. A file is a log of writes and truncations, of
- * which a power cut may lose any that were not synced.
+ * which a power cut may lose or tear any that were not synced (kernel/power-cut.ts).
  */
 
 import type { Disk } from "../protocol.ts";
+import type { Drive } from "../sim/contract/machine.ts";
 import type { Entry, Image } from "./image.ts";
+import type { Change } from "./kernel/power-cut.ts";
 
 type Names = Readonly<Record<string, Entry>>;
-
-type Change =
-  | { readonly at: number; readonly bytes: string; readonly ms: number }
-  | { readonly size: number; readonly ms: number };
 
 /** The current contents of a file. The buffer may be larger than the file. */
 interface Contents {
   buffer: Buffer;
   size: number;
   changedMs: number;
+  /** Whether the buffer is the image's own, which must be copied before it is changed. */
+  isShared: boolean;
+  /** From here on the buffer holds only zeroes. */
+  zeroFrom: number;
 }
+
+/** A sync that takes time. It covers what was written before it began. */
+export interface SlowSync {
+  readonly ms: number;
+  finish(): void;
+}
+
+/** A larger write reaches the disk in pieces of this size, and a kill may fall between two. */
+const pieceBytes = 512 * 1024;
+const blockBytes = 4_096;
 
 const root: Entry = { id: "/", kind: "directory", mode: 0o755 };
 
@@ -34,7 +46,7 @@ export class FileError extends Error {
 }
 
 export class Files {
-  private readonly disk: Disk;
+  private readonly disk: Drive;
   private readonly now: () => number;
   private readonly image: Image;
   private readonly contents = new Map<string, Contents>();
@@ -47,12 +59,25 @@ export class Files {
   private readonly generations = new Map<string, number>();
   /** The ids that had a name since the machine started. */
   private named: Set<string> | undefined;
+  private readonly copiesOnWrite: boolean;
+  /** How often each file and directory was changed, and how many of these changes a sync has dealt with. By their names on the disk. */
+  private readonly changes = new Map<string, { made: number; synced: number }>();
+  /** Files that have used the rest of their last block on a full disk. */
+  private readonly exhausted = new Set<string>();
+  /** Files whose cached contents a failed sync has kept from the disk. */
+  private readonly unwritten = new Set<string>();
+  /** The slow syncs of a call in the thread pool; undefined outside of one. */
+  private slowSyncs: SlowSync[] | undefined;
   /** The working directory of the process. */
   home: string;
 
-  /** `now`: the wall clock, in ms. `image`: the initial contents of the disk. */
-  constructor(disk: Disk, home: string, now: () => number, image: Image) {
-    this.disk = disk;
+  /**
+   * `now`: the wall clock, in ms. `image`: the initial contents of the disk. `copiesOnWrite`: every change needs space, so a full disk refuses
+   * them all.
+   */
+  constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, copiesOnWrite = false) {
+    this.copiesOnWrite = copiesOnWrite;
+    this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
     this.image = image;
     this.home = home;
     this.now = now;
@@ -121,7 +146,9 @@ export class Files {
     const names = { ...this.names(directory) };
     change(names);
     this.named ??= new Set(this.idsBelow(root));
+    if (this.copiesOnWrite) this.needSpace(directory.id);
     this.disk.write(recordOf(directory), names);
+    this.changesOf(recordOf(directory)).made++;
     this.times.set(directory.id, this.now());
   }
 
@@ -136,6 +163,7 @@ export class Files {
     const name = names.at(-1);
     if (name === undefined) throw new FileError("EEXIST");
     const parent = this.parent(names);
+    if (kind === "directory") this.needSpace(parent.id);
     const id = this.freeId(`/${names.join("/")}`, kind);
     const entry: Entry = { id, kind, mode, ms: this.now(), ...(to === undefined ? {} : { to }) };
     this.changeNames(parent, (all) => {
@@ -202,7 +230,7 @@ export class Files {
     this.changeNames(destination, (all) => {
       all[target.at(-1)!] = entry;
     });
-    this.sync(destination);
+    this.disk.sync(recordOf(destination));
     this.changeNames(source, (all) => {
       delete all[names.at(-1)!];
     });
@@ -233,9 +261,10 @@ export class Files {
     let contents = this.contents.get(file.id);
     if (contents !== undefined) return contents;
     const first = this.image.contents.get(file.id);
-    contents = { buffer: Buffer.from(first ?? ""), size: first?.length ?? 0, changedMs: file.ms ?? 0 };
+    const size = first?.length ?? 0;
+    contents = { buffer: first ?? Buffer.alloc(0), size, changedMs: file.ms ?? 0, isShared: true, zeroFrom: size };
     for (const change of this.disk.log<Change>(file.id).entries()) {
-      // A torn write is ignored entirely, because its length is lost too.
+      // An entry that the simulator tore has lost its length too, so it is ignored.
       if (!("torn" in change)) apply(contents, change);
     }
     this.contents.set(file.id, contents);
@@ -260,30 +289,115 @@ export class Files {
     return buffer.subarray(0, size);
   }
 
+  /** Writes all bytes. @throws DiskError on a full disk, where a part of them may have been written */
   write(file: Entry, at: number, bytes: Buffer): void {
-    this.change(file, { at, bytes: bytes.toString("latin1"), ms: this.now() });
+    for (let done = 0; done < bytes.length; ) done += this.writeSome(file, at + done, bytes.subarray(done));
+  }
+
+  /** The system call: returns how many bytes it wrote, which on a full disk may be fewer. @throws DiskError if it can write none */
+  writeSome(file: Entry, at: number, bytes: Buffer): number {
+    const count = this.roomFor(file, at, bytes.length);
+    for (let from = 0; from < count; from += pieceBytes) {
+      const piece = bytes.toString("latin1", from, Math.min(count, from + pieceBytes));
+      this.change(file, { at: at + from, bytes: piece, oldSize: this.size(file), ms: this.now() });
+    }
+    return count;
+  }
+
+  /**
+   * On a full disk a file can be overwritten, and can grow once more, to the end of its last block. A run is too short to fill a block with
+   * small records, so a write that would not reach that end is cut in half.
+   */
+  private roomFor(file: Entry, at: number, length: number): number {
+    if (this.copiesOnWrite) this.needSpace(file.id);
+    const size = this.size(file);
+    const growth = at + length - size;
+    if (growth <= 0) return length;
+    const error = this.disk.lackOfSpace(file.id);
+    if (error === undefined) {
+      this.exhausted.delete(file.id);
+      return length;
+    }
+    const inBlock = this.exhausted.has(file.id) ? 0 : (blockBytes - (size % blockBytes)) % blockBytes;
+    this.exhausted.add(file.id);
+    const room = size + (inBlock < growth ? inBlock : Math.floor(growth / 2)) - at;
+    if (room <= 0) throw error;
+    return room;
+  }
+
+  private needSpace(name: string): void {
+    const error = this.disk.lackOfSpace(name);
+    if (error !== undefined) throw error;
   }
 
   truncate(file: Entry, size: number): void {
-    if (this.size(file) !== size) this.change(file, { size, ms: this.now() });
+    if (this.size(file) === size) return;
+    if (this.copiesOnWrite) this.needSpace(file.id);
+    this.change(file, { size, ms: this.now() });
   }
 
   private change(file: Entry, change: Change): void {
     const contents = this.load(file);
     this.disk.log<Change>(file.id).append(change);
+    this.changesOf(file.id).made++;
     this.times.delete(file.id);
     apply(contents, change);
   }
 
-  /** Makes durable what was written to this file, or the names in this directory. */
+  private changesOf(name: string): { made: number; synced: number } {
+    const changes = this.changes.get(name) ?? { made: 0, synced: 0 };
+    this.changes.set(name, changes);
+    return changes;
+  }
+
+  /**
+   * Makes durable what was written to this file, or the names in this directory.
+   * @throws FileError EIO when a fault fails it. As on Linux, the data can still be read for a while, and the next sync succeeds without it.
+   */
   sync(entry: Entry): void {
-    this.disk.sync(entry.kind === "directory" ? recordOf(entry) : entry.id);
+    const name = entry.kind === "directory" ? recordOf(entry) : entry.id;
+    const changes = this.changesOf(name);
+    const { made, synced } = changes;
+    changes.synced = made;
+    if (made > synced && this.disk.failsSync(name, (change) => "bytes" in (change as Change))) {
+      this.unwritten.add(name);
+      throw new FileError("EIO");
+    }
+    const ms = this.slowSyncs === undefined ? 0 : this.disk.syncMs();
+    if (ms === 0) this.disk.sync(name);
+    else this.slowSyncs!.push({ ms, finish: () => this.disk.finishSync(name, changes.made - made) });
+  }
+
+  /** Makes a call of the thread pool. If it syncs a slow disk, the process goes on, and the caller must wait for `slow` and finish it. */
+  withoutWaiting<T>(call: () => T): { readonly result: T; readonly slow: SlowSync | undefined } {
+    const syncs: SlowSync[] = [];
+    this.slowSyncs = syncs;
+    try {
+      const result = call();
+      const finish = (): void => {
+        for (const sync of syncs) sync.finish();
+      };
+      return { result, slow: syncs.length === 0 ? undefined : { ms: syncs.reduce((sum, { ms }) => sum + ms, 0), finish } };
+    } finally {
+      this.slowSyncs = undefined;
+    }
+  }
+
+  /** Drops from the cache what failed syncs have lost. Linux does so at any time; here it happens when the process ends. */
+  evict(): void {
+    for (const id of this.unwritten) this.contents.delete(id);
+    this.unwritten.clear();
   }
 
   /** Clears the cache, so that contents are read from the disk again. */
   forget(): void {
     this.contents.clear();
   }
+}
+
+function withoutFaults(disk: Disk): Drive {
+  const sound = { lackOfSpace: () => undefined, syncMs: () => 0, finishSync() {}, failsSync: () => false };
+  return Object.assign(Object.create(disk) as Disk, sound);
 }
 
 function recordOf(directory: Entry): string {
@@ -293,21 +407,26 @@ function recordOf(directory: Entry): string {
 function apply(contents: Contents, change: Change): void {
   contents.changedMs = change.ms;
   if ("size" in change) {
+    contents.size = Math.min(contents.size, change.size);
+    makeRoom(contents, change.size);
     // Zero the truncated bytes, so that they do not reappear when the file grows.
-    if (change.size < contents.size) contents.buffer.fill(0, change.size, contents.size);
-    else grow(contents, change.size);
+    if (change.size < contents.zeroFrom) contents.buffer.fill(0, change.size, contents.zeroFrom);
+    contents.zeroFrom = Math.min(contents.zeroFrom, change.size);
     contents.size = change.size;
     return;
   }
   const end = change.at + change.bytes.length;
-  grow(contents, end);
+  makeRoom(contents, end);
   contents.buffer.write(change.bytes, change.at, "latin1");
+  contents.zeroFrom = Math.max(contents.zeroFrom, end);
   contents.size = Math.max(contents.size, end);
 }
 
-function grow(contents: Contents, size: number): void {
-  if (contents.buffer.length >= size) return;
-  const buffer = Buffer.alloc(Math.max(size, 2 * contents.buffer.length, 64));
-  contents.buffer.copy(buffer, 0, 0, contents.size);
+/** Gives the file a buffer of its own, with at least this size. */
+function makeRoom(contents: Contents, size: number): void {
+  if (contents.buffer.length >= size && !contents.isShared) return;
+  const buffer = Buffer.alloc(Math.max(size, contents.isShared ? contents.size : 2 * contents.buffer.length, 64));
+  contents.zeroFrom = contents.buffer.copy(buffer, 0, 0, Math.min(contents.size, contents.zeroFrom));
   contents.buffer = buffer;
+  contents.isShared = false;
 }

@@ -5,8 +5,10 @@ export class Task {
   readonly dueMs: number;
   readonly order: number;
   run: (() => void) | undefined;
+  private readonly referenced: Set<Task>;
 
-  constructor(dueMs: number, order: number, run: () => void) {
+  constructor(dueMs: number, order: number, run: () => void, referenced: Set<Task>) {
+    this.referenced = referenced.add(this);
     this.dueMs = dueMs;
     this.order = order;
     this.run = run;
@@ -14,11 +16,25 @@ export class Task {
 
   cancel(): void {
     this.run = undefined;
+    this.unref();
+  }
+
+  /** Lets the task keep its process alive, as it does at first. Only for a task that has not run yet. */
+  ref(): this {
+    if (this.run !== undefined) this.referenced.add(this);
+    return this;
+  }
+
+  /** Lets the process end before the task is due. */
+  unref(): this {
+    this.referenced.delete(this);
+    return this;
   }
 }
 
 export class EventLoop {
   private readonly heap: Task[] = [];
+  private readonly referenced = new Set<Task>();
   private count = 0;
   private readonly now: () => number;
 
@@ -29,7 +45,7 @@ export class EventLoop {
 
   /** Schedules a task in `ms` milliseconds. Tasks due at the same time keep their order. */
   after(ms: number, run: () => void): Task {
-    const task = new Task(this.now() + ms, ++this.count, run);
+    const task = new Task(this.now() + ms, ++this.count, run, this.referenced);
     this.push(task);
     return task;
   }
@@ -45,11 +61,17 @@ export class EventLoop {
     const { next } = this;
     // The simulator counts in whole microseconds.
     if (next === undefined || next > this.now() + 0.001) return undefined;
-    return this.pop();
+    return this.pop().unref();
+  }
+
+  /** Whether a task waits that keeps the process alive. */
+  get isAlive(): boolean {
+    return this.referenced.size > 0;
   }
 
   clear(): void {
     this.heap.length = 0;
+    this.referenced.clear();
   }
 
   private push(task: Task): void {

@@ -19,6 +19,8 @@ const writer =
       files.writeFileSync("/data/b", "two");
       for (const name of synced) files.fsyncSync(files.openSync(name, "r"));
     }, 50);
+    // Keeps the process alive, so that there is one to kill.
+    setTimeout(() => {}, 1_000);
   };
 
 const cutAt = (atMs: number) => (cluster: Parameters<NonNullable<Parameters<typeof host>[2]>>[0]) => {

@@ -2,13 +2,15 @@
 
 import type { Context, Node, NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
-import type { MachineContext, MachineOrder } from "../sim/contract/machine.ts";
+import type { MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
 import { AppProcess, exit, type Host } from "./app-process.ts";
 import { cannotStart, failedStart } from "./bundling/starts.ts";
 import type { Facts } from "./define.ts";
 import { findFacts } from "./facts.ts";
 import { Files } from "./files.ts";
 import type { Image } from "./image.ts";
+import { remainsOf } from "./kernel/power-cut.ts";
+import { type Mark, Progress } from "./kernel/progress.ts";
 import { EventLoop } from "./loop.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
@@ -49,6 +51,7 @@ export class Machine implements Node<Segment>, Host {
   readonly isClient: boolean = false;
   readonly files: Files;
   readonly tcp: TcpStack;
+  readonly remainsOf: MachineNode["remainsOf"];
   protected readonly ctx: Context<Segment>;
   protected readonly options: MachineOptions;
   protected proc: AppProcess | undefined;
@@ -56,6 +59,14 @@ export class Machine implements Node<Segment>, Host {
   protected exports: object | undefined;
   private readonly kernel: EventLoop;
   private armedMs = Number.POSITIVE_INFINITY;
+  private readonly progress: Progress;
+  /** When the timer of the kernel is due, which works while the process stands still. */
+  private kernelArmedMs = Number.POSITIVE_INFINITY;
+  /** How often the kernel has taken each segment that the process has not come to yet. */
+  private readonly taken = new Map<Segment, number>();
+  /** Where a process ended that had done its work for good. */
+  private finished: Mark | undefined;
+  private isTerminating = false;
   private starts = 0;
   private failedStarts = 0;
   private isKilled = false;
@@ -68,12 +79,16 @@ export class Machine implements Node<Segment>, Host {
     this.options = options;
     this.id = ctx.id;
     this.kernel = new EventLoop(() => this.elapsed());
-    this.files = new Files(ctx.disk, home, () => this.now(), options.image);
+    const isPlain = (ctx as MachineContext).hasPlainFaults;
+    this.progress = new Progress(ctx as MachineContext);
+    this.remainsOf = isPlain ? undefined : remainsOf;
+    this.files = new Files((ctx as MachineContext).drive(), home, () => this.now(), options.image, isPlain);
     this.tcp = new TcpStack(
       { send: (to, segment) => ctx.send(to, segment), draw: () => (this.draw() % 2_147_483_646) + 1 },
       this.kernel,
       () => this.elapsed(),
       options.timeoutMs,
+      this.progress,
     );
   }
 
@@ -134,6 +149,15 @@ export class Machine implements Node<Segment>, Host {
     proc.origin = line;
     this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
     if (error === undefined && code !== 0) (this.ctx as MachineContext).exitedWithError(code);
+    if (this.isTerminating) {
+      this.reportTerminated();
+      return;
+    }
+    // A job such as a migration is not started again.
+    if (code === 0 && error === undefined && !proc.hasListened && !this.isClient) {
+      this.finished = this.progress.mark();
+      return;
+    }
     if (this.elapsed() - proc.startedMs < startingMs) this.failedStarts++;
     else this.failedStarts = 0;
     if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };
@@ -141,9 +165,7 @@ export class Machine implements Node<Segment>, Host {
       this.state(cannotStart, failedStart(this.failedStarts, describe(error), line));
     }
     const { min, max } = restartMs;
-    this.kernel.after(min + (this.draw() % (max - min)), () => {
-      if (this.proc === undefined && !this.isKilled) this.boot();
-    });
+    this.kernel.after(min + (this.draw() % (max - min)), () => this.restart());
   }
 
   // What happens to the machine
@@ -152,36 +174,112 @@ export class Machine implements Node<Segment>, Host {
     this.attend(() => {
       this.isNew = this.ctx.disk.read("(started)") === undefined;
       if (this.isNew) {
-        this.ctx.disk.write("(started)", true);
-        this.ctx.disk.sync("(started)");
+        const drive = (this.ctx as MachineContext).drive();
+        drive.write("(started)", true);
+        drive.sync("(started)");
       }
       this.boot();
     });
   }
 
   onMessage(from: NodeId, segment: Segment): void {
-    this.attend(() => this.act(() => this.tcp.receive(from, segment)));
+    const taken = this.taken.get(segment) ?? 0;
+    if (taken > 1) this.taken.set(segment, taken - 1);
+    else if (taken === 1) this.taken.delete(segment);
+    this.attend(() =>
+      this.act(() => {
+        const waiting = this.tcp.nextNews({ from, segment });
+        if (taken === 0) this.tcp.receive(from, segment);
+        else if (waiting !== undefined) this.tcp.wake(waiting);
+      }),
+    );
   }
 
-  onTimer(): void {
-    this.armedMs = Number.POSITIVE_INFINITY;
-    this.attend(() => {});
-  }
-
-  /** A kill leaves the machine running. A peer that does not hear of a broken connection notices when it next sends. */
-  onOrder(_order: string, what?: MachineOrder): void {
+  onTimer(name: string): void {
+    if (name === "") this.armedMs = Number.POSITIVE_INFINITY;
     this.attend(() => {
-      if (what === "kill") {
-        // The kill may have interrupted a handler, so its timer and its writes may not have taken effect.
-        this.armedMs = Number.POSITIVE_INFINITY;
-        this.files.forget();
-        this.isKilled = true;
-        this.stop();
-      } else if (what === "start") {
-        this.isKilled = false;
-        if (this.proc === undefined) this.boot();
-      } else if (what !== undefined) this.act(() => this.breakConnections(what.peer, what.heard));
+      for (let news = this.tcp.nextNews(); news !== undefined; news = this.tcp.nextNews()) this.act(() => this.tcp.wake(news));
     });
+  }
+
+  /** The kernel accepts, acknowledges and sends again while the process stands still. */
+  onKernel(applied: number, arrival?: { readonly from: NodeId; readonly message: unknown }): void {
+    leaveHandler();
+    this.progress.stopAt(applied);
+    if (arrival !== undefined) {
+      const segment = arrival.message as Segment;
+      this.taken.set(segment, (this.taken.get(segment) ?? 0) + 1);
+      this.tcp.receive(arrival.from, segment);
+    }
+    const news = this.tcp.newsCount;
+    for (let task = this.kernel.takeDue(); task !== undefined; task = this.kernel.takeDue()) task.run?.();
+    // No message will make the process look at a connection that has timed out.
+    if (this.tcp.newsCount > news) this.ctx.setTimer("news", 0);
+    const { next } = this.kernel;
+    if (next === undefined || next === this.kernelArmedMs) return;
+    this.kernelArmedMs = next;
+    this.ctx.setTimer("kernel", Math.max(0, next - this.elapsed()));
+  }
+
+  get isFinished(): boolean {
+    return this.finished !== undefined;
+  }
+
+  onOrder(_order: string, what?: MachineOrder): void {
+    if (what === undefined) return;
+    if (what === "start") {
+      this.attend(() => {
+        this.isKilled = false;
+        if (this.proc === undefined && !this.isFinished) this.boot();
+      });
+    } else if (what === "terminate") this.attend(() => this.terminate());
+    else if ("killAfter" in what) this.kill(what.killAfter);
+    else this.attend(() => this.act(() => this.breakConnections(what.peer, what.heard)));
+  }
+
+  /** A kill leaves the machine running. It may interrupt a handler, whose later writes, sends and timer then never happen. */
+  private kill(applied: number): void {
+    this.progress.stopAt(applied);
+    const sendResets = this.tcp.withdraw();
+    if (applied < Number.POSITIVE_INFINITY) this.files.forget();
+    if (this.finished !== undefined && this.progress.isAhead(this.finished)) this.finished = undefined;
+    this.attend(() => {
+      this.armedMs = Number.POSITIVE_INFINITY;
+      this.isKilled = true;
+      this.isTerminating = false;
+      sendResets();
+      // The process may have ended in the part of the handler that never happened, and its sockets must be closed all the same.
+      this.tcp.closeAll((this.ctx as MachineContext).hasPlainFaults);
+      this.stop();
+    });
+  }
+
+  /** Without a listener for SIGTERM the process dies at once, and its `exit` listeners do not run. */
+  private terminate(): void {
+    if (this.isKilled) return;
+    const { proc } = this;
+    this.isTerminating = true;
+    let isHandled = proc !== undefined;
+    proc?.act(() => {
+      isHandled = proc.emit("SIGTERM", "SIGTERM", 15);
+    });
+    if (isHandled) return;
+    this.stop();
+    this.reportTerminated();
+  }
+
+  /** The fault that sent SIGTERM starts the next process. */
+  private reportTerminated(): void {
+    this.isTerminating = false;
+    this.isKilled = true;
+    (this.ctx as MachineContext).terminated();
+  }
+
+  /** What the supervisor does. It starts no process on a machine that is paused. */
+  private restart(): void {
+    if (this.proc !== undefined || this.isKilled || this.isFinished) return;
+    if (!this.progress.isStopped) this.boot();
+    else this.kernel.after(restartMs.min, () => this.restart());
   }
 
   private breakConnections(peer: NodeId, notifiesPeer: boolean): void {
@@ -197,8 +295,11 @@ export class Machine implements Node<Segment>, Host {
   protected attend(work: () => void): void {
     // The traps for ambient time and randomness apply only to protocols.
     leaveHandler();
+    this.progress.begin();
     work();
     for (;;) {
+      // A client waits for its next operation.
+      if (!this.isClient) this.proc?.endIfIdle();
       const task = this.kernel.takeDue() ?? this.proc?.loop.takeDue();
       if (task === undefined) break;
       const { run } = task;
@@ -221,6 +322,7 @@ export class Machine implements Node<Segment>, Host {
 
   protected boot(): void {
     this.starts++;
+    this.finished = undefined;
     const { program, env, argv = [], entry = `${home}/main.js`, missed } = this.options;
     const loop = new EventLoop(() => this.elapsed());
     // Drawn, so that a pid file from before a power cut does not name the new process.
@@ -234,7 +336,12 @@ export class Machine implements Node<Segment>, Host {
       const { values } = makeScope(proc, ["/usr/local/bin/node", entry, ...argv], (module) => {
         this.exports = module;
       });
-      void Promise.resolve(program.start(values)).catch((error: unknown) => proc.threw(error, false));
+      void Promise.resolve(program.start(values)).then(
+        () => {
+          proc.isLoading = false;
+        },
+        (error: unknown) => proc.threw(error, false),
+      );
     });
   }
 
@@ -244,6 +351,7 @@ export class Machine implements Node<Segment>, Host {
     this.proc = undefined;
     proc.die();
     this.tcp.closeAll();
+    this.files.evict();
   }
 }
 

@@ -58,7 +58,9 @@ export function makeScope(proc: AppProcess, argv: readonly string[], exports: (m
 
   const timeoutSignal = (ms: number): AbortSignal => {
     const controller = new AbortController();
-    timers.setTimeout(() => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError")), ms);
+    timers
+      .setTimeout(() => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError")), ms)
+      .unref();
     return controller.signal;
   };
   const signals = new Proxy(AbortSignal, { get: (real, name) => (name === "timeout" ? timeoutSignal : Reflect.get(real, name)) });

@@ -11,7 +11,6 @@ const killOrCut = "an app crashes in one of two ways: its process is killed, or 
 const refused: Readonly<Record<string, string>> = {
   crash: killOrCut,
   "crash-loop": killOrCut,
-  "rolling-restart": killOrCut,
   duplicate: `${connections}: nothing is duplicated; a request arrives twice only if a client retries after a reset`,
   reorder: `${connections}: nothing is reordered; use slow-link to reorder the messages of different connections`,
   corrupt: `${connections}: nothing is corrupted in transit`,

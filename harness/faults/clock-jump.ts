@@ -1,5 +1,6 @@
 /** clock-jump: a wall clock jumps, and stays there. */
 
+import { z } from "zod";
 import { formatUs } from "../text/units.ts";
 import { shifts } from "../text/units-schema.ts";
 import { checkUs, drawUs } from "./amount.ts";
@@ -20,6 +21,12 @@ export const clockJump = skewFault({
   check: checkUs,
   draw: drawUs,
   format: formatUs,
-  act: (world, id, node, us) => world.jumpClock(id, node, us),
+  between: z
+    .enum(["handlers", "readings"], { error: "expected handlers or readings" })
+    .describe(
+      "where the jump falls. handlers (default): at once; readings: between two readings of the clock in one of the next handlers",
+    )
+    .optional(),
+  act: (world, id, node, us, between) => world.jumpClock(id, node, us, between),
   undo: () => {},
 });

@@ -2,6 +2,7 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
+import { type Beyond, beyond, beyondOf } from "./durable.ts";
 import type { Cluster, Problem } from "./fault.ts";
 import { applyToEach, nodeFault } from "./node-fault.ts";
 import { checkServers, parseTarget, patienceUs, type Target } from "./target.ts";
@@ -11,9 +12,10 @@ type Way = (typeof ways)[number];
 
 interface Options {
   readonly how?: Way | undefined;
+  readonly beyond?: boolean | undefined;
 }
 
-export const gone = nodeFault<"gone", Options, { readonly how: Way }>({
+export const gone = nodeFault<"gone", Options, Beyond & { readonly how: Way }>({
   word: "gone",
   doc: "A server dies or is cut off for good, also after the heal. The others must answer every client without it.",
   effect: "a server that was up went down for good, or a message to or from it was lost",
@@ -26,21 +28,23 @@ export const gone = nodeFault<"gone", Options, { readonly how: Way }>({
       .enum(ways, { error: "expected down or cut-off" })
       .describe("down: it is dead; cut-off: it runs, but is disconnected from all others (default: drawn)")
       .optional(),
+    beyond,
   },
-  checkTarget: (value, cluster) => {
-    const problems = checkServers(value, cluster, "gone", "this fault applies only to servers");
-    return problems.length > 0 ? problems : checkSurvivable(value, cluster);
-  },
-  draw: ({ how }) => (how === undefined ? fc.constantFrom(...ways) : fc.constant(how)).map((one) => ({ how: one })),
-  explicit: ({ how }) => ({ how }),
-  milder: ({ how }) => (how === "down" ? [] : [{ how: "down" }]),
+  checkTarget: (value, cluster) => checkServers(value, cluster, "gone", "this fault applies only to servers"),
+  // An app states no claims: its scenario is the claim.
+  check: (item, cluster, value) => (item.beyond === true || cluster.hasMachines === true ? [] : checkSurvivable(value, cluster)),
+  draw: (item) =>
+    (item.how === undefined ? fc.constantFrom(...ways) : fc.constant(item.how)).map((how) => ({ how, ...beyondOf(item) })),
+  explicit: ({ how, ...rest }) => ({ how, ...beyondOf(rest) }),
+  milder: (params) => (params.how === "down" ? [] : [{ ...params, how: "down" }]),
   waitUs: () => patienceUs,
   begin: (world, id, nodes, { how }) => applyToEach(nodes, (node) => world.abandon(id, node, how)),
 });
 
 /** Rejects a target with more servers than the protocol claims to survive without. */
-function checkSurvivable(value: Target, { servers, survivesWithout }: Cluster): readonly Problem[] {
-  if (survivesWithout === undefined) return [];
+function checkSurvivable(value: Target, cluster: Cluster): readonly Problem[] {
+  const { servers, survivesWithout } = cluster;
+  if (survivesWithout === undefined || checkServers(value, cluster, "gone", "").length > 0) return [];
   const choice = parseTarget(value, { servers, clients: [], selectors: [] });
   const [pool, most] = typeof choice === "string" || "select" in choice ? [[], 1] : [choice.pool, choice.max];
   const roles = new Set(servers.filter(({ id }) => pool.length === 0 || pool.includes(id)).map(({ role }) => role));

@@ -37,6 +37,8 @@ import { slowLane } from "./slow-lane.ts";
 import { slowLink } from "./slow-link.ts";
 import { slowSync } from "./slow-sync.ts";
 import { swizzle } from "./swizzle.ts";
+import { syncError } from "./sync-error.ts";
+import { terminate } from "./terminate.ts";
 import { tornWrite } from "./torn-write.ts";
 
 export const faults: readonly Fault[] = [
@@ -76,5 +78,7 @@ export const faults: readonly Fault[] = [
   slowLink,
   slowSync,
   swizzle,
+  syncError,
+  terminate,
   tornWrite,
 ];

@@ -8,6 +8,7 @@ import { durations } from "../text/units-schema.ts";
 import { checkUs, drawUs, shrinkAmount } from "./amount.ts";
 import { drawInOrder, nodeFault } from "./node-fault.ts";
 import { patienceUs } from "./target.ts";
+import { grace, usualGrace } from "./terminate.ts";
 
 const usual = { down: "10ms..500ms", pace: "10ms..1s" };
 const leastUs = 1_000;
@@ -15,12 +16,14 @@ const leastUs = 1_000;
 interface Options {
   readonly down?: string | undefined;
   readonly pace?: string | undefined;
+  readonly grace?: string | undefined;
 }
-type Pace = { readonly downUs: number; readonly paceUs: number };
+/** Only the processes of apps have a grace period. */
+type Pace = { readonly downUs: number; readonly paceUs: number; readonly graceUs?: number };
 
 export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   word: "rolling-restart",
-  doc: "Nodes restart one after the other, as when a new version is rolled out. Each is back before the next one stops.",
+  doc: "Nodes restart one after the other, as when a new version is rolled out. Each is back before the next one stops. The processes of an app are stopped as by terminate.",
   effect: "a node that was up went down",
   traits: { stopsNode: "repeatedly" },
   whose: "who is restarted",
@@ -29,12 +32,29 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
   options: {
     down: durations.describe(`how long each is down, or a range (default ${usual.down})`).optional(),
     pace: durations.describe(`how long to wait between two restarts, or a range (default ${usual.pace})`).optional(),
+    grace,
   },
-  check: (item) => [...checkUs(item.down, "down"), ...checkUs(item.pace, "pace")],
+  check: (item, { hasMachines }) => [
+    ...checkUs(item.down, "down"),
+    ...checkUs(item.pace, "pace"),
+    ...checkUs(item.grace, "grace"),
+    ...(item.grace === undefined || hasMachines === true
+      ? []
+      : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
+  ],
   drawTarget: drawInOrder,
-  draw: (item) =>
-    fc.tuple(drawUs(item.down ?? usual.down), drawUs(item.pace ?? usual.pace)).map(([downUs, paceUs]) => ({ downUs, paceUs })),
-  explicit: ({ downUs, paceUs }) => ({ down: formatUs(downUs), pace: formatUs(paceUs) }),
+  draw(item, { hasMachines }) {
+    const pace = fc
+      .tuple(drawUs(item.down ?? usual.down), drawUs(item.pace ?? usual.pace))
+      .map(([downUs, paceUs]) => ({ downUs, paceUs }));
+    if (hasMachines !== true) return pace;
+    return fc.tuple(pace, drawUs(item.grace ?? usualGrace)).map(([drawn, graceUs]) => ({ ...drawn, graceUs }));
+  },
+  explicit: ({ downUs, paceUs, graceUs }) => ({
+    down: formatUs(downUs),
+    pace: formatUs(paceUs),
+    ...(graceUs !== undefined && { grace: formatUs(graceUs) }),
+  }),
   milder: (params) => [
     ...shrinkAmount(params.downUs, leastUs).map((downUs) => ({ ...params, downUs })),
     ...shrinkAmount(params.paceUs, leastUs).map((paceUs) => ({ ...params, paceUs })),
@@ -44,26 +64,30 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
 });
 
 /** A node that is down already is skipped: the fault that stopped it restarts it. */
-function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[], { downUs, paceUs }: Pace): () => void {
+function restartInTurn(world: FaultTarget, id: string, nodes: readonly NodeId[], { downUs, paceUs, graceUs }: Pace): () => void {
   let down: NodeId | undefined;
   let over = false;
   const restartNode = (): void => {
     if (down === undefined) return;
-    world.restart(id, down);
+    world.restart(id, down, graceUs === undefined ? undefined : "process");
     down = undefined;
   };
   const next = (i: number): void => {
     const node = nodes[i];
     if (over || node === undefined) return;
-    if (!world.crash(id, node)) {
-      world.later(paceUs, () => next(i + 1));
-      return;
-    }
-    down = node;
-    world.later(downUs, () => {
-      restartNode();
-      if (!over) world.later(paceUs, () => next(i + 1));
-    });
+    const stopped = (isOwn: boolean): void => {
+      if (!isOwn) {
+        world.later(paceUs, () => next(i + 1));
+        return;
+      }
+      down = node;
+      world.later(downUs, () => {
+        restartNode();
+        if (!over) world.later(paceUs, () => next(i + 1));
+      });
+    };
+    if (graceUs === undefined) stopped(world.crash(id, node));
+    else if (!world.terminate(id, node, graceUs, stopped)) stopped(false);
   };
   next(0);
   return () => {

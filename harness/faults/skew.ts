@@ -20,7 +20,14 @@ import {
 } from "./target.ts";
 
 /** Each node has its own amount, because clocks with the same error still agree with each other. */
-export type Skew = { readonly each: { readonly [node: NodeId]: number } } | { readonly select: string; readonly by: number };
+export type Skew = ({ readonly each: { readonly [node: NodeId]: number } } | { readonly select: string; readonly by: number }) &
+  Between;
+
+/** Absent: the clock changes between two handlers. */
+type Between = { readonly between?: "readings" };
+
+const betweenOf = ({ between }: { readonly between?: string | undefined }): Between =>
+  between === "readings" ? { between } : {};
 
 /** A target, or amounts written out by node. */
 export type SkewTarget = Target | { readonly [node: string]: string };
@@ -46,12 +53,16 @@ export interface SkewKind<W extends string> extends Amounts, Pick<Fault, "doc" |
   readonly howMuch: string;
   /** What an amount looks like. */
   readonly amount: z.ZodString;
-  act(world: FaultTarget, id: FaultId, node: NodeId, by: number): void;
+  /** The schema of the option `between`, for a fault that has it. */
+  readonly between?: z.ZodType;
+  act(world: FaultTarget, id: FaultId, node: NodeId, by: number, between?: "readings"): void;
   undo(world: FaultTarget, id: FaultId, node: NodeId, by: number): void;
 }
 
 /** An item has its target under the fault's own word. */
-export type SkewItem<W extends string> = { readonly by?: string | undefined } & Readonly<Record<W, SkewTarget>>;
+export type SkewItem<W extends string> = { readonly by?: string | undefined; readonly between?: string | undefined } & Readonly<
+  Record<W, SkewTarget>
+>;
 
 /** A fault of clocks. */
 export function skewFault<const W extends string>(kind: SkewKind<W>): Fault<SkewItem<W>, Skew> {
@@ -63,20 +74,24 @@ export function skewFault<const W extends string>(kind: SkewKind<W>): Fault<Skew
     effect,
     lasts,
     ...(traits && { traits }),
-    schema: z.strictObject({ [word]: skewTarget(kind.whose, amount), by }) as unknown as z.ZodType<SkewItem<W>>,
+    schema: z.strictObject({
+      [word]: skewTarget(kind.whose, amount),
+      by,
+      ...(kind.between && { between: kind.between }),
+    }) as unknown as z.ZodType<SkewItem<W>>,
     check: (item, cluster) => checkSkew(kind, item[word], item.by, cluster),
-    draw: (item, cluster) => drawSkew(kind, item[word], item.by, cluster),
+    draw: (item, cluster) => drawSkew(kind, item[word], item.by, cluster).map((skew) => ({ ...skew, ...betweenOf(item) })),
     explicit(skew) {
       const { value, options } = explicitSkew(kind, skew);
-      return { [word]: value, ...options } as unknown as SkewItem<W>;
+      return { [word]: value, ...options, ...betweenOf(skew) } as unknown as SkewItem<W>;
     },
-    simpler: (skew) => simplerSkew(kind, skew).map((params) => ({ fault: word, params })),
+    simpler: (skew) => simplerSkew(kind, skew).map((less) => ({ fault: word, params: { ...less, ...betweenOf(skew) } })),
     without: withoutSkew,
     begin: (world, id, skew) =>
       onClocks(
         world,
         skew,
-        (node, us) => kind.act(world, id, node, us),
+        (node, us) => kind.act(world, id, node, us, skew.between),
         (node, us) => kind.undo(world, id, node, us),
         lasts === "moment" ? patienceUs : undefined,
       ),
@@ -154,7 +169,7 @@ function simplerSkew({ least }: Amounts, skew: Skew): readonly Skew[] {
 function withoutSkew(skew: Skew, gone: ReadonlySet<NodeId>): Skew | undefined {
   if ("select" in skew) return skew;
   const left = Object.keys(skew.each).filter((node) => !gone.has(node));
-  return left.length === 0 ? undefined : { each: pickNodes(skew.each, left) };
+  return left.length === 0 ? undefined : { ...skew, each: pickNodes(skew.each, left) };
 }
 
 /** Calls `act` for each clock, now or once the selector resolves. Returns an undo function. */

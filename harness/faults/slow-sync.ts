@@ -4,7 +4,7 @@ import { slownessFault } from "./slowness.ts";
 
 export const slowSync = slownessFault({
   word: "slow-sync",
-  doc: "A sync takes time, during which the node handles nothing else. A crash in this time loses what the sync should have made durable.",
+  doc: "A sync takes time, during which the node handles nothing else; in an app, an asynchronous fsync delays only its caller. A crash in this time loses what the sync should have made durable.",
   effect: "a sync took longer",
   whose: "whose syncs are slow",
   howLong: "how long a sync takes",

@@ -55,6 +55,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     source: planSource(scenario, catalogue),
     traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
     survivesWithout: clusterOf(scenario, catalogue).survivesWithout ?? {},
+    hasMachines: world.runs === "app",
     ignoresWallClock: protocol.ignoresWallClock === true,
     orders: protocol.orders ?? {},
     profile: () => {

@@ -101,7 +101,11 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     if (!explicit) return scenario;
     const plan = readPlan(written, variant.data["plan"], scenario, catalogue, here);
     stop();
-    return { ...scenario, explicit: { seed: written.seed!, plan } };
+    return {
+      ...scenario,
+      ...(written.format === 1 && written.app !== undefined && { hasPlainFaults: true }),
+      explicit: { seed: written.seed!, plan },
+    };
   });
   checkClaim(scenarios, report);
   stop();

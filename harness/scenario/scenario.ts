@@ -125,6 +125,11 @@ export interface Scenario {
   readonly from?: number;
   /** It comes from a suite file: a bug that was found once. */
   readonly regression?: true;
+  /**
+   * Set for `format: 1`. In an app, a kill then resets every connection, a power cut tears no write, and a full disk refuses every change. Real
+   * systems can do all three, and saved counterexamples rely on them.
+   */
+  readonly hasPlainFaults?: boolean;
   /** For an explicit scenario (`format: 1`): its plan, and the seed for message delays and losses. Nothing else is drawn. */
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
   /** 1-based line of the case, or of the protocol key, for annotations. */

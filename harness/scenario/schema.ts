@@ -172,8 +172,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "places",
     ).optional(),
     format: doc(
-      z.literal(1),
-      "Marks an explicit scenario: a single run in which only message delays and losses are drawn.",
+      z.literal([1, 2]),
+      "Marks an explicit scenario: a single run in which only message delays and losses are drawn. For an app, 1 gives kills, power cuts and full disks their plain forms, and 2 those of Linux.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),

@@ -162,7 +162,8 @@ export class Cluster implements FaultTarget {
     });
     const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
     const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs ?? 0);
-    const contextDependencies = { loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
+    const hasPlainFaults = options.hasPlainFaults === true;
+    const contextDependencies = { hasPlainFaults, loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
     const lifecycle: Lifecycle = new Lifecycle({
       loop,
       recorder,
@@ -371,6 +372,11 @@ export class Cluster implements FaultTarget {
       this.runUntil(Math.min(untilUs, this.loop.nowUs + lookEveryUs));
   }
 
+  /** When the last grace period after a SIGTERM is over; now, if none is running. */
+  get graceEndsUs(): number {
+    return Math.max(this.nowUs, ...this.membership.nodes.map(({ terminating }) => terminating?.untilUs ?? 0));
+  }
+
   /** How many events are still in the queue. */
   pending(): number {
     return this.loop.queue.size;
@@ -488,6 +494,10 @@ export class Cluster implements FaultTarget {
     return only === undefined ? this.lifecycle.restart(this.find(node)) : this.lifecycle.startProcess(this.find(node));
   }
 
+  terminate(id: FaultId, node: NodeId, graceUs: number, then: (isOwn: boolean) => void): boolean {
+    return this.lifecycle.terminate(id, this.find(node), graceUs, then);
+  }
+
   wipe(id: FaultId, node: NodeId, beyond = false): void {
     this.diskFaults.wipe(id, this.find(node), beyond);
   }
@@ -548,8 +558,10 @@ export class Cluster implements FaultTarget {
     this.transport.setLie(id, this.find(node), undefined);
   }
 
-  jumpClock(id: FaultId, node: NodeId, byUs: number): void {
-    this.clockFaults.jump(id, this.find(node), byUs);
+  jumpClock(id: FaultId, node: NodeId, byUs: number, between?: "readings"): void {
+    if (between !== undefined)
+      this.clockFaults.armJump(id, this.find(node), byUs, (n) => this.draw(id, `reading ${n}`) % 2 === 0);
+    else this.clockFaults.jump(id, this.find(node), byUs);
   }
 
   drift(id: FaultId, node: NodeId, ppm: number): void {

@@ -10,6 +10,8 @@ import type { Survey } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
 
 export interface ClusterOptions {
+  /** See `hasPlainFaults` of Scenario. */
+  readonly hasPlainFaults?: boolean;
   readonly roots: Roots;
   /** Members first, then spares. */
   readonly servers: readonly ServerSetup[];

@@ -53,7 +53,7 @@ export function settle(
     sendProbe(client);
   };
   for (const client of waiting.keys()) sendProbe(client);
-  const endUs = healUs + scenario.settleUs;
+  const endUs = cluster.graceEndsUs + scenario.settleUs;
   if (waiting.size > 0 || cluster.judgesEnd) cluster.runUntil(endUs);
   if (waiting.size === 0) {
     const digest = cluster.digestText();

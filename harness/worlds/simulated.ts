@@ -9,11 +9,21 @@ import { scheduleFaults } from "./schedule-faults.ts";
 import { settle } from "./settle.ts";
 import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
 
+/** The faults of apps, and what a protocol has in their place. */
+const insteadOf: Readonly<Record<string, string>> = {
+  kill: "crash",
+  "power-cut": "crash",
+  terminate: "crash",
+  "sync-error": "lost-sync",
+};
+
 export const simulated: World = {
   runs: "protocol",
   repeats: true,
   refuses: (fault) =>
-    fault === "kill" || fault === "power-cut" ? `${fault} is for apps, whose processes run on machines; write crash` : undefined,
+    Object.hasOwn(insteadOf, fault)
+      ? `${fault} is for apps, whose processes run on machines; write ${insteadOf[fault]}`
+      : undefined,
   run: (setup, plan, seed, options) => simulate(setup, plan, seed, options),
 };
 
@@ -137,6 +147,7 @@ function createCluster(setup: Setup, plan: Plan, seed: number, options: WorldOpt
     policy: scenario.policy,
     transport: protocol.transport,
     create: (ctx) => servers.create(ctx, protocolOptions),
+    hasPlainFaults: scenario.hasPlainFaults === true,
     ...(clients.createClient !== undefined && {
       createClient: (ctx) => clients.createClient!(ctx, protocolOptions, scenario.workload.settings, scenario.policy),
     }),

@@ -314,8 +314,12 @@ function nameOf({ scenario, plan, networkSeed }: Candidate): string {
 }
 
 /** Whether more servers stay away for good than the protocol claims to survive without. */
-function removesTooMany({ faults, protocol }: Prepared, { scenario, plan }: Candidate): boolean {
-  const targets = plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.removesNodes).map(({ params }) => params["nodes"]);
+function removesTooMany({ faults, protocol, world, scenario: original }: Prepared, { scenario, plan }: Candidate): boolean {
+  const removals = plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.removesNodes);
+  // Without a claim there is no telling how small the cluster may be, so it keeps its size.
+  if (removals.some(({ params }) => world.runs === "app" || params["beyond"] === true))
+    return scenario.servers.length < original.servers.length;
+  const targets = removals.map(({ params }) => params["nodes"]);
   const named = new Set(targets.flat());
   // A selector may choose a server of any role.
   const selected = targets.filter((nodes) => nodes === undefined).length;

@@ -161,9 +161,10 @@ export function makeFileCalls(proc: AppProcess) {
       if (!file.writes) throw fileError("EBADF", "write");
       return call("write", undefined, () => {
         const place = file.appends ? files.size(file.entry) : typeof at === "number" ? at : file.at;
-        if (bytes.length > 0) {
+        let count = bytes.length;
+        if (count > 0) {
           const write = (): void => {
-            files.write(file.entry, file.appends ? files.size(file.entry) : place, bytes);
+            count = files.writeSome(file.entry, file.appends ? files.size(file.entry) : place, bytes);
             host.state(`writes ${shortName(file.path)}`);
           };
           // The program may use its buffer again before a late write happens.
@@ -171,8 +172,8 @@ export function makeFileCalls(proc: AppProcess) {
           else write();
           if (file.syncs) sync.fsync(fd);
         }
-        if (typeof at !== "number") file.at = place + bytes.length;
-        return bytes.length;
+        if (typeof at !== "number") file.at = place + count;
+        return count;
       });
     },
     readv(fd: number, buffers: readonly ArrayBufferView[], position?: number | null): number {
@@ -287,7 +288,9 @@ export function makeFileCalls(proc: AppProcess) {
       const bytes = bytesOf(data, encodingOf(options));
       const fd = typeof path === "number" ? path : sync.open(path, flag, mode);
       try {
-        sync.write(fd, bytes);
+        let done = 0;
+        do done += sync.write(fd, bytes.subarray(done));
+        while (done < bytes.length);
         if (flush) sync.fsync(fd);
       } finally {
         if (typeof path !== "number") sync.close(fd);

@@ -7,6 +7,9 @@ import type { AppProcess } from "../app-process.ts";
 import type { FileCalls } from "./fs-calls.ts";
 import { type Bytes, bytesOf, encodingOf, optionsOf, type PathLike } from "./fs-values.ts";
 
+/** node:fs/promises writes a large file in pieces of this size. */
+export const pieceBytes = 512 * 1024;
+
 /** Yields between two system calls. */
 type Steps = Generator<void, unknown>;
 
@@ -16,23 +19,25 @@ export function callLater(
   name: keyof FileCalls,
   args: readonly unknown[],
   done: (error: unknown, value?: unknown) => void,
+  mostBytes = Number.POSITIVE_INFINITY,
 ): void {
-  const steps = stepsOf(calls, name, args);
-  const next = (): void => {
-    let step: IteratorResult<void>;
+  const steps = stepsOf(calls, name, args, mostBytes);
+  const step = (): IteratorResult<void> | { readonly error: unknown } => {
     try {
-      step = steps.next();
+      return steps.next();
     } catch (error) {
-      done(error);
-      return;
+      return { error };
     }
-    if (step.done === true) done(null, step.value);
-    else proc.soon(next);
   };
-  proc.soon(next);
+  const next = (result: ReturnType<typeof step>): void => {
+    if ("error" in result) done(result.error);
+    else if (result.done === true) done(null, result.value);
+    else proc.inPool(step, next);
+  };
+  proc.inPool(step, next);
 }
 
-function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknown[]): Steps {
+function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknown[], mostBytes: number): Steps {
   if (name !== "readFile" && name !== "writeFile" && name !== "appendFile") return Reflect.apply(calls[name], undefined, args);
   const file = args[0] as PathLike | number;
   const options = optionsOf(args[name === "readFile" ? 1 : 2]);
@@ -44,7 +49,10 @@ function* stepsOf(calls: FileCalls, name: keyof FileCalls, args: readonly unknow
   try {
     if (fd !== file) yield;
     if (bytes === undefined) return calls.readFile(fd, options);
-    calls.write(fd, bytes);
+    for (let at = calls.write(fd, bytes.subarray(0, mostBytes)); at < bytes.length; ) {
+      yield;
+      at += calls.write(fd, bytes.subarray(at, at + mostBytes));
+    }
     if (options.flush !== true) return undefined;
     yield;
     return calls.fsync(fd);

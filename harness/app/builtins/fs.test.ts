@@ -125,5 +125,9 @@ it("prints what a logger writes to the descriptor of the standard output", async
 
 it("syncs every write to a file that was opened for that", async () => {
   const { cluster } = await host({ app: ({ require }) => require<Fs>("node:fs").writeFileSync("a", "x", { flag: "as" }) }, 10);
-  expect(cluster.trace.flatMap((one) => (one.kind === "fact" ? [one.name] : []))).toEqual(["writes a", "syncs a"]);
+  expect(cluster.trace.flatMap((one) => (one.kind === "fact" ? [one.name] : []))).toEqual([
+    "writes a",
+    "syncs a",
+    "exits with code 0",
+  ]);
 });

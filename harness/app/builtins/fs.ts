@@ -5,7 +5,7 @@ import { callbackify, promisify } from "node:util";
 import type { AppProcess } from "../app-process.ts";
 import { makeFileCalls } from "./fs-calls.ts";
 import { type AsyncCall, Directory, FileHandle } from "./fs-handles.ts";
-import { callLater } from "./fs-later.ts";
+import { callLater, pieceBytes } from "./fs-later.ts";
 import { optionsOf, type PathLike, textOf } from "./fs-values.ts";
 import { like } from "./like.ts";
 import { refuse } from "./refused.ts";
@@ -30,10 +30,17 @@ export function makeFs(proc: AppProcess): { readonly module: Module; readonly pr
     new Promise((resolve, reject) => {
       const args = name === "read" ? readArguments(given) : given;
       const fields = withBuffers[name];
-      callLater(proc, calls, name, args, (error, value) => {
-        if (error !== null) reject(error);
-        else resolve(fields === undefined ? value : { [fields[0]]: value, [fields[1]]: args[1] });
-      });
+      callLater(
+        proc,
+        calls,
+        name,
+        args,
+        (error, value) => {
+          if (error !== null) reject(error);
+          else resolve(fields === undefined ? value : { [fields[0]]: value, [fields[1]]: args[1] });
+        },
+        pieceBytes,
+      );
     });
 
   for (const name of Object.keys(calls) as (keyof typeof calls)[]) {

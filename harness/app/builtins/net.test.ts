@@ -48,11 +48,11 @@ describe("a socket", () => {
     expect(lines("client")).toEqual(["getaddrinfo ENOTFOUND", "close after 0 answers"]);
   });
 
-  it("is reset when the process at the other end is killed", async () => {
+  it("ends when the process at the other end is killed", async () => {
     const { printed } = await host({ server: echo, client: talker() }, 2_000, (cluster) => {
       cluster.at(550 * ms, () => cluster.crash("kill", "server", "process"));
     });
-    expect(printed("client")).toEqual(["2 connect", "551 read ECONNRESET", "551 close after 5 answers"]);
+    expect(printed("client")).toEqual(["2 connect", "551 end", "551 close after 5 answers"]);
   });
 
   it("hears nothing of a power cut until the machine is back, and is reset then", async () => {
@@ -131,7 +131,7 @@ describe("a socket", () => {
       cluster.at(1_000 * ms, () => cluster.heal());
       cluster.at(2_950 * ms, () => cluster.crash("kill", "server", "process"));
     });
-    expect(lines("client")).toEqual(["connect", "read ECONNRESET", "close after 29 answers"]);
+    expect(lines("client")).toEqual(["connect", "end", "close after 29 answers"]);
     expect(cluster.effectCounts.get("cut")).toBeGreaterThan(0);
   });
 

@@ -99,6 +99,9 @@ export function makeNet(proc: AppProcess): NetModule {
     private full: Done | undefined = undefined;
     private idle: { cancel(): void } | undefined = undefined;
     private keepAliveMs: number | undefined = undefined;
+    private isReferenced = true;
+    private readonly keepsAlive = (): boolean =>
+      this.connection?.isAwaited === true && (this.isReferenced || this.full !== undefined);
 
     constructor(options: Options = {}) {
       if (options.onread !== undefined) refuse('the option onread of a socket is not simulated; listen for "data" instead');
@@ -173,6 +176,7 @@ export function makeNet(proc: AppProcess): NetModule {
         ...this.receiver(address, port),
       });
       this.connection = connection;
+      proc.handles.add(this.keepsAlive);
       process.nextTick(() => this.emit("lookup", null, address, 4, name));
       return this;
     }
@@ -180,6 +184,7 @@ export function makeNet(proc: AppProcess): NetModule {
     /** Attaches this socket to an incoming connection. */
     accepted(connection: Connection): this {
       this.connection = connection;
+      proc.handles.add(this.keepsAlive);
       this.setAddresses(connection.peer, host.address(connection.peer), connection.port, connection.localPort);
       connection.end = { connected: () => {}, ...this.receiver(this.remoteAddress!, connection.port) };
       return this;
@@ -198,7 +203,7 @@ export function makeNet(proc: AppProcess): NetModule {
         data: proc.inContext((bytes: Buffer) => {
           this.bytesRead += bytes.length;
           this.touch();
-          this.push(bytes);
+          if (!this.push(bytes)) this.connection?.pause();
         }),
         ended: () => {
           this.push(null);
@@ -219,7 +224,19 @@ export function makeNet(proc: AppProcess): NetModule {
       };
     }
 
-    override _read(): void {}
+    override _read(): void {
+      if (!proc.dead) this.connection?.resume();
+    }
+
+    /** As in Node, a socket that has ended because its peer did fails a write with EPIPE. */
+    override write(...args: unknown[]): boolean {
+      if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded) return super.write(...(args as [string]));
+      const error = Object.assign(new Error("This socket has been ended by the other party"), { code: "EPIPE" });
+      const done = args.at(-1);
+      if (typeof done === "function") process.nextTick(done, error);
+      this.destroy(error);
+      return false;
+    }
 
     override _write(chunk: Buffer | string, encoding: BufferEncoding, done: Done): void {
       this.send([typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk], done);
@@ -237,8 +254,8 @@ export function makeNet(proc: AppProcess): NetModule {
         this.waiting.push(() => this.send(chunks, done));
         return;
       }
-      if (this.connection === undefined || proc.dead) {
-        done(socketError("EPIPE", "write"));
+      if (this.connection === undefined || this.connection.failure !== undefined || proc.dead) {
+        done(socketError(this.connection?.failure ?? "EPIPE", "write"));
         return;
       }
       const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
@@ -266,6 +283,7 @@ export function makeNet(proc: AppProcess): NetModule {
       this.connection = undefined;
       this.full = undefined;
       this.waiting = [];
+      proc.handles.delete(this.keepsAlive);
       if (!proc.dead) connection?.close();
       full?.(error);
       done(error);
@@ -286,10 +304,12 @@ export function makeNet(proc: AppProcess): NetModule {
 
     private watch(): void {
       this.idle?.cancel();
-      this.idle = proc.after(this.timeout ?? 0, () => {
-        this.idle = undefined;
-        this.emit("timeout");
-      });
+      this.idle = proc
+        .after(this.timeout ?? 0, () => {
+          this.idle = undefined;
+          this.emit("timeout");
+        })
+        .unref();
     }
 
     setTimeout(ms: number, listener?: Listener): this {
@@ -314,16 +334,18 @@ export function makeNet(proc: AppProcess): NetModule {
       return this;
     }
     ref(): this {
+      this.isReferenced = true;
       return this;
     }
     unref(): this {
+      this.isReferenced = false;
       return this;
     }
     address(): object {
       return this.localAddress === undefined ? {} : { address: this.localAddress, port: this.localPort, family: "IPv4" };
     }
     resetAndDestroy(): this {
-      this.connection?.reset();
+      if (!proc.dead) this.connection?.reset();
       this.connection = undefined;
       return this.destroy();
     }
@@ -335,7 +357,7 @@ export function makeNet(proc: AppProcess): NetModule {
   }
 
   const listen = function (this: unknown, ...args: unknown[]): unknown {
-    const server = this as ServerParts & { _pipeName?: string };
+    const server = this as ServerParts & { _pipeName?: string; _unref?: boolean };
     const [options, listener] = readArguments(args);
     if (listener !== null) server.once("listening", listener);
     if (options.path) refuse(`a server at the path ${options.path} is not simulated; let it listen on a port`);
@@ -349,6 +371,10 @@ export function makeNet(proc: AppProcess): NetModule {
       }
       const socket = new Socket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(connection);
       socket.setKeepAlive(server.keepAlive, (server.keepAliveInitialDelay ?? 0) * 1_000);
+      if (server.pauseOnConnect === true) {
+        connection.pause();
+        socket.pause();
+      }
       socket.server = server;
       socket._server = server;
       server._connections++;
@@ -360,18 +386,28 @@ export function makeNet(proc: AppProcess): NetModule {
     }
     options.signal?.addEventListener("abort", () => (this as net.Server).close(), { once: true });
     host.log(`listens on port ${port}`);
+    proc.hasListened = true;
+    // Node notes an `unref` before `listen` in this field.
+    let isReferenced = server._unref !== true;
+    const keepsAlive = (): boolean => isReferenced;
+    proc.handles.add(keepsAlive);
     server._handle = {
       close(done?: () => void) {
-        tcp.unlisten(port);
+        proc.handles.delete(keepsAlive);
+        if (!proc.dead) tcp.unlisten(port);
         if (done !== undefined) process.nextTick(done);
       },
       getsockname(out: object) {
         Object.assign(out, { address: options.host ?? "::", port, family: options.host === undefined ? "IPv6" : "IPv4" });
         return 0;
       },
-      ref() {},
-      unref() {},
-      hasRef: () => true,
+      ref() {
+        isReferenced = true;
+      },
+      unref() {
+        isReferenced = false;
+      },
+      hasRef: keepsAlive,
     };
     process.nextTick(() => {
       if (server._handle !== null) server.emit("listening");

@@ -55,10 +55,7 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
       { fd, isTTY: false, columns: 80, rows: 24, getColorDepth: () => 1, hasColors: () => false },
     );
   const leave = (code: number): never => {
-    if (!proc.dead) {
-      bus.emit("exit", code);
-      host.exited(proc, code);
-    }
+    proc.leave(code);
     throw exit;
   };
   const memory = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 1e6, arrayBuffers: 1e5 };
@@ -87,7 +84,7 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     stdout: output(1),
     stderr: output(2),
     stdin: Object.assign(new Readable({ read() {} }), { isTTY: false, fd: 0 }),
-    exit: (code?: number) => leave(Number(code ?? own["exitCode"] ?? 0)),
+    exit: (code?: number) => leave(Number(code ?? proc.exitCode() ?? 0)),
     reallyExit: leave,
     abort: () => leave(134),
     kill: (pid: number, signal: string | number = "SIGTERM") => {
@@ -136,6 +133,13 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => process.nextTick(run, ...args),
   };
   const simulated = Object.create(process) as object;
+  proc.emit = (event, ...args) => bus.emit(event, ...args);
+  proc.exitCode = () => {
+    const code: unknown = Reflect.get(simulated, "exitCode");
+    return code == null ? undefined : Number(code);
+  };
+  // A program that reads its standard input waits for it forever.
+  proc.handles.add(() => (own["stdin"] as Readable).readableFlowing === true);
   for (const name of emitting) {
     own[name] = (...args: unknown[]) => {
       const result = (bus[name] as (...given: unknown[]) => unknown).apply(bus, args);

@@ -47,6 +47,7 @@ export class Timeout {
       else this.forget();
       this.run();
     });
+    if (!this.hasReference) this.task.unref();
   }
 
   refresh(): this {
@@ -70,10 +71,12 @@ export class Timeout {
 
   ref(): this {
     this.hasReference = true;
+    this.task?.ref();
     return this;
   }
   unref(): this {
     this.hasReference = false;
+    this.task?.unref();
     return this;
   }
   hasRef(): boolean {
@@ -106,6 +109,7 @@ export interface Timers {
 
 interface WaitOptions {
   readonly signal?: AbortSignal;
+  readonly ref?: boolean;
 }
 
 export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonly promises: object } {
@@ -143,7 +147,7 @@ export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonl
     clearImmediate: clear,
   };
 
-  const wait = (plan: (done: () => void) => Timeout, value: unknown, signal: AbortSignal | undefined): Promise<unknown> =>
+  const wait = (plan: (done: () => void) => Timeout, value: unknown, { signal, ref }: WaitOptions = {}): Promise<unknown> =>
     new Promise((resolve, reject) => {
       const aborted = (): Error =>
         Object.assign(new Error("The operation was aborted", { cause: signal!.reason }), {
@@ -162,12 +166,13 @@ export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonl
         signal?.removeEventListener("abort", abort);
         resolve(value);
       });
+      if (ref === false) timer.unref();
       signal?.addEventListener("abort", abort, { once: true });
     });
   const later = (ms?: unknown, value?: unknown, options?: WaitOptions): Promise<unknown> =>
-    wait((done) => timers.setTimeout(done, ms), value, options?.signal);
+    wait((done) => timers.setTimeout(done, ms), value, options);
   const next = (value?: unknown, options?: WaitOptions): Promise<unknown> =>
-    wait((done) => timers.setImmediate(done), value, options?.signal);
+    wait((done) => timers.setImmediate(done), value, options);
   const promises = {
     setTimeout: later,
     setImmediate: next,

@@ -26,6 +26,8 @@ export async function expectAsInNode(probe: Probe): Promise<void> {
 export async function hostedResult(probe: Probe, seed = 1): Promise<string> {
   let result = "the program did not finish";
   const app = async (around: Around): Promise<void> => {
+    // Keeps the process alive, so that it is not started again.
+    around.setTimeout(() => {}, 10_000);
     result = JSON.stringify(await probe(around, "/data"));
   };
   const { cluster } = await host({ app }, 2_000, undefined, seed);

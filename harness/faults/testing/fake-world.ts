@@ -143,6 +143,12 @@ export class FakeWorld implements FaultTarget {
     this.note("crash", id, node);
     return true;
   }
+  /** The process ends at once. */
+  terminate(id: FaultId, node: NodeId, _graceUs: number, then: (isOwn: boolean) => void): boolean {
+    const wasUp = this.crash(id, node);
+    if (wasUp) then(true);
+    return wasUp;
+  }
   restart(id: FaultId, node: NodeId): boolean {
     if (this.isUp(node)) return false;
     this.down.delete(node);

@@ -52,7 +52,7 @@ export interface Causes {
   begunWith?(id: string): string | undefined;
 }
 
-const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "pause"]);
+const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "terminate", "pause"]);
 
 /** Whether the fault only stops a node, which the node's own record tells as well. */
 export function stopsNode({ fault }: RecordOf<"fault">): boolean {

@@ -36,7 +36,7 @@ const fates = { lost: "is lost", cut: "is cut off", held: "is held back", double
 const unsent = { unconnected: ", unconnected", "half-open": ", the connection is half-open" } as const;
 const drops = { down: "is down", cut: "is cut off", broken: "has lost the connection", full: "has no room for it" } as const;
 const breaks = { crash: "the other end crashed", "time-out": "nothing arrived for too long", fault: "broken" } as const;
-const stops = { crash: "crashes", "power-cut": "loses power", kill: "is killed" } as const;
+const stops = { crash: "crashes", "power-cut": "loses power", kill: "is killed", terminate: "has stopped" } as const;
 
 const say = (sign: string, text: string, label = text): EventWords => ({ sign, text, label });
 const withData = (text: string, data: unknown): string => (data === undefined ? text : `${text} ${formatData(data)}`);
@@ -65,6 +65,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       return say("><", `loses its connection to ${peer}: ${breaks[why]}${blame(by)}`, `${peer} ${why}`);
     }
     case "order": {
+      if (record.order === "SIGTERM") return say("o", "receives SIGTERM", "SIGTERM");
       if (record.breaks === undefined) return say("o", `receives the order ${visible(record.order)}`, visible(record.order));
       const { peer, heard } = record.breaks;
       return say("><", `loses its connections to ${peer}${heard ? "" : ", which does not notice"}`, `${peer} fault`);

@@ -33,16 +33,28 @@ export const fates: Strategy = (site) => (plan, chance) => {
   const words = wordsOf(scenario, held);
   if (sends.length === 0 || words.length === 0) return plan;
   const faults: PlannedFault[] = [];
+  let losses = site.hasMachines === true ? mostLosses(scenario.weather.lossPpm) : messages;
   for (let i = 1; i <= messages; i++) {
     const kind = chance.pick(sends);
     const by = chance.pick([...kind.at.keys()].filter((node) => servers.has(node)));
     const what = fateOf(site, chance.pick(words), by, held, chance);
     if (what === undefined) continue;
     const moment = drawMoment("before", kind, by, profile.runs, chance);
+    if (what.fault === "loss" && losses-- <= 0) continue;
     faults.push({ id: `${fateName}.${i}`, ...what, atUs: 0, moment, forUs: momentUs });
   }
   return withFaults(plan, [...plan.faults, ...faults]);
 };
+
+/**
+ * How many losses the search adds to a run of an app. They may all hit one segment and its retransmissions, so there are only as many as the
+ * network would lose in a row once in 10,000 times.
+ */
+function mostLosses(lossPpm: number): number {
+  let count = 0;
+  for (let ppm = lossPpm; ppm >= 100 && count < messages; ppm = Math.floor((ppm * lossPpm) / allPpm)) count++;
+  return Math.max(1, count);
+}
 
 function wordsOf({ weather }: Scenario, held: readonly FaultItem[]): readonly Word[] {
   const words: Word[] = [];

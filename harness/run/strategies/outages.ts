@@ -21,13 +21,13 @@ const mostUs = 30_000_000;
 /** Whether a node is out of reach meanwhile. */
 const isOutage = (traits: Traits): boolean => isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
 
-/** Extends one outage to outlast every timer of the servers, and delays the heal until it ends. */
+/** Extends one outage to outlast every timer of the servers, and delays the heal until it ends. An app has only the outages that its scenario draws. */
 export function extendOutage(site: Site, plan: Plan, chance: Chance): Plan {
   const { groups } = groupFaults(site, plan);
   const outages = groups
     .filter(({ item }) => isOutage(site.traits(item.fault)))
     .flatMap(({ faults }) => faults.filter(({ forUs }) => forUs !== undefined));
-  if (outages.length === 0) return plan;
+  if (outages.length === 0 || site.hasMachines === true) return plan;
   const { moment: _, ...outage } = chance.pick(outages);
   const timerUs = Math.min(mostUs / 2, Math.max(leastUs, site.profile().longestTimerUs));
   const forUs = chance.between(timerUs, 2 * timerUs);

@@ -22,6 +22,11 @@ export interface Site {
   traits(fault: string): Traits;
   /** By role: how many servers may stay away for good. */
   readonly survivesWithout: Readonly<Record<string, number>>;
+  /**
+   * Whether the nodes are programs with connections. Their time-outs turn a longer outage or a series of losses into errors that the
+   * scenario's own faults cannot cause.
+   */
+  readonly hasMachines?: boolean;
   readonly ignoresWallClock: boolean;
   /** The protocol's orders, by name. */
   readonly orders: Readonly<Record<string, Order>>;

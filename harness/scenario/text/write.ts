@@ -21,9 +21,9 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   const add = (key: string, value: unknown): void => {
     if (value !== undefined) lines.push(`${key}: ${flow(value)}`);
   };
-  add("format", 1);
-  add("description", scenario.description);
   const { runs } = worldOf(protocol);
+  add("format", runs === "app" && scenario.hasPlainFaults !== true ? 2 : 1);
+  add("description", scenario.description);
   add(runs, scenario.protocol);
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);

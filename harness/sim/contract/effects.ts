@@ -15,6 +15,8 @@ export const effectKind = {
   die: 10,
   synced: 11,
   skipped: 12,
+  terminated: 13,
+  failedSync: 14,
 } as const;
 
 /** An effect that a mutation left out. It keeps its place among the others. */
@@ -42,7 +44,9 @@ export interface SkippedEffect {
  *     log          message             data                                             of the data
  *     done         outcome             output or reason                                 of the output
  *     die          DiskError that the handler did not catch
- *     synced       the end of a sync that took time
+ *     synced       the end of a sync that took time        latest writes left out
+ *     failedSync   name                which entries it loses, and by which fault
+ *     terminated   the process that got SIGTERM has ended
  *     skipped      SkippedEffect: a mutation left it out
  */
 export class Effects {

@@ -1,19 +1,54 @@
 /** What the simulator and the machine of a hosted app tell each other, beyond what a protocol's node may. */
 
-import type { Context, Node } from "../../protocol.ts";
+import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ConnectionBreak } from "../model/trace.ts";
 
-/** Ends the machine's process, starts a new one, or breaks connections. */
-export type MachineOrder = "kill" | "start" | ConnectionBreak;
+/** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
+export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | ConnectionBreak;
+
+/** What a power cut leaves of the unsynced entries of a log, and how many of them it lost or tore. */
+export interface Remains {
+  readonly entries: readonly unknown[];
+  readonly lost: number;
+  readonly torn: number;
+}
 
 export interface MachineNode extends Node {
   /** `order` names the handler for digests and crash points; `meaning` says what to do. */
   onOrder?(order: string, meaning?: MachineOrder): void;
+  /**
+   * A message has arrived or a timer is due while the node is paused or busy, after `applied` effects of its last handler. The kernel
+   * acts on it now. The usual handler is still called for it later.
+   */
+  onKernel?(applied: number, arrival?: { readonly from: NodeId; readonly message: unknown }): void;
+  /** Whether its process has done its work for good, so that there is none to stop. */
+  readonly isFinished?: boolean;
+  /** Decides what a power cut leaves of a file. `draw(i)` is an unsigned 32-bit number. `tearsLast`: a fault asks for that. */
+  readonly remainsOf?: ((unsynced: readonly unknown[], draw: (i: number) => number, tearsLast: boolean) => Remains) | undefined;
+}
+
+/** A disk as a file system uses it. Writes never fail for lack of space, as only some of them need any. */
+export interface Drive extends Disk {
+  /** The error for a write that needs space; undefined unless the disk is full. */
+  lackOfSpace(name: string): Error | undefined;
+  /** How long a sync takes now, in ms. */
+  syncMs(): number;
+  /** Ends a sync that the caller has waited for. It covers all but the `later` writes that were made meanwhile. */
+  finishSync(name: string, later: number): void;
+  /** True if a fault fails the sync of this unsynced data. The entries for which `isLost` holds then never become durable. */
+  failsSync(name: string, isLost: (entry: unknown) => boolean): boolean;
 }
 
 export interface MachineContext extends Context {
+  /** How many effects the running handler has recorded. */
+  readonly recorded: number;
+  /** See `hasPlainFaults` of Scenario. */
+  readonly hasPlainFaults: boolean;
+  drive(): Drive;
   /** States the fact that an HTTP request, such as "GET /notes", was answered. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
   exitedWithError(code: number): void;
+  /** Says that the process which got SIGTERM has ended. */
+  terminated(): void;
 }

@@ -86,12 +86,12 @@ export interface CutPlace {
 export type ProcessOnly = "process";
 
 /**
- * What is wrong with a disk while a fault lasts. unreadable: reads fail. full: writes fail. slow: a sync takes longer. lies: a sync has
+ * What is wrong with a disk while a fault lasts. unreadable: reads fail. full: writes fail. unsyncable: syncs of an app fail. slow: a sync takes longer. lies: a sync has
  * no effect. tears: a crash tears the last unsynced write, even one to a record. `beyond`: also when that destroys more than the protocol
  * tolerates.
  */
 export type DiskFault =
-  | { readonly kind: "unreadable" | "full" }
+  | { readonly kind: "unreadable" | "full" | "unsyncable" }
   | { readonly kind: "slow"; readonly extraUs: number }
   | { readonly kind: "lies" | "tears"; readonly beyond: boolean };
 
@@ -134,6 +134,11 @@ export interface FaultTarget {
   crash(id: FaultId, node: NodeId, only?: ProcessOnly): boolean;
   restart(id: FaultId, node: NodeId, only?: ProcessOnly): boolean;
   /**
+   * Sends the process of an app SIGTERM, and kills it if it still runs after `graceUs`. False when none runs. `then` is called when it has
+   * ended, with whether this fault ended it and so has to restart it. One that ends after the heal is restarted at once.
+   */
+  terminate(id: FaultId, node: NodeId, graceUs: number, then: (isOwn: boolean) => void): boolean;
+  /**
    * Empties the disk of a node that is down, which counts as an effect if it held anything. Like all faults that destroy durable state it
    * stays within the protocol's tolerance, unless `beyond` is set.
    */
@@ -168,8 +173,8 @@ export interface FaultTarget {
   lie(id: FaultId, node: NodeId, lie: Lie): void;
   unlie(id: FaultId, node: NodeId): void;
 
-  /** Shifts the wall clock permanently. To undo it, shift it back. */
-  jumpClock(id: FaultId, node: NodeId, byUs: number): void;
+  /** Shifts the wall clock permanently. To undo it, shift it back. `between`: not now, but between two readings in one handler. */
+  jumpClock(id: FaultId, node: NodeId, byUs: number, between?: "readings"): void;
   /** Both clocks run at the rate 1 + ppm/1e6 until `undrift`. The drifts of several faults add up. */
   drift(id: FaultId, node: NodeId, ppm: number): void;
   undrift(id: FaultId, node: NodeId): void;

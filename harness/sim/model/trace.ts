@@ -90,7 +90,7 @@ export type TraceRecord = RecordBase &
     | {
         readonly kind: "crash";
         /** Only for apps: whether the whole machine stopped, or its process alone. */
-        readonly how?: "power-cut" | "kill";
+        readonly how?: "power-cut" | "kill" | "terminate";
         readonly lost: number;
         readonly torn: number;
         readonly cut?: { readonly handler: string; readonly after: number; readonly of: number };

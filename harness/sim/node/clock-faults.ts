@@ -15,7 +15,20 @@ interface Dependencies {
   readonly timers: Timers;
 }
 
+/** A jump that waits for a handler that reads the wall clock again. */
+interface ArmedJump {
+  readonly id: FaultId;
+  readonly node: SimNode;
+  readonly byUs: number;
+  /** Whether it falls before the n-th of these readings. */
+  readonly falls: (n: number) => boolean;
+  /** The number of the event in which the node last read its clock. */
+  event: number;
+  readings: number;
+}
+
 export class ClockFaults {
+  private readonly armed = new Set<ArmedJump>();
   private readonly deps: Dependencies;
 
   constructor(deps: Dependencies) {
@@ -24,6 +37,7 @@ export class ClockFaults {
 
   /** The wall clock, in microseconds. */
   readWall(node: SimNode): number {
+    if (this.armed.size > 0) this.jumpIfDue(node);
     this.countRead(node, true);
     return node.clock.wallUs(this.deps.loop.nowUs);
   }
@@ -67,6 +81,22 @@ export class ClockFaults {
     this.record(node, driftOf(node), id);
   }
 
+  armJump(id: FaultId, node: SimNode, byUs: number, falls: ArmedJump["falls"]): void {
+    this.armed.add({ id, node, byUs, falls, event: -1, readings: 0 });
+  }
+
+  private jumpIfDue(node: SimNode): void {
+    const { events } = this.deps.loop;
+    for (const jump of this.armed) {
+      if (jump.node !== node) continue;
+      if (jump.event === events && jump.falls(jump.readings++)) {
+        this.armed.delete(jump);
+        this.jump(jump.id, node, jump.byUs);
+      }
+      jump.event = events;
+    }
+  }
+
   drift(id: FaultId, node: SimNode, ppm: number): void {
     node.driftBy.set(id, ppm);
     this.updateRate(node, id);
@@ -78,6 +108,7 @@ export class ClockFaults {
 
   /** Both clocks run at the true rate again. A wall clock that jumped stays as it is. */
   heal(node: SimNode): void {
+    this.armed.clear();
     if (node.driftBy.size === 0 && node.frozenBy.size === 0) return;
     this.countDelayedTimers(node);
     node.driftBy.clear();

@@ -2,6 +2,7 @@
 
 import type { Disk, Log, Torn } from "../../protocol.ts";
 import { effectKind } from "../contract/effects.ts";
+import type { Drive } from "../contract/machine.ts";
 import { hashText } from "../core/chance.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ContextChecks } from "./context-checks.ts";
@@ -10,10 +11,10 @@ import type { DiskFaults } from "./disk-faults.ts";
 import type { SimNode } from "./node.ts";
 
 export class ContextDisk implements Disk {
-  private readonly context: ContextChecks;
-  private readonly handler: ActiveHandler;
-  private readonly faults: DiskFaults;
-  private readonly node: SimNode;
+  protected readonly context: ContextChecks;
+  protected readonly handler: ActiveHandler;
+  protected readonly faults: DiskFaults;
+  protected readonly node: SimNode;
   private readonly logs = new Map<string, ContextLog>();
 
   constructor(context: ContextChecks, handler: ActiveHandler, faults: DiskFaults, node: SimNode) {
@@ -53,7 +54,37 @@ export class ContextDisk implements Disk {
 
   record(write: DiskWrite, hash: number): void {
     if (!this.node.disk.sound && write.kind !== "truncate") this.faults.checkWrite(this.node, write.name);
+    this.add(write, hash);
+  }
+
+  protected add(write: DiskWrite, hash: number): void {
     if (this.handler.effects.add(effectKind.disk, write, undefined, 0, hash)) this.node.disk.applyToView(write);
+  }
+}
+
+/** The disk of an app's machine. */
+export class MachineDrive extends ContextDisk implements Drive {
+  override record(write: DiskWrite, hash: number): void {
+    this.add(write, hash);
+  }
+
+  lackOfSpace(name: string): Error | undefined {
+    return this.node.disk.sound ? undefined : this.faults.errorFor(this.node, "full", name);
+  }
+
+  syncMs(): number {
+    return this.node.disk.sound ? 0 : this.faults.slownessUs(this.node) / 1000;
+  }
+
+  finishSync(name: string, later: number): void {
+    this.context.check("disk.sync");
+    this.handler.effects.add(effectKind.synced, name, undefined, later, hashText(name));
+  }
+
+  failsSync(name: string, isLost: (entry: unknown) => boolean): boolean {
+    const by = this.node.disk.sound ? undefined : this.faults.strike(this.node, "unsyncable");
+    if (by !== undefined) this.handler.effects.add(effectKind.failedSync, name, { by, isLost }, 0, hashText(name));
+    return by !== undefined;
   }
 }
 

@@ -3,14 +3,14 @@
 import type { Disk, Labels, Ms, NodeId, Random, Request } from "../../protocol.ts";
 import type { Answer, AskingContext } from "../contract/client-context.ts";
 import { effectKind } from "../contract/effects.ts";
-import type { MachineContext } from "../contract/machine.ts";
+import type { Drive, MachineContext } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
 import { ContextChecks } from "./context-checks.ts";
-import { ContextDisk } from "./context-disk.ts";
+import { ContextDisk, MachineDrive } from "./context-disk.ts";
 import { ContextRandom, drawKey, type RandomSource } from "./context-random.ts";
 import type { DiskFaults } from "./disk-faults.ts";
 import type { Membership } from "./membership.ts";
@@ -25,6 +25,7 @@ export interface ContextDependencies extends RandomSource {
   readonly recorder: Recorder;
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
+  readonly hasPlainFaults: boolean;
 }
 
 /** Timers are set less than this far ahead. */
@@ -153,6 +154,23 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     if (!this.deps.isCalm()) return;
     const node = this.node.id;
     this.handler.breakContract(`${node} exited with code ${code}, although there was no fault`, "error-exit", { node, code });
+  }
+
+  get recorded(): number {
+    return this.handler.effects.count;
+  }
+
+  get hasPlainFaults(): boolean {
+    return this.deps.hasPlainFaults;
+  }
+
+  drive(): Drive {
+    return new MachineDrive(this, this.handler, this.deps.diskFaults, this.node);
+  }
+
+  terminated(): void {
+    this.check("terminated");
+    this.handler.effects.add(effectKind.terminated, undefined, undefined, 0, 0);
   }
 
   /** `requestLength`: how much of the name is an HTTP request. */

@@ -82,20 +82,35 @@ export class Crashes {
     }
     monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
     if (node.isClient) operations.onClientCrashed(node, record);
+    node.terminating?.ended(by);
   }
 
-  /** Ends the process on a machine that stays up: what it has written is still there. */
-  endProcess(node: SimNode, { by, cause = 0, place, site }: CrashReason): void {
-    const { recorder, monitors, deliverOrder } = this.deps;
+  /** Kills the process on a machine that stays up, after `applied` effects of its last handler: what it has written is still there. */
+  endProcess(node: SimNode, reason: CrashReason, applied = reason.place?.after ?? Number.POSITIVE_INFINITY): void {
+    if (applied < Number.POSITIVE_INFINITY) node.disk.withdraw();
+    const record = this.recordEnd(node, "kill", reason);
+    this.deps.deliverOrder(node, { order: "kill", meaning: { killAfter: applied }, by: undefined }, record);
+    node.terminating?.ended(reason.by);
+  }
+
+  /** The process that got SIGTERM has ended. */
+  terminated(node: SimNode, cause: number): void {
+    const { terminating } = node;
+    if (terminating === undefined) return;
+    this.recordEnd(node, "terminate", { by: terminating.by, cause });
+    terminating.ended(terminating.by);
+  }
+
+  private recordEnd(node: SimNode, how: "kill" | "terminate", { by, cause = 0, place, site }: CrashReason): number {
+    const { recorder, monitors } = this.deps;
     node.killed = true;
-    node.disk.withdraw();
     recorder.addToDigest(digestKind.crash, node.key, 0);
     const cut = place === undefined ? {} : { cut: place };
     const record = recorder.tracing
-      ? recorder.record(node.id, cause, { kind: "crash", how: "kill", lost: 0, torn: 0, by, ...cut }, site)
+      ? recorder.record(node.id, cause, { kind: "crash", how, lost: 0, torn: 0, by, ...cut }, site)
       : 0;
     monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
-    deliverOrder(node, { order: "kill", meaning: "kill", by: undefined }, record);
+    return record;
   }
 
   /** The node's code did not catch a disk error: its process dies, and is started again after a while. */

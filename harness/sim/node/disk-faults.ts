@@ -30,6 +30,12 @@ export function faultOf(error: DiskError): FaultId {
   return error instanceof FaultyDiskError ? error.by : "";
 }
 
+/** Which fault fails a sync, and which entries that loses. */
+export interface FailedSync {
+  readonly by: FaultId;
+  isLost(entry: unknown): boolean;
+}
+
 interface Dependencies {
   readonly loop: EventLoop;
   readonly random: CurrentRoots;
@@ -68,23 +74,31 @@ export class DiskFaults {
   // What a handler notices. Called only for disks that are not sound.
 
   /** Before anything is read. */
-  checkRead({ disk }: SimNode, record: string): void {
-    this.throwFor(disk.defects, "unreadable", record);
+  checkRead(node: SimNode, record: string): void {
+    const error = this.errorFor(node, "unreadable", record);
+    if (error !== undefined) throw error;
   }
 
   /** Before anything is written. */
-  checkWrite({ disk }: SimNode, record: string): void {
-    this.throwFor(disk.defects, "full", record);
+  checkWrite(node: SimNode, record: string): void {
+    const error = this.errorFor(node, "full", record);
+    if (error !== undefined) throw error;
   }
 
-  private throwFor(defects: ReadonlyMap<FaultId, DiskFault>, kind: "unreadable" | "full", record: string): void {
+  errorFor(node: SimNode, kind: "unreadable" | "full", record: string): DiskError | undefined {
+    const by = this.strike(node, kind);
+    return by === undefined ? undefined : new FaultyDiskError(by, kind, record);
+  }
+
+  /** Counts an effect for each fault of this kind, and returns the first. */
+  strike({ disk }: SimNode, kind: DiskFault["kind"]): FaultId | undefined {
     let by: FaultId | undefined;
-    for (const [id, defect] of defects) {
+    for (const [id, defect] of disk.defects) {
       if (defect.kind !== kind) continue;
       by ??= id;
       this.deps.faultEffects.count(id);
     }
-    if (by !== undefined) throw new FaultyDiskError(by, kind, record);
+    return by;
   }
 
   /**
@@ -98,8 +112,11 @@ export class DiskFaults {
   }
 
   /** How long a sync takes, in microseconds: 0 when there is nothing to make durable. */
-  syncDelayUs({ disk }: SimNode): number {
-    if (disk.unsynced === 0) return 0;
+  syncDelayUs(node: SimNode): number {
+    return node.disk.unsynced === 0 ? 0 : this.slownessUs(node);
+  }
+
+  slownessUs({ disk }: SimNode): number {
     let us = 0;
     for (const [id, defect] of disk.defects) {
       if (defect.kind !== "slow") continue;
@@ -109,10 +126,19 @@ export class DiskFaults {
     return us;
   }
 
-  sync({ disk }: SimNode, name?: string): void {
+  sync({ disk }: SimNode, name?: string, later = 0): void {
     const liars = [...disk.defects].flatMap(([id, defect]) => (defect.kind === "lies" ? [{ id, beyond: defect.beyond }] : []));
-    if (liars.length === 0) disk.sync(this.deps.loop.nowUs, name);
+    if (liars.length === 0) disk.sync(this.deps.loop.nowUs, name, later);
     for (const { id, beyond } of liars) disk.pretendSync(id, beyond, name);
+  }
+
+  /** A sync has failed. As on Linux, what it could not write is not tried again. */
+  failSync(node: SimNode, name: string, { by, isLost }: FailedSync): void {
+    const { recorder } = this.deps;
+    const count = node.disk.discard(name, isLost);
+    recorder.addToDigest(digestKind.destroyed, node.key, count);
+    const says = `fails to sync ${name}${count === 0 ? "" : `, and loses ${formatWrites(count)}`}`;
+    if (recorder.tracing) recorder.record(node.id, 0, { kind: "disk", says, by });
   }
 
   // Loss of durable state
@@ -123,9 +149,9 @@ export class DiskFaults {
     const { disk } = node;
     const key = mix(mix(random.roots.disks, node.key), Math.floor(loop.nowUs / 1000));
     const draw = (i: number): number => finish(mix(key, i));
-    if (disk.sound && disk.pretended === 0) return disk.crash(draw, loop.nowUs);
+    if (disk.sound && disk.pretended === 0) return disk.crash(draw, loop.nowUs, undefined, node.code?.remainsOf);
     this.losePretended(node);
-    return disk.crash(draw, loop.nowUs, this.tearingFault(node));
+    return disk.crash(draw, loop.nowUs, this.tearingFault(node), node.code?.remainsOf);
   }
 
   /** Loses what a sync had only pretended to make durable, unless the tolerance forbids it. */

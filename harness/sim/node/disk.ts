@@ -2,6 +2,7 @@
 
 import type { Torn } from "../../protocol.ts";
 import { TORN } from "../../protocol.ts";
+import type { MachineNode } from "../contract/machine.ts";
 import { finish, hashText, mix } from "../core/chance.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
 
@@ -77,7 +78,11 @@ export interface Spot {
 export class SimDisk {
   private durable = empty();
   private view = empty();
-  private pending: DiskWrite[] = [];
+  private recent: DiskWrite[] = [];
+  /** Older unsynced writes by name, with their order, so that the sync of one file does not look at those of the others. */
+  private readonly sorted = new Map<string, { readonly write: DiskWrite; readonly order: number }[]>();
+  private sortedCount = 0;
+  private order = 0;
   /** What faults do to it now: see disk-faults.ts. */
   readonly defects = new Map<FaultId, DiskFault>();
   /** No fault affects it, and nothing on it is damaged: reads and syncs need no further checks. */
@@ -88,6 +93,27 @@ export class SimDisk {
   private damaged = false;
   /** An earlier durable state, and every write that became durable since. Kept only if a fault may set the disk back. */
   private past: { readonly start: Contents; readonly since: { readonly atUs: number; readonly write: DiskWrite }[] } | undefined;
+
+  /** All unsynced writes, in order. */
+  private get pending(): DiskWrite[] {
+    if (this.sorted.size === 0) return this.recent;
+    const older = [...this.sorted.values()].flat().sort((a, b) => a.order - b.order);
+    this.recent = [...older.map(({ write }) => write), ...this.recent];
+    this.sorted.clear();
+    this.sortedCount = 0;
+    return this.recent;
+  }
+
+  private pendingOf(name: string): { readonly write: DiskWrite }[] {
+    for (const write of this.recent) {
+      const own = this.sorted.get(write.name) ?? [];
+      own.push({ write, order: this.order++ });
+      this.sorted.set(write.name, own);
+    }
+    this.sortedCount += this.recent.length;
+    this.recent.length = 0;
+    return this.sorted.get(name) ?? [];
+  }
 
   read(name: string): unknown {
     return this.view.records.get(name);
@@ -104,14 +130,21 @@ export class SimDisk {
 
   /** The write is applied. */
   addPending(write: DiskWrite): void {
-    this.pending.push(write);
+    this.recent.push(write);
   }
 
-  /** `name`: only what was written to this record or log. */
-  sync(nowUs = 0, name?: string): void {
-    if (this.pending.length === 0) return;
+  /** `name`: only what was written to this record or log, without the last `later` writes. */
+  sync(nowUs = 0, name?: string, later = 0): void {
+    if (this.unsynced === 0) return;
     if (name !== undefined) {
-      this.commitAll((write) => write.name === name, nowUs);
+      const own = this.pendingOf(name);
+      for (const { write } of own.splice(0, own.length - later)) {
+        this.commit(write, nowUs);
+        this.feigned.delete(write);
+        this.sortedCount--;
+      }
+      if (own.length === 0) this.sorted.delete(name);
+      if (this.feigned.size === 0 && this.liars.size > 0) this.liars.clear();
       return;
     }
     for (const write of this.pending) this.commit(write, nowUs);
@@ -121,10 +154,10 @@ export class SimDisk {
 
   private commitAll(covers: (write: DiskWrite) => boolean, nowUs: number): void {
     const { pending, feigned } = this;
-    this.pending = [];
+    this.recent = [];
     for (const write of pending) {
       if (!covers(write)) {
-        this.pending.push(write);
+        this.recent.push(write);
         continue;
       }
       this.commit(write, nowUs);
@@ -136,6 +169,23 @@ export class SimDisk {
   private commit(write: DiskWrite, nowUs: number): void {
     apply(this.durable, write);
     this.past?.since.push({ atUs: nowUs, write });
+  }
+
+  /** Removes unsynced entries from a log, and returns their number. */
+  discard(name: string, isLost: (entry: unknown) => boolean): number {
+    const all = this.pending;
+    const lost = new Set(
+      all.flatMap((one) => (one.kind === "append" && one.name === name && isLost(one.value) ? [one.value] : [])),
+    );
+    const isKept = (write: DiskWrite): boolean => write.kind !== "append" || !lost.has(write.value);
+    this.recent = all.filter(isKept);
+    for (const write of this.feigned) if (!isKept(write)) this.feigned.delete(write);
+    if (lost.size > 0)
+      this.view.logs.set(
+        name,
+        logOf(this.view, name).filter((entry) => !lost.has(entry)),
+      );
+    return lost.size;
   }
 
   /** A sync that reports success without making anything durable. */
@@ -174,7 +224,7 @@ export class SimDisk {
   }
 
   get unsynced(): number {
-    return this.pending.length;
+    return this.recent.length + this.sortedCount;
   }
 
   /** Whether nothing on it is durable. */
@@ -187,14 +237,21 @@ export class SimDisk {
   /**
    * Decides for each unsynced write whether it survives. A surviving append may be torn, if it is the last one of its log. Writes that a
    * sync only pretended to make durable are lost. `draw(i)` is an unsigned 32-bit number for the i-th write. `tornBy`: the fault that
-   * tears the last one.
+   * tears the last one. `remainsOf` decides instead for logs that are files.
    */
-  crash(draw: (i: number) => number, nowUs = 0, tornBy?: FaultId): Loss {
+  crash(draw: (i: number) => number, nowUs = 0, tornBy?: FaultId, remainsOf?: MachineNode["remainsOf"]): Loss {
     let lost = 0;
     let torn = 0;
     const { pending, feigned } = this;
+    const files = new Map<string, { readonly first: number; readonly entries: unknown[] }>();
     for (let i = 0; i < pending.length; i++) {
       const write = pending[i]!;
+      if (remainsOf !== undefined && write.kind === "append" && !feigned.has(write)) {
+        const file = files.get(write.name) ?? { first: i, entries: [] };
+        file.entries.push(write.value);
+        files.set(write.name, file);
+        continue;
+      }
       if (tornBy !== undefined && i === pending.length - 1 && write.kind !== "truncate") {
         this.commit({ ...write, value: write.kind === "append" ? TORN : this.damage(tornBy) }, nowUs);
         torn++;
@@ -213,6 +270,14 @@ export class SimDisk {
         this.commit({ ...write, value: TORN }, nowUs);
         torn++;
       } else this.commit(write, nowUs);
+    }
+    for (const [name, { first, entries }] of files) {
+      const tearsLast = tornBy !== undefined && pending.at(-1)!.name === name;
+      const remains = remainsOf!(entries, (i) => finish(mix(draw(first), i)), tearsLast);
+      for (const value of remains.entries)
+        this.commit({ kind: "append", name, index: logOf(this.durable, name).length, value }, nowUs);
+      lost += remains.lost;
+      torn += remains.torn;
     }
     pending.length = 0;
     this.clearPretended();

@@ -14,7 +14,7 @@ import { digestKind, type Recorder } from "../observe/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { Crashes, CrashPlace } from "./crashes.ts";
 import type { DiskWrite } from "./disk.ts";
-import type { DiskFaults } from "./disk-faults.ts";
+import type { DiskFaults, FailedSync } from "./disk-faults.ts";
 import type { MutationHooks, OperationHooks, Outcome } from "./hooks.ts";
 import type { ArmedCrash, BusyState, SimNode } from "./node.ts";
 import type { Timers } from "./timers.ts";
@@ -59,15 +59,15 @@ export class EffectRunner {
     return loop.stop === stop;
   }
 
-  /** `cause`: the trace record of the handler call. */
-  apply(node: SimNode, effects: Effects, cause: number): void {
+  /** `cause`: the trace record of the handler call. `isKernel`: the effects are a kernel's, and no fault waits for them. */
+  apply(node: SimNode, effects: Effects, cause: number, isKernel = false): void {
     const count = effects.count;
     if (count === 0) return;
     const { deps } = this;
-    const armed = node.armed.length === 0 ? undefined : this.findArmedCrash(node, effects);
+    const armed = node.armed.length === 0 || isKernel ? undefined : this.findArmedCrash(node, effects);
     const crashAt = armed === undefined ? -1 : armed.after;
     const { kinds, subjects, details, numbers, hashes, sites, base } = effects;
-    const isWatched = !deps.watches.none;
+    const isWatched = !deps.watches.none && !isKernel;
     for (let i = 0; i < count; i++) {
       const site = sites === undefined ? undefined : sites[i];
       if (i === crashAt) {
@@ -110,7 +110,13 @@ export class EffectRunner {
           break;
         }
         case effectKind.synced:
-          this.sync(node, subjects[i] as string | undefined, cause, site);
+          this.sync(node, subjects[i] as string | undefined, cause, site, numbers[i]);
+          break;
+        case effectKind.failedSync:
+          deps.diskFaults.failSync(node, subjects[i] as string, details[i] as FailedSync);
+          break;
+        case effectKind.terminated:
+          deps.crashes.terminated(node, cause);
           break;
         case effectKind.fact:
           this.stateFact(node, subjects[i] as string, details[i], numbers[i]!, hash, cause, site);
@@ -237,10 +243,10 @@ export class EffectRunner {
     then();
   }
 
-  private sync(node: SimNode, name: string | undefined, cause: number, site: string | undefined): void {
+  private sync(node: SimNode, name: string | undefined, cause: number, site: string | undefined, later = 0): void {
     const { recorder, loop, diskFaults } = this.deps;
-    if (node.disk.sound) node.disk.sync(loop.nowUs, name);
-    else diskFaults.sync(node, name);
+    if (node.disk.sound) node.disk.sync(loop.nowUs, name, later);
+    else diskFaults.sync(node, name, later);
     recorder.addToDigest(digestKind.sync, node.key, name === undefined ? 0 : hashText(name));
     if (recorder.tracing)
       recorder.record(node.id, cause, name === undefined ? { kind: "sync" } : { kind: "sync", of: name }, site);

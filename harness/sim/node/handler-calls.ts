@@ -52,6 +52,25 @@ export class HandlerCalls {
     else this.handleOrder(node, event);
   }
 
+  /** Lets the kernel of a machine act on a message or a timer for which its process has no time yet. */
+  callKernel(node: SimNode, event: ScheduledEvent): void {
+    const { code } = node;
+    if (code?.onKernel === undefined) return;
+    const isMessage = event.kind === eventKind.deliver && event.channel === channelNumber.message;
+    if (!isMessage && event.kind !== eventKind.timer) return;
+    const { handler, loop, effectRunner } = this.deps;
+    const applied = node.busy?.effects.base ?? Number.POSITIVE_INFINITY;
+    handler.begin(node, handlerKind.timer, "kernel");
+    try {
+      code.onKernel(applied, isMessage ? { from: event.from!.id, message: event.subject } : undefined);
+    } catch (error) {
+      handler.threw(node, error);
+    }
+    leaveHandler();
+    handler.context = undefined;
+    if (loop.stop === undefined) effectRunner.apply(node, handler.effects, 0, true);
+  }
+
   private receive(node: SimNode, event: ScheduledEvent): void {
     const { watches, transport } = this.deps;
     if (watches.none) {
@@ -169,10 +188,10 @@ export class HandlerCalls {
       this.deliverOrder(node, given, 0);
       return;
     }
-    const breaks = typeof meaning === "object" ? { breaks: meaning } : undefined;
+    const breaks = typeof meaning === "object" && "peer" in meaning ? { breaks: meaning } : undefined;
     const cause = recorder.tracing ? recorder.record(node.id, 0, { kind: "order", order, by, ...breaks }) : 0;
     // A client may have nothing to send again, and a machine no connection to break.
-    const ifActs = node.isClient || breaks !== undefined;
+    const ifActs = (node.isClient && meaning === undefined) || breaks !== undefined;
     if (!ifActs) faultEffects.count(by);
     this.call(node, handlerKind.order, order, cause, (code) => {
       const result = code.onOrder === undefined ? this.missing(node, "onOrder") : code.onOrder(order, meaning);

@@ -46,16 +46,13 @@ export class Inbox {
       transport.drop(event, "down");
       return;
     }
-    if (node.paused) {
-      faultEffects.countAll(node.pausedBy);
-      node.waiting.push(event);
+    if (!node.paused && node.busy === undefined) {
+      calls.handle(node, event);
       return;
     }
-    if (node.busy !== undefined) {
-      node.waiting.push(event);
-      return;
-    }
-    calls.handle(node, event);
+    faultEffects.countAll(node.pausedBy);
+    node.waiting.push(event);
+    calls.callKernel(node, event);
   }
 
   private timerDue(event: ScheduledEvent): void {
@@ -67,7 +64,11 @@ export class Inbox {
       faultEffects.countAll(node.pausedBy);
       node.overdue.push(timer);
     } else if (node.busy !== undefined) node.waiting.push(event);
-    else calls.fireTimer(node, timer);
+    else {
+      calls.fireTimer(node, timer);
+      return;
+    }
+    calls.callKernel(node, event);
   }
 
   /** A busy node may continue, unless a crash has dropped its effects or a resume has already applied them. */

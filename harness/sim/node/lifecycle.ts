@@ -45,6 +45,7 @@ interface Dependencies {
 
 export class Lifecycle {
   private readonly deps: Dependencies;
+  private isHealed = false;
 
   constructor(deps: Dependencies) {
     this.deps = deps;
@@ -117,16 +118,43 @@ export class Lifecycle {
 
   /** Ends the process on a machine of an app. False when none runs. */
   kill(id: FaultId, node: SimNode): boolean {
-    if (!node.up || node.killed) return false;
+    if (!this.hasProcess(node)) return false;
     const { crashes, effectRunner, faultEffects, inbox } = this.deps;
     if (effectRunner.position?.node === node) node.killedBy = id;
     else {
-      const wasBusy = node.busy !== undefined;
+      const { busy } = node;
       node.busy = undefined;
-      crashes.endProcess(node, { by: id });
-      if (wasBusy) inbox.nodeResumed(node);
+      crashes.endProcess(node, { by: id }, busy?.effects.base);
+      if (busy !== undefined) inbox.nodeResumed(node);
     }
     faultEffects.count(id);
+    return true;
+  }
+
+  private hasProcess(node: SimNode): boolean {
+    const isMidway = node.busy !== undefined || this.deps.effectRunner.position?.node === node;
+    return node.up && !node.killed && (isMidway || node.code!.isFinished !== true);
+  }
+
+  /** See `terminate` of FaultTarget. */
+  terminate(id: FaultId, node: SimNode, graceUs: number, then: (isOwn: boolean) => void): boolean {
+    if (!this.hasProcess(node) || node.terminating !== undefined) return false;
+    const { loop } = this.deps;
+    const terminating = {
+      by: id,
+      untilUs: loop.nowUs + graceUs,
+      ended: (by: FaultId): void => {
+        node.terminating = undefined;
+        if (this.isHealed) loop.call(loop.nowUs, () => this.startProcess(node));
+        else then(by === id);
+      },
+    };
+    node.terminating = terminating;
+    this.queueOrder(node, { order: "SIGTERM", meaning: "terminate", by: id });
+    // The heal does not cut the grace period short, as a program may rely on it.
+    loop.call(terminating.untilUs, () => {
+      if (node.terminating === terminating && !this.kill(id, node)) terminating.ended("");
+    });
     return true;
   }
 
@@ -191,6 +219,7 @@ export class Lifecycle {
   /** Restarts and resumes every node, sets clocks to the true rate, ends disk errors and disarms crashes. */
   heal(): void {
     const { membership, clockFaults, diskFaults } = this.deps;
+    this.isHealed = true;
     for (const node of membership.nodes) {
       node.armed = [];
       node.slowBy.clear();

@@ -98,6 +98,8 @@ export class SimNode implements NodeIdentity {
   killed = false;
   /** The kill that falls between two effects, until the first of them is done. */
   killedBy: FaultId | undefined = undefined;
+  /** Set from a SIGTERM until the process has ended. `untilUs`: when it is killed. */
+  terminating: { readonly by: FaultId; readonly untilUs: number; ended(by: FaultId): void } | undefined = undefined;
   /** No fault and no heal starts it again. */
   stoppedForGood = false;
 

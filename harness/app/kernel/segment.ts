@@ -1,0 +1,16 @@
+/** What travels between the TCP stacks of two machines. */
+
+/**
+ * A TCP segment. `c` identifies the connection: a number that the client drew, negated from server to client. `n`
+ * numbers the data and `end` segments of one direction from 0; that of a reset counts the segments sent before it. `ack` counts those
+ * received from the other direction, and `read` the bytes of them that the program has taken.
+ * `type` is the name in reports and searches; for data it describes the payload ("POST /notes").
+ */
+export type Segment = { readonly type: string; readonly c: number } & (
+  | { readonly kind: "connect"; readonly port: number; readonly local: number }
+  | { readonly kind: "accept" }
+  | { readonly kind: "data"; readonly n: number; readonly bytes: string; readonly ack: number }
+  | { readonly kind: "end"; readonly n: number; readonly ack: number }
+  | { readonly kind: "ack"; readonly ack: number; readonly read?: number }
+  | { readonly kind: "reset"; readonly refused?: true; readonly n?: number }
+);
