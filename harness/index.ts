@@ -11,6 +11,7 @@ export { exitStatus } from "./campaign/verdict.ts";
 export * from "./check/index.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
+export { type BreachCode, type PromiseShape, type PromiseWording, promise, type Sighting } from "./promises/index.ts";
 export * from "./protocol.ts";
 export { prepare } from "./run/prepare.ts";
 export type { Prepared } from "./run/prepared.ts";

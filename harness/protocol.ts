@@ -137,7 +137,7 @@ export interface Node<Msg = unknown, Op = unknown> {
   onConnect?(peer: NodeId): void;
   /** Streams: the connection to this server was closed, as far as this node can tell. */
   onDisconnect?(peer: NodeId): void;
-  /** Returns the node's state for reports and coverage. Default: the object's fields. No check reads it. */
+  /** Returns the node's state for reports and coverage. Default: the object's fields. Of the checks, only promises read it. */
   inspect?(): unknown;
 }
 
@@ -336,6 +336,14 @@ export interface Monitor {
   readonly receives?: Readonly<Record<string, (message: never, receiving: Receiving) => unknown>>;
   /** By the name of the goal: a node has called ctx.sometimes. */
   readonly goals?: Readonly<Record<string, (source: FactSource) => void>>;
+  /** Like `facts`, for every fact. */
+  onFact?(name: string, data: unknown, source: FactSource): void;
+  /** Like `messages`, for every message. */
+  onSend?(message: unknown, sending: Sending): void;
+  /** A server's `inspect()` after each handler, before its effects are applied. Copy what you keep: the node goes on changing it. */
+  onState?(state: unknown, source: FactSource): void;
+  /** What the monitor has waited for in vain, or nothing if it was exercised. Default: its facts and messages, if none of them came. */
+  unexercised?(): readonly string[];
   onStart?(node: NodeId): void;
   onCrash?(node: NodeId): void;
   onRestart?(node: NodeId): void;

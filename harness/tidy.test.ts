@@ -36,7 +36,19 @@ const shipped = [...harness, ...protocols].filter((source) => !isTest(source));
 
 /** The upper rooms, from the lowest. Each may import those before it. */
 const floors = ["observe", "run", "analysis", "project", "campaign", "studies", "report", "cli", "bench"];
-const lower = ["scenario", "worlds", "workloads", "checkers", "faults", "check", "sim", "compat", "text", "protocol.ts"];
+const lower = [
+  "promises",
+  "scenario",
+  "worlds",
+  "workloads",
+  "checkers",
+  "faults",
+  "check",
+  "sim",
+  "compat",
+  "text",
+  "protocol.ts",
+];
 /** The upper rooms that bundle apps or start their runs. The others know an app only as a world. */
 const hosting = ["project", "campaign", "cli", "bench"];
 
@@ -44,6 +56,7 @@ const hosting = ["project", "campaign", "cli", "bench"];
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   text: [],
   compat: [],
+  promises: ["protocol.ts"],
   build: [],
   check: ["text"],
   sim: ["text", "protocol.ts"],
@@ -236,12 +249,17 @@ describe("the source tree", () => {
       const folder = source.path.split("/").slice(0, 2).join("/");
       if (source.path === "protocols/index.ts") continue;
       for (const from of source.imports) {
-        if (from === "harness/protocol.ts" || from.startsWith(`${folder}/`) || /^protocols\/[^/]+\/index\.ts$/.test(from))
+        if (
+          from === "harness/protocol.ts" ||
+          from === "harness/promises/index.ts" ||
+          from.startsWith(`${folder}/`) ||
+          /^protocols\/[^/]+\/index\.ts$/.test(from)
+        )
           continue;
         const types = source.lines.some((line) => line.includes("import type") && line.includes(from.split("/").at(-1)!));
         if (from.startsWith("harness/workloads/") && types) continue;
         wrong.push(
-          `${source.path} imports ${from}: a protocol imports protocol.ts, its own folder, types of its workload, and other protocols' index.ts`,
+          `${source.path} imports ${from}: a protocol imports protocol.ts, promises/index.ts, its own folder, types of its workload, and other protocols' index.ts`,
         );
       }
     }

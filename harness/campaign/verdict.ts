@@ -2,7 +2,7 @@
 
 import { type Code, codes } from "../codes.ts";
 import { limits } from "../observe/figures.ts";
-import type { Prepared } from "../run/prepared.ts";
+import { isPromised, type Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";
 import { replacesFaults } from "../run/strategies/index.ts";
@@ -196,7 +196,7 @@ function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undef
   const { scenario, invariants, checkers, workload } = prepared;
   const facts = [...totals.facts].sort();
   const silent = totals.silent.filter((check) => !holdsBySilence(prepared, check, facts));
-  const named = silent.filter(({ check }) => scenario.check.includes(check));
+  const named = silent.filter(({ check }) => isPromised(scenario, check) || scenario.check.includes(check));
   const [first] = named.length > 0 ? named : silent;
   const nothing = checkers.length === 0 && scenario.limits.length === 0 && silent.length === invariants.length;
   if (named.length === 0 && !nothing) return undefined;

@@ -4,6 +4,7 @@ import type { Suite } from "../campaign/campaign.ts";
 import { contract } from "../checkers/invariants.ts";
 import { liveness } from "../checkers/liveness.ts";
 import { holders } from "../observe/holders.ts";
+import { promise } from "../promises/index.ts";
 import type { Setting } from "../report/index.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
@@ -19,8 +20,11 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
   const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
   const checkers = [...(workload === undefined ? [] : checkersOf(workload)), liveness(scenario.settleUs, 0), contract];
   return (
-    [...(system?.invariants ?? []), ...(catalogue.invariants ?? [])].find(({ name }) => name === check)?.states ??
-    checkers.find(({ name }) => name === check)?.demands
+    [
+      ...(system?.invariants ?? []),
+      ...(catalogue.invariants ?? []),
+      ...(scenario.promises ?? []).map((shape) => promise(shape)),
+    ].find(({ name }) => name === check)?.states ?? checkers.find(({ name }) => name === check)?.demands
   );
 }
 

@@ -1,6 +1,7 @@
 /** Prepares a scenario for its runs: looks up what it names, and chooses the strategy that plans its seeds. */
 
 import { linearizability } from "../checkers/linearizable.ts";
+import { promise } from "../promises/index.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import { clusterOf, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
@@ -43,6 +44,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
           (scenario.check.includes("invariants") && (lemma !== true || checksLemma(scenario, name))),
       ),
       ...(catalogue.invariants ?? []).filter(({ name }) => scenario.check.includes(name)),
+      ...(scenario.promises ?? []).map((shape) => promise(shape)),
     ],
     world,
     checkers,

@@ -1,6 +1,7 @@
 /** A scenario with everything that it names looked up: what simulating, judging and shrinking work on. */
 
 import type { Checker } from "../checkers/checker.ts";
+import { promiseName } from "../promises/promise.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Setup, World } from "../worlds/world.ts";
 import type { Violation } from "./run.ts";
@@ -23,9 +24,15 @@ export function withoutPlantedBug(prepared: Prepared): Prepared {
   return { ...prepared, mutant: undefined, mutation: undefined };
 }
 
-/** For runs that only plan others: a lemma must not change which schedules are tried. */
+/** For runs that only plan others: a lemma or a promise must not change which schedules are tried. */
 export function withoutLemmas(prepared: Prepared): Prepared {
-  return { ...prepared, invariants: prepared.invariants.filter(({ lemma }) => lemma !== true) };
+  const invariants = prepared.invariants.filter(({ name, lemma }) => lemma !== true && !isPromised(prepared.scenario, name));
+  return { ...prepared, invariants };
+}
+
+/** Whether this check is one of the scenario's promises. */
+export function isPromised({ promises = [] }: Scenario, check: string): boolean {
+  return promises.some((shape) => promiseName(shape) === check);
 }
 
 /** The explicit scenario names the lemma that its violation breaks, as it would be left out otherwise. */

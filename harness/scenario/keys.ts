@@ -24,6 +24,7 @@ const keys = {
   faults: "case",
   settle: "case",
   check: "case",
+  promises: "case",
   expect: "case",
   reach: "case",
   "out-of-reach": "case",

@@ -2,6 +2,7 @@
 
 import { shapes } from "../faults/sides.ts";
 import { targetNames } from "../faults/target.ts";
+import { promise } from "../promises/index.ts";
 import type { Mutant } from "../protocol.ts";
 import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";
@@ -33,6 +34,7 @@ import { compileEnvironment } from "./values/environment.ts";
 import { compileLimits } from "./values/limits.ts";
 import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
+import { compilePromises } from "./values/promises.ts";
 
 /** For a text that is not the id of a mutation. */
 export const mutationExpected = `expected the id of a mutation, as \`seedquake mutate\` prints it, such as no-sync@mine/queue.ts:88 (${operators.join(", ")})`;
@@ -241,6 +243,8 @@ function compile(
   const settleUs = file.settle === undefined ? defaultSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
+  const promises = compilePromises(file.promises ?? [], protocol, isWrittenAsApp, check, report);
+  const promised = promises.map((shape) => promise(shape));
   const mutant = mutantOf(file, protocol.mutants, report);
   const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
 
@@ -274,7 +278,14 @@ function compile(
     faults,
     settleUs,
     check,
-    ...compileExpectation(file, check, protocol, catalogue, report),
+    ...(promises.length === 0 ? {} : { promises }),
+    ...compileExpectation(
+      file,
+      [...check, ...promised.map(({ name }) => name)],
+      { ...protocol, invariants: [...protocol.invariants, ...promised] },
+      catalogue,
+      report,
+    ),
     require: { answeredPpm: file.require?.answered === undefined ? 0 : parseShare(file.require.answered)! },
     ...compileGoals(file, protocol, report),
     limits: compileLimits(file.limits),

@@ -1,6 +1,7 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
 import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
+import type { PromiseShape } from "../promises/promise.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";
@@ -110,6 +111,8 @@ export interface Scenario {
   readonly settleUs: number;
   /** "linearizable", "invariants" (all of them), invariants by name. Liveness and the contract are always judged. */
   readonly check: readonly string[];
+  /** Checked beside `check`; absent when there are none. */
+  readonly promises?: readonly PromiseShape[];
   readonly expect: Expectation;
   /** The least share of planned operations that must be answered (ok or fail) over the campaign, in ppm. */
   readonly require: { readonly answeredPpm: number };

@@ -12,6 +12,7 @@ import { caseKeys, type Key } from "./keys.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
+import { promises } from "./values/promises.ts";
 import { whenWords } from "./words.ts";
 
 /** Caches schemas: creating one takes longer than using it, and many files are read with one catalogue. */
@@ -141,6 +142,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "3s",
     ).optional(),
     check: check.optional(),
+    promises: promises.optional(),
     expect: expect.optional(),
     require: doc(
       z.strictObject({

@@ -36,6 +36,7 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("network", explicitNetwork(scenario.weather, scenario.streamTimeoutUs));
   add("settle", formatUs(scenario.settleUs));
   if (scenario.check.length > 0) add("check", scenario.check);
+  if (scenario.promises !== undefined) list("promises", scenario.promises, lines);
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
   add("heal", formatUs(plan.healAtUs));

@@ -271,12 +271,16 @@ export class HandlerCalls {
   /** The call has returned: its effects are applied. */
   private end(node: SimNode, result: unknown, cause: number): void {
     leaveHandler();
-    const { loop, handler, effectRunner, faultEffects, mutation, states, observer } = this.deps;
+    const { loop, handler, effectRunner, faultEffects, mutation, monitors, states, observer } = this.deps;
     handler.context = undefined;
     if (result !== undefined) handler.reportBreach(breachFromResult(node.id, handler.label(), result));
     if (loop.stop !== undefined) return;
     if (mutation !== undefined) mutation.handlerReturned();
     if (states !== undefined) states.record(node, () => inspect(node, toDisplayValue));
+    if (monitors.observesStates && !node.isClient) {
+      monitors.state({ node: node.id, atMs: loop.nowUs / 1000 }, (read) => inspect(node, read));
+      if (loop.stop !== undefined) return;
+    }
     if (observer !== undefined) {
       observer(node, handler.label(), handler.effects, {
         atUs: loop.nowUs,

@@ -33,6 +33,10 @@ const monitorKeys = Object.keys({
   messages: true,
   receives: true,
   goals: true,
+  onFact: true,
+  onSend: true,
+  onState: true,
+  unexercised: true,
   onReturn: true,
   onReply: true,
   onStart: true,
@@ -66,6 +70,9 @@ export class Monitors {
   private readonly all: Listener[] = [];
   private readonly answered: Listener[] = [];
   private readonly replied: Listener[] = [];
+  private readonly everyFact: Listener[] = [];
+  private readonly everySend: Listener[] = [];
+  private readonly everyState: Listener[] = [];
   private readonly tracked = new Map<string, Monitor & { current(): NodeId | undefined }>();
   private readonly broke: ReportViolation;
   /** Monitors that judge what must have happened by the end. */
@@ -81,6 +88,8 @@ export class Monitors {
   observesMessages = false;
   /** Whether a monitor observes what nodes receive. */
   observesReceipts = false;
+  /** Whether a monitor observes the state of servers. */
+  observesStates = false;
 
   constructor(
     cluster: ClusterView,
@@ -117,6 +126,7 @@ export class Monitors {
 
   /** Drops the monitors and what they have kept, when the run is over. */
   release(): void {
+    for (const listeners of [this.everyFact, this.everySend, this.everyState]) listeners.length = 0;
     this.factHooks.clear();
     this.sendHooks.clear();
     this.receiveHooks.clear();
@@ -138,7 +148,11 @@ export class Monitors {
     for (const [type, callback] of Object.entries(listener.monitor.receives ?? {}))
       add(this.receiveHooks, type, { listener, callback });
     this.observesReceipts = this.receiveHooks.size > 0;
-    this.observesMessages = this.sendHooks.size > 0;
+    if (listener.monitor.onFact !== undefined) this.everyFact.push(listener);
+    if (listener.monitor.onSend !== undefined) this.everySend.push(listener);
+    if (listener.monitor.onState !== undefined) this.everyState.push(listener);
+    this.observesStates = this.everyState.length > 0;
+    this.observesMessages = this.sendHooks.size > 0 || this.everySend.length > 0;
   }
 
   /** Whether a monitor judges the end of the run, however long that takes. */
@@ -153,22 +167,38 @@ export class Monitors {
 
   /** Monitors that observed nothing by now. Those that only follow crashes, restarts and the heal are not among them. */
   silentChecks(): readonly SilentCheck[] {
-    return this.invariants.flatMap(
-      ({ name, monitor: { facts = {}, messages = {}, receives = {}, goals = {}, onReturn, onReply } }) => {
-        const [factNames, types, goalNames] = [Object.keys(facts), Object.keys({ ...messages, ...receives }), Object.keys(goals)];
-        const waitsFor = [...factNames, ...types, ...goalNames];
-        const observed =
-          factNames.some((fact) => this.statedFacts.has(fact)) ||
-          goalNames.some((goal) => this.reachedGoals.has(goal)) ||
-          types.some((type) => this.observedMessages.has(type)) ||
-          (onReply !== undefined && this.repliedOnce) ||
-          (onReturn === undefined ? waitsFor.length === 0 && onReply === undefined : this.returnedOnce);
-        return observed ? [] : [{ check: name, waitsFor }];
-      },
-    );
+    return this.invariants.flatMap(({ name, monitor }) => {
+      const missing = monitor.unexercised?.();
+      if (missing !== undefined) return missing.length === 0 ? [] : [{ check: name, waitsFor: missing }];
+      const { facts = {}, messages = {}, receives = {}, goals = {}, onReturn, onReply } = monitor;
+      const [factNames, types, goalNames] = [Object.keys(facts), Object.keys({ ...messages, ...receives }), Object.keys(goals)];
+      const waitsFor = [...factNames, ...types, ...goalNames];
+      const observed =
+        factNames.some((fact) => this.statedFacts.has(fact)) ||
+        goalNames.some((goal) => this.reachedGoals.has(goal)) ||
+        types.some((type) => this.observedMessages.has(type)) ||
+        (onReply !== undefined && this.repliedOnce) ||
+        (onReturn === undefined ? waitsFor.length === 0 && onReply === undefined : this.returnedOnce);
+      return observed ? [] : [{ check: name, waitsFor }];
+    });
+  }
+
+  /** `inspect` passes the node's state to its argument, or throws. */
+  state(source: FactSource, inspect: (read: (state: unknown) => void) => void): void {
+    try {
+      inspect((state) =>
+        this.notify(`the state of ${source.node}`, (monitor) => monitor.onState?.(state, source), this.everyState),
+      );
+    } catch (error) {
+      this.threw(this.everyState[0]!, `inspect() of ${source.node}`, error);
+    }
   }
 
   message(message: unknown, from: NodeId, to: NodeId, atMs: Ms): void {
+    if (this.everySend.length > 0) {
+      const sending = { from, to, atMs };
+      this.notify(`a message of ${from}`, (monitor) => monitor.onSend?.(message, sending), this.everySend);
+    }
     const type = (message as { readonly type?: string } | null)?.type ?? "";
     const observers = this.sendHooks.get(type);
     if (observers === undefined) return;
@@ -221,6 +251,8 @@ export class Monitors {
 
   fact(name: string, data: unknown, source: () => FactSource): void {
     this.statedFacts.add(name);
+    if (this.everyFact.length > 0)
+      this.notify(`the fact "${name}"`, (monitor) => monitor.onFact?.(name, data, source()), this.everyFact);
     this.callHooks(this.factHooks.get(name), data, source, "fact", name);
   }
 

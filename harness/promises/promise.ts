@@ -1,0 +1,92 @@
+/** Promises as a scenario writes them: six shapes over facts and the state of nodes. Plain JSON. */
+
+/** Names of fields. `node` is the node itself, unless there is a field of that name. */
+export type Per = string | readonly string[];
+
+interface Named {
+  /** Its name in reports and under `expect`; default: its words, such as "at-most-one leader per term". */
+  readonly name?: string;
+}
+
+/** At most one node states this fact. With `once`, that node does not repeat it either. */
+export interface AtMostOne extends Named {
+  readonly "at-most-one": string;
+  readonly per?: Per;
+  readonly once?: boolean;
+}
+
+/** A value is always the same. A value is "fact.field", or the name of a field of `inspect()`. */
+export interface Agree extends Named {
+  readonly agree: string;
+  readonly per?: Per;
+}
+
+/** A number never falls: at each node (the default), at each node until it restarts, or over all nodes. */
+export interface OnlyGrows extends Named {
+  readonly "only-grows": string;
+  readonly per?: Per;
+  readonly within?: "node" | "incarnation" | "cluster";
+  readonly strictly?: boolean;
+}
+
+/** A restart takes a field of `inspect()` no further back than to the node's last message: any ("sent", the default), or one of this type. */
+export interface SurvivesRestart extends Named {
+  readonly "survives-restart": string;
+  /** The promise lapses when these fields change, as a vote does with its term. */
+  readonly per?: Per;
+  readonly once?: string;
+}
+
+/** No node states this fact. */
+export interface Never extends Named {
+  readonly never: string;
+}
+
+/** One fact is followed by another before the run ends. With `once`, the second is stated exactly once. */
+export interface Eventually extends Named {
+  readonly after: string;
+  readonly eventually: string;
+  readonly per?: Per;
+  readonly once?: boolean;
+}
+
+/** One item under `promises:`. */
+export type PromiseShape = AtMostOne | Agree | OnlyGrows | SurvivesRestart | Never | Eventually;
+
+/** The fields under `per`, as a list. */
+export function perOf(shape: PromiseShape): readonly string[] {
+  return "per" in shape ? [shape.per ?? []].flat() : [];
+}
+
+/** Splits "applied.command". Without a dot there is no fact: it is a field of the state. */
+export function splitValue(value: string): { readonly fact: string | undefined; readonly field: string } {
+  const dot = value.lastIndexOf(".");
+  return { fact: dot < 0 ? undefined : value.slice(0, dot), field: value.slice(dot + 1) };
+}
+
+/** The promise's name as a check. */
+export function promiseName(shape: PromiseShape): string {
+  const words = (value: unknown): string => (value === true ? "" : ` ${[value].flat().join(" and ")}`);
+  const keys = ["at-most-one", "agree", "only-grows", "survives-restart", "never", "after", "eventually"];
+  const written = new Map<string, unknown>(Object.entries(shape));
+  const used = [...keys, "per", "within", "strictly", "once"].filter((key) => (written.get(key) ?? false) !== false);
+  return shape.name ?? used.map((key) => `${key}${words(written.get(key))}`).join(" ");
+}
+
+/** The promise in one sentence. */
+export function promiseSentence(shape: PromiseShape): string {
+  const per = perOf(shape).length === 0 ? "" : ` for each ${perOf(shape).join(" and ")}`;
+  if ("never" in shape) return `No node states "${shape.never}".`;
+  if ("agree" in shape) return `There is only one value of ${shape.agree}${per}.`;
+  if ("survives-restart" in shape) {
+    const message = (shape.once ?? "sent") === "sent" ? "anything" : shape.once;
+    return `Once a node has sent ${message}, no restart takes its ${shape["survives-restart"]} back to an earlier value${per}.`;
+  }
+  if ("only-grows" in shape) {
+    const where = { node: "at any node, not even across a restart", incarnation: "while a node runs", cluster: "over all nodes" };
+    return `${shape["only-grows"]} never falls${shape.strictly === true ? " or repeats" : ""}${per} ${where[shape.within ?? "node"]}.`;
+  }
+  const once = shape.once === true ? ", and only once" : "";
+  if ("after" in shape) return `After "${shape.after}", "${shape.eventually}" is stated${per}${once}.`;
+  return `At most one node states "${shape["at-most-one"]}"${per}${once}.`;
+}

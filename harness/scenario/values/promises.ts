@@ -1,0 +1,118 @@
+/** The key `promises`: its form, and the mistakes that a promise can have. */
+
+import { z } from "zod";
+import { type PromiseShape, perOf, promiseName, splitValue } from "../../promises/promise.ts";
+import type { Protocol } from "../../protocol.ts";
+import { doc } from "../fields.ts";
+import type { Path, Report } from "../problems/problems.ts";
+
+const text = z.string().min(1, { error: "expected a name, found an empty text" });
+const value = "fact.field, or a field of the nodes' inspect()";
+
+const item = z.strictObject({
+  name: doc(text, "Its name in reports and under expect (default: its words).", "one leader").optional(),
+  "at-most-one": doc(text, "A fact that at most one node states.", "leader").optional(),
+  agree: doc(text, `A value that is always the same: ${value}.`, "applied.request").optional(),
+  "only-grows": doc(text, `A number that never falls: ${value}.`, "currentTerm").optional(),
+  "survives-restart": doc(text, "A field of the nodes' inspect() that a restart does not take back.", "votedFor").optional(),
+  never: doc(text, "A fact that no node states.", "data-corrupt").optional(),
+  after: doc(text, "A fact that the fact under eventually must follow.", "accepted").optional(),
+  eventually: doc(text, "The fact that must follow before the run ends.", "done").optional(),
+  per: doc(
+    z.union([text, z.array(text).min(1)], { error: "expected a field such as term, or a list such as [node, term]" }),
+    "The promise holds for each value of these fields. node is the node itself.",
+    "term",
+  ).optional(),
+  within: doc(
+    z.enum(["node", "incarnation", "cluster"]),
+    "Where a number only grows: at each node (default), at each node until it restarts, or over all nodes.",
+  ).optional(),
+  strictly: doc(z.boolean(), "The number of a fact does not repeat either.").optional(),
+  once: doc(
+    z.union([z.boolean(), text], { error: "expected true, sent, or the type of a message" }),
+    "true: the fact is not repeated. With survives-restart: the type of the message that makes the value binding (default: sent, any message).",
+    true,
+  ).optional(),
+});
+
+export const promises = doc(
+  z.array(item, { error: "expected a list of promises such as [{ at-most-one: leader, per: term }]" }),
+  "Invariants in one line, over facts and the state of nodes. They are checked beside those under check.",
+  [{ "at-most-one": "leader", per: "term" }],
+);
+
+type Item = z.output<typeof item>;
+
+/** Each shape with the other keys that it takes. */
+const shapes = {
+  "at-most-one": ["per", "once"],
+  agree: ["per"],
+  "only-grows": ["per", "within", "strictly"],
+  "survives-restart": ["per", "once"],
+  never: [],
+  after: ["eventually", "per", "once"],
+} as const;
+const words = Object.keys(shapes) as (keyof typeof shapes)[];
+
+/** The promises without mistakes. `checks`: the names of other checks. */
+export function compilePromises(
+  items: readonly Item[],
+  protocol: Protocol,
+  isApp: boolean,
+  checks: readonly string[],
+  report: Report,
+): readonly PromiseShape[] {
+  const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
+  return items.flatMap((written, i) => {
+    const mistake = mistakeOf(written, isApp);
+    if (mistake !== undefined) {
+      report(["promises", i, ...mistake[0]], "wrong-value", mistake[1]);
+      return [];
+    }
+    const shape = written as PromiseShape;
+    const name = promiseName(shape);
+    if (taken.has(name))
+      report(["promises", i], "named-twice", `another check is also called "${name}"; remove this one, or give it another name`);
+    taken.add(name);
+    return [shape];
+  });
+}
+
+function mistakeOf(written: Item, isApp: boolean): readonly [Path, string] | undefined {
+  const [word, second] = words.filter((one) => written[one] !== undefined);
+  if (word === undefined)
+    return [[], `expected one of ${words.join(", ")}, found none; write for example { at-most-one: leader, per: term }`];
+  if (second !== undefined) return [[second], `a promise has one shape, found ${word} and ${second}; write two promises`];
+  const allowed: readonly string[] = [word, "name", ...shapes[word]];
+  const other = Object.keys(written).find((key) => !allowed.includes(key));
+  if (other !== undefined) return [[other], `${word} takes only ${allowed.slice(1).join(", ")}, found ${other}; remove it`];
+  const { once, eventually, within, strictly } = written;
+  const subject = written[word]!;
+  if (word === "after" && eventually === undefined)
+    return [[], 'expected the fact that must follow, found none; add for example "eventually: done"'];
+  if (eventually === subject) return [["eventually"], `expected another fact than under after, found ${subject} twice`];
+  if (word === "survives-restart" && typeof once === "boolean")
+    return [["once"], `expected sent or the type of a message, found ${once}`];
+  if (word !== "survives-restart" && typeof once === "string")
+    return [["once"], `expected true or false, found the text "${once}"`];
+  if (word === "at-most-one" && once !== true && perOf(written as PromiseShape).includes("node"))
+    return [["per"], 'at most one node for each node always holds; remove "node", or add "once: true"'];
+  if (word !== "agree" && word !== "only-grows" && word !== "survives-restart") return undefined;
+  const { fact, field } = splitValue(subject);
+  if (fact === "" || field === "") return [[word], `expected ${value}, found "${subject}"`];
+  if (word === "survives-restart" && (isApp || fact !== undefined))
+    return [
+      [word],
+      "survives-restart reads a field of a protocol's inspect(); for a fact, write only-grows, or agree with per: node",
+    ];
+  if (fact === undefined && isApp)
+    return [[word], `an app shows only facts; expected a fact and its field such as saved.${field}, found ${field}`];
+  if (perOf(written as PromiseShape).includes(field))
+    return [["per"], `${field} is the value itself, so the promise always holds; remove it from per`];
+  if (fact === undefined && (strictly === true || within === "cluster"))
+    return [
+      [word],
+      `"strictly" and "within: cluster" need a fact and its field such as granted.${field}, found a field of the state`,
+    ];
+  return undefined;
+}
