@@ -229,3 +229,14 @@ let current: AppProcess | undefined;
 export function currentProcess(): AppProcess | undefined {
   return current;
 }
+
+/** Runs work of the harness that a process has asked for, such as compiling a module, with the real globals. */
+export function outsideProcess<T>(work: () => T): T {
+  const before = current;
+  current = undefined;
+  try {
+    return work();
+  } finally {
+    current = before;
+  }
+}

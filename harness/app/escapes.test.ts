@@ -10,6 +10,7 @@ import net, { type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import type * as paths from "node:path";
 import { join } from "node:path";
+import realProcess from "node:process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Around, host } from "./testing/hosted.ts";
 
@@ -67,7 +68,7 @@ describe("what cannot be simulated", () => {
   it("leaves no builtin of Node that reaches the machine unnoticed", async () => {
     const reached = ["fs", "net", "child_process", "dgram", "worker_threads", "http2", "tls", "https", "dns"];
     const [same] = await says(({ require }) => {
-      const real = reached.filter((name) => require(name) === process.getBuiltinModule?.(name as "fs"));
+      const real = reached.filter((name) => require(name) === realProcess.getBuiltinModule?.(name as "fs"));
       return `real: ${real.join()}`;
     });
     expect(same).toBe("real: ");

@@ -4,6 +4,7 @@
  */
 
 import crypto from "node:crypto";
+import process from "node:process";
 import zlib from "node:zlib";
 import { type AppProcess, currentProcess } from "./app-process.ts";
 import { localMethods } from "./builtins/date.ts";
@@ -58,6 +59,8 @@ export function leadGlobals({ warns } = { warns: true }): () => void {
 }
 
 function installRedirects(warns: boolean): () => void {
+  // Node makes these on first use, which `pipe` causes. In a run that would count as an escape.
+  void [process.stdout, process.stderr];
   const stopWatching = watchEscapes(currentProcess);
   // Node records each fetch, and handles a full buffer in real time.
   const { performance } = globalThis;
@@ -96,6 +99,13 @@ function installRedirects(warns: boolean): () => void {
   dispatch(crypto, "randomInt", () => (min: number, max: number) => min + Math.floor(currentProcess()!.random() * (max - min)));
   // node:path asks for it.
   dispatch(process, "cwd", member("process", "cwd"));
+
+  // The harness imports the real one from node:process.
+  replaced.push({ holder: globalThis, name: "process", before: Object.getOwnPropertyDescriptor(globalThis, "process") });
+  Object.defineProperty(globalThis, "process", {
+    configurable: true,
+    get: () => currentProcess()?.globals["process"] ?? process,
+  });
 
   for (const [name, call] of Object.entries(compileHere(() => currentProcess() !== undefined))) put(webAssembly, name, call);
 

@@ -1,11 +1,9 @@
 /** Finds the line of the user's own source behind what a hosted process does: "src/server.ts:41". */
 
-import { readFileSync } from "node:fs";
-import { findSourceMap } from "node:module";
+import { Module, SourceMap } from "node:module";
+import { fileURLToPath } from "node:url";
 import { captureStack, findSitesWith, formatLine } from "../sim/contract/sites.ts";
 
-/** Bundles of programs: see bundle.ts. */
-const bundle = /[\\/][0-9a-f]{16}\.cjs$/;
 const deepest = 60;
 
 interface Place {
@@ -14,8 +12,34 @@ interface Place {
   readonly isPackage: boolean;
 }
 
-/** A cache keyed by position in a bundle, because source map look-ups are slow. */
-const known = new Map<string, Place | undefined>();
+/** A file that a program has loaded. */
+interface Loaded {
+  readonly code: string;
+  readonly map: string | undefined;
+  /** Node keeps a source map for as long as its module lives. */
+  readonly holder: object;
+  parsed?: SourceMap;
+  /** By position, because look-ups in a source map are slow. */
+  readonly places: Map<string, Place | undefined>;
+}
+
+/** By their real paths. */
+const loaded = new Map<string, Loaded>();
+
+/** Makes a file's lines known, here and to Node's stack traces. `map`: its source map, as JSON. */
+export function noteSource(file: string, code: string, map: string | undefined): void {
+  const holder = new Module(file) as Module & { _compile(text: string, file: string): void };
+  // Node takes source maps only from what it compiles itself.
+  if (map !== undefined)
+    holder._compile(`//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString("base64")}`, file);
+  loaded.set(file, { code, map, holder, places: new Map() });
+}
+
+/** The real path of the innermost file of a program on the stack. */
+export function callingFile(): string | undefined {
+  const frames = captureStack(callingFile, deepest, (_error, all) => all);
+  return frames.map((frame) => frame.getFileName() ?? "").find((file) => loaded.has(file));
+}
 
 /** Whether source lines are needed, as in a traced run. The first effect of such a run sets it. */
 let isTraced = false;
@@ -26,7 +50,6 @@ let isTraced = false;
  */
 export function nameLines(earlier: () => string | undefined): () => void {
   isTraced = false;
-  bundles.clear();
   findSitesWith(() => {
     isTraced = true;
     return lineNow() ?? earlier();
@@ -56,46 +79,46 @@ export function lineNow(): string | undefined {
 }
 
 function placeOf(frame: NodeJS.CallSite): Place | undefined {
-  const file = frame.getFileName();
-  if (file === null || file === undefined || !bundle.test(file)) return undefined;
+  const file = frame.getFileName() ?? "";
+  const places = loaded.get(file)?.places;
+  if (places === undefined) return undefined;
   const [line, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
-  const key = `${file}:${line}:${column}`;
-  if (!known.has(key)) known.set(key, sourceOf(file, line, column));
-  return known.get(key);
+  const key = `${line}:${column}`;
+  if (!places.has(key)) places.set(key, sourceOf(file, line, column));
+  return places.get(key);
 }
+
+const placeAt = (file: string, line: number | string): Place => ({
+  text: formatLine({ file: file.replaceAll("\\", "/"), line }),
+  isPackage: /[\\/]node_modules[\\/]/.test(file),
+});
 
 function sourceOf(file: string, line: number, column: number): Place | undefined {
-  const entry = findSourceMap(file)?.findEntry(line - 1, column - 1);
-  if (entry === undefined || !("originalSource" in entry) || !entry.originalSource.startsWith("file:")) return undefined;
-  if (entry.originalSource.endsWith("seedquake:start")) return undefined;
-  const source = decodeURIComponent(entry.originalSource.replace(/^file:\/\//, ""));
-  return { text: formatLine({ file: source, line: entry.originalLine + 1 }), isPackage: source.includes("/node_modules/") };
-}
-
-const bundles = new Set<string>();
-
-export function noteBundle(file: string): void {
-  bundles.add(file);
+  const own = loaded.get(file)!;
+  if (own.map === undefined) return placeAt(file, line);
+  own.parsed ??= new SourceMap(JSON.parse(own.map));
+  const entry = own.parsed.findEntry(line - 1, column - 1);
+  return "originalSource" in entry && entry.originalSource
+    ? placeAt(fileURLToPath(entry.originalSource), entry.originalLine + 1)
+    : undefined;
 }
 
 /**
- * Finds a line of this run's programs that assigns `key`. It searches the text, because a plain assignment triggers no
+ * Finds a line of the programs that assigns `key`. It searches the text, because a plain assignment triggers no
  * hook.
  */
 export function lineOfAssignment(key: string | symbol): string | undefined {
   const name = (typeof key === "string" ? key : (key.description ?? "")).replace(/\W/g, "\\$&");
   const pattern = new RegExp(
     typeof key === "string"
-      ? `(?<![\\w$]|(?:var|let|const) )${name}(?:"\\])? (?:\\?\\?|\\|\\|)?= |, "${name}",`
-      : `\\("${name}"\\)`,
+      ? `(?<![\\w$]|(?:var|let|const) )${name}(?:["']\\])? ?(?:\\?\\?|\\|\\|)?=(?![=>])|, ?["']${name}["'],`
+      : `\\(["']${name}["']\\)`,
   );
-  const places = [...bundles].flatMap((file) =>
-    readFileSync(file, "utf8")
-      .split("\n")
-      .flatMap((text, i) => {
-        const column = text.startsWith("//") ? -1 : text.search(pattern);
-        return column < 0 ? [] : (sourceOf(file, i + 1, column + 1) ?? []);
-      }),
+  const places = [...loaded].flatMap(([file, { code }]) =>
+    code.split("\n").flatMap((text, i) => {
+      const column = text.startsWith("//") ? -1 : text.search(pattern);
+      return column < 0 ? [] : (sourceOf(file, i + 1, column + 1) ?? []);
+    }),
   );
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }
@@ -103,13 +126,9 @@ export function lineOfAssignment(key: string | symbol): string | undefined {
 /** The first of the user's own lines in an error's stack. */
 export function lineOfError(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  const places = [...String(error.stack).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):(\d+)\)?$/gm)].flatMap(
-    ([, file, line, column]): readonly Place[] => {
-      // Node has already applied the source map, unless a custom stack formatter is installed.
-      if (bundle.test(file!)) return [sourceOf(file!, Number(line), Number(column))].filter((place) => place !== undefined);
-      if (ours.test(file!)) return [];
-      return [{ text: formatLine({ file: file!, line: line! }), isPackage: file!.includes("/node_modules/") }];
-    },
+  const places = [...String(error.stack).matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Z]:).+):(\d+):\d+\)?$/gm)].flatMap(
+    // Node has already applied the source maps.
+    ([, file, line]) => (ours.test(file!) ? [] : [placeAt(file!, line!)]),
   );
   return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
 }

@@ -53,7 +53,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       [
         program.entry,
         ...[join(root, "package.json")].filter((one) => existsSync(one)),
-        ...program.searching.flatMap((folder) => listFiles(folder, "entry").filter((one) => isBesideCode(one, folder))),
+        ...program.shown,
         ...sources,
         ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
       ],
@@ -79,7 +79,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     root: relative(process.cwd(), root),
   };
   const module = `import { hostApp } from "seedquake:app";\nexport const protocol = hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
-  return { module, programs: [...programs.values()].flatMap((one) => (one.shared === undefined ? [one] : [one, one.shared])) };
+  return { module, programs: [...programs.values()] };
 }
 
 const appFields = ["description", "roles", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
@@ -140,27 +140,13 @@ function listFiles(path: string, field: string): string[] {
   return names.sort().flatMap((name) => listFiles(join(path, name), field));
 }
 
-/**
- * Whether a package may read this file at run time: templates, tables or WebAssembly, but not JavaScript or
- * documentation.
- */
-function isBesideCode(path: string, folder: string): boolean {
-  const isOther = /\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$|\/(?:tests?|docs?|examples?|\.[^/]+)\//i;
-  return (
-    !isOther.test(path.slice(folder.length).replaceAll("\\", "/")) &&
-    (path.endsWith(".wasm") || statSync(path).size <= mostAsideBytes)
-  );
-}
-const mostAsideBytes = 200_000;
-
 async function define(
   name: string,
-  { name: file, text, shared }: Bundle,
+  { name: file, text }: Bundle,
 ): ReturnType<typeof inMacrotask<ReturnType<typeof readDefinition>>> {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-app-"));
   try {
     writeFileSync(join(folder, file), text);
-    if (shared !== undefined) writeFileSync(join(folder, shared.name), shared.text);
     return await inMacrotask(() => readDefinition(loadProgram(join(folder, file))));
   } catch (error) {
     throw new BundleError(`${name}: ${error instanceof Error ? error.message : String(error)}`);

@@ -1,10 +1,9 @@
-/** A bundled program, compiled once: a function that is called for every start of a process, with its own globals. */
+/** A bundled program, compiled once, and run at every start of a process, with its own globals. */
 
-import { existsSync } from "node:fs";
-import { createRequire } from "node:module";
-import { noteBundle } from "./places.ts";
+import { Code } from "./bundling/code.ts";
+import { type Runtime, runProgram } from "./bundling/loader.ts";
 
-/** The parameters of a program's function: free names in its code. */
+/** What a process gives its program: its runtime, and the global variables that it has to itself. */
 export const parameters = [
   "__seedquake",
   "globalThis",
@@ -41,24 +40,15 @@ export interface Program {
   start(values: readonly unknown[]): unknown;
 }
 
-type Main = (...values: readonly unknown[]) => unknown;
-
-const require = createRequire(import.meta.url);
-
-/** `file`: a bundle from bundle.ts. Node loads it as any other, so that stack traces and debuggers follow its source map. */
+/** `file`: a bundle from bundle.ts. */
 export function loadProgram(file: string): Program {
-  let main: Main | undefined;
-  /** The packages that all processes share: see stateless.ts. */
-  const beside = file.replace(/\.cjs$/, "-shared.cjs");
-  let shared: object | undefined;
+  const globals = parameters.filter((name) => name !== "__seedquake" && name !== "require");
+  let code: Code | undefined;
   return {
     file,
-    start(values) {
-      noteBundle(file);
-      main ??= require(file) as Main;
-      shared ??= existsSync(beside) ? (require(beside) as object) : {};
-      const [ours, ...globals] = values;
-      return main({ ...(ours as object), shared }, ...globals);
+    start([runtime]) {
+      code ??= new Code(file, globals);
+      return runProgram(code, runtime as Runtime);
     },
   };
 }

@@ -8,15 +8,13 @@ import { makeFetch } from "./builtins/fetch.ts";
 import { like } from "./builtins/like.ts";
 import { makePerformance } from "./builtins/performance.ts";
 import { makeProcess } from "./builtins/process.ts";
-import { refuseAddOn } from "./builtins/refused.ts";
 import { makeTimers } from "./builtins/timers.ts";
 import { makeWebSocket } from "./builtins/websocket.ts";
+import type { Rebind } from "./bundling/code.ts";
+import type { Runtime } from "./bundling/loader.ts";
 import { makeModules } from "./bundling/modules.ts";
 import { publish } from "./globals.ts";
 import { parameters } from "./program.ts";
-
-/** Reassigns one of the program's global variables. */
-type Rebind = (name: PropertyKey, value: unknown) => void;
 
 export interface Scope {
   /** In the order of `parameters`. */
@@ -45,7 +43,9 @@ export function makeScope(proc: AppProcess, argv: readonly string[], exports: (m
   const OwnDate = makeDate(proc);
   const { process, console } = makeProcess(proc, argv);
   const { performance, module: perfModule } = makePerformance(proc);
-  const { builtin, require, offer, http, webCrypto } = makeModules(proc, {
+  let moduleSystem: object | undefined;
+  const { builtin, http, webCrypto } = makeModules(proc, {
+    module: () => moduleSystem,
     timers: () => like(nodeTimers, { ...timers, promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,
@@ -87,23 +87,31 @@ export function makeScope(proc: AppProcess, argv: readonly string[], exports: (m
     MessageChannel: messageChannel(timers.setImmediate),
   };
   proc.globals = globals;
-  let rebind: Rebind = () => {};
-  const world = ownGlobal(proc, globals, (name, value) => rebind(name, value));
-  const special: Readonly<Record<string, unknown>> = {
-    __seedquake: {
-      builtin,
-      offer,
-      refuseAddOn,
-      exports: (module: object) => proc.dead || exports(module),
-      rebindWith(given: Rebind) {
-        rebind = given;
-      },
+  const rebinds: Rebind[] = [];
+  const variables: Record<PropertyKey, unknown> = { ...globals };
+  const world = ownGlobal(proc, globals, (name, value) => {
+    if (!Object.hasOwn(variables, name)) return;
+    variables[name] = value;
+    for (const rebind of rebinds) rebind(name, value);
+  });
+  Object.assign(variables, { globalThis: world, global: world });
+  const runtime: Runtime = {
+    proc,
+    variables,
+    builtin,
+    offer(module, importLater) {
+      moduleSystem = module;
+      publish(proc, "__import", importLater);
     },
-    globalThis: world,
-    global: world,
-    require,
+    rebindWith: (rebind) => void rebinds.push(rebind),
+    exports: (module) => proc.dead || exports(module),
   };
-  return { values: parameters.map((name) => (name in special ? special[name] : globals[name])) };
+  const all: Record<string, unknown> = {
+    ...variables,
+    __seedquake: runtime,
+    require: (name: string) => builtin(name.replace(/^node:/, "")),
+  };
+  return { values: parameters.map((name) => all[name]) };
 }
 
 /** The program's `globalThis`. Its properties become global variables for this process only. */

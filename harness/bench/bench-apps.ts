@@ -98,7 +98,7 @@ async function start(): Promise<string> {
   const starts = 20;
   const starter = async (shares: boolean) => {
     const bundle = await bundleProgram(join(project, "express.js"), { root: project, from: project, shares });
-    for (const file of [bundle, bundle.shared]) if (file !== undefined) writeFiles(project, { [file.name]: file.text });
+    writeFiles(project, { [bundle.name]: bundle.text });
     const program = loadProgram(join(project, bundle.name));
     return () =>
       inMacrotask(() => {

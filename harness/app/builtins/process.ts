@@ -1,6 +1,7 @@
 /** The global `process` of a hosted program, and its console. */
 
 import { EventEmitter } from "node:events";
+import process from "node:process";
 import { Readable, Writable } from "node:stream";
 import { format, inspect, parseEnv } from "node:util";
 import { type AppProcess, exit } from "../app-process.ts";

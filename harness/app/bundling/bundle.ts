@@ -1,31 +1,38 @@
-/** Bundles a program for hosting: its files and its packages as they are, with Node's builtins replaced by calls to ours. */
+/**
+ * Bundles a program for hosting: every file that its text names, each by itself. Nothing is joined, so loader.ts can load them as Node does.
+ * A file that cannot be found or parsed is an error here only if the program is sure to load it.
+ */
 
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { builtinModules } from "node:module";
-import { dirname, isAbsolute, relative, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import type { BuildFailure, OutputFile, Plugin } from "esbuild";
-import { parameters } from "../program.ts";
-import { importMeta, knowsItsPlace, placeSource, withDecoratorMetadata } from "./sources.ts";
-import { bundleShared, isStateless, statelessPackages } from "./stateless.ts";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve } from "node:path";
+import { isInPackage, splitName, type Way } from "./resolve.ts";
+import { codeOfProject, filesOfPackages } from "./shown.ts";
+import { isProvided, type Packed, type Source, Sources } from "./sources.ts";
+import { statelessPackages } from "./stateless.ts";
 
-const builtins: ReadonlySet<string> = new Set(builtinModules);
+export { toSimulatedPath } from "./sources.ts";
 
-/** A program as one file, named by a hash of its contents. */
+/** A file for the folder that all threads read, named by a hash of its contents. */
 export interface Bundle {
   readonly name: string;
   readonly text: string;
-  /** The packages that all processes share. This bundle must be written to the same folder. */
-  readonly shared?: Bundle;
 }
 
 export interface ProgramBundle extends Bundle {
   /** The real path of the entry file. */
   readonly entry: string;
-  /** Packages that look for files beside their code, by their folders. */
-  readonly searching: readonly string[];
+  /** The real paths of files that the program may look for on its disk. */
+  readonly shown: readonly string[];
+}
+
+/** What the text of a ProgramBundle holds. */
+export interface PackedProgram extends Packed {
+  readonly entry: string;
+  /** Whether stateless packages are loaded once for all processes. */
+  readonly shares: boolean;
+  /** The modules that the role lists, by their names. They are found from any file. */
+  readonly listed: Readonly<Record<string, string>>;
 }
 
 export interface BundleOptions {
@@ -33,22 +40,12 @@ export interface BundleOptions {
   readonly root: string;
   /** The folder from which packages are looked up. */
   readonly from: string;
-  /** Packages, and files by their absolute paths, that the program loads by computed names. */
+  /** Packages, and files by their absolute paths, that are bundled although the program does not name them. */
   readonly modules?: readonly string[];
+  /** Names of packages, with the absolute paths of the files that are loaded in their place. */
+  readonly replace?: Readonly<Record<string, string>>;
   /** False gives every process its own copy of stateless packages too. */
   readonly shares?: boolean;
-  /** Names that an earlier attempt could not resolve. */
-  readonly unresolved?: readonly string[];
-}
-
-/** What is learnt while a program is bundled. */
-interface Findings {
-  entry: string;
-  /** Files that are loaded once for all processes. */
-  readonly shared: Set<string>;
-  readonly searching: Set<string>;
-  /** The user's own code imports one of the shared packages. */
-  ownCodeShares?: true;
 }
 
 /** The user's files cannot be bundled. The message is a sentence that begins with the source location. */
@@ -57,163 +54,101 @@ export class BundleError extends Error {}
 /** The entry file or package does not exist. */
 export class MissingEntry extends BundleError {}
 
-/** The name, in esbuild's source locations, of the module that imports the program. */
-const start = "seedquake:start";
-/** The module that offers what a role lists under `modules`. */
-const listed = "seedquake:modules";
-
-/** For `require("./actions/" + name)` esbuild bundles all files that could be meant, but finds them only by their full names. */
-const globLookUp = /(?<=^var __glob = .*\n +var \w+ = )(\w+)\[(\w+)\];/m;
-const withExtensions =
-  '["", ".js", ".json", ".ts", "/index.js", "/index.ts"].map((end) => $1[$2 + end]).find(Boolean) ?? $1[$2.replace(/js$$/, "ts")];';
-
-/** The program's globals are parameters, and an assignment to one of them on `globalThis` must reach those too. */
-const banner = [
-  `module.exports = function (${parameters.join(", ")}, module, exports) {`,
-  `__seedquake.rebindWith((name, value) => { ${parameters.map((name) => `if (name === "${name}") ${name} = value;`).join(" ")} });`,
-  "return (async () => {",
-].join(" ");
-
 /** `entry`: the path of the program's first file, or the name of a package. @throws BundleError */
 export async function bundleProgram(entry: string, options: BundleOptions): Promise<ProgramBundle> {
-  const { build } = await import("esbuild");
-  const found: Findings = { entry, shared: new Set(), searching: new Set() };
-  const { shared, searching } = found;
-  let outputFiles: readonly OutputFile[];
-  try {
-    ({ outputFiles } = await build({
-      stdin: {
-        contents: `import "${listed}"; import * as main from ${JSON.stringify(entry)}; __seedquake.exports(main);`,
-        resolveDir: options.from,
-        sourcefile: start,
-      },
-      bundle: true,
-      write: false,
-      format: "esm",
-      platform: "node",
-      target: "node20",
-      banner: { js: banner },
-      footer: { js: "})(); };" },
-      // A computed import() would load real modules, outside the simulation.
-      supported: { "dynamic-import": false },
-      // Programs read the names of their classes, which the bundler would change.
-      keepNames: true,
-      sourcesContent: false,
-      sourcemap: "external",
-      outfile: "program.js",
-      absWorkingDir: process.cwd(),
-      logLevel: "silent",
-      define: { "process.browser": "undefined", "import.meta": importMeta },
-      plugins: [makeHostPlugin(options, found)],
-    }));
-  } catch (error) {
-    const { errors = [] } = error as Partial<BuildFailure>;
-    const unresolved = errors.flatMap(({ text }) => /^Could not resolve "(.*)"$/.exec(text)?.[1] ?? []);
-    if (unresolved.length > 0 && options.unresolved === undefined) return bundleProgram(entry, { ...options, unresolved });
-    const [first] = errors;
-    if (first === undefined) throw error;
-    const { location, text } = first;
-    if (location?.file.endsWith(start) === true) throw new MissingEntry(`${entry}: there is no such file or package`);
-    const place =
-      location === null || location.file.endsWith(listed) ? entry : `${location.file}:${location.line}:${location.column + 1}`;
-    throw new BundleError(`${place}: this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
+  const { from, modules = [], replace = {} } = options;
+  const root = realpathSync(options.root);
+  const sources = new Sources({ root, replace, sources: {}, links: {} });
+  const find = (name: string): string | undefined => sources.resolver.find(name, join(resolve(from), "app.ts"), "import");
+  const file = find(entry);
+  if (file === undefined) throw new MissingEntry(`${entry}: there is no such file or package`);
+  const main = sources.pathOf(file);
+  checkImports(sources, main);
+
+  const listed = modules.map((name): [string, string] => {
+    const found = find(name);
+    if (found !== undefined) return [isAbsolute(name) ? sources.pathOf(found) : name, sources.pathOf(found)];
+    throw new BundleError(
+      `${entry}: this cannot be bundled: \`modules\` names "${name}", and there is no such package; install it, or write a path that begins with ./ or ../`,
+    );
+  });
+  const seen = new Set<string>();
+  follow(sources, [main, ...listed.map(([, path]) => path)], seen);
+  const all = (): Source[] => Object.values(sources.packed.sources);
+  const own = all().some(({ code }) => computesName.test(code)) && all().some(({ code }) => looksAround.test(code));
+  const ofProject = own ? codeOfProject(root, [file, resolve(from)]) : [];
+  // The project's tools are left until they are asked for, as they are large and a server seldom loads them.
+  const { dependencies = {}, devDependencies = {} } = sources.resolver.manifestAbove(root) ?? {};
+  const isTool = (name: string): boolean => Object.hasOwn(devDependencies, name) && !Object.hasOwn(dependencies, name);
+  const mayLoad = ofProject.filter((one) => /\.[cm]?[jt]s$/.test(one)).map((one) => sources.pathOf(one));
+  follow(sources, mayLoad, seen, isTool);
+
+  // Frameworks only read the tables of the stateless packages, but an app may add to them.
+  const ownCodeShares = all().some((one) => !isInPackage(one.file) && namesIn(one).some(([name]) => statelessPackages.has(name)));
+  const shares = options.shares !== false && !ownCodeShares;
+  const packed: PackedProgram = { ...sources.packed, entry: main, shares, listed: Object.fromEntries(listed) };
+  // The hash leaves out real paths, so that it is the same on every machine.
+  const hash = createHash("sha256").update(JSON.stringify([main, shares, listed, packed.links]));
+  for (const [path, { code }] of Object.entries(packed.sources)) hash.update(`${path}\0`).update(code);
+  const shown = [...ofProject, ...filesOfPackages(all())];
+  return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text: JSON.stringify(packed), entry: file, shown };
+}
+
+const computesName = /\b(?:require|__import)\(\s*(?!["'][^"'\n]*["']\s*\))/;
+const looksAround = /\b(?:readdir|opendir|exists|stat|access)(?:Sync)?\b/;
+
+/** The way in which a module's import statements are resolved. A compiler would turn those of a CommonJS project into `require`. */
+export const wayOf = ({ isNative }: Source): Way => (isNative === true ? "import" : "require");
+
+/** The modules that a file names. One too many costs a little time, and one too few is found later. */
+function namesIn(source: Source): (readonly [name: string, way: Way])[] {
+  if (source.kind === "json") return [];
+  const calls = source.code.matchAll(/\b(?:require\d?(?:\.resolve)?|(__import))\(\s*(["'`])([^"'`\n$]+)\2\s*[,)]/g);
+  return [
+    ...(source.imports ?? []).map((name) => [name, wayOf(source)] as const),
+    ...[...calls].map(([, imports, , name]) => [name!, imports === undefined ? "require" : laterWayOf(source)] as const),
+  ].filter(([name]) => !isProvided(name));
+}
+
+/** The way in which a file's import() is resolved. */
+export const laterWayOf = (source: Source): Way => (source.kind === "script" ? "import" : wayOf(source));
+
+/** Reads these files and all that they name. */
+function follow(sources: Sources, paths: readonly string[], seen: Set<string>, skips = (_pack: string) => false): void {
+  const waiting = [...paths];
+  for (const path of waiting) {
+    if (seen.has(path)) continue;
+    seen.add(path);
+    const source = sources.read(path);
+    for (const [name, way] of namesIn(source)) {
+      const found = !isInPackage(source.file) && skips(splitName(name)[0]) ? undefined : sources.find(name, path, way);
+      if (found !== undefined) waiting.push(found);
+    }
   }
-  // Frameworks only read the tables of these packages, but an app may add to them.
-  if (found.ownCodeShares === true) return bundleProgram(entry, { ...options, shares: false });
-  const code = outputFiles.find(({ path }) => path.endsWith(".js"))!.text.replace(globLookUp, withExtensions);
-  const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as { sources: string[] };
-  map.sources = map.sources.map((source) => (existsSync(source) ? pathToFileURL(resolve(source)).href : source));
-  const digest = createHash("sha256").update(code).digest("hex").slice(0, 16);
-  const inline = Buffer.from(JSON.stringify(map)).toString("base64");
-  return {
-    name: `${digest}.cjs`,
-    text: `${code}\n//# sourceMappingURL=data:application/json;base64,${inline}\n`,
-    entry: found.entry,
-    searching: [...searching].sort(),
-    ...(shared.size === 0 ? {} : { shared: { name: `${digest}-shared.cjs`, text: await bundleShared([...shared].sort()) } }),
-  };
 }
 
-const definitions = fileURLToPath(new URL(`../define.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
-const again = { again: true };
-
-function makeHostPlugin({ root, from, modules = [], shares = true, unresolved = [] }: BundleOptions, findings: Findings): Plugin {
-  const { shared, searching } = findings;
-  return {
-    name: "seedquake-app",
-    setup({ onResolve, onLoad, resolve: find }) {
-      onResolve({ filter: /.*/ }, async ({ path, importer, resolveDir, kind, pluginData }) => {
-        if (pluginData === again) return undefined;
-        if (path === "seedquake/app") return { path: definitions };
-        if (path === listed) return { path, namespace: "listed" };
-        const bare = path.replace(/^node:/, "");
-        if (path.startsWith("node:") || builtins.has(bare)) return { path: bare, namespace: "builtin" };
-        // Calling esbuild's resolver from a plugin is many times slower than its default resolution.
-        const isOurs = importer.endsWith(start) || importer === listed;
-        if (!isOurs && !path.endsWith(".node") && !statelessPackages.has(path) && !unresolved.includes(path)) return undefined;
-        const found = await find(path, { resolveDir, importer, kind, pluginData: again });
-        if (found.path.endsWith(".node")) return { path: found.path, namespace: "native" };
-        if (importer.endsWith(start)) findings.entry = found.path;
-        if (importer === listed && found.errors.length > 0)
-          return {
-            errors: [
-              {
-                text: `\`modules\` names "${path}", and there is no such package; install it, or write a path that begins with ./ or ../`,
-              },
-            ],
-          };
-        // An optional dependency that is not installed fails where it is required, as in Node.
-        if (found.errors.length > 0 && (kind === "require-call" || kind === "dynamic-import" || kind === "require-resolve")) {
-          return { path, namespace: "missing" };
-        }
-        if (shares && isStateless(found.path)) {
-          shared.add(found.path);
-          if (!importer.includes("node_modules")) findings.ownCodeShares = true;
-          return { path: found.path, namespace: "shared" };
-        }
-        return found;
-      });
-      onLoad({ filter: /.*/, namespace: "builtin" }, ({ path }) => ({
-        contents: `module.exports = __seedquake.builtin(${JSON.stringify(path)});`,
-      }));
-      onLoad({ filter: /.*/, namespace: "shared" }, ({ path }) => ({
-        contents: `module.exports = __seedquake.shared[${JSON.stringify(path)}];`,
-      }));
-      onLoad({ filter: /.*/, namespace: "missing" }, ({ path }) => ({
-        contents: `throw Object.assign(new Error(${JSON.stringify(`Cannot find module '${path}'`)}), { code: "MODULE_NOT_FOUND" });`,
-      }));
-      onLoad({ filter: /.*/, namespace: "native" }, ({ path }) => ({
-        contents: `__seedquake.refuseAddOn(${JSON.stringify(relative(root, path).replaceAll("\\", "/"))});`,
-      }));
-      onLoad({ filter: /.*/, namespace: "listed" }, () => {
-        const loaders = modules.map(
-          (one) => `${JSON.stringify(isAbsolute(one) ? toSimulatedPath(one, root) : one)}: () => require(${JSON.stringify(one)})`,
-        );
-        return { contents: `__seedquake.offer({ ${loaders.join(", ")} });`, resolveDir: from };
-      });
-      onLoad({ filter: /\.[cm]?[jt]sx?$/, namespace: "file" }, async ({ path }) => {
-        const text = await readFile(path, "utf8");
-        const [folder] = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(path.replaceAll("\\", "/")) ?? [];
-        if (folder !== undefined && knowsItsPlace.test(text)) searching.add(folder);
-        const placed = placeSource(text, toSimulatedPath(path, root), path === findings.entry);
-        const contents = withDecoratorMetadata(placed, path) ?? placed;
-        return contents === text ? undefined : { contents, loader: loaderOf(path), resolveDir: dirname(path) };
-      });
-    },
-  };
+/** Checks the files that are loaded whatever the program does: those that import statements lead to. @throws BundleError */
+function checkImports(sources: Sources, entry: string): void {
+  const certain = new Set([entry]);
+  for (const path of certain) {
+    const source = sources.read(path);
+    const place = relative(process.cwd(), source.file).replaceAll("\\", "/");
+    if (source.kind === "broken") throw new BundleError(place + source.code);
+    for (const name of source.imports ?? []) {
+      if (isProvided(name)) continue;
+      const found = sources.find(name, path, wayOf(source));
+      if (found !== undefined) certain.add(found);
+      else throw new BundleError(`${place}${positionOf(name, source.file)}: this cannot be bundled: could not resolve "${name}"`);
+    }
+  }
 }
 
-function loaderOf(path: string): "ts" | "tsx" | "jsx" | "js" {
-  if (/\.[cm]?ts$/.test(path)) return "ts";
-  if (path.endsWith(".tsx")) return "tsx";
-  return path.endsWith(".jsx") ? "jsx" : "js";
-}
-
-/** Maps a real path to the path that the program sees, which is the same on every machine. */
-export function toSimulatedPath(path: string, root: string): string {
-  const near = relative(root, path).replaceAll("\\", "/");
-  const inside = near.startsWith("../") ? near.replace(/^(?:\.\.\/)+/, "outside/") : near;
-  return `/app/${inside}`;
+/** ":3:20", where a file has this name in quotes. */
+function positionOf(name: string, file: string): string {
+  const lines = readFileSync(file, "utf8").split("\n");
+  const columns = lines.map((line) => line.replaceAll("'", '"').indexOf(`"${name}"`));
+  const at = columns.findIndex((column) => column >= 0);
+  return at < 0 ? "" : `:${at + 1}:${columns[at]! + 1}`;
 }
 
 /** The folder of the nearest package.json. */

@@ -1,10 +1,9 @@
-/** What `require` and `import` give a hosted program: Node's builtins, simulated or not, and modules whose names it computes. */
+/** What `require` and `import` give a hosted program: Node's builtins, simulated or not. */
 
 import hooks from "node:async_hooks";
 import channels from "node:diagnostics_channel";
-import { builtinModules, createRequire, isBuiltin } from "node:module";
+import { createRequire } from "node:module";
 import { Duplex } from "node:stream";
-import { fileURLToPath } from "node:url";
 import util from "node:util";
 import v8 from "node:v8";
 import type { AppProcess } from "../app-process.ts";
@@ -15,7 +14,7 @@ import { type HttpModule, makeHttp } from "../builtins/http.ts";
 import { like } from "../builtins/like.ts";
 import { makeNet } from "../builtins/net.ts";
 import { makeOs } from "../builtins/os.ts";
-import { makeRefused, refuseAddOn } from "../builtins/refused.ts";
+import { makeRefused } from "../builtins/refused.ts";
 import { makeZlib } from "../builtins/zlib.ts";
 import { afterRun, watchShared } from "../leftovers.ts";
 
@@ -30,9 +29,6 @@ type Loaders = Readonly<Record<string, () => unknown>>;
 export interface Modules {
   /** By its name without "node:". */
   builtin(name: string): unknown;
-  require(name: string): unknown;
-  /** Takes the modules that the role lists under `modules`, by package name or by path on the simulated disk. */
-  offer(loaders: Loaders): void;
   http(): HttpModule;
   webCrypto(): object;
 }
@@ -80,7 +76,6 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
       MessageChannel: proc.globals["MessageChannel"],
       markAsUncloneable() {},
     }),
-    module: () => ({ ...makeRefused("module"), builtinModules, isBuiltin, createRequire: () => require }),
     v8: () => {
       const { serialize, deserialize, Serializer, Deserializer, DefaultSerializer, DefaultDeserializer } = v8;
       const getHeapStatistics = () => ({ heap_size_limit: 2e9, total_heap_size: 2e7, used_heap_size: 1e7 });
@@ -95,38 +90,7 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
     return made.get(name);
   };
 
-  let offered: Loaders = {};
-  const require = (given: string | URL): unknown => {
-    const name = String(given).startsWith("file:") ? fileURLToPath(given) : String(given);
-    if (isBuiltin(name)) return builtin(name.replace(/^node:/, ""));
-    if (name.endsWith(".node")) refuseAddOn(name);
-    const found = findOffered(Object.keys(offered), name);
-    if (found !== undefined) return offered[found]!();
-    const { files } = proc.host;
-    const data = /^\/.*\.json$/.test(name) ? files.find(files.split(name)) : undefined;
-    if (data !== undefined) return JSON.parse(files.read(data).toString());
-    proc.missed("module", name);
-    const sentence = `Cannot find module '${name}': its name is computed, so it was not bundled; add it to \`modules\` of the role`;
-    throw Object.assign(new Error(sentence), { code: "MODULE_NOT_FOUND" });
-  };
-  Object.assign(require, { resolve: (name: string) => name, cache: {}, extensions: {}, main: undefined });
-  const offer = (loaders: Loaders): void => {
-    offered = loaders;
-  };
-  return { builtin, require, offer, http, webCrypto: () => crypto().web };
-}
-
-/**
- * A relative path resolves to the only module whose path ends with it, because a bundle does not know the importing
- * file.
- */
-function findOffered(paths: readonly string[], name: string): string | undefined {
-  if (paths.includes(name)) return name;
-  const stem = (path: string): string => path.replace(/\.(?:[cm]?[jt]sx?|json)$/, "").replace(/\/index$/, "");
-  const wanted = stem(name.replace(/^(?:\.\.?\/)+/, "/"));
-  const fitting = paths.filter((path) => (name.startsWith(".") ? stem(path).endsWith(wanted) : stem(path) === wanted));
-  if (fitting.length > 1) throw new Error(`'${name}' may mean ${fitting.join(" or ")}; list only one of them under \`modules\``);
-  return fitting[0];
+  return { builtin, http, webCrypto: () => crypto().web };
 }
 
 /** HTTP clients make an agent for https whether they need it or not. */

@@ -1,78 +1,120 @@
 /**
- * Rewrites per-file values that bundling would break, such as `__dirname` and `import.meta`. Line numbers are
- * preserved.
+ * The code of one program, by the paths that it sees. Bundling fills it with all that the program names in its text. A file whose name is
+ * computed is added when it is first asked for. Either way it is the same for every run, as it depends on the project's files alone.
  */
 
-import { createRequire } from "node:module";
-import { dirname } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { isInPackage, isPath, Resolver, type Way } from "./resolve.ts";
+import { type Translation, translate } from "./translate.ts";
 
-/** Matches code that uses its own location, and so may read files beside it. */
-export const knowsItsPlace = /\b__dirname\b|\b__filename\b|\bimport\.meta\b/;
-
-/** `file`: its path on the simulated disk. `isEntry`: whether the process was started with it. */
-export function placeSource(text: string, file: string, isEntry: boolean): string {
-  const body = withLiteralRequires(text)
-    .replace(/\brequire\.main *([!=])==? *module\b(?!\.)|(?<![.\w])module *([!=])==? *require\.main\b(?!\.)/g, (_, one, other) =>
-      String(((one ?? other) === "=") === isEntry),
-    )
-    .replace(/!module\.parent\b(?![.?])|\bimport\.meta\.main\b/g, String(isEntry));
-  const lacks = (name: string): boolean =>
-    text.includes(name) && !new RegExp(`\\b(?:const|let|var|import)\\s+(?:\\{[^}]*)?${name}\\b`).test(text);
-  const meta = { url: `file://${file}`, dirname: dirname(file), filename: file };
-  const head = [
-    lacks("__dirname") ? `var __dirname = ${JSON.stringify(meta.dirname)};` : "",
-    lacks("__filename") ? `var __filename = ${JSON.stringify(file)};` : "",
-    // The bundler puts this name in the place of import.meta.
-    text.includes("import.meta")
-      ? `var ${importMeta} = { ...${JSON.stringify(meta)}, resolve(name) { return new URL(name, this.url).href; } };`
-      : "",
-  ].join("");
-  if (head === "") return body;
-  if (body.startsWith("#!")) return body.replace(/^#![^\n]*/, () => head);
-  const strict = /^\s*(['"])use strict\1;?/.exec(body);
-  return strict === null ? head + body : `${strict[0]};${head}${body.slice(strict[0].length)}`;
+export interface Source extends Translation {
+  /** Its real path, which stack traces show. */
+  readonly file: string;
 }
 
-export const importMeta = "__importMeta";
-
-/** The bundler follows only the global `require`, and not one that `createRequire(import.meta.url)` has made. */
-function withLiteralRequires(text: string): string {
-  if (!text.includes("createRequire")) return text;
-  const made = String.raw`(?:\w+\.)?createRequire\(import\.meta\.(?:url|filename)\)`;
-  const name = new RegExp(String.raw`\b(?:const|let|var) (\w+) *= *${made}(?![(.])`).exec(text)?.[1];
-  const direct = text.replace(new RegExp(`${made}(?=\\()`, "g"), "require");
-  if (name === undefined) return direct;
-  if (name === "require") return direct.replace(/(?<!export )\b(const|let|var) require\b/, "$1 __unusedRequire");
-  return direct.replace(new RegExp(String.raw`(?<![.\w$])${name}(?=\(["'])`, "g"), "require");
+/** Plain data, which all threads read from one file. Paths are those of the simulated disk, unless they are said to be real. */
+export interface Packed {
+  /** The real path of the folder that the program sees as /app. */
+  readonly root: string;
+  /** Names of packages, with the real paths of the files that are loaded in their place. */
+  readonly replace: Readonly<Record<string, string>>;
+  readonly sources: Record<string, Source>;
+  /** For each file, what the names in it lead to: `{ "require ./a": "/app/a.js" }`. Null if there is no such module. */
+  readonly links: Record<string, Record<string, string | null>>;
 }
 
-/** The part of TypeScript's API that is used here. */
-interface Compiler {
-  readonly sys: { fileExists(path: string): boolean };
-  findConfigFile(folder: string, exists: (path: string) => boolean): string | undefined;
-  getParsedCommandLineOfConfigFile(path: string, more: object, host: object): { options: Record<string, unknown> } | undefined;
-  transpileModule?(text: string, options: object): { readonly outputText: string };
-}
+const definitions = fileURLToPath(new URL(`../define.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url));
 
-/**
- * NestJS and TypeORM need the types of decorated members at run time (`emitDecoratorMetadata`), which esbuild does not write. The project's own
- * TypeScript compiles such a file. Returns undefined for all others, and where the project has no TypeScript with an API.
- */
-export function withDecoratorMetadata(text: string, path: string): string | undefined {
-  if (!/\.[cm]?ts$/.test(path) || !/^\s*@\w/m.test(text)) return undefined;
-  let ts: Compiler;
-  try {
-    ts = createRequire(path)("typescript") as Compiler;
-  } catch {
-    return undefined;
+/** Node's own modules, and those that the simulation adds for stand-ins. modules.ts makes both. */
+export const isProvided = (name: string): boolean => isBuiltin(name) || /^(?:node|seedquake):/.test(name);
+
+export class Sources {
+  readonly packed: Packed;
+  readonly resolver = new Resolver();
+  /** Real paths, by simulated ones. */
+  private readonly files = new Map<string, string>();
+
+  constructor(packed: Packed) {
+    this.packed = packed;
+    for (const [path, { file }] of Object.entries(packed.sources)) this.files.set(path, file);
   }
-  if (ts.transpileModule === undefined) return undefined;
-  const config = ts.findConfigFile(dirname(path), ts.sys.fileExists);
-  const host = { ...ts.sys, readDirectory: () => [], onUnRecoverableConfigFileDiagnostic() {} };
-  const options = config === undefined ? undefined : ts.getParsedCommandLineOfConfigFile(config, {}, host)?.options;
-  if (options?.["emitDecoratorMetadata"] !== true) return undefined;
-  const { target, useDefineForClassFields, strict, strictNullChecks, experimentalDecorators, emitDecoratorMetadata } = options;
-  const kept = { target, useDefineForClassFields, strict, strictNullChecks, experimentalDecorators, emitDecoratorMetadata };
-  return ts.transpileModule(text, { fileName: path, compilerOptions: { ...kept, module: "esnext", inlineSourceMap: true } })
-    .outputText;
+
+  /** The path of the module that `name` means in the file at `from`; undefined if the project has none. */
+  find(name: string, from: string, way: Way): string | undefined {
+    this.packed.links[from] ??= {};
+    const links = this.packed.links[from];
+    const key = `${way} ${name}`;
+    if (links[key] === undefined) {
+      const file = this.findFile(name, this.fileAt(from), way);
+      links[key] = file === undefined ? null : this.pathOf(file);
+    }
+    return links[key] ?? undefined;
+  }
+
+  /** Every name is resolved here, so this is the place for what replaces a module. */
+  private findFile(name: string, importer: string | undefined, way: Way): string | undefined {
+    const { replace, root } = this.packed;
+    if (name === "seedquake/app") return definitions;
+    if (Object.hasOwn(replace, name) && replace[name] !== importer) return replace[name];
+    if (importer === undefined && name.startsWith(".")) return undefined;
+    const wanted = name.startsWith("/") ? this.fileAt(name) : name;
+    return wanted === undefined ? undefined : this.resolver.find(wanted, importer ?? join(root, "index.js"), way);
+  }
+
+  /** Whether a computed name may lead to this file. Other files of the real machine are not there for the program. */
+  isInReach(path: string, name: string, from: string): boolean {
+    const file = this.files.get(path)!;
+    const own = this.resolver.manifestAbove(dirname(this.fileAt(from) ?? this.packed.root))?.folder;
+    const isBelow = (folder: string | undefined): boolean => folder !== undefined && !relative(folder, file).startsWith("..");
+    return !isPath(name) || path in this.packed.sources || isInPackage(file) || isBelow(this.packed.root) || isBelow(own);
+  }
+
+  /** `path` comes from `find` or `pathOf`. */
+  read(path: string): Source {
+    const file = this.files.get(path)!;
+    this.packed.sources[path] ??= file.endsWith(".node")
+      ? { file, kind: "add-on", code: "" }
+      : this.translate(file, readFileSync(file, "utf8"));
+    return this.packed.sources[path];
+  }
+
+  translate(file: string, text: string): Source {
+    const type = this.resolver.manifestAbove(dirname(file))?.type;
+    const compilerOptions = this.resolver.configOf(file)?.config.compilerOptions;
+    return { file, ...translate(file, text, { type, compilerOptions }) };
+  }
+
+  /** The path at which the program sees a real file. */
+  pathOf(file: string): string {
+    let path = toSimulatedPath(file, this.packed.root);
+    // Files at different heights above the project may have the same name.
+    while ((this.files.get(path) ?? file) !== file) path = path.replace("/outside/", "/outside/outside/");
+    this.files.set(path, file);
+    return path;
+  }
+
+  /** The real place of a simulated path. A real path of the project stands for itself, as programs read those from stack traces. */
+  private fileAt(path: string): string | undefined {
+    const { root } = this.packed;
+    const known = this.files.get(path);
+    if (known !== undefined) return known;
+    if (path.startsWith("/app/outside/")) {
+      const inner = path.replace(/^\/app(?:\/outside)+/, "");
+      for (let at = root; dirname(at) !== at; at = dirname(at))
+        if (existsSync(dirname(join(at, "..", inner)))) return join(at, "..", inner);
+    }
+    if (path.startsWith(`${root}/`) && root !== "/app") return path;
+    if (/^\/app(?:\/|$)/.test(path)) return join(root, path.slice("/app".length));
+    return isInPackage(path) && [...this.files.values()].includes(path) ? path : undefined;
+  }
+}
+
+/** Maps a real path to the path that the program sees, which is the same on every machine. */
+export function toSimulatedPath(path: string, root: string): string {
+  const near = relative(root, path).replaceAll("\\", "/");
+  const inside = near.startsWith("../") ? near.replace(/^(?:\.\.\/)+/, "outside/") : near;
+  return `/app/${inside}`;
 }

@@ -23,7 +23,7 @@ export function readDefinition(program: Program): App {
       const { values } = makeScope(proc, ["node", "main.js"], (module) => {
         exported = module;
       });
-      void Promise.resolve(program.start(values)).catch((error: unknown) => {
+      void new Promise((done) => done(program.start(values))).catch((error: unknown) => {
         failure = { error };
       });
     });

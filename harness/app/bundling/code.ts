@@ -1,0 +1,102 @@
+/** The compiled modules of a program. A thread compiles each once, and all its processes call the same functions. */
+
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { compileFunction } from "node:vm";
+import { outsideProcess } from "../app-process.ts";
+import { noteSource } from "../places.ts";
+import type { PackedProgram } from "./bundle.ts";
+import type { Way } from "./resolve.ts";
+import { type Source, Sources } from "./sources.ts";
+
+/** Reassigns one of a module's global variables. */
+export type Rebind = (name: PropertyKey, value: unknown) => void;
+
+/** Takes the globals of a process and what a module has of its own, and returns that module's function. */
+export type Compiled = (globals: object, own: object) => readonly [run: (...args: unknown[]) => unknown, rebind: Rebind];
+
+const nodeRequire = createRequire(import.meta.url);
+
+const heads: Readonly<Record<string, string>> = {
+  script: "function (exports, require, module, __filename, __dirname) {",
+  module: 'function* () { "use strict";',
+  awaiting: 'async function () { "use strict";',
+};
+
+export class Code {
+  readonly packed: PackedProgram;
+  private readonly sources: Sources;
+  private readonly globals: RegExp;
+  private readonly compiled = new Map<Source, Compiled>();
+  private readonly written = new Map<string, Source>();
+  /** What names lead to, by the importing file, including those that were computed. */
+  private readonly links: Record<Way, Map<string, Map<string, string | undefined>>> = { import: new Map(), require: new Map() };
+
+  /** `file`: a bundle from bundle.ts. `globals`: the names that each process has values of its own for. */
+  constructor(file: string, globals: readonly string[]) {
+    this.packed = JSON.parse(readFileSync(file, "utf8")) as PackedProgram;
+    this.sources = new Sources({ ...this.packed, links: {} });
+    this.globals = new RegExp(`\\b(?:${globals.join("|")})\\b`, "g");
+  }
+
+  /** Whether the name stands in the file's text. */
+  isWritten(name: string, from: string, way: Way): boolean {
+    return `${way} ${name}` in (this.packed.links[from] ?? {});
+  }
+
+  find(name: string, from: string, way: Way): string | undefined {
+    const all = this.links[way];
+    const links = all.get(from) ?? all.set(from, new Map()).get(from)!;
+    if (!links.has(name)) links.set(name, this.lookUp(name, from, way));
+    return links.get(name);
+  }
+
+  private lookUp(name: string, from: string, way: Way): string | undefined {
+    const { links, listed } = this.packed;
+    const linked = links[from]?.[`${way} ${name}`];
+    if (typeof linked === "string") return linked;
+    const found = linked === null ? undefined : this.sources.find(name, from, way);
+    if (found !== undefined && this.sources.isInReach(found, name, from)) return found;
+    return Object.hasOwn(listed, name) ? listed[name] : undefined;
+  }
+
+  read(path: string): Source {
+    return this.packed.sources[path] ?? outsideProcess(() => this.sources.read(path));
+  }
+
+  /** Code that the program has made itself. */
+  ofText(path: string, text: string): Source {
+    const key = `${path}\0${text}`;
+    const source = this.written.get(key) ?? outsideProcess(() => this.sources.translate(path, text));
+    // A program may write new code in every run.
+    if (this.written.size < 1_000) this.written.set(key, source);
+    return source;
+  }
+
+  /** The path at which the program sees a file of a stack trace. */
+  pathOf(file: string): string {
+    return this.sources.pathOf(file);
+  }
+
+  /** The exports of a stateless package, which Node loads once for all processes. */
+  shared({ file }: Source): unknown {
+    return outsideProcess(() => nodeRequire(file));
+  }
+
+  /** @throws SyntaxError */
+  compile(source: Source): Compiled {
+    const known = this.compiled.get(source);
+    if (known !== undefined) return known;
+    const { file, kind, code, isNative, map } = source;
+    const names = [...new Set(code.match(this.globals))];
+    const own = ["__import", "__importMeta", "__link", "__module", "require", "__filename", "__dirname"];
+    if (isNative !== true) own.push("module", "exports");
+    const rebind = names.map((name) => `if (name === "${name}") ${name} = value;`).join(" ");
+    const text = `var { ${names} } = __globals, { ${own} } = __own; return [${heads[kind]}\n${code}\n}, (name, value) => { ${rebind} }];`;
+    // An import() that was not translated throws in such a function, where it would otherwise load a real module.
+    const compiled = compileFunction(text, ["__globals", "__own"], { filename: file, lineOffset: -1 }) as Compiled;
+    outsideProcess(() => noteSource(file, code, map));
+    if (this.compiled.size < 100_000) this.compiled.set(source, compiled);
+    return compiled;
+  }
+}
