@@ -7,6 +7,7 @@
 export const codes = [
   // Verdicts of a campaign
   "linearizable",
+  "anomaly",
   "invariant",
   "liveness",
   "violation-not-found",

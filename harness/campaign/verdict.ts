@@ -131,9 +131,9 @@ function verdictOf(prepared: Prepared, totals: CampaignTotals, { baseSeed, inter
 }
 
 /** What `seedquake explain` explains of a violation. */
-export function codeOf({ family, code }: Violation): Code | undefined {
+export function codeOf({ family, code, data }: Violation): Code | undefined {
   if (family !== "contract" && family !== "checker") return family;
-  return codes.find((one) => one === code);
+  return data?.["anomaly"] === undefined ? codes.find((one) => one === code) : "anomaly";
 }
 
 const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.floor((part * 1_000_000) / whole));

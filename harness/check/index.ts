@@ -1,5 +1,6 @@
 /** The public names of the checker: histories in, verdicts out. */
 
+export type { Anomaly, ConsistencyResult, Dependency } from "./anomaly.ts";
 export type { History, Operation } from "./history.ts";
 export { checkLinearizable, type LinearizabilityBudget, type LinearizabilityResult } from "./linearizable.ts";
 export type { Model } from "./model.ts";
@@ -15,3 +16,6 @@ export {
 } from "./models.ts";
 export { type Asked, DidNotHappen, type HistoryEvent, HistoryRecorder, type OpenOperation } from "./recorder.ts";
 export { HistoryError } from "./search/order.ts";
+export { checkTransactions, type IsolationOptions, type IsolationResult } from "./transactions/isolation.ts";
+export { type IsolationLevel, isolationLevels } from "./transactions/levels.ts";
+export type { TransactionModel, TransactionStep } from "./transactions/steps.ts";

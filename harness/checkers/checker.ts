@@ -1,5 +1,6 @@
 /** What a checker is: it judges a recording, and returns a finding with its evidence. One file = one checker. */
 
+import type { Anomaly } from "../check/anomaly.ts";
 import type { Code } from "../codes.ts";
 import type { ViolationData } from "../protocol.ts";
 import type { Recording } from "./recording.ts";
@@ -33,6 +34,8 @@ export interface Evidence {
   readonly core: readonly number[];
   /** An order that explains everything, or all that returned before the culprit; with the model's state after each. */
   readonly order?: readonly { readonly operation: number; readonly atUs: number; readonly state: string }[];
+  /** What a checker found that looks for anomalies, and not for an order. */
+  readonly anomalies?: readonly Anomaly[];
 }
 
 export type Finding = {

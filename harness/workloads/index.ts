@@ -11,6 +11,7 @@ import { propose } from "./propose.ts";
 import { register } from "./register.ts";
 import { requests } from "./requests.ts";
 import { topic } from "./topic.ts";
+import { listAppend, rwRegister } from "./transactions.ts";
 import { wordCount } from "./word-count.ts";
 import type { Workload } from "./workload.ts";
 import { znodes } from "./znodes.ts";
@@ -21,11 +22,13 @@ export const workloads: readonly Workload[] = [
   files,
   keyValue,
   lease,
+  listAppend,
   lock,
   members,
   propose,
   register,
   requests,
+  rwRegister,
   topic,
   wordCount,
   znodes,

@@ -12,7 +12,7 @@ const EVENT = "a map such as {:process 0, :type :invoke, :f :read, :value nil}";
  * Holds one map at a time: looks only for where it ends, then reads it. A map around everything, with its :history, is
  * held whole.
  */
-export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): EventReader {
+export function ednReader(sink: Sink, { onlyOperation, mayLackProcess }: RecordOptions = {}): EventReader {
   const times = new Times();
   let text = "";
   /** The index of the next character in `text`. */
@@ -26,6 +26,9 @@ export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): Ev
   let startLine = 0;
   let inside: "code" | "string" | "comment" = "code";
 
+  /** Decided by the first event, so that a process that is missing later is still a mistake. */
+  let lacksProcess: boolean | undefined;
+
   const complete = (): void => {
     const form = readForm(text.slice(start, at + 1), startLine);
     start = -1;
@@ -33,7 +36,8 @@ export function ednReader(sink: Sink, { onlyOperation }: RecordOptions = {}): Ev
     const history = form.get("history");
     for (const one of Array.isArray(history) ? history : [form]) {
       if (!(one instanceof EdnMap)) throw new FormatError(startLine, `:history to hold ${EVENT}`, formatValue(one));
-      emitEdnEvent(one, sink, times, onlyOperation);
+      lacksProcess ??= mayLackProcess === true && one.get("process") === undefined;
+      emitEdnEvent(lacksProcess ? new EdnMap(one.line, [...one.entries, "process", 0]) : one, sink, times, onlyOperation);
     }
   };
 

@@ -9,7 +9,7 @@ import { jepsenTextReader } from "./jepsen-text.ts";
 import { jsonLinesReader, jsonReader } from "./json.ts";
 import { kvLogReader } from "./kv-log.ts";
 import { refuseUnknownOperations } from "./operation-names.ts";
-import { type Calls, callsOf, type SingleLineOperations, singleLineCalls } from "./pairing.ts";
+import { type Call, type Calls, callsOf, type SingleLineOperations, singleLineCalls } from "./pairing.ts";
 import type { OrderedBy } from "./real-time.ts";
 import { type FileOperation, operationsOf, type Recording } from "./recording.ts";
 import type { RecordOptions } from "./records.ts";
@@ -41,6 +41,8 @@ export interface RecordedHistory extends Recording {
    * possible order of the events, may be too strict.
    */
   readonly loose?: readonly FileOperation[];
+  /** False for transactions of which only the completions are recorded, so that nothing is known of real time. */
+  readonly hasInvocations?: false;
 }
 
 /** How a history is to be read. */
@@ -56,6 +58,16 @@ export interface Reading {
   readonly order?: OrderedBy;
   /** False if the history does not come from a file, so that its operations have no lines. Default: true. */
   readonly isFile?: boolean;
+  /** Takes the place of the model's own reading of values. */
+  readonly packing?: Packing;
+}
+
+/** For histories too large to keep as they are. Elle's short forms are read too: completions alone, and events without a process. */
+export interface Packing {
+  /** What is kept of an event's value. @throws FormatError */
+  pack(event: HistoryEvent): unknown;
+  /** @throws FormatError */
+  operationOf(call: Call, timeIsNs: boolean): FileOperation;
 }
 
 const readers: Readonly<Record<FormatName, (sink: Sink, options: RecordOptions) => EventReader>> = {
@@ -109,7 +121,7 @@ export class HistoryReader implements Sink {
   end(): RecordedHistory {
     if (this.#reader === undefined) this.#detect(true);
     this.#read(() => this.#reader!.end());
-    const { model, order: wanted } = this.#reading;
+    const { model, order: wanted, packing } = this.#reading;
     if (this.#events.length + this.#whole.length === 0) throw new FormatError(0, "a history", "no operation of a client in it");
     const shape = shapes.get(model);
     if (shape !== undefined) {
@@ -120,23 +132,37 @@ export class HistoryReader implements Sink {
         shape,
       );
     }
-    const found = this.#whole.length > 0 ? singleLineCalls(this.#whole, wanted) : callsOf(this.#events, wanted);
+    const lacksInvocations =
+      packing !== undefined && this.#whole.length === 0 && this.#events.every(({ type }) => type !== "invoke");
+    const found =
+      this.#whole.length > 0
+        ? singleLineCalls(this.#whole, wanted)
+        : lacksInvocations
+          ? callsOf(
+              this.#events.flatMap((event) => [{ ...event, type: "invoke", value: this.#askedIn(event) }, event]),
+              "lines",
+            )
+          : callsOf(this.#events, wanted);
     const format = this.#format!;
-    const recording = operationsOf(
-      found.calls,
-      {
-        model,
-        shape,
-        nilReads: this.#reading.nilReads ?? (shape !== undefined && nilSaysNothing.has(format) ? "unknown" : "absent"),
-        failedCasIsAnswer: format === "etcd-log",
-        isFile: this.#reading.isFile ?? true,
-      },
-      this.#timeIsNs,
-    );
+    const recording =
+      packing !== undefined
+        ? packedRecording(found.calls, packing, this.#timeIsNs)
+        : operationsOf(
+            found.calls,
+            {
+              model,
+              shape,
+              nilReads: this.#reading.nilReads ?? (shape !== undefined && nilSaysNothing.has(format) ? "unknown" : "absent"),
+              failedCasIsAnswer: format === "etcd-log",
+              isFile: this.#reading.isFile ?? true,
+            },
+            this.#timeIsNs,
+          );
     return {
       ...recording,
       faults: found.order.differs ? faultsInOrder(this.#faults, found) : this.#faults,
       order: found.order,
+      ...(lacksInvocations && { hasInvocations: false }),
       unusedFields: this.#unusedFields,
       unreadLines: this.#unreadLines,
       ...(found.calls.some(({ loose }) => loose !== undefined) && { loose: loosenPositions(recording.operations, found) }),
@@ -144,11 +170,11 @@ export class HistoryReader implements Sink {
   }
 
   event(event: HistoryEvent): void {
-    this.#events.push(event);
+    this.#events.push(this.#packed(event));
   }
 
   operation(invocation: HistoryEvent, completion: HistoryEvent | undefined): void {
-    this.#whole.push({ invocation, completion });
+    this.#whole.push({ invocation: this.#packed(invocation), completion: completion && this.#packed(completion) });
   }
 
   nemesis(event: NemesisEvent): void {
@@ -165,6 +191,18 @@ export class HistoryReader implements Sink {
 
   timesHaveNoUnit(): void {
     this.#timeIsNs = false;
+  }
+
+  /** A reader makes each event for us alone, so its value can be replaced. */
+  #packed(event: HistoryEvent): HistoryEvent {
+    const { packing } = this.#reading;
+    if (packing !== undefined) (event as { value: unknown }).value = packing.pack(event);
+    return event;
+  }
+
+  /** The value of the invocation that a completion must have had. */
+  #askedIn(completion: HistoryEvent): unknown {
+    return completion.type === "ok" ? completion.value : this.#reading.packing!.pack({ ...completion, type: "invoke" });
   }
 
   /** An error in a file whose format the user names may only mean that it has another one. */
@@ -212,10 +250,17 @@ export class HistoryReader implements Sink {
     this.#reader = readers[format](this, {
       ...(columns && { columns }),
       isOwnModel: !shapes.has(model),
+      mayLackProcess: this.#reading.packing !== undefined,
       ...(onlyOperation !== undefined && others.length === 0 && { onlyOperation }),
     });
     return this.#reader;
   }
+}
+
+function packedRecording(calls: readonly Call[], packing: Packing, timeIsNs: boolean): Recording {
+  const operations = calls.map((call) => packing.operationOf(call, timeIsNs));
+  const abandoned = calls.filter(({ isAbandoned }) => isAbandoned === true).length;
+  return { operations, failed: [], refused: [], nilReads: 0, noAnswers: new Map(), abandoned, observations: operations.length };
 }
 
 /** Fences and comments around a history become empty lines, so that each line keeps its number. */

@@ -84,7 +84,7 @@ export function initialState(model: string, text: string): { readonly state: unk
 }
 
 /** As JSON, as EDN, or else as the string that it is. */
-function parseValue(text: string): unknown {
+export function parseValue(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -25,6 +25,8 @@ export interface RecordOptions {
   readonly isOwnModel?: boolean;
   /** The name of operations without one, when the model has only one. */
   readonly onlyOperation?: string;
+  /** True when maps of EDN without a process are all of one process. */
+  readonly mayLackProcess?: boolean;
 }
 
 /** Reads the records of one file. */

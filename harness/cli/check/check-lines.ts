@@ -65,7 +65,7 @@ export function jsonLine(file: string, ms: number, judged: Judged, withWitness: 
   });
 }
 
-function asJson(operation: FileOperation, model: Model): object {
+export function asJson(operation: FileOperation, model: Model): object {
   const { line, returnedLine, process, client, input, output, outcome } = operation;
   return {
     line,
@@ -79,7 +79,13 @@ function asJson(operation: FileOperation, model: Model): object {
 }
 
 /** "etcd.log: invalid  81 operations, cas-register, 12 ms (frontier)" */
-export function verdictLine(file: string, model: Model, ms: number, judgement: Judgement, paint: Paint): string {
+export function verdictLine(
+  file: string,
+  model: Model,
+  ms: number,
+  judgement: Pick<Judgement, "verdict" | "operations"> & { readonly engine: string },
+  paint: Paint,
+): string {
   const { verdict, operations, engine } = judgement;
   const time = ms < 10 ? ms.toFixed(1) : ms.toFixed(0);
   return `${visible(file)}: ${paint(colours[verdict], verdict)}  ${count(operations, "operation")}, ${model.name}, ${time} ms (${engine})`;
@@ -130,9 +136,9 @@ function explainVerdict(judgement: Judgement, model: Model, witness: boolean): r
 }
 
 /** One operation a line, in columns: where it is written, when it was, who did what. */
-function operationLines(operations: readonly FileOperation[], model: Model): readonly string[] {
+export function operationLines(operations: readonly FileOperation[], model: Model): readonly string[] {
   const rows = operations.map((operation) => {
-    const crashed = operation.outcome === "info" ? " (its outcome is unknown)" : "";
+    const crashed = { ok: "", info: " (its outcome is unknown)", fail: " (it failed)" }[operation.outcome];
     const words = `${operationText(operation, model)}${crashed}`;
     const { line, returnedLine } = operation;
     return [

@@ -2,12 +2,14 @@
 
 import { InvalidArgumentError, Option } from "commander";
 import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role, roles } from "../../check/formats/index.ts";
-import type { LinearizabilityBudget, Model } from "../../check/index.ts";
+import { HistoryError, type LinearizabilityBudget, type Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
+import { anomalyEvidence } from "../../checkers/consistency.ts";
 import { judgementOf, linearizability } from "../../checkers/linearizable.ts";
 import { withinTime } from "../../project/foreign-code.ts";
 import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
+import type { RecordedHistory as DrawnHistory } from "../../report/html/recorded-page.ts";
 import { visible } from "../../text/data.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
@@ -15,19 +17,18 @@ import { duration } from "../options.ts";
 import { pageParts } from "../page-parts.ts";
 import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { anomalyJson, anomalyLines } from "./anomaly-lines.ts";
 import { explanation, type Judged, jsonLine, verdictLine } from "./check-lines.ts";
+import { type PromiseCheck, type PromiseFlags, promiseOf, type Verdict } from "./promises.ts";
 
 /** Eight words, and as many again while the tables grow. */
 const bytesOfConfiguration = 64;
 /** Work that does not heed --timeout by itself is ended this much later. */
 const graceMs = 500;
 
-interface CheckFlags {
-  readonly model: string;
+interface CheckFlags extends PromiseFlags {
   readonly format: "auto" | (typeof formatNames)[number];
-  readonly initial?: string;
   readonly columns?: ChosenFields;
-  readonly nil?: "absent" | "unknown";
   readonly order?: OrderedBy;
   readonly json?: boolean;
   readonly timeout: number;
@@ -43,6 +44,8 @@ export const add: Add = (cli, end) => {
     .description("judge recorded histories: could one correct object have given every answer?")
     .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
     .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
+    .option("--consistency <level>", "what is promised, such as snapshot-isolation (default: linearizable)")
+    .option("--assume <promises>", "for rw-register, as in Elle: wfr-keys, sequential-keys, linearizable-keys, or nothing")
     .addOption(new Option("--format <name>", "the format of the files").choices(["auto", ...formatNames]).default("auto"))
     .option("--initial <value>", "the object's initial value (default: the model's)")
     .addOption(
@@ -86,6 +89,7 @@ Examples:
   seedquake check history.jsonl --model cas-register
   seedquake check etcd.log jepsen.edn --model cas-register --initial 0 --json
   seedquake check history.jsonl --model cas-register --html history.html
+  seedquake check history.edn --model list-append --consistency snapshot-isolation
   seedquake check calls.csv --model fifo-queue --columns f=action,process=host
   seedquake check - --model ./bank.ts < history.jsonl
 
@@ -143,11 +147,11 @@ async function check(files: string[], flags: CheckFlags): Promise<number> {
       `--html ${flags.html}: expected one history, which fills a page, found ${files.length}`,
       "two-to-compare",
     );
-  const model = await modelOf(flags);
+  const judge = promiseOf(flags) ?? (await modelOf(flags));
   const statuses: number[] = [];
   for (const file of files) {
     try {
-      statuses.push(await checkFile(file, model, flags));
+      statuses.push(await (typeof judge === "function" ? checkPromise(file, judge(), flags) : checkFile(file, judge, flags)));
     } catch (error) {
       if (!(error instanceof HistoryFileError)) throw error;
       complain(error.message, error.code);
@@ -230,16 +234,61 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
   for (const line of lines ?? linesOf(unexplained(judged))) out(line);
   if (flags.html !== undefined && lines === undefined) complain(`${flags.html}: not written, as the time was up`);
   else if (flags.html !== undefined) {
-    // Loaded only here: whoever wants a verdict does not wait for the pages.
-    const [{ historyHtml }, { writePage }] = await Promise.all([
-      import("../../report/html/index.ts"),
-      import("../../report/write.ts"),
-    ]);
     const { operations, faults } = history;
     const found = judgementOf(operations, model, judgement);
-    const page = historyHtml({ file, model, operations, faults, judgement: found, engine: judgement.engine }, pageParts());
-    const path = writePage(flags.html, page);
-    if (flags.json !== true) out(`  ${path}`);
+    await draw({ file, model, operations, faults, judgement: found, engine: judgement.engine }, flags.html, flags);
   }
-  return { valid: exit.asExpected, invalid: exit.violation, unknown: exit.undecided }[verdict];
+  return statusOf[verdict];
+}
+
+const statusOf = { valid: exit.asExpected, invalid: exit.violation, unknown: exit.undecided };
+
+async function checkPromise(file: string, { model, reading, judge }: PromiseCheck, flags: CheckFlags): Promise<number> {
+  const begunAt = performance.now();
+  const leftMs = (): number => Math.max(graceMs, begunAt + flags.timeout + graceMs - performance.now());
+  const { format, columns, order } = flags;
+  const history = await readHistory(
+    file,
+    { format, model: "", ...(columns && { columns }), ...(order && { order }), ...reading },
+    leftMs(),
+  );
+  if (history === undefined) return timeIsUp(file, model, flags, "read");
+  const start = performance.now();
+  const name = file === "-" ? "standard input" : file;
+  let found: Verdict | undefined;
+  try {
+    found = withinTime(leftMs(), () => judge(history));
+  } catch (error) {
+    throw error instanceof HistoryError ? new HistoryFileError(`${name}: ${error.message}`, "history-event") : error;
+  }
+  const took = performance.now() - start;
+  if (found === undefined) return timeIsUp(file, model, flags, "judged");
+  const { result, count, operation } = found;
+  const { verdict, consistency, reason, anomalies } = result;
+  if (verdict !== "valid") noteProblem(verdict === "invalid" ? "anomaly" : "not-answered");
+  if (flags.json === true) out(anomalyJson(file, took, found, history, model));
+  else {
+    out(verdictLine(name, model, took, { verdict, operations: count, engine: consistency }, paint));
+    for (const line of anomalyLines(found, history, model)) out(line);
+  }
+  if (flags.html !== undefined) {
+    const operations = Array.from({ length: count }, (_, place) => operation(place));
+    const judgement = { check: consistency, verdict, sentence: reason, evidence: anomalyEvidence(anomalies) };
+    await draw(
+      { file, model, operations, faults: history.faults, judgement, engine: "a search for anomalies" },
+      flags.html,
+      flags,
+    );
+  }
+  return statusOf[verdict];
+}
+
+async function draw(history: DrawnHistory, html: string, { json }: CheckFlags): Promise<void> {
+  // Loaded only here: whoever wants a verdict does not wait for the pages.
+  const [{ historyHtml }, { writePage }] = await Promise.all([
+    import("../../report/html/index.ts"),
+    import("../../report/write.ts"),
+  ]);
+  const path = writePage(html, historyHtml(history, pageParts()));
+  if (json !== true) out(`  ${path}`);
 }

@@ -1,5 +1,6 @@
 /** The data of an HTML page: plain JSON, written by the reports and read in the browser. Parts that a page may lack are optional. */
 
+import type { Anomaly } from "../../check/anomaly.ts";
 import type { HolderPeriod } from "../../observe/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../observe/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
@@ -188,6 +189,8 @@ export interface PageJudgement {
   readonly core: readonly number[];
   /** An order that explains everything, or all that returned before the culprit; with the state after each. */
   readonly order: readonly { readonly operation: number; readonly atUs: number; readonly state: string }[];
+  /** Of a checker that looks for anomalies. An operation that is not on the page is -1. */
+  readonly anomalies?: readonly Anomaly[];
 }
 
 /** A whole invocation. */

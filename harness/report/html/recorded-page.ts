@@ -74,7 +74,7 @@ function selectOperations(
   clock: Clock,
 ): { readonly history: PageHistory; readonly left: number } {
   const all = pageJudgement(judgement);
-  const end = Math.min(operations.length, Math.max(mostOperations, (all.culprit ?? 0) + mostOperations / 4));
+  const end = Math.min(operations.length, Math.max(mostOperations, (all.culprit ?? all.core[0] ?? 0) + mostOperations / 4));
   const from = Math.max(0, end - mostOperations);
   const shown = operations.slice(from, end);
   const place = (of: number): number[] => (of >= from && of < end ? [of - from] : []);
@@ -88,6 +88,12 @@ function selectOperations(
         ...judged,
         ...(own === undefined ? {} : { culprit: own }),
         core: core.flatMap(place),
+        ...(all.anomalies && {
+          anomalies: all.anomalies.map((anomaly) => ({
+            ...anomaly,
+            operations: anomaly.operations.map((of) => place(of)[0] ?? -1),
+          })),
+        }),
         order: order.flatMap(({ operation, atUs, state }) =>
           place(operation).map((at) => ({ operation: at, atUs: Math.round(atUs - clock.sinceUs), state })),
         ),
@@ -105,7 +111,7 @@ function pageOperation(operation: FileOperation, model: Model, clock: Clock): Pa
     id: `line ${line}`,
     process,
     ...(client !== undefined && { client }),
-    text: outcome === "ok" ? words : `${words.replace(/ -> \?$/, "")} -> unknown`,
+    text: outcome === "ok" ? words : `${words.replace(/ -> \?$/, "")} -> ${outcome === "fail" ? "failed" : "unknown"}`,
     outcome,
     fromUs: moment(operation, clock, false) ?? 0,
     toUs: moment(operation, clock, true),

@@ -4,6 +4,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { FaultBand, PageHistory } from "../html/model.ts";
 import { ms } from "../words/text.ts";
+import { AnomalyList } from "./anomalies.tsx";
 import { AxisButtons, Board, ZoomButtons } from "./board.tsx";
 import { type Axes, clockAxis, convertWindow, eventAxis, scrollIntoWindow, type Window } from "./draw/axis.ts";
 import { drawHistory, historyHeight } from "./draw/history.ts";
@@ -76,11 +77,13 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
     <section aria-label="history">
       {judged !== undefined && operations.length > 0 && judged.reason !== said && (
         <p class={judged.verdict}>
-          {judged.verdict === "valid"
-            ? `One order explains every answer (model: ${judged.model}): follow the line from tick to tick.`
-            : judged.verdict === "unknown"
-              ? `Undecided: ${judged.reason}`
-              : `${judged.reason} (model: ${judged.model})`}
+          {judged.anomalies !== undefined
+            ? judged.reason
+            : judged.verdict === "valid"
+              ? `One order explains every answer (model: ${judged.model}): follow the line from tick to tick.`
+              : judged.verdict === "unknown"
+                ? `Undecided: ${judged.reason}`
+                : `${judged.reason} (model: ${judged.model})`}
         </p>
       )}
       {operations.length === 0 ? (
@@ -136,6 +139,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
               judged.order.length > 0 &&
               " Ticks joined by a line: when each operation may have taken effect."}
             {judged?.verdict === "invalid" &&
+              judged.anomalies === undefined &&
               " Red with a cross: the operation that fits no order. Red and dashed: the operations that it contradicts."}
           </p>
           <div aria-live="polite" class="panel">
@@ -152,7 +156,17 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
               </>
             )}
           </div>
-          {judged !== undefined && judged.core.length > 0 && (
+          {judged?.anomalies !== undefined && (
+            <AnomalyList
+              anomalies={judged.anomalies}
+              operation={(place) => (
+                <button type="button" onClick={() => goTo(place)}>
+                  <OperationDetails history={history} place={place} />
+                </button>
+              )}
+            />
+          )}
+          {judged !== undefined && judged.anomalies === undefined && judged.core.length > 0 && (
             <>
               <h3>
                 {judged.core.length === 1

@@ -1,0 +1,52 @@
+/** What `seedquake check` says about anomalies, for people and for programs. */
+
+import { type Anomaly, listWords } from "../../check/anomaly.ts";
+import type { RecordedHistory } from "../../check/formats/index.ts";
+import type { Model } from "../../check/model.ts";
+import { countUnjudged, remarks } from "../../check/remarks.ts";
+import type { IsolationResult } from "../../check/transactions/isolation.ts";
+import { visible } from "../../text/data.ts";
+import { asJson, operationLines } from "./check-lines.ts";
+import type { Verdict } from "./promises.ts";
+
+export function anomalyJson(file: string, ms: number, found: Verdict, history: RecordedHistory, model: Model): string {
+  const { anomalies, allowed, ...said } = found.result as Partial<IsolationResult>;
+  const full = (anomaly: Anomaly): object => ({
+    ...anomaly,
+    operations: anomaly.operations.map((place) => asJson(found.operation(place), model)),
+  });
+  return JSON.stringify({
+    file,
+    model: model.name,
+    ...said,
+    ms: Number(ms.toFixed(3)),
+    operations: found.count,
+    order: history.order.by,
+    notJudged: countUnjudged(history),
+    anomalies: anomalies?.map(full),
+    allowed: allowed?.map(full),
+  });
+}
+
+export function anomalyLines({ result, operation }: Verdict, history: RecordedHistory, model: Model): readonly string[] {
+  const { reason, anomalies, notes = [] } = result;
+  const { holds = [], broken = [], allowed = [] } = result as Partial<IsolationResult>;
+  const lines = [
+    reason,
+    ...(holds.length > 0 ? [`Strongest that ${holds.length === 1 ? "holds" : "hold"}: ${listWords(holds)}.`] : []),
+    ...(broken.length > 0 ? [`Weakest that ${broken.length === 1 ? "is" : "are"} broken: ${listWords(broken)}.`] : []),
+    ...(allowed.length > 0 ? [`Allowed at this level: ${listWords(allowed.map(({ name }) => name))}.`] : []),
+  ].map((line) => `  ${visible(line)}`);
+  for (const { name, count = 1, sentence, operations, cycle } of anomalies) {
+    const size = cycle !== undefined ? `, a cycle of ${cycle.length}` : count > 1 ? `, the first of ${count}` : "";
+    const arrows = cycle?.map(({ kind, because }, i) => `T${i + 1} -${kind}-> T${((i + 1) % cycle.length) + 1}: ${because}.`);
+    lines.push(
+      "",
+      `  ${name}${size}:`,
+      ...operationLines(operations.map(operation), model).map((line, i) => `    T${i + 1}  ${line.trimStart()}`),
+      ...(arrows ?? [sentence]).map((line) => `    ${visible(line)}`),
+    );
+  }
+  const more = [...notes, ...remarks(history, "--nil absent")];
+  return more.length === 0 ? lines : [...lines, "", ...more.map((note) => `  ${visible(note)}`)];
+}

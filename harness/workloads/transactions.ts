@@ -1,0 +1,85 @@
+/** list-append and rw-register: clients run small transactions on a few keys, as in Elle. */
+
+import * as fc from "fast-check";
+import { z } from "zod";
+import { show } from "../check/anomaly.ts";
+import type { TransactionModel, TransactionStep } from "../check/transactions/steps.ts";
+import { isolationCheckers } from "../checkers/consistency.ts";
+import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
+import type { Op, Workload } from "./workload.ts";
+
+interface Settings extends Timed {
+  readonly keys: number;
+  readonly steps: number;
+}
+
+const mostSteps = 10;
+
+const schema = z.strictObject({
+  ...timed,
+  keys: z
+    .int({ error: "expected a count of keys such as 3" })
+    .min(1)
+    .max(100)
+    .default(3)
+    .describe("how many keys: k1, k2 and so on (default 3)"),
+  steps: z
+    .int({ error: "expected a count of steps such as 4" })
+    .min(1)
+    .max(mostSteps)
+    .default(4)
+    .describe("the most reads and writes in one transaction (default 4)"),
+});
+
+const stepsOf = (op: Op): readonly TransactionStep[] => op["value"] as readonly TransactionStep[];
+
+/** "txn append k1 7, read k2 -> [3, 5]" */
+function describe(op: Op, result: unknown): string {
+  const steps = stepsOf(op).map(([f, key, value], i) => {
+    if (f !== "r") return `${f === "w" ? "write" : f} ${String(key)} ${show(value)}`;
+    return `read ${String(key)}${Array.isArray(result) ? ` -> ${show(result[i]?.[2])}` : ""}`;
+  });
+  return `txn ${steps.join(", ")}${result === false ? " -> aborted" : ""}`;
+}
+
+function transactions(name: TransactionModel, write: string, doc: string): Workload<Settings> {
+  return {
+    name,
+    doc: `${doc} The answer is the same steps with what the reads found, or false if the transaction was aborted.`,
+    schema,
+    withinUs,
+    check: checkTimed,
+    draw(settings, clients) {
+      const step = fc.record({ reads: fc.boolean(), key: fc.integer({ min: 1, max: settings.keys }) });
+      const steps = fc.array(step, { minLength: 1, maxLength: settings.steps, size: "max" });
+      return drawTimed(settings, clients, steps, (number, drawn) => ({
+        f: "txn",
+        value: drawn.map(({ reads, key }, i) => (reads ? ["r", `k${key}`, null] : [write, `k${key}`, mostSteps * number + i])),
+      }));
+    },
+    /** The read of all keys shows the order of the last writes. */
+    probes: ({ keys }, client, round) => [
+      { f: "txn", value: Array.from({ length: keys }, (_, i) => ["r", `k${i + 1}`, null]) },
+      { f: "txn", value: [[write, `k${(probeNumber(client, round) % keys) + 1}`, mostSteps * probeNumber(client, round)]] },
+    ],
+    checkers: isolationCheckers(name, describe),
+    simpler(op) {
+      const steps = stepsOf(op);
+      return steps.length < 2 ? [] : steps.map((_, left) => ({ f: "txn", value: steps.filter((_step, i) => i !== left) }));
+    },
+    history: (op, result) => ({ f: "txn", value: Array.isArray(result) ? result : op["value"], ok: result !== false }),
+    describe,
+  };
+}
+
+export const listAppend = transactions(
+  "list-append",
+  "append",
+  'Clients run transactions on lists, which are empty at first: `{ f: "txn", value: [["r", "k1", null], ["append", "k2", 7]] }`.',
+);
+
+export const rwRegister = transactions(
+  "rw-register",
+  "w",
+  'Clients run transactions on registers, which hold null at first: `{ f: "txn", value: [["r", "k1", null], ["w", "k2", 7]] }`.',
+);
