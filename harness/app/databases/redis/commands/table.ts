@@ -8,6 +8,7 @@ import { connectionCommands } from "./connections.ts";
 import { hashCommands } from "./hashes.ts";
 import { keyCommands } from "./keys.ts";
 import { listCommands } from "./lists.ts";
+import { scriptCommands } from "./scripts.ts";
 import { setCommands } from "./sets.ts";
 import { sortedSetCommands } from "./sorted-sets.ts";
 import { streamGroupCommands } from "./stream-groups.ts";
@@ -23,6 +24,7 @@ export const commands: ReadonlyMap<string, Command> = new Map(
     hashCommands,
     keyCommands,
     listCommands,
+    scriptCommands,
     setCommands,
     sortedSetCommands,
     streamCommands,
@@ -41,7 +43,7 @@ const missing = new Set(
   latency lcs lolwut memory migrate module monitor object pfadd pfcount pfdebug pfmerge pfselftest psync readonly readwrite
   replconf replicaof restore restore-asking save sentinel shutdown slaveof slowlog sort sort_ro swapdb sync
   client|caching client|getredir client|pause client|reply client|tracking client|trackinginfo client|unpause
-  config|resetstat config|rewrite eval eval_ro evalsha evalsha_ro script
+  config|resetstat config|rewrite script|debug script|kill
   client|no-touch delex digest hexpire hexpireat hexpiretime hgetdel hgetex hpersist hpexpire hpexpireat hpexpiretime hpttl hsetex
   httl msetex vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim waitaof xackdel
   xdelex`.split(/\s+/),
