@@ -230,7 +230,7 @@ runs: 5
         copies.replace("this.value = message.value;", "this.value = (message as any).no.where;"),
         true,
       ),
-    ).toMatch(/n\d threw in message copy: TypeError: .* \(code\/copies\.ts:18\)/);
+    ).toMatch(/n\d threw in message copy: TypeError: .*\s+.*\(code\/copies\.ts:18\)/);
     expect(await errorOf("code/few.ts", "let 1x;\n")).toMatch(/^code\/few\.ts:1:\d+: this cannot be bundled: .*"x"/);
     expect(await errorOf("code/few.ts", `${few}throw new Error("not today");\n`)).toContain("code/few.ts:9:7: not today");
     expect(await errorOf("code/few.ts", "export const fewer = 1;\n")).toMatch(/^\.\/code\/few\.ts: .*\bfewer\b/);

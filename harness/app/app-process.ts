@@ -1,6 +1,7 @@
 /** One process on a simulated machine, from start to exit. The simulated builtins are built on it. */
 
 import { AsyncResource } from "node:async_hooks";
+import type { Statement } from "../sim/model/trace.ts";
 import { drain } from "./drain.ts";
 import type { Files } from "./files.ts";
 import type { EventLoop, Task } from "./loop.ts";
@@ -31,6 +32,8 @@ export interface Host {
   state(what: string, data?: object): void;
   /** States that an HTTP request, such as "GET /notes", was answered. */
   answered(request: string, status: number, body?: object): void;
+  /** States what a database did. */
+  statement(statement: Statement): void;
   /** Turns a line into the facts that the app's file finds in it. */
   match(line: () => string): void;
   /** The process has left the simulation: the run cannot be repeated. */

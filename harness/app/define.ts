@@ -49,6 +49,12 @@ export interface AppRole {
   readonly modules?: readonly string[];
 }
 
+/** A server that seedquake brings, as `postgres()` and `redis()` describe it. It has one node. */
+export interface ServiceRole {
+  readonly service: string;
+  readonly options: object;
+}
+
 /** The context that `operate` receives with each operation. */
 export interface Asked {
   /** The names of the servers that clients send requests to: those of the first role. */
@@ -74,7 +80,7 @@ export interface App<Op = Operation> {
   /** One sentence, for lists and reports. */
   readonly description?: string;
   /** The processes of the app. Clients send their requests to the servers of the first role. */
-  readonly roles: Readonly<Record<string, AppRole>>;
+  readonly roles: Readonly<Record<string, AppRole | ServiceRole>>;
   /**
    * Performs one operation on the app, and returns the result in the form that the workload's model expects. Runs in a
    * simulated client process, where module state persists between operations.

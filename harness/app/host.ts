@@ -7,6 +7,9 @@ import type { ClientContext, Context } from "../protocol.ts";
 import { programsIn, type System } from "../worlds/world.ts";
 import { starts } from "./bundling/starts.ts";
 import { ClientMachine } from "./client.ts";
+import { services } from "./databases/index.ts";
+import type { Server } from "./databases/service.ts";
+import { ServiceMachine } from "./databases/service-machine.ts";
 import type { App, AppNode, AppRole } from "./define.ts";
 import { canDrain } from "./drain.ts";
 import { selectorOf } from "./facts.ts";
@@ -27,7 +30,7 @@ export interface HostedApp {
   readonly timeoutMs: number;
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
-  readonly roles: readonly HostedRole[];
+  readonly roles: readonly (HostedRole | HostedService)[];
   /** The names of its facts. */
   readonly facts: readonly string[];
   /** The project's folder, relative to the working directory. */
@@ -44,10 +47,26 @@ export interface HostedRole {
   readonly files: string;
 }
 
+export interface HostedService {
+  readonly name: string;
+  readonly service: string;
+  /** What the service's build gave. */
+  readonly built: unknown;
+}
+
 type Environment = Readonly<Record<string, string>>;
 
 /** `folder`: the URL of the folder that contains the bundled programs. */
-export function hostApp(hosted: HostedApp, folder: string): System {
+export async function hostApp(hosted: HostedApp, folder: string): Promise<System> {
+  const own = hosted.roles.filter((role) => "program" in role);
+  const servers = new Map<string, Server>();
+  for (const role of hosted.roles) {
+    if ("service" in role) servers.set(role.name, await (await services[role.service]!()).load(role.built, new URL(".", folder)));
+  }
+  const refuses = (fault: string, role: string): string | undefined =>
+    fault === "fail-over" && servers.get(role)?.canFailOver !== true
+      ? `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`
+      : hostedWorld.refuses(fault, role);
   const programs = new Map<string, Program>();
   const programOf = (file: string): Program => {
     const program = programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, folder)));
@@ -55,7 +74,7 @@ export function hostApp(hosted: HostedApp, folder: string): System {
     return program;
   };
   const images = new Map(
-    hosted.roles.map(({ name, files }) => [
+    own.map(({ name, files }) => [
       name,
       makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
     ]),
@@ -75,36 +94,47 @@ export function hostApp(hosted: HostedApp, folder: string): System {
       ...(role?.args === undefined ? {} : { argv: role.args }),
     };
   };
-  return programsIn(hostedWorld, {
-    name: hosted.name,
-    description: hosted.description,
-    roles: hosted.roles.map(({ name, nodes }) => ({ name, default: nodes, min: 1 })),
-    client: { target: "any", tryMs: hosted.timeoutMs, timeoutMs: hosted.timeoutMs, retry: false },
-    surround() {
-      if (!canDrain()) throw new Error(misplaced);
-      definition ??= readDefinition(programOf(hosted.client));
-      dropNotices();
-      const release = leadGlobals();
-      return () => {
-        release();
-        printNotices(fileURLToPath(new URL(".", folder)));
-      };
+  return programsIn(
+    { ...hostedWorld, refuses },
+    {
+      name: hosted.name,
+      description: hosted.description,
+      roles: hosted.roles.map((role) => ({
+        name: role.name,
+        min: 1,
+        ...("nodes" in role ? { default: role.nodes } : { default: 1, max: 1 }),
+      })),
+      client: { target: "any", tryMs: hosted.timeoutMs, timeoutMs: hosted.timeoutMs, retry: false },
+      surround() {
+        if (!canDrain()) throw new Error(misplaced);
+        definition ??= readDefinition(programOf(hosted.client));
+        dropNotices();
+        const release = leadGlobals();
+        return () => {
+          release();
+          printNotices(fileURLToPath(new URL(".", folder)));
+        };
+      },
+      create(ctx: Context, options) {
+        const server = servers.get(ctx.role);
+        if (server !== undefined) return new ServiceMachine(ctx as Context<Segment>, server, { env: () => ({}), image: empty });
+        const { program, entry } = own.find(({ name }) => name === ctx.role)!;
+        return new Machine(ctx as Context<Segment>, {
+          ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),
+          entry,
+          missed: warnOfMissed(ctx.role, root, from),
+        });
+      },
+      createClient: (ctx: ClientContext, _options, _settings, policy) =>
+        new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), policy),
+      invariants: [starts],
+      goals: hosted.facts,
+      // A fact named like a role gets no selector, so that the name still targets the role.
+      selectors: Object.fromEntries(
+        hosted.facts.filter((fact) => !images.has(fact) && !servers.has(fact)).map((fact) => [fact, selectorOf(fact)]),
+      ),
     },
-    create(ctx: Context, options) {
-      const { program, entry } = hosted.roles.find(({ name }) => name === ctx.role)!;
-      return new Machine(ctx as Context<Segment>, {
-        ...optionsFor(ctx, program, definition!.roles[ctx.role], options as Environment),
-        entry,
-        missed: warnOfMissed(ctx.role, root, from),
-      });
-    },
-    createClient: (ctx: ClientContext, _options, _settings, policy) =>
-      new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), policy),
-    invariants: [starts],
-    goals: hosted.facts,
-    // A fact named like a role gets no selector, so that the name still targets the role.
-    selectors: Object.fromEntries(hosted.facts.filter((fact) => !images.has(fact)).map((fact) => [fact, selectorOf(fact)])),
-  });
+  );
 }
 
 /** How long a client waits for an answer, in ms, unless the app overrides it. */

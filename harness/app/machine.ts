@@ -3,6 +3,7 @@
 import type { Context, Node, NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
+import type { Statement } from "../sim/model/trace.ts";
 import { AppProcess, exit, type Host } from "./app-process.ts";
 import { cannotStart, failedStart } from "./bundling/starts.ts";
 import type { Facts } from "./define.ts";
@@ -127,6 +128,9 @@ export class Machine implements Node<Segment>, Host {
   }
   answered(request: string, status: number, body?: object): void {
     (this.ctx as MachineContext).answered(request, status, body);
+  }
+  statement(statement: Statement): void {
+    (this.ctx as MachineContext).statement(statement);
   }
 
   resolve(host: string): NodeId | undefined {

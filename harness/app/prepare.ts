@@ -6,7 +6,9 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../text/suggest.ts";
 import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "./bundling/bundle.ts";
-import type { App, AppRole } from "./define.ts";
+import { services } from "./databases/index.ts";
+import type { Service } from "./databases/service.ts";
+import type { App, AppRole, ServiceRole } from "./define.ts";
 import { inMacrotask } from "./drain.ts";
 import { defaultClientMs, type HostedApp } from "./host.ts";
 import type { StartFiles } from "./image.ts";
@@ -32,11 +34,20 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
   const client = await bundleProgram(path, { root, from });
   const definition = await define(name, client);
   warnOfOthers(name, "the app", definition, appFields);
-  for (const [role, fields] of Object.entries(definition.roles)) warnOfOthers(name, `the role ${role}`, fields, roleFields);
   checkFields(name, definition);
   const programs = new Map<string, Bundle>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
-  for (const [role, { entry, nodes = 1, files = [], modules = [] }] of Object.entries(definition.roles)) {
+  for (const [role, fields] of Object.entries(definition.roles)) {
+    if ("service" in fields) {
+      const service = await serviceOf(name, role, fields);
+      warnOfOthers(name, `the role ${role}`, fields.options, service.fields);
+      const { built, files = [] } = await service.build(fields.options, { app: name, role, from, root });
+      for (const file of files) programs.set(file.name, file);
+      roles.push({ name: role, service: fields.service, built });
+      continue;
+    }
+    warnOfOthers(name, `the role ${role}`, fields, roleFields);
+    const { entry, nodes = 1, files = [], modules = [] } = fields;
     if (typeof entry !== "string") {
       throw new BundleError(
         `${name}: the role ${role} has no \`entry\`; write the program's first file, such as "../src/server.ts"`,
@@ -78,8 +89,16 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     facts: Object.keys(definition.facts ?? {}),
     root: relative(process.cwd(), root),
   };
-  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
+  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = await hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
   return { module, programs: [...programs.values()] };
+}
+
+/** @throws BundleError */
+function serviceOf(name: string, role: string, { service }: ServiceRole): Promise<Service> {
+  if (Object.hasOwn(services, service)) return services[service]!();
+  throw new BundleError(
+    `${name}: the role ${role} names no known service; ${didYouMean(String(service), Object.keys(services))}`,
+  );
 }
 
 const appFields = ["description", "roles", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
@@ -93,7 +112,9 @@ function checkFields(name: string, { roles, facts = {} }: App): void {
       `${name}: expected a regular expression for the fact "${fact}", found a ${typeof pattern}; write it as in /^leader of term (?<term>\\d+)/`,
     );
   }
-  for (const [role, { args, files, modules }] of Object.entries(roles)) {
+  for (const [role, fields] of Object.entries(roles)) {
+    if ("service" in fields) continue;
+    const { args, files, modules } = fields;
     for (const [field, list = []] of Object.entries({ args, files, modules })) {
       if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;
       throw new BundleError(

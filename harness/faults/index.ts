@@ -13,6 +13,7 @@ import { crashLoop } from "./crash-loop.ts";
 import { disconnect } from "./disconnect.ts";
 import { duplicate } from "./duplicate.ts";
 import { equivocate } from "./equivocate.ts";
+import { failOver } from "./fail-over.ts";
 import type { Fault } from "./fault.ts";
 import { fullDisk } from "./full-disk.ts";
 import { gone } from "./gone.ts";
@@ -55,6 +56,7 @@ export const faults: readonly Fault[] = [
   disconnect,
   duplicate,
   equivocate,
+  failOver,
   fullDisk,
   gone,
   halfOpen,

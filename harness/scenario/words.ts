@@ -15,6 +15,8 @@ export const momentWords = {
   reply: "a client gets an answer: ok, fail or redirect",
   timer: "the timer of this name fires",
   fact: "a fact of this name is stated",
+  sql: "a database runs a statement that begins with this word, such as COMMIT",
+  command: "Redis runs the command of this name, such as EXEC",
   effect: "a node does anything with an effect: it sends, writes, answers ... (takes no name; write any)",
 } as const;
 

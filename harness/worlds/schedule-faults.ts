@@ -39,8 +39,10 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
 }
 
 /** At which nodes the moment may happen: see PlannedMoment. */
-function nodesOfMoment(cluster: Cluster, { place, by }: PlannedMoment, params: Params): (node: NodeId) => boolean {
+function nodesOfMoment(cluster: Cluster, { place, what, by }: PlannedMoment, params: Params): (node: NodeId) => boolean {
   if (by !== undefined) return nodesCalled(cluster, by);
+  // A statement runs at the database, whereas the fault may strike the node that sent it.
+  if (what === "sql" || what === "command") return () => true;
   const { nodes, select } = params;
   if (place !== "when" && Array.isArray(nodes)) return (node) => nodes.includes(node);
   if (place !== "when" && typeof select === "string") return (node) => node === cluster.select(select);

@@ -11,6 +11,7 @@ import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions
 
 /** The faults of apps, and what a protocol has in their place. */
 const insteadOf: Readonly<Record<string, string>> = {
+  "fail-over": "crash",
   kill: "crash",
   "power-cut": "crash",
   terminate: "crash",

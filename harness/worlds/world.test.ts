@@ -34,7 +34,10 @@ describe("a world whose runs do not repeat", () => {
   it("has its failure shrunk, and reported with the trace of a run that really failed", async () => {
     const file = write("kills.yaml", ...toy, counting, "faults: [{ crash: counter, every: 100ms..200ms }]");
     const { status, out } = await type(folder, "run", file, "--workers", "1", "--out", "kills");
-    expect([status, out]).toEqual([1, expect.stringMatching(/read returned 0, although .* had been acknowledged/s)]);
+    expect([status, out.replace(/\s+/g, " ")]).toEqual([
+      1,
+      expect.stringMatching(/read returned 0, although .* had been acknowledged/),
+    ]);
     const { after, minimal, digest } = JSON.parse(reported("kills", "failure.json"));
     expect([after.operations, after.faults, minimal]).toEqual([2, 1, false]);
     // The toy counts its runs in the digest and in the trace.

@@ -63,6 +63,7 @@ function nowhere(): Host {
     print: () => {},
     state: () => {},
     answered: () => {},
+    statement: () => {},
     match: () => {},
     escaped: (error) => {
       throw error;

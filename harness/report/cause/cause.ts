@@ -63,7 +63,7 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
   for (const [i, op] of operations.entries()) {
     const end = trace.find((record) => record.kind === "return" && record.op === op);
     if (end === undefined) continue;
-    add(end.cause, i === 0 ? 1 : 0.95);
+    add(end.cause === 0 ? end.n : end.cause, i === 0 ? 1 : 0.95);
     const answer = trace[end.cause - 1];
     if (answer?.kind !== "deliver") continue;
     for (const n of eventsBehindState(run, changes, answer.from, answer.cause)) add(n, 0.85);

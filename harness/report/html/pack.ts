@@ -22,6 +22,7 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
   truncate: ["log", "#length"],
   sync: ["of"],
   fact: ["name", "data", "request"],
+  statement: ["language", "verb", "text", "from", "#connection", "result", "error", "waitsFor", "reads", "writes"],
   goal: ["name"],
   log: ["message", "data"],
   crash: ["#lost", "#torn", "cut", "by", "why", "how"],

@@ -10,6 +10,7 @@ import { storySteps } from "../failure/story.ts";
 import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
+import { endedEarly } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
 import { faultBands } from "./fault-bands.ts";
@@ -102,9 +103,9 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
   ];
 }
 
-function describeMinimality({ minimal, shrinkRuns }: Failure): string {
-  if (minimal) return ": no operation and no fault can be left out";
-  return shrinkRuns === 0 ? "" : ": not minimal, because the shrinking budget ran out";
+function describeMinimality(failure: Failure): string {
+  if (failure.minimal) return ": no operation and no fault can be left out";
+  return endedEarly(failure) ? ": not minimal, because the shrinking budget ran out" : "";
 }
 
 function commands(reported: ReportedRun, { out }: Setting): { what: string; command: string }[] {

@@ -85,6 +85,12 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       return say("s", `syncs ${record.of === undefined ? "its disk" : visible(record.of)}`, "sync");
     case "fact":
       return say("*", factText(record));
+    case "statement": {
+      const { text, from, result, error, waitsFor } = record;
+      const outcome = waitsFor === undefined ? (error ?? result) : `waits for a lock of ${waitsFor}`;
+      const label = visible(`${text}${outcome === undefined ? "" : ` -> ${outcome}`}`);
+      return say("*", `runs for ${from}: ${label}`, `${from} ${label}`);
+    }
     case "goal":
       return say("!", `reaches the goal "${visible(record.name)}"`, visible(record.name));
     case "log":

@@ -4,8 +4,8 @@ import type { Failure } from "../../campaign/campaign.ts";
 import { count } from "./text.ts";
 
 /** Whether shrinking ran out of budget. */
-export function endedEarly({ shrinkRuns, minimal, cutShort = false }: Failure): boolean {
-  return shrinkRuns > 0 && (!minimal || cutShort);
+export function endedEarly({ shrinkRuns, minimal, cutShort = !minimal }: Failure): boolean {
+  return shrinkRuns > 0 && cutShort;
 }
 
 /** "5 nodes -> 3, 47 operations -> 2, 9 faults -> 2, in 212 runs". */

@@ -129,6 +129,8 @@ const happenings = {
   reply: (name: string) => `the answer ${name} is given`,
   timer: (name: string) => `the timer ${name} fires`,
   fact: (name: string) => `the fact ${name} is stated`,
+  sql: (name: string) => `a database runs ${name}`,
+  command: (name: string) => `Redis runs ${name}`,
   effect: () => "any effect happens",
 } as const;
 

@@ -58,7 +58,9 @@ export function compileMoment(
     report(path, "moment", `expected a moment (one of ${words.join(", ")}) with a name, such as ${example}, found none`);
   if (here.length > 1)
     report([...path, here[1]!], "either-or", `expected one moment, found ${here.join(" and ")}; remove one of them`, "key");
-  const name = written[what] ?? anyName;
+  const given = written[what] ?? anyName;
+  // Databases take these words in any case, and state them in capitals.
+  const name = (what === "sql" || what === "command") && given !== anyName ? given.toUpperCase() : given;
   if (nameless.includes(what) && name !== anyName) {
     report(
       [...path, what],

@@ -17,6 +17,7 @@ export const effectKind = {
   skipped: 12,
   terminated: 13,
   failedSync: 14,
+  statement: 15,
 } as const;
 
 /** An effect that a mutation left out. It keeps its place among the others. */
@@ -40,6 +41,7 @@ export interface SkippedEffect {
  *     disk         DiskWrite                                                            of the value
  *     sync
  *     fact         name                data                                             of the data
+ *     statement    Statement                                                            of the statement
  *     goal         name
  *     log          message             data                                             of the data
  *     done         outcome             output or reason                                 of the output

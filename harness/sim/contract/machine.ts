@@ -1,7 +1,7 @@
 /** What the simulator and the machine of a hosted app tell each other, beyond what a protocol's node may. */
 
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
-import type { ConnectionBreak } from "../model/trace.ts";
+import type { ConnectionBreak, Statement } from "../model/trace.ts";
 
 /** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
 export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | ConnectionBreak;
@@ -51,4 +51,6 @@ export interface MachineContext extends Context {
   exitedWithError(code: number): void;
   /** Says that the process which got SIGTERM has ended. */
   terminated(): void;
+  /** States what a database did. */
+  statement(statement: Statement): void;
 }

@@ -37,12 +37,12 @@ describe("golden values: a change here changes what every seed means", () => {
       {
         "disks": 1295530506,
         "faults": 535907210,
+        "network": 2634430883,
         "nodes": 2625545226,
         "plan": [
           113003681,
           4257247598,
         ],
-        "network": 2634430883,
       }
     `);
     const next = stream("fault", "crash-1", 3);

@@ -35,6 +35,27 @@ export interface ConnectionBreak {
   readonly heard: boolean;
 }
 
+/** What a database did for one of its clients: a statement of SQL, or a command of Redis. */
+export interface Statement {
+  readonly language: "sql" | "command";
+  /** Its first word in capitals, by which faults wait for it: "COMMIT", "EVALSHA". */
+  readonly verb: string;
+  /** With its parameters, cut to a length that a story can show. */
+  readonly text: string;
+  /** The node that sent it, and a number for its connection. */
+  readonly from: NodeId;
+  readonly connection: number;
+  /** What came of it, in short: "UPDATE 1", "balance = 5". */
+  readonly result?: string;
+  /** The code and message of its error. */
+  readonly error?: string;
+  /** It has not ended: it waits for a lock that this node holds. Another record follows when it ends. */
+  readonly waitsFor?: NodeId;
+  /** The tables or keys that it touched, as far as they are known. */
+  readonly reads?: readonly string[];
+  readonly writes?: readonly string[];
+}
+
 export type TraceRecord = RecordBase &
   (
     | { readonly kind: "start" }
@@ -81,6 +102,7 @@ export type TraceRecord = RecordBase &
     | { readonly kind: "sync"; readonly of?: string }
     /** `request`: for an app's HTTP answer, the method and path with which `name` begins. */
     | { readonly kind: "fact"; readonly name: string; readonly data: unknown; readonly request?: string }
+    | ({ readonly kind: "statement" } & Statement)
     | { readonly kind: "goal"; readonly name: string }
     | { readonly kind: "log"; readonly message: string; readonly data?: unknown }
     /**

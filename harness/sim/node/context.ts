@@ -6,6 +6,7 @@ import { effectKind } from "../contract/effects.ts";
 import type { Drive, MachineContext } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
+import type { Statement } from "../model/trace.ts";
 import type { Recorder } from "../observe/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
@@ -171,6 +172,11 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   terminated(): void {
     this.check("terminated");
     this.handler.effects.add(effectKind.terminated, undefined, undefined, 0, 0);
+  }
+
+  statement(statement: Statement): void {
+    this.check("fact");
+    this.handler.effects.add(effectKind.statement, statement, undefined, 0, this.plain(statement, "a statement", "data"));
   }
 
   /** `requestLength`: how much of the name is an HTTP request. */

@@ -6,6 +6,7 @@ import { type Effects, effectKind, type SkippedEffect } from "../contract/effect
 import { type CurrentRoots, drawForFault, hashText, mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, eventKind } from "../model/events.ts";
+import type { Statement } from "../model/trace.ts";
 import type { Transport } from "../network/transport.ts";
 import type { FaultEffects } from "../observe/fault-effects.ts";
 import { momentOf, type Side, type Watches } from "../observe/moments.ts";
@@ -121,6 +122,11 @@ export class EffectRunner {
         case effectKind.fact:
           this.stateFact(node, subjects[i] as string, details[i], numbers[i]!, hash, cause, site);
           if (deps.loop.stop !== undefined) return;
+          break;
+        case effectKind.statement:
+          deps.recorder.addToDigest(digestKind.fact, node.key, hash);
+          if (deps.recorder.tracing)
+            deps.recorder.record(node.id, cause, { kind: "statement", ...(subjects[i] as Statement) }, site);
           break;
         case effectKind.goal:
           this.reachGoal(node, subjects[i] as string, cause, site);
@@ -319,7 +325,7 @@ function hashOfWrite({ kind, name }: DiskWrite, hash: number): number {
 }
 
 /** Effects that only observers see. They are not counted when a crash is placed, so adding a fact or a log line moves no crash. */
-const observed: ReadonlySet<number> = new Set([effectKind.fact, effectKind.goal, effectKind.log]);
+const observed: ReadonlySet<number> = new Set([effectKind.fact, effectKind.statement, effectKind.goal, effectKind.log]);
 
 /** The pairs of successive effects between which a crash makes a difference. Only facts, goals and log lines are between the two. */
 function placesToCrash({ kinds, count }: Effects): readonly { readonly previous: number; readonly next: number }[] {

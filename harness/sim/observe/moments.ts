@@ -2,9 +2,10 @@
 
 import { effectKind, type SkippedEffect } from "../contract/effects.ts";
 import type { FaultId } from "../model/fault-target.ts";
+import type { Statement } from "../model/trace.ts";
 
 /** What happens at a node. "effect" stands for any effect that a crash can fall before. */
-export type MomentWord = "send" | "receive" | "write" | "sync" | "reply" | "timer" | "fact" | "effect";
+export type MomentWord = "send" | "receive" | "write" | "sync" | "reply" | "timer" | "fact" | "sql" | "command" | "effect";
 
 /** `nth` counts from 1, over all nodes that match. "when" means "after", and reads better with facts. */
 export interface Moment {
@@ -43,6 +44,8 @@ export function momentOf(
       return { what: "sync", name: "" };
     case effectKind.fact:
       return { what: "fact", name: subject as string };
+    case effectKind.statement:
+      return { what: (subject as Statement).language, name: (subject as Statement).verb };
     case effectKind.done:
       return { what: "reply", name: subject as string };
     case effectKind.setTimer:
@@ -91,9 +94,13 @@ function slotOf(at: Moment["place"], what: MomentWord): number {
       return side + 12;
     case "timer":
       return side + 14;
+    case "sql":
+      return side + 16;
+    case "command":
+      return side + 18;
   }
 }
-const slotCount = 16;
+const slotCount = 20;
 
 /** All faults that wait for moments. Indexed by kind and name, as almost no event has a fault that waits for it. */
 export class Watches {

@@ -1,0 +1,8 @@
+/** All services, by the name that `seedquake/app` gives their roles: a new one is a folder and a line here. */
+
+import type { Service } from "./service.ts";
+
+/** Each is loaded only for an app that uses it. */
+export const services: Readonly<Record<string, () => Promise<Service>>> = {
+  // The servers follow, in the order of their names.
+};

@@ -1,0 +1,37 @@
+/** What a service is: a server that seedquake brings, such as a database, and that an app uses as one of its roles. */
+
+import type { AppProcess } from "../app-process.ts";
+import type { Bundle } from "../bundling/bundle.ts";
+
+/** `Options` are what the app's file gives. `Built` is plain JSON, as it goes to every worker. */
+export interface Service<Options extends object = object, Built = unknown> {
+  /** The names of its options. */
+  readonly fields: readonly string[];
+  /**
+   * Checks the options and does what is needed only once, such as migrations. It runs before any run, and may read the project.
+   * @throws BundleError
+   */
+  build(options: Options, site: Site): Promise<{ readonly built: Built; readonly files?: readonly Bundle[] }>;
+  /** Called once in each thread. `folder` holds the `files` of the build. */
+  load(built: Built, folder: URL): Server | Promise<Server>;
+}
+
+/** Where a role is defined. */
+export interface Site {
+  /** The app's name, for messages. */
+  readonly app: string;
+  readonly role: string;
+  /** The folder of the app's file, from which its paths count, and the project's folder. */
+  readonly from: string;
+  readonly root: string;
+}
+
+export interface Server {
+  /** Whether it has a replica that can take over. */
+  readonly canFailOver: boolean;
+  /**
+   * Starts the server in a new process, at boot and at each restart. All that it may use of the world is `proc` and `proc.host`: sockets,
+   * files, clocks, timers and chance. After a fail-over it `isPromoted`, and must go on from what its replica had received.
+   */
+  start(proc: AppProcess, isPromoted: boolean): void;
+}
