@@ -27,6 +27,7 @@ cases:
       - { read-error: store, at: 0s..1s, for: 100ms..800ms }
       - { slow-sync: store, every: 500ms..1s, for: 100ms..400ms }
       - { power-cut: store, every: 500ms..1s, back-after: 10ms..100ms }
+  sync-error: { faults: [{ sync-error: store, at: 0s..1s, for: 100ms..400ms }, { kill: store, every: 500ms..1s, back-after: 10ms }], runs: 100 }
   clocks:
     faults:
       - { clock-jump: any, every: 300ms..1s }
