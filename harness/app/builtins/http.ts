@@ -29,6 +29,19 @@ function stopRealTimer(server: object): void {
   }
 }
 
+/** Node lists a server's connections by their addresses in memory, so `close` would end them in another order in each run. */
+function orderConnections(server: object): void {
+  type Parser = { readonly socket?: { readonly remoteAddress?: string; readonly remotePort?: number } | null };
+  const key = Object.getOwnPropertySymbols(server).find(({ description }) => description === "http.server.connections");
+  const list = key === undefined ? undefined : (Reflect.get(server, key) as Record<"all" | "idle", () => Parser[]> | undefined);
+  if (list === undefined) return;
+  const peerOf = ({ socket }: Parser): string => `${socket?.remoteAddress} ${socket?.remotePort}`;
+  for (const name of ["all", "idle"] as const) {
+    const real = list[name].bind(list);
+    list[name] = () => real().sort((a, b) => (peerOf(a) < peerOf(b) ? -1 : 1));
+  }
+}
+
 const mostSaid = 200;
 /** How many bytes of a body are searched for facts. */
 const mostMatched = 4_096;
@@ -106,6 +119,7 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
         this.on("listening", function (this: Server) {
           permit(() => track.call(this));
           stopRealTimer(this);
+          orderConnections(this);
         });
       }
     }

@@ -162,6 +162,16 @@ describe("the kernel", () => {
   });
 });
 
+it("an HTTP server that closes ends its idle connections in an order that does not depend on memory", async () => {
+  const server = hosted(`const server = require("http").createServer((_, answer) => answer.end()).listen(80);
+    setTimeout(() => server.close(), 100);`);
+  const client = hosted(`for (let i = 0; i < 8; i++) {
+    const socket = require("net").connect(80, "server").on("end", () => console.log(i)).resume();
+    socket.write("GET / HTTP/1.1\\r\\nHost: server\\r\\n\\r\\n");
+  }`);
+  for (let run = 0; run < 3; run++) expect((await host({ server, client }, 200)).lines("client").join("")).toBe("01234567");
+});
+
 describe("a process", () => {
   it("stays down once it has done its job, and is started again if the job fails", async () => {
     const { lines } = await host(

@@ -18,6 +18,7 @@ export const effectKind = {
   terminated: 13,
   failedSync: 14,
   statement: 15,
+  breach: 16,
 } as const;
 
 /** An effect that a mutation left out. It keeps its place among the others. */
@@ -48,6 +49,7 @@ export interface SkippedEffect {
  *     die          DiskError that the handler did not catch
  *     synced       the end of a sync that took time        latest writes left out
  *     failedSync   name                which entries it loses, and by which fault
+ *     breach       Breach: it ends the run
  *     terminated   the process that got SIGTERM has ended
  *     skipped      SkippedEffect: a mutation left it out
  */

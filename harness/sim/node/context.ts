@@ -154,7 +154,13 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   exitedWithError(code: number): void {
     if (!this.deps.isCalm()) return;
     const node = this.node.id;
-    this.handler.breakContract(`${node} exited with code ${code}, although there was no fault`, "error-exit", { node, code });
+    const breach = {
+      sentence: `${node} exited with code ${code}, although there was no fault`,
+      code: "error-exit",
+      data: { node, code },
+    };
+    // An effect, so that the trace has what the process printed before.
+    this.handler.effects.add(effectKind.breach, breach, undefined, 0, 0);
   }
 
   get recorded(): number {

@@ -1,6 +1,7 @@
 /** Applies the effects of a handler one by one, in the order written. A crash or any other fault may fall between two of them. */
 
 import type { DiskError } from "../../protocol.ts";
+import type { Breach } from "../contract/breach.ts";
 import type { Answer } from "../contract/client-context.ts";
 import { type Effects, effectKind, type SkippedEffect } from "../contract/effects.ts";
 import { type CurrentRoots, drawForFault, hashText, mix } from "../core/chance.ts";
@@ -116,6 +117,9 @@ export class EffectRunner {
         case effectKind.failedSync:
           deps.diskFaults.failSync(node, subjects[i] as string, details[i] as FailedSync);
           break;
+        case effectKind.breach:
+          deps.handler.reportBreach(subjects[i] as Breach);
+          return;
         case effectKind.terminated:
           deps.crashes.terminated(node, cause);
           break;

@@ -2,6 +2,7 @@
 import { appendFileSync, closeSync, fsync, fsyncSync, ftruncateSync, openSync, readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 
 const { BUG, NEWS_BYTES = "1" } = process.env;
@@ -25,7 +26,9 @@ function sync() {
 
 let subscriber;
 async function publish() {
-  subscriber ??= connect(7000, "subscriber").on("error", () => {}).unref();
+  subscriber ??= connect(7000, "subscriber")
+    .on("error", () => {})
+    .unref();
   if (BUG === "waits-for-reader") await new Promise((done) => subscriber.write(Buffer.alloc(Number(NEWS_BYTES)), done));
   else if (!subscriber.writableNeedDrain) subscriber.write(Buffer.alloc(Number(NEWS_BYTES)));
 }
@@ -35,6 +38,8 @@ const server = createServer(async (request, response) => {
   const began = clock.now();
   const by = Number(request.url.slice(1));
   if (clock.now() < began) throw new Error("a duration is negative");
+  // Stands for a call of another service.
+  await sleep(30);
   appendFileSync(log, `${by}\n`);
   count += by;
   const seen = count;

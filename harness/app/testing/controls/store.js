@@ -20,7 +20,7 @@ fsyncSync(log);
 const folder = openSync("/data");
 fsyncSync(folder);
 closeSync(folder);
-let count = whole.split("\n").reduce((sum, line) => sum + Number(line), 0);
+let count = whole.split("\n").reduce((sum, line) => sum + (Number(line) || 0), 0);
 
 createServer((socket) => {
   const lines = createInterface({ input: socket }).on("error", () => {});
