@@ -153,6 +153,7 @@ export class Machine implements Node<Segment>, Host {
     proc.origin = line;
     this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
     if (error === undefined && code !== 0) (this.ctx as MachineContext).exitedWithError(code);
+    if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };
     if (this.isTerminating) {
       this.reportTerminated();
       return;
@@ -164,8 +165,7 @@ export class Machine implements Node<Segment>, Host {
     }
     if (this.elapsed() - proc.startedMs < startingMs) this.failedStarts++;
     else this.failedStarts = 0;
-    if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };
-    else if (error !== undefined && this.failedStarts >= mostFailedStarts) {
+    if (error !== undefined && this.failedStarts >= mostFailedStarts) {
       this.state(cannotStart, failedStart(this.failedStarts, describe(error), line));
     }
     const { min, max } = restartMs;

@@ -337,12 +337,13 @@ describe("clocks", () => {
   });
 });
 
-test("every fault has its effect shown in one of these tests, except resubmit, which needs a protocol's clients", () => {
+test("every fault has its effect shown in one of these tests, except those that need a protocol's clients or an app", () => {
   const here = import.meta.dirname;
   const tests = readdirSync(here).filter((name) => name.endsWith("effects.test.ts"));
   const texts = tests.map((name) => readFileSync(join(here, name), "utf8")).join("\n");
   const isShown = (word: string): boolean => new RegExp(`\\{ "?${word}"?: `).test(texts);
-  expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual(["resubmit"]);
+  // app/testing/controls/kernel.yaml shows the last two.
+  expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual(["resubmit", "sync-error", "terminate"]);
 });
 
 test.each<Record<string, unknown>>([

@@ -8,7 +8,7 @@ import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import { type Variant, variants } from "./cases.ts";
-import { type Catalogue, clusterOf, worldOf } from "./catalogue.ts";
+import { type Catalogue, clusterOf, protocolOf, worldOf } from "./catalogue.ts";
 import { checkNames, compileClients, compilePolicy, compileServers, compileSpares, compileZones } from "./cluster.ts";
 import { checkClaim } from "./docs/claims.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
@@ -105,7 +105,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     stop();
     return {
       ...scenario,
-      ...(written.format === 1 && written.app !== undefined && { hasPlainFaults: true }),
+      ...(written.format === 1 && worldOf(protocolOf(scenario, catalogue)).runs === "app" && { hasPlainFaults: true }),
       explicit: { seed: written.seed!, plan },
     };
   });
