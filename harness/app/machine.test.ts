@@ -80,7 +80,7 @@ describe("a kill", () => {
       );
       found.add(lines("server")[1]!);
     }
-    expect([...found].sort()).toEqual([" none", "one ", "one none"]);
+    expect([...found].sort()).toEqual([" none", "one ", "one none", "one two"]);
   });
 
   it("ends the process: it prints, sends and writes nothing more, and its port is free", async () => {
