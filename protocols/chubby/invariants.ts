@@ -1,5 +1,6 @@
 /** The properties that Chubby guarantees. Every server states the facts of the log, so the first statement of each counts. */
 
+import { promise } from "../../harness/promises/index.ts";
 import type { FactSource, Invariant, Monitor, Ms, NodeId, Selector } from "../../harness/protocol.ts";
 import type {
   AcceptedFact,
@@ -281,27 +282,18 @@ const eventsAreTrue: Invariant = {
   },
 };
 
-const oneMaster: Invariant = {
-  name: "one master an epoch",
-  states: "Each epoch has one master, which takes office once (§2.9).",
-  monitor(_cluster, fail) {
-    const masters = new Map<number, NodeId>();
-    return {
-      facts: {
-        master({ epoch }: MasterFact, { node }: FactSource): void {
-          const known = masters.get(epoch);
-          if (known !== undefined)
-            fail(`${node} became master in epoch ${epoch}, in which ${known} had already become master.`, "two-masters", {
-              node,
-              epoch,
-              other: known,
-            });
-          masters.set(epoch, node);
-        },
-      },
-    };
+const oneMaster = promise<MasterFact>(
+  { "at-most-one": "master", per: "epoch", once: true },
+  {
+    name: "one master an epoch",
+    states: "Each epoch has one master, which takes office once (§2.9).",
+    tell: ({ node: other }, { node, data: { epoch } }) => [
+      `${node} became master in epoch ${epoch}, in which ${other} had already become master.`,
+      "two-masters",
+      { node, epoch, other },
+    ],
   },
-};
+);
 
 const noCacheInJeopardy: Invariant = {
   name: "no cache in jeopardy",

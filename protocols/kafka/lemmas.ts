@@ -1,5 +1,6 @@
 /** What the brokers and the controller promise each other. These fail earlier than the promises to clients that follow from them. */
 
+import { promise } from "../../harness/promises/index.ts";
 import type { FactSource, Invariant, NodeId, Returned } from "../../harness/protocol.ts";
 import type { Position, TopicOp } from "../../harness/workloads/topic.ts";
 import { formatRecord, formatValue, type Leads, Logs, type Records } from "./logs-of-facts.ts";
@@ -8,30 +9,19 @@ import type { Partition, PartitionState } from "./messages.ts";
 /** The controller's fact "partition". */
 type PartitionFact = PartitionState & { readonly partition: Partition };
 
-const oneLeader: Invariant = {
-  name: "one leader per epoch",
-  lemma: true,
-  states: "No two brokers lead a partition in the same leader epoch.",
-  monitor(_cluster, fail) {
-    const leaders = new Map<string, NodeId>();
-    return {
-      facts: {
-        leads({ partition, epoch }: Leads, { node }: FactSource) {
-          const key = `${partition} ${epoch}`;
-          const other = leaders.get(key);
-          if (other !== undefined && other !== node)
-            fail(`${other} and ${node} both lead ${partition} in epoch ${epoch}.`, "two-leaders", {
-              node,
-              other,
-              partition,
-              epoch,
-            });
-          leaders.set(key, node);
-        },
-      },
-    };
+const oneLeader = promise<Leads>(
+  { "at-most-one": "leads", per: ["partition", "epoch"] },
+  {
+    name: "one leader per epoch",
+    lemma: true,
+    states: "No two brokers lead a partition in the same leader epoch.",
+    tell: ({ node: other }, { node, data: { partition, epoch } }) => [
+      `${other} and ${node} both lead ${partition} in epoch ${epoch}.`,
+      "two-leaders",
+      { node, other, partition, epoch },
+    ],
   },
-};
+);
 
 const logMatching: Invariant = {
   name: "log matching",

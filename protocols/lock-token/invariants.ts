@@ -1,35 +1,23 @@
 /** The properties of the token lock, in addition to those of every lock. */
 
+import { promise } from "../../harness/promises/index.ts";
 import type { FactSource, Invariant, NodeId } from "../../harness/protocol.ts";
 import { mutualExclusion, noLostWrite, type Owner, tokensGrow } from "../locking/index.ts";
 import { lemmas } from "./lemmas.ts";
 import type { CoordinatorFact, PromisedFact, QueueFact } from "./messages.ts";
 
-const oneCoordinator: Invariant = {
-  name: "one-coordinator-an-epoch",
-  states: "At most one coordinator is elected in an epoch, and it is elected once.",
-  monitor(_cluster, fail) {
-    const elected = new Map<number, NodeId>();
-    return {
-      facts: {
-        coordinator({ epoch }: CoordinatorFact, { node }: FactSource): void {
-          const other = elected.get(epoch);
-          if (other !== undefined)
-            fail(
-              `${node} was elected coordinator in epoch ${epoch}, in which ${other} had already been elected.`,
-              "two-coordinators",
-              {
-                node,
-                epoch,
-                other,
-              },
-            );
-          elected.set(epoch, node);
-        },
-      },
-    };
+const oneCoordinator = promise<CoordinatorFact>(
+  { "at-most-one": "coordinator", per: "epoch", once: true },
+  {
+    name: "one-coordinator-an-epoch",
+    states: "At most one coordinator is elected in an epoch, and it is elected once.",
+    tell: ({ node: other }, { node, data: { epoch } }) => [
+      `${node} was elected coordinator in epoch ${epoch}, in which ${other} had already been elected.`,
+      "two-coordinators",
+      { node, epoch, other },
+    ],
   },
-};
+);
 
 const promisesLast: Invariant = {
   name: "promises-last",

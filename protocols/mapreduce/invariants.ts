@@ -1,6 +1,7 @@
 /** What MapReduce promises: the answer of a sequential run, whichever machines fail, and however often a task is executed. */
 
-import type { FactSource, Invariant, NodeId, Returned, Sending } from "../../harness/protocol.ts";
+import { promise } from "../../harness/promises/index.ts";
+import type { Invariant, NodeId, Returned, Sending } from "../../harness/protocol.ts";
 import type { Counts, CountWords } from "../../harness/workloads/word-count.ts";
 import { countWords, regionOf } from "./counts.ts";
 import { type Assign, type JobId, type MapTask, outputFile, type WriteFile } from "./messages.ts";
@@ -100,24 +101,19 @@ const committedByRename: Invariant = {
   },
 };
 
-const oneMaster: Invariant = {
-  name: "one master per epoch",
-  lemma: true,
-  states: "No two nodes are the master of the same epoch.",
-  monitor(_cluster, fail) {
-    const masters = new Map<number, NodeId>();
-    return {
-      facts: {
-        master({ epoch }: { epoch: number }, { node }: FactSource) {
-          const other = masters.get(epoch);
-          if (other !== undefined && other !== node)
-            fail(`${other} and ${node} are both the master of epoch ${epoch}.`, "two-masters", { node, other, epoch });
-          masters.set(epoch, node);
-        },
-      },
-    };
+const oneMaster = promise<{ epoch: number }>(
+  { "at-most-one": "master", per: "epoch" },
+  {
+    name: "one master per epoch",
+    lemma: true,
+    states: "No two nodes are the master of the same epoch.",
+    tell: ({ node: other }, { node, data: { epoch } }) => [
+      `${other} and ${node} are both the master of epoch ${epoch}.`,
+      "two-masters",
+      { node, other, epoch },
+    ],
   },
-};
+);
 
 /** The master's fact "straggler", when it has given out all tasks. */
 interface Straggler {

@@ -1,32 +1,25 @@
 /** The five properties of Figure 3, and the promises behind them, as monitors; and the selector `leader`. */
 
+import { promise } from "../../harness/promises/index.ts";
 import type { FactSource, Invariant, Monitor, NodeId, Selector } from "../../harness/protocol.ts";
 import { lemmas } from "./lemmas.ts";
 import { type Fact, type InstalledFact, type Log, name, type Recovered, withLogs } from "./logs-of-facts.ts";
 
-export const electionSafety: Invariant = {
-  name: "election safety",
-  states: "At most one leader is elected in each term (§5.2).",
-  monitor(_cluster, fail) {
-    const leaders = new Map<number, NodeId>();
-    return {
-      facts: {
-        leader({ term }: { term: number }, { node }: FactSource) {
-          const other = leaders.get(term);
-          if (other === node)
-            fail(`${node} was elected leader of term ${term} a second time, after a crash.`, "elected-again", { node, term });
-          else if (other !== undefined)
-            fail(`${node} was elected leader of term ${term}, in which ${other} had been elected already.`, "two-leaders", {
-              node,
-              term,
-              other,
-            });
-          leaders.set(term, node);
-        },
-      },
-    };
+export const electionSafety = promise<{ term: number }>(
+  { "at-most-one": "leader", per: "term", once: true },
+  {
+    name: "election safety",
+    states: "At most one leader is elected in each term (§5.2).",
+    tell: ({ node: other }, { node, data: { term } }) =>
+      other === node
+        ? [`${node} was elected leader of term ${term} a second time, after a crash.`, "elected-again", { node, term }]
+        : [
+            `${node} was elected leader of term ${term}, in which ${other} had been elected already.`,
+            "two-leaders",
+            { node, term, other },
+          ],
   },
-};
+);
 
 export const leaderAppendOnly: Invariant = {
   name: "leader append-only",
@@ -222,26 +215,18 @@ export const stateMachineSafety: Invariant = {
   },
 };
 
-export const monotonicTerms: Invariant = {
-  name: "monotonic terms",
-  states: "A server's currentTerm never decreases, not even across a crash (Figure 2).",
-  monitor(_cluster, fail) {
-    const highest = new Map<NodeId, number>();
-    return {
-      facts: {
-        term({ term }: { term: number }, { node }: FactSource) {
-          const before = highest.get(node) ?? 0;
-          if (term < before)
-            fail(`${node} is in term ${term}, but was in term ${before} before.`, "term-went-back", { node, term, before });
-          highest.set(node, term);
-        },
-      },
-      onWipe(node) {
-        highest.delete(node);
-      },
-    };
+export const monotonicTerms = promise<{ term: number }>(
+  { "only-grows": "term.term" },
+  {
+    name: "monotonic terms",
+    states: "A server's currentTerm never decreases, not even across a crash (Figure 2).",
+    tell: ({ data: { term: before } }, { node, data: { term } }) => [
+      `${node} is in term ${term}, but was in term ${before} before.`,
+      "term-went-back",
+      { node, term, before },
+    ],
   },
-};
+);
 
 export const invariants: readonly Invariant[] = [
   electionSafety,
