@@ -21,6 +21,7 @@ export function promise<Data = Readonly<Record<string, unknown>>>(
   return {
     name: promiseName(shape),
     states: promiseSentence(shape),
+    ...("never" in shape && { never: true }),
     ...wording,
     monitor: (_cluster, fail) =>
       monitorOf(shape, {

@@ -172,8 +172,10 @@ function eventually(shape: Eventually, { broken, kept }: Verdicts): Monitor {
   /** Filled only with `once`. What cannot be stated again also counts for a later `after`. */
   const done = new Map<string, Sighting>();
   let away: ReadonlySet<NodeId> = new Set();
+  let isHealed = false;
   const begins = new Reader(shape.after, undefined, perOf(shape), (now) => {
-    if (!done.has(now.key) && !open.has(now.key)) open.set(now.key, now);
+    // What begins after the heal may begin in the last moment of the run.
+    if (!isHealed && !done.has(now.key) && !open.has(now.key)) open.set(now.key, now);
   });
   const ends = new Reader(shape.eventually, undefined, perOf(shape), (now) => {
     const before = done.get(now.key);
@@ -189,6 +191,7 @@ function eventually(shape: Eventually, { broken, kept }: Verdicts): Monitor {
     facts: { ...begins.hooks().facts, ...ends.hooks().facts },
     onHeal(_atMs, left) {
       away = left;
+      isHealed = true;
     },
     awaits: () => overdue() !== undefined,
     end() {

@@ -78,6 +78,7 @@ export interface RunFlags {
   readonly shard?: string;
   readonly ledger?: string;
   readonly save?: boolean;
+  readonly suggest?: boolean;
   readonly resume?: boolean;
   readonly strategy?: StrategyName;
   /** The results of shards. They are combined instead of running the seeds. */
@@ -120,6 +121,7 @@ export const add: Add = (cli, end) => {
       "--shard <i/n>",
       "run only this machine's part of the seeds, e.g. 2/8; auto reads the part from the CI server. See merge",
     )
+    .option("--suggest", "after a scenario has passed, print promises that held in all its runs and in fresh ones")
     .option("--save", "save failures in scenarios/regressions/, which are run first from then on")
     .option("--ledger <file>", "the file that records which seeds were run (default: ledger.jsonl in the reports folder)")
     .option("--resume", "continue an interrupted run from the journal in the reports folder")
@@ -242,6 +244,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const counted = campaigns.filter((campaign) => how.baseline?.known.has(campaign) !== true);
   for (const { verdict, code, moreCodes = [] } of counted) if (verdict !== "as expected") noteProblem(code, ...moreCodes);
   if (interrupts.came()) return exit.interrupted;
+  if (flags.suggest === true) await (await import("./suggest.ts")).printSuggestions(campaigns, catalogue, note);
   const lost = lostFailures(journals, campaigns);
   for (const sentence of lost) complain(sentence, "other-digest");
   const result = exitStatus(counted);

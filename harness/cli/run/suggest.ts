@@ -1,0 +1,44 @@
+/** seedquake run --suggest: prints promises that held in every run, ready to paste into the scenario. */
+
+import { inMacrotask } from "../../app/drain.ts";
+import type { Campaign } from "../../campaign/campaign.ts";
+import { prepare } from "../../run/prepare.ts";
+import { type Catalogue, flow, fullName } from "../../scenario/index.ts";
+import { freshRuns, suggest } from "../../studies/suggest/suggest.ts";
+import { countOf } from "../../text/count.ts";
+
+/** Prints YAML for each campaign; what is no promise is a comment. */
+export async function printSuggestions(
+  campaigns: readonly Campaign[],
+  catalogue: Catalogue,
+  print: (line: string) => void,
+): Promise<void> {
+  for (const { scenario, verdict, code, baseSeed, runs } of campaigns) {
+    const name = fullName(scenario);
+    print("");
+    const hasPassed = verdict === "as expected" || code === "nothing-checked";
+    if (!hasPassed || scenario.expect.kind !== "valid" || scenario.explicit !== undefined) {
+      print(`# ${name}: no suggestions, as they need a scenario with many runs that all pass.`);
+      continue;
+    }
+    const search = suggest(prepare(scenario, catalogue), baseSeed, runs, freshRuns);
+    let step = await inMacrotask(() => search.next());
+    while (step.done !== true) step = await inMacrotask(() => search.next());
+    const { suggestions, failed } = step.value;
+    if (failed !== undefined) {
+      print(
+        `# ${name}: no suggestions, as seed ${failed.seed} violates ${failed.violation!.check}. Run it with --seed ${failed.seed} --runs 1.`,
+      );
+    } else if (suggestions.length === 0) {
+      print(
+        `# ${name}: no promise both held and was exercised often. Promises need facts with fields, or a protocol's inspect().`,
+      );
+    } else {
+      print(
+        `# ${name}: these held in ${countOf(runs, "run")} and in ${freshRuns} fresh ones. Keep those that your system means to promise.`,
+      );
+      print("promises:");
+      for (const one of suggestions) print(`  - ${flow(one.shape)} # exercised ${one.times} times in ${one.runs} runs`);
+    }
+  }
+}
