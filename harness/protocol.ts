@@ -489,6 +489,8 @@ export interface ClientPolicy {
   readonly timeoutMs: Ms;
   /** Whether to send the request again, with the same id, after `tryMs`. Only for protocols that apply a repeated request once. */
   readonly retry: boolean;
+  /** The share of operations, in ppm, that the client gives up within its first try, while they may still be under way. Default: none. */
+  readonly impatientPpm?: number;
   /** The role that clients send requests to; default: the first. */
   readonly role?: string;
 }

@@ -3,7 +3,7 @@
 import type { ClientPolicy, NodeId, Protocol, Role } from "../protocol.ts";
 import { countOf } from "../text/count.ts";
 import { didYouMean } from "../text/suggest.ts";
-import { formatUs, parseDuration } from "../text/units.ts";
+import { formatUs, parseDuration, parseShare } from "../text/units.ts";
 import { worldOf } from "./catalogue.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { Scenario } from "./scenario.ts";
@@ -177,7 +177,19 @@ export function compilePolicy(file: ScenarioFile, protocol: Protocol, members: S
       `clients send their requests to the role ${role}, which has no nodes; add one, or choose another role with clients: { role: ... }`,
     );
   }
-  return asked;
+  const impatient = typeof file.clients === "object" ? file.clients.impatient : undefined;
+  if (impatient === undefined) return asked;
+  const impatientPpm = parseShare(impatient)!;
+  if (protocol.createClient !== undefined)
+    report(
+      ["clients", "impatient"],
+      "does-not-go-together",
+      `${protocol.name} brings its own clients; remove the key, or shorten "timeout"`,
+      "key",
+    );
+  // The operations after the heal must have a chance to be answered.
+  else if (impatientPpm > 500_000) report(["clients", "impatient"], "wrong-range", `expected at most 50%, found ${impatient}`);
+  return { ...asked, impatientPpm };
 }
 
 function clientPolicy(file: ScenarioFile, own: ClientPolicy, report: Report): ClientPolicy {

@@ -52,6 +52,11 @@ const clientKeys = z.strictObject({
   ).optional(),
   try: doc(duration, "How long a client waits for an answer before it tries again.", "300ms").optional(),
   timeout: doc(duration, "After this time a client gives up. The outcome of its operation is then unknown.", "1500ms").optional(),
+  impatient: doc(
+    share,
+    "The share of operations that a client gives up at a random time within its first try. Its next operation may then overtake them (default: 0%).",
+    "10%",
+  ).optional(),
   retry: doc(
     z.boolean(),
     "Whether a client sends the request again, with the same request id, after a try without an answer.",

@@ -2,7 +2,7 @@
 
 import type { Protocol } from "../../protocol.ts";
 import { flow } from "../../text/flow.ts";
-import { formatUs } from "../../text/units.ts";
+import { formatShare, formatUs } from "../../text/units.ts";
 import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import type { Scenario } from "../scenario.ts";
@@ -78,6 +78,7 @@ function explicitClients({ clients, policy }: Scenario): unknown {
     try: us(policy.tryMs),
     timeout: us(policy.timeoutMs),
     retry: policy.retry,
+    impatient: policy.impatientPpm === undefined ? undefined : formatShare(policy.impatientPpm),
   };
 }
 

@@ -46,7 +46,11 @@ export class DefaultClient implements Node<Answer> {
     this.request = request;
     this.open = [];
     if (this.policy.target === "any") this.favourite = undefined;
-    this.ctx.setTimer("give up", this.policy.timeoutMs);
+    const { impatientPpm = 0, tryMs, timeoutMs } = this.policy;
+    const isImpatient = impatientPpm > 0 && this.ctx.random.integer(1, 1_000_000) <= impatientPpm;
+    // The timer carries no data otherwise, as that is part of the digest.
+    const earlyMs = isImpatient ? this.ctx.random.integer(1, Math.max(1, Math.floor(tryMs))) : undefined;
+    this.ctx.setTimer("give up", earlyMs ?? timeoutMs, earlyMs);
     this.ask(this.favourite ?? this.ctx.random.pick(this.servers));
   }
 
@@ -74,13 +78,13 @@ export class DefaultClient implements Node<Answer> {
     }
   }
 
-  onTimer(name: string): void {
+  onTimer(name: string, earlyMs?: unknown): void {
     const { request } = this;
     if (request === undefined) return;
     if (name === "give up") {
       this.favourite = undefined;
       this.end(this.asked);
-      this.ctx.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`, { timedOut: true });
+      this.ctx.giveUp(request, `no answer within ${earlyMs ?? this.policy.timeoutMs} ms`, { timedOut: true });
       return;
     }
     this.favourite = undefined;
