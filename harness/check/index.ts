@@ -19,3 +19,8 @@ export { HistoryError } from "./search/order.ts";
 export { checkTransactions, type IsolationOptions, type IsolationResult } from "./transactions/isolation.ts";
 export { type IsolationLevel, isolationLevels } from "./transactions/levels.ts";
 export type { TransactionModel, TransactionStep } from "./transactions/steps.ts";
+export { checkBankTotal } from "./weak/bank.ts";
+export { checkKafka, checkTotalQueue } from "./weak/delivery.ts";
+export { checkSequential, checkStaleness } from "./weak/orders.ts";
+export { checkConvergence, checkCounterBounds, checkSetFull } from "./weak/replicas.ts";
+export { checkSessions, type SessionGuarantee } from "./weak/sessions.ts";

@@ -3,7 +3,7 @@
 import type { Anomaly } from "../check/anomaly.ts";
 import type { Code } from "../codes.ts";
 import type { ViolationData } from "../protocol.ts";
-import type { Recording } from "./recording.ts";
+import type { Op, Recording } from "./recording.ts";
 
 /** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
 export interface Violation {
@@ -56,6 +56,8 @@ export interface Checker<Subject = Recording> {
   readonly demands: string;
   /** It judges only scenarios that name it under `check:`. */
   readonly onRequest?: true;
+  /** What is asked of each server once the time to settle is over, given the workload's settings. Each gets the field `replica`. */
+  lastReads?(settings: unknown): readonly Op[];
   judge(subject: Subject): Finding;
 }
 

@@ -3,6 +3,8 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
+import { anomalyChecker } from "../checkers/consistency.ts";
+import { checkBankTotal } from "../check/weak/bank.ts";
 import { checkTimed, drawTimed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
@@ -135,6 +137,17 @@ export const bank: Workload<Settings> = {
   },
 
   model: bankModel as Model<unknown, Op, unknown>,
+
+  checkers: [
+    anomalyChecker(
+      { name: "bank-total", demands: "Every read finds the same total, and no debt.", onRequest: true },
+      (op, result) => describe(op as BankOp, result),
+      ({ history }) => {
+        const read = history.find(({ input }) => input.f === "read")?.input as Read | undefined;
+        return checkBankTotal(history, read && initialBalance * read.accounts.length);
+      },
+    ),
+  ],
 
   simpler: (op) => (op.f === "transfer" && op["amount"] !== 1 ? [{ ...op, amount: 1 }] : []),
 

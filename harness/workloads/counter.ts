@@ -4,6 +4,9 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
 import { counter as model } from "../check/models/counters.ts";
+import { anomalyChecker } from "../checkers/consistency.ts";
+import { checkCounterBounds } from "../check/weak/replicas.ts";
+import { converges, onRequest } from "../checkers/weak.ts";
 import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
@@ -19,6 +22,14 @@ export const counter: Workload<Timed> = {
     ),
   probes: (_settings, client, round) => [{ f: "add", value: 1 + (probeNumber(client, round) % 3) }, { f: "read" }],
   model: model as unknown as Model<unknown, Op, unknown>,
+  checkers: [
+    converges("counter", (op, result) => counter.describe(op, result)),
+    anomalyChecker(
+      { name: "counter-bounds", demands: "Each read lies between the sum of the additions that had ended and that of all that had begun." },
+      (op, result) => counter.describe(op, result),
+      ({ history }) => checkCounterBounds(history),
+    ),
+  ].map(onRequest),
   simpler: (op) => (op.f === "add" && op["value"] !== 1 ? [{ f: "add", value: 1 }] : []),
   history: (op, result) => ({ f: op.f, value: op.f === "add" ? op["value"] : (result ?? null), ok: true }),
   describe: (op, result) =>

@@ -2,6 +2,7 @@
 
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
+import { broadcast, gCounter, kafka, setFull, totalQueue } from "./eventual.ts";
 import { files } from "./files.ts";
 import { keyValue } from "./key-value.ts";
 import { lease } from "./lease.ts";
@@ -18,8 +19,11 @@ import { znodes } from "./znodes.ts";
 
 export const workloads: readonly Workload[] = [
   bank,
+  broadcast,
   counter,
   files,
+  gCounter,
+  kafka,
   keyValue,
   lease,
   listAppend,
@@ -29,7 +33,9 @@ export const workloads: readonly Workload[] = [
   register,
   requests,
   rwRegister,
+  setFull,
   topic,
+  totalQueue,
   wordCount,
   znodes,
 ];

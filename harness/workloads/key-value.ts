@@ -2,6 +2,8 @@
 
 import { z } from "zod";
 import { keyValue as model } from "../check/models.ts";
+import { registerCheckers } from "../checkers/weak.ts";
+import type { Model } from "../check/model.ts";
 import { common, drawPlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
 import type { Workload } from "./workload.ts";
 
@@ -31,6 +33,7 @@ export const keyValue: Workload<Settings> = {
     return Array.from({ length: count }, (_, i) => ({ f: "read", key: names[(nth * count + i) % keys]! }));
   },
   model,
+  checkers: registerCheckers(model as Model, common.describe, (settings) => keyNames((settings as Settings).keys).map((key) => ({ f: "read", key }))),
 };
 
 function keyNames(count: number): readonly string[] {

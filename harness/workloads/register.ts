@@ -2,6 +2,8 @@
 
 import { z } from "zod";
 import { casRegister } from "../check/models.ts";
+import { registerCheckers } from "../checkers/weak.ts";
+import type { Model } from "../check/model.ts";
 import { common, drawPlan, probeOps, type Settings, settings } from "./read-write-cas.ts";
 import type { Workload } from "./workload.ts";
 
@@ -14,4 +16,5 @@ export const register: Workload<Settings> = {
   probes: (_settings, client, round) => probeOps(client, round, []),
   finalReads: () => [{ f: "read" }],
   model: casRegister,
+  checkers: registerCheckers(casRegister as Model, common.describe),
 };

@@ -29,10 +29,11 @@ export function anomalyJson(file: string, ms: number, found: Verdict, history: R
 }
 
 export function anomalyLines({ result, operation }: Verdict, history: RecordedHistory, model: Model): readonly string[] {
-  const { reason, anomalies, notes = [] } = result;
+  const { reason, anomalies, notes = [], figures = {} } = result;
   const { holds = [], broken = [], allowed = [] } = result as Partial<IsolationResult>;
   const lines = [
     reason,
+    ...Object.entries(figures).map(([name, figure]) => `${name}: ${figure}`),
     ...(holds.length > 0 ? [`Strongest that ${holds.length === 1 ? "holds" : "hold"}: ${listWords(holds)}.`] : []),
     ...(broken.length > 0 ? [`Weakest that ${broken.length === 1 ? "is" : "are"} broken: ${listWords(broken)}.`] : []),
     ...(allowed.length > 0 ? [`Allowed at this level: ${listWords(allowed.map(({ name }) => name))}.`] : []),

@@ -19,7 +19,7 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { anomalyJson, anomalyLines } from "./anomaly-lines.ts";
 import { explanation, type Judged, jsonLine, verdictLine } from "./check-lines.ts";
-import { type PromiseCheck, type PromiseFlags, promiseOf, type Verdict } from "./promises.ts";
+import { type PromiseCheck, type PromiseFlags, namedChecks, promiseOf, type Verdict } from "./promises.ts";
 
 /** Eight words, and as many again while the tables grow. */
 const bytesOfConfiguration = 64;
@@ -45,6 +45,7 @@ export const add: Add = (cli, end) => {
     .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
     .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
     .option("--consistency <level>", "what is promised, such as snapshot-isolation (default: linearizable)")
+    .addOption(new Option("--bound <duration>", "for bounded-staleness: how old a read may be").argParser(duration))
     .option("--assume <promises>", "for rw-register, as in Elle: wfr-keys, sequential-keys, linearizable-keys, or nothing")
     .addOption(new Option("--format <name>", "the format of the files").choices(["auto", ...formatNames]).default("auto"))
     .option("--initial <value>", "the object's initial value (default: the model's)")
@@ -83,6 +84,7 @@ export const add: Add = (cli, end) => {
       "after",
       `
 Models: ${Object.keys(models).join(", ")}
+Judged as in Jepsen and Maelstrom: ${Object.keys(namedChecks).join(", ")}
 Exit status: 0 valid, 1 invalid, 3 unknown, 2 unreadable
 
 Examples:
@@ -133,7 +135,7 @@ function chosenFields(text: string): ChosenFields {
 async function modelOf({ model: name, initial }: CheckFlags): Promise<Model> {
   const model = isModelFile(name) ? await importModel(name) : models[modelName(name) ?? ""];
   if (model === undefined)
-    throw new UsageError(`--model ${name}: there is no such model; ${didYouMean(name, Object.keys(models))}`, "unknown-name");
+    throw new UsageError(`--model ${name}: there is no such model; ${didYouMean(name, Object.keys({ ...models, ...namedChecks }))}`, "unknown-name");
   if (initial === undefined) return model;
   const first = initialState(isModelFile(name) ? "" : modelName(name)!, initial);
   if ("expected" in first)

@@ -1,6 +1,13 @@
 /** What `seedquake check` judges instead of linearizability, by --model and --consistency. */
 
-import type { ConsistencyResult } from "../../check/anomaly.ts";
+import { type ConsistencyResult, show } from "../../check/anomaly.ts";
+import type { History } from "../../check/history.ts";
+import { checkBankTotal } from "../../check/weak/bank.ts";
+import { checkKafka, checkTotalQueue } from "../../check/weak/delivery.ts";
+import { checkSequential, checkStaleness } from "../../check/weak/orders.ts";
+import { checkConvergence, checkCounterBounds, checkSetFull } from "../../check/weak/replicas.ts";
+import { checkSessions, sessionGuarantees } from "../../check/weak/sessions.ts";
+import type { Request } from "../../check/weak/shared.ts";
 import type { FileOperation, Reading, RecordedHistory } from "../../check/formats/index.ts";
 import { parseValue } from "../../check/formats/initial.ts";
 import { type FileTransaction, transactionReading, unpack } from "../../check/formats/transactions.ts";
@@ -17,6 +24,8 @@ export interface PromiseFlags {
   readonly model: string;
   readonly consistency?: string;
   readonly assume?: string;
+  /** In ms. */
+  readonly bound?: number;
   readonly initial?: string;
   readonly nil?: "absent" | "unknown";
 }
@@ -43,8 +52,15 @@ export function promiseOf(flags: PromiseFlags): (() => PromiseCheck) | undefined
   const kind = known === "list-append" ? known : known === "multi-register" ? "rw-register" : undefined;
   if (assume !== undefined && (kind !== "rw-register" || consistency === undefined))
     throw new UsageError(`--assume ${assume}: expected --model rw-register and --consistency with it`, "option-value");
+  if (flags.bound !== undefined && consistency !== "bounded-staleness")
+    throw new UsageError("--bound: expected --consistency bounded-staleness with it", "option-value");
+  const named = Object.hasOwn(namedChecks, model) ? namedChecks[model] : undefined;
+  if (named !== undefined && consistency === undefined) return weak(named.reads, named.check, flags);
   if (consistency === undefined || consistency === "linearizable") return undefined;
-  const offered = kind === undefined ? [] : isolationLevels;
+  const weaker = weakerChecks(known ?? "", flags);
+  if (Object.hasOwn(weaker, consistency)) return weak(known!, weaker[consistency]!, flags);
+  if (named !== undefined && consistency === "eventual") return weak(named.reads, named.check, flags);
+  const offered: readonly string[] = kind === undefined ? Object.keys(weaker) : isolationLevels;
   const asked = consistency === "strong-serializable" ? "strict-serializable" : consistency;
   if (kind !== undefined && offered.includes(asked as IsolationLevel)) return isolation(kind, asked as IsolationLevel, flags);
   throw new UsageError(
@@ -84,4 +100,49 @@ function isolation(kind: TransactionModel, level: IsolationLevel, { initial, ass
       },
     };
   };
+}
+
+type WeakCheck = (history: History, model: Model) => ConsistencyResult;
+
+/** Checks that --model names. `reads` is the model as whose operations the file is read; "" leaves them as they are. */
+export const namedChecks: Readonly<Record<string, { readonly reads: string; readonly check: WeakCheck }>> = {
+  "set-full": { reads: "", check: checkSetFull },
+  broadcast: { reads: "", check: checkSetFull },
+  "g-counter": { reads: "counter", check: (history) => checkConvergence(history, "counter") },
+  "total-queue": { reads: "", check: checkTotalQueue },
+  kafka: { reads: "", check: checkKafka },
+  bank: { reads: "", check: (history, { init }) => checkBankTotal(history, typeof init === "number" ? init : undefined) },
+};
+
+/** By the name of the promise. */
+function weakerChecks(model: string, { bound }: PromiseFlags): Readonly<Record<string, WeakCheck>> {
+  const stale = { "bounded-staleness": (history: History, own: Model) => checkStaleness(history, own, bound) };
+  if (model === "counter") return { ...stale, eventual: (history) => checkConvergence(history, "counter"), "counter-bounds": checkCounterBounds };
+  if (model === "set" || model === "g-set") return { ...stale, eventual: (history) => checkConvergence(history, "set") };
+  if (model !== "register" && model !== "cas-register") return {};
+  return {
+    ...stale,
+    ...Object.fromEntries(sessionGuarantees.map((name) => [name, (history: History, { init }: Model) => checkSessions(history, name, init)])),
+    sequential: checkSequential,
+    eventual: (history, { init }) => checkConvergence(history, "register", init),
+  };
+}
+
+function weak(reads: string, check: WeakCheck, { model: name, initial, nil }: PromiseFlags): () => PromiseCheck {
+  const init = initial === undefined ? undefined : parseValue(initial);
+  if (init !== undefined && !(reads.endsWith("register") ? init === null || typeof init !== "object" : name === "bank" && typeof init === "number"))
+    throw new UsageError(`--initial ${initial}: this check takes only the first value of a register, or the total of a bank`, "option-value");
+  const describe = (input: unknown, output: unknown): string => {
+    const { f, value } = input as Request;
+    return `${f}${value === null ? "" : ` ${show(value)}`}${output === undefined ? "" : ` -> ${show(output)}`}`;
+  };
+  const model = { ...(models[reads] ?? { init: null, step: () => undefined, describe }), name, ...(init !== undefined && { init }) };
+  return () => ({
+    model,
+    reading: { model: reads, nilReads: nil ?? (reads === "counter" ? "unknown" : "absent") },
+    judge({ operations, failed }) {
+      const all = [...operations, ...failed].sort((a, b) => a.invoked - b.invoked);
+      return { result: check(all, model), count: all.length, operation: (place) => all[place]! };
+    },
+  });
 }

@@ -1,0 +1,142 @@
+/** Sets, counters and registers whose replicas may lag: Jepsen's set-full and counter, and convergence. */
+
+import { Anomalies, type ConsistencyResult, show } from "../anomaly.ts";
+import type { History } from "../history.ts";
+import { fingerprint } from "../search/fingerprint.ts";
+import { expectNames, grouped, isRead, lastReads, objects, type Placed, refuse, resultOf } from "./shared.ts";
+
+const isAdd = ({ input }: Placed): boolean => input.f === "add" || input.f === "broadcast";
+const elementsOf = (read: Placed): readonly unknown[] =>
+  Array.isArray(read.output ?? []) ? ((read.output ?? []) as unknown[]) : refuse(read, "a read to answer a list", read.output);
+
+/** Reports elements that nobody added or that are there twice. Returns for each element the first operation to end that shows it is in. */
+function knownElements(operations: readonly Placed[], found: Anomalies): ReadonlyMap<unknown, { by: Placed; value: unknown }> {
+  const adds = grouped(operations.filter((one) => isAdd(one) && one.outcome !== "fail"), ({ input }) => fingerprint(input.value));
+  const known = new Map<unknown, { by: Placed; value: unknown }>();
+  for (const by of operations.filter(({ outcome }) => outcome === "ok")) {
+    const seen = new Set<unknown>();
+    for (const value of isRead(by) ? elementsOf(by) : isAdd(by) ? [by.input.value] : []) {
+      const name = fingerprint(value);
+      const added = adds.get(name);
+      if (added === undefined || added[0]!.invoked > by.returned)
+        found.add("unexpected", [by.place], () => `T1 read ${show(value)}, which nobody had added.`);
+      else if (seen.has(name) && added.length === 1) found.add("duplicated", [by.place], () => `T1 read ${show(value)} twice.`);
+      else if (by.returned < (known.get(name)?.by.returned ?? Infinity)) known.set(name, { by, value });
+      seen.add(name);
+    }
+  }
+  return known;
+}
+
+/** Reports what was known to be in the set before a read began, and is not in it. */
+function findLost(read: Placed, known: ReturnType<typeof knownElements>, found: Anomalies): void {
+  const present = new Set<unknown>(elementsOf(read).map((value) => fingerprint(value)));
+  for (const [name, { by, value }] of known)
+    if (by.returned < read.invoked && !present.has(name))
+      found.add("lost", [by.place, read.place], () => `T1 ${isAdd(by) ? "added" : "read"} ${show(value)}, but the last read, T2, lacks it.`);
+}
+
+/** Jepsen's set-full, and Maelstrom's broadcast: reads may lag, but the last one has all that was added or read before it. */
+export function checkSetFull(history: History): ConsistencyResult {
+  const found = new Anomalies();
+  let stable = 0;
+  for (const operations of objects(history)) {
+    expectNames(operations, ["add", "broadcast", "read"]);
+    const known = knownElements(operations, found);
+    const last = operations.findLast(isRead);
+    if (last === undefined) continue;
+    findLost(last, known, found);
+    stable += elementsOf(last).length;
+  }
+  return resultOf("set-full", found, stable === 0 ? "the history shows nothing, because no element was read." : undefined, { stable });
+}
+
+const amountOf = (add: Placed): number => (typeof add.input.value === "number" ? add.input.value : refuse(add, "a number to add", add.input.value));
+
+/**
+ * Reports each read that no choice of additions explains. Those that had ended before a read in `fresh` began must count; all others
+ * that had begun before it ended may.
+ */
+function findOutOfBounds(operations: readonly Placed[], fresh: ReadonlySet<Placed>, found: Anomalies): void {
+  const events = operations
+    .filter((one) => (isAdd(one) ? one.outcome !== "fail" : isRead(one)))
+    .flatMap((one) => [{ at: one.invoked, one, ends: false }, ...(one.outcome === "ok" ? [{ at: one.returned, one, ends: true }] : [])])
+    .sort((a, b) => a.at - b.at);
+  const begun = { up: 0, down: 0 };
+  const ended = { up: 0, down: 0 };
+  const certain = new Map<Placed, typeof ended>();
+  for (const { one, ends } of events) {
+    if (isAdd(one)) (ends ? ended : begun)[amountOf(one) < 0 ? "down" : "up"] += amountOf(one);
+    else if (!ends) certain.set(one, fresh.has(one) ? { ...ended } : { up: 0, down: 0 });
+    else {
+      const [least, most] = [certain.get(one)!.up + begun.down, certain.get(one)!.down + begun.up];
+      const { output } = one;
+      if (typeof output === "number" && output >= least && output <= most) continue;
+      const allowed = least === most ? least : `${least} to ${most}`;
+      found.add(Number(output) < least ? "too-low" : "too-high", [one.place], () => `T1 read ${show(output)}, but the additions give ${allowed}.`);
+    }
+  }
+}
+
+/** Jepsen's counter: each read lies between the sum of the additions that had ended, and that of all that had begun. */
+export function checkCounterBounds(history: History): ConsistencyResult {
+  const found = new Anomalies();
+  for (const operations of objects(history)) findOutOfBounds(operations, new Set(operations), found);
+  return resultOf("counter-bounds", found);
+}
+
+/** More sums than this are not listed; the bounds alone judge then. */
+const MOST_SUMS = 10_000;
+
+function counterConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
+  findOutOfBounds(operations, new Set(last), found);
+  const adds = operations.filter(isAdd);
+  let sums = new Set([adds.reduce((sum, add) => sum + (add.outcome === "ok" ? amountOf(add) : 0), 0)]);
+  for (const add of adds.filter(({ outcome }) => outcome === "info")) {
+    if (sums.size > MOST_SUMS) return;
+    sums = new Set([...sums].flatMap((sum) => [sum, sum + amountOf(add)]));
+  }
+  if (found.has("too-low") || found.has("too-high")) return;
+  for (const { output, place } of last)
+    if (!sums.has(output as number))
+      found.add("unexpected", [place], () => `T1 read ${show(output)}, which no choice among the additions of unknown outcome gives.`);
+}
+
+function setConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
+  const known = new Map(knownElements(operations, found));
+  for (const { input, outcome } of operations) if (input.f === "remove" && outcome !== "fail") known.delete(fingerprint(input.value));
+  for (const read of last) findLost(read, known, found);
+}
+
+/** Any write may win over any other, but not the initial value. */
+function registerConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies, initial: unknown): void {
+  const writes = operations.filter(({ input, outcome, output }) => input.f !== "read" && outcome !== "fail" && output !== false);
+  const values = new Set(writes.map(({ input }) => fingerprint(input.f === "cas" ? input["to"] : input.value)));
+  const acknowledged = writes.findLast(({ outcome }) => outcome === "ok");
+  for (const { output, place } of last) {
+    if (values.has(fingerprint(output))) continue;
+    if (output !== initial) found.add("unexpected", [place], () => `T1 read ${show(output)}, which nobody wrote.`);
+    else if (acknowledged !== undefined)
+      found.add("lost", [acknowledged.place, place], () => "T1 was acknowledged, but the last read, T2, found the initial value.");
+  }
+}
+
+/** Eventual consistency: the last reads are all the same, and include every acknowledged update. */
+export function checkConvergence(history: History, kind: "set" | "counter" | "register", initial: unknown = null): ConsistencyResult {
+  const found = new Anomalies();
+  let compared = 0;
+  const stateOf = (read: Placed): unknown =>
+    fingerprint(kind === "set" ? [...new Set(elementsOf(read).map((value) => fingerprint(value)))].sort() : read.output);
+  const where = ({ input, output }: Placed): string => show(output) + (input["replica"] === undefined ? "" : ` from ${String(input["replica"])}`);
+  for (const operations of objects(history)) {
+    const last = lastReads(operations);
+    compared += last.length;
+    ({ set: setConverges, counter: counterConverges, register: registerConverges })[kind](operations, last, found, initial);
+    const state = last[0] && stateOf(last[0]);
+    const other = last.find((read) => stateOf(read) !== state);
+    if (other !== undefined)
+      found.add("diverged", [last[0]!.place, other.place], () => `When all updates were over, T1 read ${where(last[0]!)} and T2 read ${where(other)}.`);
+  }
+  const doubt = compared === 0 ? "convergence could not be judged, because no read was answered after the last update." : undefined;
+  return resultOf("eventual", found, doubt, { lastReads: compared });
+}

@@ -1,0 +1,43 @@
+/** Checkers of promises weaker than linearizability, for workloads to offer. */
+
+import type { Model } from "../check/model.ts";
+import { checkSequential } from "../check/weak/orders.ts";
+import { checkConvergence } from "../check/weak/replicas.ts";
+import { checkSessions, type SessionGuarantee, sessionGuarantees } from "../check/weak/sessions.ts";
+import type { Checker } from "./checker.ts";
+import { anomalyChecker, type Describe } from "./consistency.ts";
+
+/** `lastReads` is by default one read. */
+export function converges(
+  kind: "set" | "counter" | "register",
+  describe: Describe,
+  lastReads: NonNullable<Checker["lastReads"]> = () => [{ f: "read" }],
+): Checker {
+  const demands = "When the time to settle is over, all replicas read the same, and that includes every acknowledged update.";
+  return anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
+    const result = checkConvergence(recording.history, kind);
+    if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
+    // Earlier reads may lag. Whoever did not answer the last ones has broken liveness, which is judged next.
+    return { ...result, verdict: "valid", reason: "the run did not come to its last reads.", anomalies: [] };
+  });
+}
+
+const demands: Readonly<Record<SessionGuarantee, string>> = {
+  "read-your-writes": "No client reads a value older than one that it wrote.",
+  "monotonic-reads": "No client reads a value older than one that it read before.",
+  "monotonic-writes": "Whoever sees a write also sees the earlier writes of its client.",
+  "writes-follow-reads": "Whoever sees a write also sees what its client had read before it.",
+  causal: "No client reads a value older than a write among the causes of its read.",
+};
+
+/** All on request. */
+export function registerCheckers(model: Model, describe: Describe, lastReads?: Checker["lastReads"]): readonly Checker[] {
+  const order = "One order of all operations, which keeps that of each client, explains every answer.";
+  return [
+    anomalyChecker({ name: "sequential", demands: order }, describe, ({ history }) => checkSequential(history, model)),
+    ...sessionGuarantees.map((name) => anomalyChecker({ name, demands: demands[name] }, describe, ({ history }) => checkSessions(history, name))),
+    converges("register", describe, lastReads),
+  ].map(onRequest);
+}
+
+export const onRequest = (checker: Checker): Checker => ({ ...checker, onRequest: true });

@@ -1,0 +1,86 @@
+/** The workloads of Jepsen and Maelstrom for systems that promise only that nothing is lost in the end. */
+
+import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
+import type { Checker } from "../checkers/checker.ts";
+import { anomalyChecker, type Describe } from "../checkers/consistency.ts";
+import type { RecordedOperation } from "../checkers/recording.ts";
+import { converges } from "../checkers/weak.ts";
+import { simpleWorkload } from "./simple.ts";
+import type { Timed } from "./timed.ts";
+import type { Op, Workload } from "./workload.ts";
+
+function judgedBy(
+  name: string,
+  doc: string,
+  operations: Readonly<Record<string, (n: number) => Op>>,
+  checker: (describe: Describe) => Checker,
+): Workload<Timed> {
+  const workload = simpleWorkload({ name, doc, operations });
+  return {
+    ...workload,
+    checkers: [checker(workload.describe)],
+    history: ({ replica: _replica, ...op }, result) => workload.history(op, result),
+  };
+}
+
+const read = (): Op => ({ f: "read" });
+
+export const setFull = judgedBy(
+  "set-full",
+  "Clients `add` a `value` to a set, and `read` all its elements. Reads may lag; judged by `converges`.",
+  { add: (value) => ({ f: "add", value }), read },
+  (describe) => converges("set", describe),
+);
+
+export const broadcast = judgedBy(
+  "broadcast",
+  "Clients `broadcast` a `value`, and `read` all that a server has received. Reads may lag; judged by `converges`.",
+  { broadcast: (value) => ({ f: "broadcast", value }), read },
+  (describe) => converges("set", describe),
+);
+
+export const gCounter = judgedBy(
+  "g-counter",
+  "Clients `add` a `value` to a counter, and `read` it. Reads may lag; judged by `converges`.",
+  { add: (n) => ({ f: "add", value: 1 + (n % 5) }), read },
+  (describe) => converges("counter", describe),
+);
+
+export const totalQueue = judgedBy(
+  "total-queue",
+  "Clients `enqueue` a `value`, and `dequeue` one (null: there was none). At the end, `drain` answers a list of all that are left.",
+  { enqueue: (value) => ({ f: "enqueue", value }), dequeue: () => ({ f: "dequeue" }) },
+  (describe) =>
+    anomalyChecker(
+      { name: "total-queue", demands: "Every acknowledged value comes out, and no other.", lastReads: () => [{ f: "drain" }] },
+      describe,
+      ({ history }) => {
+        const result = checkTotalQueue(history);
+        if (history.some(({ input }) => input.f === "drain")) return result;
+        // The run ended early, so what has not come out may still be in the queue.
+        const anomalies = result.anomalies.filter(({ name }) => name !== "lost");
+        return { ...result, anomalies, verdict: anomalies.length > 0 ? "invalid" : "valid" };
+      },
+    ),
+);
+
+const poll = (): Op => ({ f: "poll", offsets: { k1: 0, k2: 0 } });
+
+/** An operation in the form of Jepsen's histories. */
+function asSteps({ f, key, value, offsets }: Op, output: unknown): Pick<RecordedOperation, "input" | "output"> {
+  return f === "send"
+    ? { input: { f, value: [[f, key, value]] }, output: [[f, key, [output, value]]] }
+    : { input: { f, offsets, value: [[f]] }, output: [[f, output]] };
+}
+
+export const kafka = judgedBy(
+  "kafka",
+  "Clients `send` a `value` to the log of a `key`, which answers its offset, and `poll` from `offsets`, which answers `{ k1: [[offset, value], ...] }`.",
+  { send: (value) => ({ f: "send", key: `k${1 + (value % 2)}`, value }), poll },
+  (describe) =>
+    anomalyChecker(
+      { name: "kafka", demands: "Each message has one offset of its own, and no poll skips one.", lastReads: () => [poll()] },
+      describe,
+      ({ history }) => checkKafka(history.map((one) => ({ ...one, ...asSteps(one.input, one.output) }))),
+    ),
+);
