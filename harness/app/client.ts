@@ -57,7 +57,11 @@ export class ClientMachine extends Machine {
       controller.abort(new DOMException("The client has given up", "TimeoutError"));
     });
     const nodes = (role?: string): readonly string[] => client.nodes(role);
-    const asked = { servers: nodes(this.policy.role), client: client.id, nodes, signal: controller.signal };
+    const { replica } = request.op as Operation;
+    const all = nodes(this.policy.role);
+    // A last read is meant for one server, whichever of the list the app picks.
+    const isLastRead = request.id.startsWith("probe-") && typeof replica === "string" && all.includes(replica);
+    const asked = { servers: isLastRead ? all.map(() => replica) : all, client: client.id, nodes, signal: controller.signal };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {
       const why = explain(error);

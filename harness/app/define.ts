@@ -57,7 +57,7 @@ export interface ServiceRole {
 
 /** The context that `operate` receives with each operation. */
 export interface Asked {
-  /** The names of the servers that clients send requests to: those of the first role. */
+  /** The names of the servers that clients send requests to: those of the first role. For a last read of `converges`, each entry is the server to read. */
   readonly servers: readonly string[];
   /** The name of this client. */
   readonly client: string;

@@ -35,7 +35,9 @@ export function registerCheckers(model: Model, describe: Describe, lastReads?: C
   const order = "One order of all operations, which keeps that of each client, explains every answer.";
   return [
     anomalyChecker({ name: "sequential", demands: order }, describe, ({ history }) => checkSequential(history, model)),
-    ...sessionGuarantees.map((name) => anomalyChecker({ name, demands: demands[name] }, describe, ({ history }) => checkSessions(history, name))),
+    ...sessionGuarantees.map((name) =>
+      anomalyChecker({ name, demands: demands[name] }, describe, ({ history }) => checkSessions(history, name)),
+    ),
     converges("register", describe, lastReads),
   ].map(onRequest);
 }

@@ -3,8 +3,8 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
-import { anomalyChecker } from "../checkers/consistency.ts";
 import { checkBankTotal } from "../check/weak/bank.ts";
+import { anomalyChecker } from "../checkers/consistency.ts";
 import { checkTimed, drawTimed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 

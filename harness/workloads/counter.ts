@@ -4,8 +4,8 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
 import { counter as model } from "../check/models/counters.ts";
-import { anomalyChecker } from "../checkers/consistency.ts";
 import { checkCounterBounds } from "../check/weak/replicas.ts";
+import { anomalyChecker } from "../checkers/consistency.ts";
 import { converges, onRequest } from "../checkers/weak.ts";
 import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
@@ -25,7 +25,10 @@ export const counter: Workload<Timed> = {
   checkers: [
     converges("counter", (op, result) => counter.describe(op, result)),
     anomalyChecker(
-      { name: "counter-bounds", demands: "Each read lies between the sum of the additions that had ended and that of all that had begun." },
+      {
+        name: "counter-bounds",
+        demands: "Each read lies between the sum of the additions that had ended and that of all that had begun.",
+      },
       (op, result) => counter.describe(op, result),
       ({ history }) => checkCounterBounds(history),
     ),

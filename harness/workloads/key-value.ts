@@ -1,9 +1,9 @@
 /** key-value: clients read, write and compare-and-set the values of a few keys. */
 
 import { z } from "zod";
+import type { Model } from "../check/model.ts";
 import { keyValue as model } from "../check/models.ts";
 import { registerCheckers } from "../checkers/weak.ts";
-import type { Model } from "../check/model.ts";
 import { common, drawPlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
 import type { Workload } from "./workload.ts";
 
@@ -33,7 +33,9 @@ export const keyValue: Workload<Settings> = {
     return Array.from({ length: count }, (_, i) => ({ f: "read", key: names[(nth * count + i) % keys]! }));
   },
   model,
-  checkers: registerCheckers(model as Model, common.describe, (settings) => keyNames((settings as Settings).keys).map((key) => ({ f: "read", key }))),
+  checkers: registerCheckers(model as Model, common.describe, (settings) =>
+    keyNames((settings as Settings).keys).map((key) => ({ f: "read", key })),
+  ),
 };
 
 function keyNames(count: number): readonly string[] {

@@ -10,6 +10,8 @@ import type { Setup } from "./world.ts";
  * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all are answered or the
  * time is up. If a monitor judges the end of the run, the run always lasts that long, so that what must have happened by the end has as
  * much time as the clients have. `digest` is that at the last client's answer: what monitors wait for after it does not count.
+ *
+ * If a checker wants last reads, replicas get all of that time to agree. Then each client makes these reads, and has as long again.
  */
 export function settle(
   { scenario, workload }: Setup,
@@ -24,10 +26,19 @@ export function settle(
     ...(readsFirst ? (workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? []) : []),
     ...workload.probes(settings, client, round),
   ];
+  const lastReads = (workload.checkers ?? []).flatMap((checker) =>
+    scenario.check.includes(checker.name) ? (checker.lastReads?.(settings) ?? []) : [],
+  );
+  let isLast = false;
   let tookUs = 0;
   const sendProbe = (client: NodeId): void => {
     const state = waiting.get(client)!;
-    cluster.offer(cluster.nowUs, client, `probe-${client}-${state.round}-${state.at}`, state.ops[state.at]);
+    cluster.offer(
+      cluster.nowUs,
+      client,
+      `probe-${client}-${isLast ? "last-" : ""}${state.round}-${state.at}`,
+      state.ops[state.at],
+    );
   };
   for (const client of scenario.clients) {
     const ops = probesOf(client, 0);
@@ -42,19 +53,31 @@ export function settle(
       state.at++;
       if (state.at === state.ops.length) {
         waiting.delete(client);
-        tookUs = cluster.nowUs - healUs;
-        if (waiting.size === 0 && !cluster.judgesEnd) cluster.finish();
+        if (!isLast) tookUs = cluster.nowUs - healUs;
+        if (waiting.size === 0 && !cluster.judgesEnd && (isLast || lastReads.length === 0)) cluster.finish();
         return;
       }
     } else {
       state.round++;
-      state.ops = probesOf(client, state.round);
+      if (!isLast) state.ops = probesOf(client, state.round);
     }
     sendProbe(client);
   };
   for (const client of waiting.keys()) sendProbe(client);
   const endUs = cluster.graceEndsUs + scenario.settleUs;
-  if (waiting.size > 0 || cluster.judgesEnd) cluster.runUntil(endUs);
+  if (waiting.size > 0 || cluster.judgesEnd || lastReads.length > 0) cluster.runUntil(endUs);
+  if (waiting.size === 0 && lastReads.length > 0 && cluster.stop === undefined) {
+    isLast = true;
+    const role = scenario.policy.role ?? scenario.servers[0]?.role;
+    const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
+    for (const client of scenario.clients) {
+      // Only the client of an app can be sent to a server. That of a protocol finds its own, and so stands for a replica itself.
+      const ops = (finalReads ? servers : [client]).flatMap((replica) => lastReads.map((op) => ({ ...op, replica })));
+      waiting.set(client, { round: 0, at: 0, ops });
+      sendProbe(client);
+    }
+    cluster.runUntil(endUs + scenario.settleUs);
+  }
   if (waiting.size === 0) {
     const digest = cluster.digestText();
     cluster.runWhileAwaited(endUs);

@@ -11,16 +11,19 @@ export function checkBankTotal(history: History, total?: number): ConsistencyRes
   const found = new Anomalies();
   const reads = operations.filter(isRead).map((read) => {
     const { output, place } = read;
-    const balances: unknown[] = typeof output === "object" && output !== null ? Object.values(output) : refuse(read, "balances by account", output);
+    const balances: unknown[] =
+      typeof output === "object" && output !== null ? Object.values(output) : refuse(read, "balances by account", output);
     return { place, balances, sum: balances.reduce((sum: number, balance) => sum + Number(balance), 0) };
   });
-  const expected = total ?? [...grouped(reads, ({ sum }) => sum).values()].sort((a, b) => b.length - a.length)[0]?.[0]!.sum;
+  const expected = total ?? [...grouped(reads, ({ sum }) => sum).values()].sort((a, b) => b.length - a.length)[0]?.[0]?.sum;
   for (const { place, balances, sum } of reads) {
     const debt = balances.find((balance) => Number(balance) < 0);
-    if (balances.some((balance) => typeof balance !== "number")) found.add("nil-balance", [place], () => "T1 found an account without a balance.");
+    if (balances.some((balance) => typeof balance !== "number"))
+      found.add("nil-balance", [place], () => "T1 found an account without a balance.");
     else if (sum !== expected) found.add("wrong-total", [place], () => `T1 found ${sum} in all, and not ${expected}.`);
     else if (debt !== undefined) found.add("negative-value", [place], () => `T1 found a balance of ${show(debt)}.`);
   }
-  if (expected === undefined || reads.length === 0) return resultOf("bank-total", found, "the history shows nothing, because no read was answered.");
+  if (expected === undefined || reads.length === 0)
+    return resultOf("bank-total", found, "the history shows nothing, because no read was answered.");
   return resultOf("bank-total", found, undefined, { total: expected });
 }

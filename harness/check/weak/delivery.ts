@@ -10,12 +10,19 @@ export function checkTotalQueue(history: History): ConsistencyResult {
   const operations = placed(history);
   expectNames(operations, ["enqueue", "dequeue", "drain"]);
   const found = new Anomalies();
-  const enqueues = grouped(operations.filter(({ input }) => input.f === "enqueue"), ({ input }) => fingerprint(input.value));
+  const enqueues = grouped(
+    operations.filter(({ input }) => input.f === "enqueue"),
+    ({ input }) => fingerprint(input.value),
+  );
   const taken = new Map<unknown, number>();
   for (const one of operations) {
     const { input, output, outcome, place } = one;
     if (outcome !== "ok" || input.f === "enqueue" || output === null) continue;
-    for (const value of input.f === "dequeue" ? [output] : Array.isArray(output) ? output : refuse(one, "a drain to answer a list", output)) {
+    for (const value of input.f === "dequeue"
+      ? [output]
+      : Array.isArray(output)
+        ? output
+        : refuse(one, "a drain to answer a list", output)) {
       const name = fingerprint(value);
       taken.set(name, (taken.get(name) ?? 0) + 1);
       if (!enqueues.has(name)) found.add("unexpected", [place], () => `T1 took out ${show(value)}, which nobody enqueued.`);
@@ -30,7 +37,12 @@ export function checkTotalQueue(history: History): ConsistencyResult {
     for (const { place, input } of isDrained ? all.filter(({ outcome }) => outcome === "ok").slice(times) : [])
       found.add("lost", [place], () => `T1 enqueued ${show(input.value)}, which never came out.`);
   }
-  return resultOf("total-queue", found, isDrained ? undefined : "losses could not be judged, because the last drain did not succeed.", { duplicated });
+  return resultOf(
+    "total-queue",
+    found,
+    isDrained ? undefined : "losses could not be judged, because the last drain did not succeed.",
+    { duplicated },
+  );
 }
 
 /** A message at its offset, and the operation that saw it there. */
@@ -44,7 +56,8 @@ interface Message {
 
 /** The messages in an answer of the form [["send", key, [offset, value]], ["poll", { key: [[offset, value], ...] }]]. */
 function messagesOf(by: Placed): readonly Message[] {
-  const wrong = (): never => refuse(by, 'steps ["send", key, [offset, value]] or ["poll", { key: [[offset, value], ...] }]', by.output);
+  const wrong = (): never =>
+    refuse(by, 'steps ["send", key, [offset, value]] or ["poll", { key: [[offset, value], ...] }]', by.output);
   const list = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : wrong());
   const message = (key: unknown, pair: unknown, isPolled: boolean): Message => {
     const [offset, value] = list(pair);
@@ -67,7 +80,9 @@ export function checkKafka(history: History): ConsistencyResult {
   const found = new Anomalies();
   const isData = ({ input, outcome }: Placed): boolean => outcome === "ok" && ["send", "poll", "txn"].includes(input.f);
   const attempts = grouped(
-    operations.flatMap((by) => (Array.isArray(by.input.value) ? by.input.value : []).flatMap((step) => (step?.[0] === "send" ? [{ by, step }] : []))),
+    operations.flatMap((by) =>
+      (Array.isArray(by.input.value) ? by.input.value : []).flatMap((step) => (step?.[0] === "send" ? [{ by, step }] : [])),
+    ),
     ({ step }) => fingerprint([String(step[1]), step[2]]),
   );
   // Two messages of a process follow each other if they have the same number here.
@@ -78,7 +93,8 @@ export function checkKafka(history: History): ConsistencyResult {
     stretch.set(one, `${one.process} ${breaks.get(one.process)}`);
   }
   const report = (name: string, a: Message, b: Message, what: string): void => {
-    const did = ({ isPolled, value, offset }: Message): string => `${isPolled ? "polled" : "sent"} ${show(value)} at offset ${offset}`;
+    const did = ({ isPolled, value, offset }: Message): string =>
+      `${isPolled ? "polled" : "sent"} ${show(value)} at offset ${offset}`;
     const places = [...new Set([a.by.place, b.by.place])];
     found.add(name, places, () => `In ${showKey(a.key)}, T1 ${did(a)} and T${places.length} ${did(b)}: ${what}.`);
   };
@@ -88,18 +104,27 @@ export function checkKafka(history: History): ConsistencyResult {
     const byOffset = grouped(messages, ({ offset }) => offset);
     const ranks = new Map(([...byOffset.keys()] as number[]).sort((a, b) => a - b).map((offset, rank) => [offset, rank]));
     const byValue = grouped(messages, ({ value }) => fingerprint(value));
-    const furthest = messages.reduce<Message | undefined>((most, one) => (one.isPolled && one.offset > (most?.offset ?? -1) ? one : most), undefined);
+    const furthest = messages.reduce<Message | undefined>(
+      (most, one) => (one.isPolled && one.offset > (most?.offset ?? -1) ? one : most),
+      undefined,
+    );
     const before = new Map<string, Message>();
     for (const message of messages) {
       const { key, offset, value, isPolled, by } = message;
       const [there, same] = [byOffset.get(offset)!, byValue.get(fingerprint(value))![0]!];
       const sends = attempts.get(fingerprint([key, value])) ?? [];
-      if (fingerprint(there[0]!.value) !== fingerprint(value)) report("inconsistent-offsets", there[0]!, message, "two messages have one offset");
+      if (fingerprint(there[0]!.value) !== fingerprint(value))
+        report("inconsistent-offsets", there[0]!, message, "two messages have one offset");
       if (same.offset !== offset && sends.length < 2) report("duplicate", same, message, "one message has two offsets");
       if (isPolled && sends.every((send) => send.by.outcome === "fail"))
-        found.add(sends.length === 0 ? "unexpected" : "G1a", [by.place], () => `T1 polled ${show(value)} from ${showKey(key)}, which was not sent.`);
+        found.add(
+          sends.length === 0 ? "unexpected" : "G1a",
+          [by.place],
+          () => `T1 polled ${show(value)} from ${showKey(key)}, which was not sent.`,
+        );
       if (!isPolled && !there.some((other) => other.isPolled)) {
-        if (furthest !== undefined && furthest.offset > offset) report("lost-write", message, furthest, "nobody ever polled the first");
+        if (furthest !== undefined && furthest.offset > offset)
+          report("lost-write", message, furthest, "nobody ever polled the first");
         else unseen++;
       }
       const who = isPolled ? stretch.get(by)! : String(by.process);
@@ -108,7 +133,8 @@ export function checkKafka(history: History): ConsistencyResult {
       if (last === undefined) continue;
       const step = ranks.get(offset)! - ranks.get(last.offset)!;
       const within = last.by === by ? "int-" : "";
-      if (step <= 0) report(`${within}nonmonotonic-${isPolled ? "poll" : "send"}`, last, message, "the process did not go forward");
+      if (step <= 0)
+        report(`${within}nonmonotonic-${isPolled ? "poll" : "send"}`, last, message, "the process did not go forward");
       else if (step > 1 && isPolled) report(`${within}poll-skip`, last, message, "the process skipped a message between them");
     }
   }

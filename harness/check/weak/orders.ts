@@ -16,22 +16,40 @@ const MOST_TEXT = 20_000_000;
 export function checkSequential(history: History, model: Model): ConsistencyResult {
   const found = new Anomalies();
   const happened = placed(history).filter(({ outcome, input }) => outcome === "ok" || (outcome === "info" && input.f !== "read"));
-  if (!happened.some(({ outcome }) => outcome === "ok")) return resultOf("sequential", found, "the history shows nothing, because no operation was answered.");
+  if (!happened.some(({ outcome }) => outcome === "ok"))
+    return resultOf("sequential", found, "the history shows nothing, because no operation was answered.");
   if (checkLinearizable(happened, model, { steps: STEPS }).verdict === "valid") return resultOf("sequential", found);
   // As transactions of one step, most violations show as a short cycle.
   const transactions = history.map((operation) => {
     const { input, output } = operation as Placed;
     const key = input.key ?? "register";
-    const swap = output === false ? [] : [["r", key, input["from"]], ["w", key, input["to"]]];
+    const swap =
+      output === false
+        ? []
+        : [
+            ["r", key, input["from"]],
+            ["w", key, input["to"]],
+          ];
     const value = input.f === "read" ? [["r", key, output]] : input.f === "cas" ? swap : [["w", key, input.value]];
     return { ...operation, input: { value }, output: value };
   });
   const options = { realTime: false, initial: () => model.init };
   const { verdict, reason, anomalies } = checkTransactions(transactions, "rw-register", "strong-session-serializable", options);
-  if (verdict === "invalid") return { consistency: "sequential", verdict, reason: reason.replace("transactions", "operations").replace("strong-session-serializable", "sequential consistency"), anomalies };
+  if (verdict === "invalid")
+    return {
+      consistency: "sequential",
+      verdict,
+      reason: reason.replace("transactions", "operations").replace("strong-session-serializable", "sequential consistency"),
+      anomalies,
+    };
   const stuck = searchOrder(happened, model);
   if (stuck === "too hard") return resultOf("sequential", found, "undecided, because there are too many orders to try.");
-  if (stuck !== undefined) found.add("no-order", stuck, () => "No order that keeps that of each process explains all answers. The longest ends before these operations.");
+  if (stuck !== undefined)
+    found.add(
+      "no-order",
+      stuck,
+      () => "No order that keeps that of each process explains all answers. The longest ends before these operations.",
+    );
   return resultOf("sequential", found);
 }
 
@@ -55,7 +73,9 @@ function searchOrder(operations: readonly Placed[], model: Model): readonly numb
       if (own !== undefined && (lanes[own]![at[own]!]?.invoked ?? Infinity) < one.invoked) return [];
       const part = `key ${model.partition?.(one.input) ?? ""}`;
       const state = model.step(part in states ? states[part] : model.init, one.input, one.output);
-      return state === undefined ? [] : [{ one, at: at.map((n, lane) => (lane === i ? n + 1 : n)), states: { ...states, [part]: state }, done: done + 1 }];
+      return state === undefined
+        ? []
+        : [{ one, at: at.map((n, lane) => (lane === i ? n + 1 : n)), states: { ...states, [part]: state }, done: done + 1 }];
     });
     // A read that fits now can come now.
     const read = moves.find(({ one }) => model.readOnly?.(one.input, one.output) === true);
@@ -79,13 +99,23 @@ export function checkStaleness(history: History, model: Model, boundMs = Infinit
   const found = new Anomalies();
   const operations = placed(history).filter(({ outcome }) => outcome !== "fail");
   if (!operations.some(({ outcome }) => outcome === "ok") || operations.some(({ invokedAtUs }) => invokedAtUs === undefined))
-    return resultOf(name, found, "staleness could not be measured, because that needs answers, and a time with a unit for each event.");
+    return resultOf(
+      name,
+      found,
+      "staleness could not be measured, because that needs answers, and a time with a unit for each event.",
+    );
   const judge = (us: number) => {
-    const moved = operations.map((one, process) => ({ ...one, process, returned: one.outcome === "ok" ? one.returned : Infinity }));
+    const moved = operations.map((one, process) => ({
+      ...one,
+      process,
+      returned: one.outcome === "ok" ? one.returned : Infinity,
+    }));
     const events = moved.flatMap((one) => {
       const early = model.readOnly?.(one.input) === true ? us : 0;
       const begin = { one, end: "invoked" as const, at: one.invokedAtUs! - early, tie: early > 0 ? -1 : one.invoked };
-      return one.outcome === "ok" ? [begin, { one, end: "returned" as const, at: one.returnedAtUs!, tie: one.returned }] : [begin];
+      return one.outcome === "ok"
+        ? [begin, { one, end: "returned" as const, at: one.returnedAtUs!, tie: one.returned }]
+        : [begin];
     });
     for (const [position, { one, end }] of events.sort((a, b) => a.at - b.at || a.tie - b.tie).entries()) one[end] = position;
     return checkLinearizable(moved, model, { steps: STEPS });
@@ -94,7 +124,8 @@ export function checkStaleness(history: History, model: Model, boundMs = Infinit
   let [tooLittle, enough] = [-1, Infinity];
   let core: readonly number[] = [];
   while (enough - tooLittle > 1 && tooLittle <= spanUs) {
-    const us = enough === Infinity ? Math.max(0, 4 * tooLittle + 3 * Math.sign(tooLittle + 1)) : Math.floor((tooLittle + enough) / 2);
+    const us =
+      enough === Infinity ? Math.max(0, 4 * tooLittle + 3 * Math.sign(tooLittle + 1)) : Math.floor((tooLittle + enough) / 2);
     const result = judge(us);
     if (result.verdict === "unknown") return resultOf(name, found, result.reason);
     if (result.verdict === "valid") enough = us;
@@ -105,6 +136,10 @@ export function checkStaleness(history: History, model: Model, boundMs = Infinit
     return resultOf(name, found);
   }
   const stalenessMs = enough / 1000;
-  if (stalenessMs > boundMs) found.add("too-stale", core, () => `These operations need a read to be ${stalenessMs} ms old, more than ${boundMs} ms.`);
-  return { ...resultOf(name, found, undefined, { stalenessMs }), reason: `the smallest bound on the age of reads that holds is ${stalenessMs} ms.` };
+  if (stalenessMs > boundMs)
+    found.add("too-stale", core, () => `These operations need a read to be ${stalenessMs} ms old, more than ${boundMs} ms.`);
+  return {
+    ...resultOf(name, found, undefined, { stalenessMs }),
+    reason: `the smallest bound on the age of reads that holds is ${stalenessMs} ms.`,
+  };
 }

@@ -11,7 +11,10 @@ const elementsOf = (read: Placed): readonly unknown[] =>
 
 /** Reports elements that nobody added or that are there twice. Returns for each element the first operation to end that shows it is in. */
 function knownElements(operations: readonly Placed[], found: Anomalies): ReadonlyMap<unknown, { by: Placed; value: unknown }> {
-  const adds = grouped(operations.filter((one) => isAdd(one) && one.outcome !== "fail"), ({ input }) => fingerprint(input.value));
+  const adds = grouped(
+    operations.filter((one) => isAdd(one) && one.outcome !== "fail"),
+    ({ input }) => fingerprint(input.value),
+  );
   const known = new Map<unknown, { by: Placed; value: unknown }>();
   for (const by of operations.filter(({ outcome }) => outcome === "ok")) {
     const seen = new Set<unknown>();
@@ -33,7 +36,11 @@ function findLost(read: Placed, known: ReturnType<typeof knownElements>, found: 
   const present = new Set<unknown>(elementsOf(read).map((value) => fingerprint(value)));
   for (const [name, { by, value }] of known)
     if (by.returned < read.invoked && !present.has(name))
-      found.add("lost", [by.place, read.place], () => `T1 ${isAdd(by) ? "added" : "read"} ${show(value)}, but the last read, T2, lacks it.`);
+      found.add(
+        "lost",
+        [by.place, read.place],
+        () => `T1 ${isAdd(by) ? "added" : "read"} ${show(value)}, but the last read, T2, lacks it.`,
+      );
 }
 
 /** Jepsen's set-full, and Maelstrom's broadcast: reads may lag, but the last one has all that was added or read before it. */
@@ -48,10 +55,13 @@ export function checkSetFull(history: History): ConsistencyResult {
     findLost(last, known, found);
     stable += elementsOf(last).length;
   }
-  return resultOf("set-full", found, stable === 0 ? "the history shows nothing, because no element was read." : undefined, { stable });
+  return resultOf("set-full", found, stable === 0 ? "the history shows nothing, because no element was read." : undefined, {
+    stable,
+  });
 }
 
-const amountOf = (add: Placed): number => (typeof add.input.value === "number" ? add.input.value : refuse(add, "a number to add", add.input.value));
+const amountOf = (add: Placed): number =>
+  typeof add.input.value === "number" ? add.input.value : refuse(add, "a number to add", add.input.value);
 
 /**
  * Reports each read that no choice of additions explains. Those that had ended before a read in `fresh` began must count; all others
@@ -60,7 +70,10 @@ const amountOf = (add: Placed): number => (typeof add.input.value === "number" ?
 function findOutOfBounds(operations: readonly Placed[], fresh: ReadonlySet<Placed>, found: Anomalies): void {
   const events = operations
     .filter((one) => (isAdd(one) ? one.outcome !== "fail" : isRead(one)))
-    .flatMap((one) => [{ at: one.invoked, one, ends: false }, ...(one.outcome === "ok" ? [{ at: one.returned, one, ends: true }] : [])])
+    .flatMap((one) => [
+      { at: one.invoked, one, ends: false },
+      ...(one.outcome === "ok" ? [{ at: one.returned, one, ends: true }] : []),
+    ])
     .sort((a, b) => a.at - b.at);
   const begun = { up: 0, down: 0 };
   const ended = { up: 0, down: 0 };
@@ -73,7 +86,11 @@ function findOutOfBounds(operations: readonly Placed[], fresh: ReadonlySet<Place
       const { output } = one;
       if (typeof output === "number" && output >= least && output <= most) continue;
       const allowed = least === most ? least : `${least} to ${most}`;
-      found.add(Number(output) < least ? "too-low" : "too-high", [one.place], () => `T1 read ${show(output)}, but the additions give ${allowed}.`);
+      found.add(
+        Number(output) < least ? "too-low" : "too-high",
+        [one.place],
+        () => `T1 read ${show(output)}, but the additions give ${allowed}.`,
+      );
     }
   }
 }
@@ -99,12 +116,17 @@ function counterConverges(operations: readonly Placed[], last: readonly Placed[]
   if (found.has("too-low") || found.has("too-high")) return;
   for (const { output, place } of last)
     if (!sums.has(output as number))
-      found.add("unexpected", [place], () => `T1 read ${show(output)}, which no choice among the additions of unknown outcome gives.`);
+      found.add(
+        "unexpected",
+        [place],
+        () => `T1 read ${show(output)}, which no choice among the additions of unknown outcome gives.`,
+      );
 }
 
 function setConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
   const known = new Map(knownElements(operations, found));
-  for (const { input, outcome } of operations) if (input.f === "remove" && outcome !== "fail") known.delete(fingerprint(input.value));
+  for (const { input, outcome } of operations)
+    if (input.f === "remove" && outcome !== "fail") known.delete(fingerprint(input.value));
   for (const read of last) findLost(read, known, found);
 }
 
@@ -117,17 +139,26 @@ function registerConverges(operations: readonly Placed[], last: readonly Placed[
     if (values.has(fingerprint(output))) continue;
     if (output !== initial) found.add("unexpected", [place], () => `T1 read ${show(output)}, which nobody wrote.`);
     else if (acknowledged !== undefined)
-      found.add("lost", [acknowledged.place, place], () => "T1 was acknowledged, but the last read, T2, found the initial value.");
+      found.add(
+        "lost",
+        [acknowledged.place, place],
+        () => "T1 was acknowledged, but the last read, T2, found the initial value.",
+      );
   }
 }
 
 /** Eventual consistency: the last reads are all the same, and include every acknowledged update. */
-export function checkConvergence(history: History, kind: "set" | "counter" | "register", initial: unknown = null): ConsistencyResult {
+export function checkConvergence(
+  history: History,
+  kind: "set" | "counter" | "register",
+  initial: unknown = null,
+): ConsistencyResult {
   const found = new Anomalies();
   let compared = 0;
   const stateOf = (read: Placed): unknown =>
     fingerprint(kind === "set" ? [...new Set(elementsOf(read).map((value) => fingerprint(value)))].sort() : read.output);
-  const where = ({ input, output }: Placed): string => show(output) + (input["replica"] === undefined ? "" : ` from ${String(input["replica"])}`);
+  const where = ({ input, output }: Placed): string =>
+    show(output) + (input["replica"] === undefined ? "" : ` from ${String(input["replica"])}`);
   for (const operations of objects(history)) {
     const last = lastReads(operations);
     compared += last.length;
@@ -135,8 +166,13 @@ export function checkConvergence(history: History, kind: "set" | "counter" | "re
     const state = last[0] && stateOf(last[0]);
     const other = last.find((read) => stateOf(read) !== state);
     if (other !== undefined)
-      found.add("diverged", [last[0]!.place, other.place], () => `When all updates were over, T1 read ${where(last[0]!)} and T2 read ${where(other)}.`);
+      found.add(
+        "diverged",
+        [last[0]!.place, other.place],
+        () => `When all updates were over, T1 read ${where(last[0]!)} and T2 read ${where(other)}.`,
+      );
   }
-  const doubt = compared === 0 ? "convergence could not be judged, because no read was answered after the last update." : undefined;
+  const doubt =
+    compared === 0 ? "convergence could not be judged, because no read was answered after the last update." : undefined;
   return resultOf("eventual", found, doubt, { lastReads: compared });
 }

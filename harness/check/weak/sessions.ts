@@ -8,7 +8,13 @@ import type { History } from "../history.ts";
 import { fingerprint } from "../search/fingerprint.ts";
 import { grouped, type Placed, placed, resultOf } from "./shared.ts";
 
-export const sessionGuarantees = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "causal"] as const;
+export const sessionGuarantees = [
+  "read-your-writes",
+  "monotonic-reads",
+  "monotonic-writes",
+  "writes-follow-reads",
+  "causal",
+] as const;
 export type SessionGuarantee = (typeof sessionGuarantees)[number];
 
 /** An operation as a read, a write, or both. A value is its key and its contents, as text. */
@@ -90,7 +96,8 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
         for (; next < other.length && other[next]!.operation.invoked <= invoked; next++) {
           const earlier = other[next]!;
           clock.set(process, earlier.operation.invoked);
-          if (guarantee !== "writes-follow-reads" && earlier.writes !== undefined && earlier.operation.outcome === "ok") learn(earlier);
+          if (guarantee !== "writes-follow-reads" && earlier.writes !== undefined && earlier.operation.outcome === "ok")
+            learn(earlier);
           const source = guarantee === "monotonic-writes" ? undefined : writers.get(earlier.reads);
           learn(source);
           if (isCausal && source !== undefined) todo.push(source);
@@ -111,19 +118,29 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
       if (source !== undefined && guarantee !== "read-your-writes" && guarantee !== "monotonic-reads") follow(source);
       if (judges && reads !== undefined) {
         const value = (): string => show(operation.input.f === "cas" ? operation.input["from"] : operation.output);
-        const newer = (source && replaced.get(source)) ?? [...(known.get(key)?.values() ?? [])].find((write) => source === undefined || isOlder(source, write));
+        const newer =
+          (source && replaced.get(source)) ??
+          [...(known.get(key)?.values() ?? [])].find((write) => source === undefined || isOlder(source, write));
         if (source === undefined && reads !== valueName(key, initial))
           found.add("garbage-read", [operation.place], () => `T1 found ${value()}, which nobody wrote.`);
         else if (isCausal && source !== undefined && (clock.get(operation.process) ?? -1) >= operation.invoked)
-          found.add("cyclic-causality", [source.operation.place, operation.place], () => "T2 read what T1 wrote, but is among T1's causes.");
+          found.add(
+            "cyclic-causality",
+            [source.operation.place, operation.place],
+            () => "T2 read what T1 wrote, but is among T1's causes.",
+          );
         else if (newer !== undefined)
-          found.add("stale-read", [newer.operation.place, operation.place], () => `T2 found ${value()}, which is older than what T1 wrote, although ${why[guarantee]}.`);
+          found.add(
+            "stale-read",
+            [newer.operation.place, operation.place],
+            () => `T2 found ${value()}, which is older than what T1 wrote, although ${why[guarantee]}.`,
+          );
       }
       if (source !== undefined) have(source, guarantee === "monotonic-reads" || isCausal);
       if (isCausal) follow(access);
       if (writes === undefined) continue;
       if (isCausal && !judges) causes.set(access, new Map(clock));
-      if (operation.outcome === "ok") have(access, guarantee === "read-your-writes");
+      if (operation.outcome === "ok" && guarantee === "read-your-writes") have(access, true);
     }
   };
   if (isCausal) for (const session of sessions.values()) walk(session, false);

@@ -33,18 +33,23 @@ export function grouped<T>(items: readonly T[], by: (item: T) => unknown): Reado
 }
 
 /** The operations of each object. */
-export const objects = (history: History): readonly (readonly Placed[])[] => [...grouped(placed(history), ({ input }) => input.key).values()];
+export const objects = (history: History): readonly (readonly Placed[])[] => [
+  ...grouped(placed(history), ({ input }) => input.key).values(),
+];
 
 export const isRead = ({ input, outcome }: Placed): boolean => input.f === "read" && outcome === "ok";
 
 /** @throws HistoryError */
 export function refuse({ line, place }: Placed, expected: string, found: unknown): never {
-  throw new HistoryError(`${line === undefined ? `operation ${place}` : `line ${line}`}: expected ${expected}, found ${show(found)}`);
+  throw new HistoryError(
+    `${line === undefined ? `operation ${place}` : `line ${line}`}: expected ${expected}, found ${show(found)}`,
+  );
 }
 
 /** @throws HistoryError for an operation of another name */
 export function expectNames(operations: readonly Placed[], names: readonly string[]): void {
-  for (const one of operations) if (!names.includes(one.input.f)) refuse(one, `one of the operations ${names.join(", ")}`, one.input.f);
+  for (const one of operations)
+    if (!names.includes(one.input.f)) refuse(one, `one of the operations ${names.join(", ")}`, one.input.f);
 }
 
 /** The reads that must agree: those marked as last, or else each process's last one that began after all updates had ended. */
@@ -53,7 +58,10 @@ export function lastReads(operations: readonly Placed[]): readonly Placed[] {
   const marked = reads.filter(({ input }) => input["replica"] !== undefined);
   if (marked.length > 0) return marked;
   const updates = operations.filter(({ input, outcome }) => input.f !== "read" && input.f !== "contains" && outcome !== "fail");
-  const quiet = updates.reduce((last, { outcome, invoked, returned }) => Math.max(last, outcome === "ok" ? returned : invoked), -1);
+  const quiet = updates.reduce(
+    (last, { outcome, invoked, returned }) => Math.max(last, outcome === "ok" ? returned : invoked),
+    -1,
+  );
   return [...new Map(reads.filter(({ invoked }) => invoked > quiet).map((read) => [read.process, read])).values()];
 }
 

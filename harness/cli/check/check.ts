@@ -19,7 +19,7 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { anomalyJson, anomalyLines } from "./anomaly-lines.ts";
 import { explanation, type Judged, jsonLine, verdictLine } from "./check-lines.ts";
-import { type PromiseCheck, type PromiseFlags, namedChecks, promiseOf, type Verdict } from "./promises.ts";
+import { namedChecks, type PromiseCheck, type PromiseFlags, promiseOf, type Verdict } from "./promises.ts";
 
 /** Eight words, and as many again while the tables grow. */
 const bytesOfConfiguration = 64;
@@ -135,7 +135,10 @@ function chosenFields(text: string): ChosenFields {
 async function modelOf({ model: name, initial }: CheckFlags): Promise<Model> {
   const model = isModelFile(name) ? await importModel(name) : models[modelName(name) ?? ""];
   if (model === undefined)
-    throw new UsageError(`--model ${name}: there is no such model; ${didYouMean(name, Object.keys({ ...models, ...namedChecks }))}`, "unknown-name");
+    throw new UsageError(
+      `--model ${name}: there is no such model; ${didYouMean(name, Object.keys({ ...models, ...namedChecks }))}`,
+      "unknown-name",
+    );
   if (initial === undefined) return model;
   const first = initialState(isModelFile(name) ? "" : modelName(name)!, initial);
   if ("expected" in first)

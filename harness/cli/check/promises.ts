@@ -1,22 +1,22 @@
 /** What `seedquake check` judges instead of linearizability, by --model and --consistency. */
 
 import { type ConsistencyResult, show } from "../../check/anomaly.ts";
-import type { History } from "../../check/history.ts";
-import { checkBankTotal } from "../../check/weak/bank.ts";
-import { checkKafka, checkTotalQueue } from "../../check/weak/delivery.ts";
-import { checkSequential, checkStaleness } from "../../check/weak/orders.ts";
-import { checkConvergence, checkCounterBounds, checkSetFull } from "../../check/weak/replicas.ts";
-import { checkSessions, sessionGuarantees } from "../../check/weak/sessions.ts";
-import type { Request } from "../../check/weak/shared.ts";
 import type { FileOperation, Reading, RecordedHistory } from "../../check/formats/index.ts";
 import { parseValue } from "../../check/formats/initial.ts";
 import { type FileTransaction, transactionReading, unpack } from "../../check/formats/transactions.ts";
+import type { History } from "../../check/history.ts";
 import type { Model } from "../../check/model.ts";
 import { modelName, models } from "../../check/models/registry.ts";
 import { judgeIsolation } from "../../check/transactions/isolation.ts";
 import { type IsolationLevel, isolationLevels } from "../../check/transactions/levels.ts";
 import { type KeyPromise, keyPromises } from "../../check/transactions/registers.ts";
 import { Steps, type TransactionModel } from "../../check/transactions/steps.ts";
+import { checkBankTotal } from "../../check/weak/bank.ts";
+import { checkKafka, checkTotalQueue } from "../../check/weak/delivery.ts";
+import { checkSequential, checkStaleness } from "../../check/weak/orders.ts";
+import { checkConvergence, checkCounterBounds, checkSetFull } from "../../check/weak/replicas.ts";
+import { checkSessions, sessionGuarantees } from "../../check/weak/sessions.ts";
+import type { Request } from "../../check/weak/shared.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { UsageError } from "../usage.ts";
 
@@ -117,12 +117,15 @@ export const namedChecks: Readonly<Record<string, { readonly reads: string; read
 /** By the name of the promise. */
 function weakerChecks(model: string, { bound }: PromiseFlags): Readonly<Record<string, WeakCheck>> {
   const stale = { "bounded-staleness": (history: History, own: Model) => checkStaleness(history, own, bound) };
-  if (model === "counter") return { ...stale, eventual: (history) => checkConvergence(history, "counter"), "counter-bounds": checkCounterBounds };
+  if (model === "counter")
+    return { ...stale, eventual: (history) => checkConvergence(history, "counter"), "counter-bounds": checkCounterBounds };
   if (model === "set" || model === "g-set") return { ...stale, eventual: (history) => checkConvergence(history, "set") };
   if (model !== "register" && model !== "cas-register") return {};
   return {
     ...stale,
-    ...Object.fromEntries(sessionGuarantees.map((name) => [name, (history: History, { init }: Model) => checkSessions(history, name, init)])),
+    ...Object.fromEntries(
+      sessionGuarantees.map((name) => [name, (history: History, { init }: Model) => checkSessions(history, name, init)]),
+    ),
     sequential: checkSequential,
     eventual: (history, { init }) => checkConvergence(history, "register", init),
   };
@@ -130,13 +133,23 @@ function weakerChecks(model: string, { bound }: PromiseFlags): Readonly<Record<s
 
 function weak(reads: string, check: WeakCheck, { model: name, initial, nil }: PromiseFlags): () => PromiseCheck {
   const init = initial === undefined ? undefined : parseValue(initial);
-  if (init !== undefined && !(reads.endsWith("register") ? init === null || typeof init !== "object" : name === "bank" && typeof init === "number"))
-    throw new UsageError(`--initial ${initial}: this check takes only the first value of a register, or the total of a bank`, "option-value");
+  if (
+    init !== undefined &&
+    !(reads.endsWith("register") ? init === null || typeof init !== "object" : name === "bank" && typeof init === "number")
+  )
+    throw new UsageError(
+      `--initial ${initial}: this check takes only the first value of a register, or the total of a bank`,
+      "option-value",
+    );
   const describe = (input: unknown, output: unknown): string => {
     const { f, value } = input as Request;
     return `${f}${value === null ? "" : ` ${show(value)}`}${output === undefined ? "" : ` -> ${show(output)}`}`;
   };
-  const model = { ...(models[reads] ?? { init: null, step: () => undefined, describe }), name, ...(init !== undefined && { init }) };
+  const model = {
+    ...(models[reads] ?? { init: null, step: () => undefined, describe }),
+    name,
+    ...(init !== undefined && { init }),
+  };
   return () => ({
     model,
     reading: { model: reads, nilReads: nil ?? (reads === "counter" ? "unknown" : "absent") },
