@@ -4,8 +4,8 @@ import type { ClusterView, FactSource, Invariant, Ms, NodeId, Sending } from "..
 import type { Alive } from "../load-balancer/index.ts";
 import type { Catalogue, CheckedFact, HealthFact, KnowsFact, NobodyFact, StartedFact, Watch } from "./messages.ts";
 
-/** Clocks may differ by a tenth over a lease, at the registry and again at the client. */
-const doubt = 1.2;
+/** A stopwatch may be a tenth too slow. The registry and the client each count their own part of a lease, so their errors do not add up. */
+const doubt = 1 / 0.9;
 
 function leaseOf({ options }: ClusterView): Ms {
   return Number(options?.["lease"] ?? 0);
@@ -57,7 +57,8 @@ class Service {
 
 const noTrafficToTheDead: Invariant = {
   name: "no traffic to the dead",
-  states: "No client sends a request to an instance that has been down or drained for longer than a lease.",
+  states:
+    "No client sends a request to an instance that has been down or drained for longer than a lease, on a stopwatch that is a tenth too slow.",
   monitor(cluster, fail) {
     const leaseMs = leaseOf(cluster);
     const service = new Service(cluster);
