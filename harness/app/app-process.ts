@@ -61,6 +61,8 @@ export class AppProcess {
   readonly handles = new Set<() => boolean>();
   /** Emits an event on the program's `process`. Returns true if it has a listener for it. */
   emit: (event: string, ...args: unknown[]) => boolean = () => false;
+  /** The program's `process.emitWarning`. */
+  warn: (message: string, type: string, code?: string) => void = () => {};
   /** The program's `process.exitCode`. */
   exitCode: () => number | undefined = () => undefined;
   private isLeaving = false;

@@ -31,8 +31,11 @@ export interface AppNode {
 export interface AppRole {
   /** The program's entry file, relative to the file that defines the app, or the name of an installed package. */
   readonly entry: string;
-  /** Environment variables: one object for all nodes of the role, or a function that returns them for a node. */
-  readonly env?: Readonly<Record<string, string>> | ((node: AppNode) => Readonly<Record<string, string>>);
+  /**
+   * Environment variables: one object for all nodes of the role, or a function that returns them for a node.
+   * NODE_ENV is "production", TZ "UTC" and HOSTNAME the node's name, unless they are set here. `undefined` unsets one.
+   */
+  readonly env?: Readonly<Record<string, string | undefined>> | ((node: AppNode) => Readonly<Record<string, string | undefined>>);
   /** Command-line arguments. */
   readonly args?: readonly string[];
   /** The number of nodes, unless the scenario overrides it. Default: 1. */

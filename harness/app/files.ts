@@ -55,6 +55,7 @@ export class Files {
    * loses them.
    */
   private readonly times = new Map<string, number>();
+  private readonly linked = new Set<string>();
   /** How many ids each path has used up. */
   private readonly generations = new Map<string, number>();
   /** The ids that had a name since the machine started. */
@@ -247,9 +248,15 @@ export class Files {
     });
   }
 
+  /** How many names a file has. Only files that were linked since the machine started are counted, as that takes a search. */
+  linksOf(entry: Entry): number {
+    return this.linked.has(entry.id) ? this.idsBelow(root).filter((id) => id === entry.id).length : 1;
+  }
+
   /** Creates a hard link. */
   link(from: string, to: string): void {
     const entry = this.must(from, false);
+    this.linked.add(entry.id);
     const target = this.split(to);
     if (this.find(target, false) !== undefined) throw new FileError("EEXIST");
     this.changeNames(this.parent(target), (all) => {

@@ -54,7 +54,7 @@ export interface HostedService {
   readonly built: unknown;
 }
 
-type Environment = Readonly<Record<string, string>>;
+type Environment = Readonly<Record<string, string | undefined>>;
 
 /** `folder`: the URL of the folder that contains the bundled programs. */
 export async function hostApp(hosted: HostedApp, folder: string): Promise<System> {
@@ -126,7 +126,10 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
         });
       },
       createClient: (ctx: ClientContext, _options, _settings, policy) =>
-        new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), policy),
+        new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), {
+          ...policy,
+          role: policy.role ?? hosted.roles[0]!.name,
+        }),
       invariants: [starts],
       goals: hosted.facts,
       // A fact named like a role gets no selector, so that the name still targets the role.

@@ -17,6 +17,7 @@ import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { makeScope } from "./scope.ts";
 import { type Segment, TcpStack } from "./tcp.ts";
+import { notice } from "./telling/notices.ts";
 import { printing } from "./telling/printing.ts";
 
 /** When the virtual world begins: 2026-01-01T00:00:00Z. */
@@ -34,7 +35,7 @@ const mostFailedStarts = 3;
 export interface MachineOptions {
   readonly program: Program;
   /** Called at each start. */
-  readonly env: () => Readonly<Record<string, string>>;
+  readonly env: () => Readonly<Record<string, string | undefined>>;
   readonly argv?: readonly string[];
   /** Patterns that turn printed lines into facts: see `facts` of App. */
   readonly facts?: Facts | undefined;
@@ -154,6 +155,18 @@ export class Machine implements Node<Segment>, Host {
     this.state(error === undefined ? `exits with code ${code}` : `dies of ${describe(error)}`);
     if (error === undefined && code !== 0) (this.ctx as MachineContext).exitedWithError(code);
     if (error !== undefined && this.isNew && this.starts === 1) this.failure ??= { error };
+    if (
+      code !== 0 &&
+      this.isNew &&
+      this.starts === 1 &&
+      !proc.hasListened &&
+      !this.isClient &&
+      !("NODE_ENV" in this.options.env())
+    )
+      notice(
+        `${this.id} failed to start with NODE_ENV=production, which is preset; if that is the cause, set it in the role's \`env\`, or unset it there with NODE_ENV: undefined`,
+        line,
+      );
     if (this.isTerminating) {
       this.reportTerminated();
       return;
@@ -331,7 +344,10 @@ export class Machine implements Node<Segment>, Host {
     const loop = new EventLoop(() => this.elapsed());
     // Drawn, so that a pid file from before a power cut does not name the new process.
     const pid = 100 + (this.draw() % 4_000_000);
-    const proc = new AppProcess(this, loop, { NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }, pid);
+    const variables = Object.entries({ NODE_ENV: "production", TZ: "UTC", HOSTNAME: this.id, ...env() }).filter(
+      ([, value]) => value !== undefined,
+    );
+    const proc = new AppProcess(this, loop, Object.fromEntries(variables) as Record<string, string>, pid);
     if (missed !== undefined) proc.missed = missed;
     this.files.home = home;
     this.proc = proc;

@@ -39,14 +39,14 @@ class SilentRegistry {
 }
 
 export function makeScope(proc: AppProcess, argv: readonly string[], exports: (module: object) => void): Scope {
-  const { timers, promises: timerPromises } = makeTimers(proc);
+  const { timers, promises: timerPromises, enrolling } = makeTimers(proc);
   const OwnDate = makeDate(proc);
   const { process, console } = makeProcess(proc, argv);
   const { performance, module: perfModule } = makePerformance(proc);
   let moduleSystem: object | undefined;
   const { builtin, http, webCrypto } = makeModules(proc, {
     module: () => moduleSystem,
-    timers: () => like(nodeTimers, { ...timers, promises: timerPromises }),
+    timers: () => like(nodeTimers, { ...timers, ...("enroll" in nodeTimers ? enrolling() : {}), promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,
     console: () => console,

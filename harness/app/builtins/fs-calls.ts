@@ -12,6 +12,7 @@ import {
   direntOf,
   encodingOf,
   fileError,
+  nameIn,
   optionsOf,
   type PathLike,
   readFlags,
@@ -42,7 +43,9 @@ interface CopyOptions {
 type Time = Date | number | string;
 const msOf = (time: Time): number => (typeof time === "object" ? time.getTime() : Number(time) * 1_000);
 const modeOf = (mode: number | string): number => (typeof mode === "string" ? Number.parseInt(mode, 8) : mode);
-const isOutput = (fd: number): boolean => fd === 1 || fd === 2;
+/** The descriptor of /dev/null. */
+const nullFd = 2 ** 30 - 1;
+const isOutput = (fd: number): boolean => fd === 1 || fd === 2 || fd === nullFd;
 
 export type FileCalls = ReturnType<typeof makeFileCalls>;
 
@@ -61,6 +64,7 @@ export function makeFileCalls(proc: AppProcess) {
   const call = <T>(syscall: string, path: string | undefined, work: () => T, dest?: string): T => {
     // A dead process must neither write nor see a call succeed.
     if (proc.dead) throw fileError("EIO", syscall, path, dest);
+    if (path === "") throw fileError("ENOENT", syscall, path, dest);
     try {
       return work();
     } catch (error) {
@@ -90,6 +94,7 @@ export function makeFileCalls(proc: AppProcess) {
   const sync = {
     open(path: PathLike, flags: string | number | null = "r", mode?: number | string | null): number {
       const name = textOf(path);
+      if (name === "/dev/null") return nullFd;
       return call("open", name, () => {
         const { creates, empties, exclusive, ...how } = readFlags(flags ?? "r");
         let entry = files.find(files.split(name));
@@ -118,6 +123,7 @@ export function makeFileCalls(proc: AppProcess) {
         const options = offset as { offset?: number; length?: number; position?: number | null };
         return sync.read(fd, buffer, options.offset ?? 0, options.length, options.position);
       }
+      if (fd === nullFd) return 0;
       const file = descriptor(fd, "read");
       if (!file.reads) throw fileError("EBADF", "read");
       return call("read", undefined, () => {
@@ -153,7 +159,7 @@ export function makeFileCalls(proc: AppProcess) {
         at = position;
       }
       if (isOutput(fd)) {
-        proc.print(bytes.toString());
+        if (fd !== nullFd) proc.print(bytes.toString());
         return bytes.length;
       }
       if (typeof at === "number" && at < 0) at = null;
@@ -199,11 +205,13 @@ export function makeFileCalls(proc: AppProcess) {
     },
     ftruncate(fd: number, size = 0): void {
       const file = descriptor(fd, "ftruncate");
-      call("ftruncate", undefined, () => files.truncate(file.entry, size ?? 0));
+      if (!file.writes) throw fileError("EINVAL", "ftruncate");
+      call("ftruncate", undefined, () => files.truncate(file.entry, Math.max(0, size)));
     },
-    truncate(path: PathLike, size = 0): void {
+    truncate(path: PathLike | number, size = 0): void {
+      if (typeof path === "number") return void sync.ftruncate(path, size);
       const name = textOf(path);
-      call("open", name, () => files.truncate(files.must(name), size ?? 0));
+      call("open", name, () => files.truncate(files.must(name), Math.max(0, size)));
     },
     stat: (path: PathLike, options?: StatOptions) => stat("stat", path, options),
     lstat: (path: PathLike, options?: StatOptions) => stat("lstat", path, options),
@@ -211,9 +219,10 @@ export function makeFileCalls(proc: AppProcess) {
       const file = descriptor(fd, "fstat");
       return call("fstat", undefined, () => statsOf(files, file.entry, options));
     },
-    statfs(path: PathLike): object {
+    statfs(path: PathLike, options?: StatOptions): object {
       sync.access(path);
-      return { type: 0xef53, bsize: 4096, blocks: 2 ** 24, bfree: 2 ** 23, bavail: 2 ** 23, files: 2 ** 22, ffree: 2 ** 21 };
+      const all = { type: 0xef53, bsize: 4096, blocks: 2 ** 24, bfree: 2 ** 23, bavail: 2 ** 23, files: 2 ** 22, ffree: 2 ** 21 };
+      return options?.bigint === true ? Object.fromEntries(Object.entries(all).map(([name, n]) => [name, BigInt(n)])) : all;
     },
     access(path: PathLike): void {
       const name = textOf(path);
@@ -221,7 +230,7 @@ export function makeFileCalls(proc: AppProcess) {
     },
     exists(path: PathLike): boolean {
       try {
-        return files.find(files.split(textOf(path))) !== undefined;
+        return path !== "" && files.find(files.split(textOf(path))) !== undefined;
       } catch {
         return false;
       }
@@ -230,7 +239,7 @@ export function makeFileCalls(proc: AppProcess) {
       const name = textOf(path);
       return call("mkdir", name, () => {
         const names = files.split(name);
-        const mode = (typeof options === "number" ? options : (options?.mode ?? 0o777)) & ~0o022;
+        const mode = modeOf((typeof options === "object" ? options?.mode : options) ?? 0o777) & 0o1755;
         if (typeof options !== "object" || options?.recursive !== true) {
           if (files.find(names) !== undefined) throw new FileError("EEXIST");
           files.create(name, "directory", mode);
@@ -262,7 +271,9 @@ export function makeFileCalls(proc: AppProcess) {
           for (const own of Object.keys(names).sort()) {
             const entry = names[own]!;
             found.push(
-              typeof options === "object" && options?.withFileTypes === true ? direntOf(own, prefix, name, entry) : prefix + own,
+              typeof options === "object" && options?.withFileTypes === true
+                ? direntOf(own, prefix, name, entry)
+                : nameIn(options, prefix + own),
             );
             if (typeof options === "object" && options?.recursive === true && entry.kind === "directory")
               list(entry, `${prefix}${own}/`);
@@ -276,7 +287,7 @@ export function makeFileCalls(proc: AppProcess) {
       const text = encodingOf(options) as BufferEncoding | undefined;
       const fd = typeof path === "number" ? path : sync.open(path, optionsOf(options).flag);
       try {
-        const room = Buffer.alloc(sync.fstat(fd).size);
+        const room = Buffer.alloc(fd === nullFd ? 0 : sync.fstat(fd).size);
         const bytes = room.subarray(0, sync.read(fd, room));
         return text === undefined ? bytes : bytes.toString(text);
       } finally {
@@ -311,12 +322,14 @@ export function makeFileCalls(proc: AppProcess) {
         files.remove(name);
       });
     },
-    rmdir(path: PathLike): void {
+    rmdir(path: PathLike, options?: { readonly recursive?: boolean }): void {
       const name = textOf(path);
+      if (options?.recursive === true)
+        proc.warn("fs.rmdir(path, { recursive: true }) will be removed; use fs.rm", "DeprecationWarning", "DEP0147");
       call("rmdir", name, () => {
         const entry = files.must(name, false);
         if (entry.kind !== "directory") throw new FileError("ENOTDIR");
-        if (Object.keys(files.names(entry)).length > 0) throw new FileError("ENOTEMPTY");
+        if (options?.recursive !== true && Object.keys(files.names(entry)).length > 0) throw new FileError("ENOTEMPTY");
         files.remove(name);
       });
     },
@@ -356,33 +369,38 @@ export function makeFileCalls(proc: AppProcess) {
         files.create(name, "link", 0o777, textOf(target));
       });
     },
-    readlink(path: PathLike): string {
+    readlink(path: PathLike, options?: unknown): string | Buffer {
       const name = textOf(path);
       return call("readlink", name, () => {
         const { to } = files.must(name, false);
         if (to === undefined) throw new FileError("EINVAL");
-        return to;
+        return nameIn(options, to);
       });
     },
     link(from: PathLike, to: PathLike): void {
       const [source, target] = [textOf(from), textOf(to)];
       call("link", source, () => files.link(source, target), target);
     },
-    realpath(path: PathLike): string {
-      const name = textOf(path);
-      return call("realpath", name, () => files.realPath(name));
+    realpath(path: PathLike, options?: unknown): string | Buffer {
+      const name = textOf(path) || ".";
+      return call("realpath", name, () => nameIn(options, files.realPath(name)));
     },
-    mkdtemp(prefix: string): string {
+    mkdtemp(prefix: PathLike, options?: unknown): string | Buffer {
       const letters = "abcdefghijklmnopqrstuvwxyz0123456789";
-      const name = prefix + Array.from({ length: 6 }, () => letters[Math.floor(proc.random() * letters.length)]).join("");
-      sync.mkdir(name);
-      return name;
+      const name = textOf(prefix) + Array.from({ length: 6 }, () => letters[Math.floor(proc.random() * letters.length)]).join("");
+      sync.mkdir(name, 0o700);
+      return nameIn(options, name);
     },
     chmod(path: PathLike, mode: number): void {
       const name = textOf(path);
       call("chmod", name, () => files.chmod(files.realPath(name), modeOf(mode)));
     },
-    fchmod(): void {},
+    fchmod(fd: number, mode: number): void {
+      const { entry, path } = descriptor(fd, "fchmod");
+      // The mode is kept with the name, which the file may have lost.
+      if (sync.exists(path) && files.must(path).id === entry.id) sync.chmod(path, mode);
+      open.set(fd, { ...open.get(fd)!, entry: { ...entry, mode: modeOf(mode) & 0o7777 } });
+    },
     chown(): void {},
     fchown(): void {},
     lchown(): void {},

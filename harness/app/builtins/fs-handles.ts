@@ -1,5 +1,6 @@
 /** The open files and directories of node:fs/promises. */
 
+import { EventEmitter } from "node:events";
 import type fs from "node:fs";
 import { createInterface, type Interface } from "node:readline";
 import type { FileCalls } from "./fs-calls.ts";
@@ -13,18 +14,27 @@ interface FileSystem {
   WriteStream(path: unknown, options: object): fs.WriteStream;
 }
 
-export class FileHandle {
+/** Whether data for a file is a stream or another iterable. */
+export const isPieces = (data: unknown): boolean =>
+  typeof data === "object" &&
+  data !== null &&
+  !ArrayBuffer.isView(data) &&
+  (Symbol.iterator in data || Symbol.asyncIterator in data);
+
+export class FileHandle extends EventEmitter {
   /** -1 once it is closed. */
   fd: number;
   readonly #system: FileSystem;
   readonly #pending = new Set<Promise<unknown>>();
 
   constructor(fd: number, system: FileSystem) {
+    super();
     this.fd = fd;
     this.#system = system;
   }
 
   #call(name: keyof FileCalls, ...args: unknown[]): Promise<unknown> {
+    if (this.fd === -1) return Promise.reject(Object.assign(new Error("file closed"), { code: "EBADF", syscall: name }));
     const result = this.#system.promised(name, this.fd, ...args);
     this.#pending.add(result);
     return result.finally(() => this.#pending.delete(result));
@@ -35,6 +45,7 @@ export class FileHandle {
     const { fd } = this;
     if (fd === -1) return;
     this.fd = -1;
+    this.emit("close");
     await Promise.allSettled(this.#pending);
     await this.#system.promised("close", fd);
   }
@@ -43,8 +54,8 @@ export class FileHandle {
   readonly datasync = () => this.#call("fdatasync");
   readonly stat = (options?: object) => this.#call("fstat", options);
   readonly truncate = (size?: number) => this.#call("ftruncate", size);
-  readonly chmod = () => this.#call("fchmod");
-  readonly chown = () => this.#call("fchown");
+  readonly chmod = (mode: unknown) => this.#call("fchmod", mode);
+  readonly chown = (...owner: unknown[]) => this.#call("fchown", ...owner);
   readonly utimes = (...times: unknown[]) => this.#call("futimes", ...times);
   readonly read = (...args: unknown[]) => this.#call("read", ...args);
   readonly readv = (...args: unknown[]) => this.#call("readv", ...args);
@@ -54,7 +65,7 @@ export class FileHandle {
 
   /** `data` may be a stream, or any other iterable of pieces. */
   async writeFile(data: unknown, options?: unknown): Promise<void> {
-    if (typeof data !== "object" || ArrayBuffer.isView(data)) await this.#call("writeFile", data, options);
+    if (!isPieces(data)) await this.#call("writeFile", data, options);
     else for await (const piece of data as AsyncIterable<unknown>) await this.#call("writeFile", piece, options);
   }
   appendFile(data: unknown, options?: unknown): Promise<void> {

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { getSystemErrorMap } from "node:util";
 import type { Files } from "../files.ts";
 import type { Entry } from "../image.ts";
+import { wrongType, wrongValue } from "./arguments.ts";
 
 const { constants } = fs;
 const described = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]));
@@ -32,16 +33,20 @@ export interface FileOptions {
   readonly signal?: AbortSignal;
 }
 
-export function textOf(path: PathLike): string {
-  if (path instanceof URL) return fileURLToPath(path);
-  if (typeof path === "string") return path;
-  if (Buffer.isBuffer(path)) return path.toString();
-  throw Object.assign(
-    new TypeError(`The "path" argument must be of type string or an instance of Buffer or URL. Received ${typeof path}`),
-    {
-      code: "ERR_INVALID_ARG_TYPE",
-    },
-  );
+/** `name`: what an error calls the argument. */
+export function textOf(path: PathLike, name = "path"): string {
+  const text =
+    path instanceof URL ? fileURLToPath(path) : (path as unknown) instanceof Uint8Array ? Buffer.from(path).toString() : path;
+  if (typeof text !== "string") throw wrongType(name, "of type string or an instance of Buffer or URL", path);
+  if (text.includes("\0")) throw wrongValue(name, text, "must be a string, Uint8Array, or URL without null bytes");
+  return text;
+}
+
+/** A name that the system returns, in the encoding that the options ask for. */
+export function nameIn(options: unknown, name: string): string | Buffer {
+  const { encoding } = optionsOf(options);
+  if (encoding == null) return name;
+  return encoding === "buffer" ? Buffer.from(name) : Buffer.from(name).toString(encoding as BufferEncoding);
 }
 
 export function encodingOf(options: unknown): string | undefined {
@@ -56,12 +61,7 @@ export function optionsOf(options: unknown): FileOptions {
 export function bytesOf(data: Bytes, encoding?: string): Buffer {
   if (typeof data === "string") return Buffer.from(data, (encoding ?? "utf8") as BufferEncoding);
   if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-  throw Object.assign(
-    new TypeError('The "data" argument must be of type string or an instance of Buffer, TypedArray, or DataView.'),
-    {
-      code: "ERR_INVALID_ARG_TYPE",
-    },
-  );
+  throw wrongType("data", "of type string or an instance of Buffer, TypedArray, or DataView", data);
 }
 
 /** What `flags` of open mean. */
@@ -123,7 +123,7 @@ export function statsOf(files: Files, entry: Entry, options?: StatOptions): fs.S
   const numbers = {
     dev: 1,
     mode: type | entry.mode,
-    nlink: 1,
+    nlink: files.linksOf(entry),
     uid: 1000,
     gid: 1000,
     rdev: 0,

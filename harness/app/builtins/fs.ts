@@ -3,8 +3,10 @@
 import fs from "node:fs";
 import { callbackify, promisify } from "node:util";
 import type { AppProcess } from "../app-process.ts";
+import { checkFunction } from "./arguments.ts";
 import { makeFileCalls } from "./fs-calls.ts";
-import { type AsyncCall, Directory, FileHandle } from "./fs-handles.ts";
+import { checkArguments } from "./fs-checks.ts";
+import { type AsyncCall, Directory, FileHandle, isPieces } from "./fs-handles.ts";
 import { callLater, pieceBytes } from "./fs-later.ts";
 import { optionsOf, type PathLike, textOf } from "./fs-values.ts";
 import { like } from "./like.ts";
@@ -29,6 +31,7 @@ export function makeFs(proc: AppProcess): { readonly module: Module; readonly pr
   const promised: AsyncCall = (name, ...given) =>
     new Promise((resolve, reject) => {
       const args = name === "read" ? readArguments(given) : given;
+      checkArguments(name, args);
       const fields = withBuffers[name];
       callLater(
         proc,
@@ -44,13 +47,17 @@ export function makeFs(proc: AppProcess): { readonly module: Module; readonly pr
     });
 
   for (const name of Object.keys(calls) as (keyof typeof calls)[]) {
-    module[`${name}Sync`] = calls[name];
+    module[`${name}Sync`] = (...args: unknown[]) => {
+      checkArguments(name, args);
+      return Reflect.apply(calls[name], undefined, args);
+    };
     module[name] = (...given: unknown[]) => {
-      const done = name === "close" && given[1] === undefined ? () => {} : given.pop();
-      if (typeof done !== "function") {
-        throw Object.assign(new TypeError('The "cb" argument must be of type function.'), { code: "ERR_INVALID_ARG_TYPE" });
-      }
+      const last =
+        name === "close" && given[1] === undefined ? () => {} : typeof given.at(-1) === "function" ? given.pop() : undefined;
       const args = name === "read" ? readArguments(given) : given;
+      checkArguments(name, args);
+      checkFunction("cb", last);
+      const done = last as (...results: unknown[]) => void;
       callLater(proc, calls, name, args, (error, value) => {
         if (name === "exists") done(value);
         else if (error !== null || value === undefined) done(error);
@@ -62,11 +69,11 @@ export function makeFs(proc: AppProcess): { readonly module: Module; readonly pr
     if (name in withBuffers || name === "exists") Object.defineProperty(module[name], promisify.custom, { value: promise });
     if (!onDescriptor.test(name)) promises[name] = promise;
   }
-  Object.assign(module["realpathSync"] as object, { native: calls.realpath });
+  Object.assign(module["realpathSync"] as object, { native: module["realpathSync"] });
   Object.assign(module["realpath"] as object, { native: module["realpath"] });
 
-  const ReadStream = streamOn(module, fs.ReadStream);
-  const WriteStream = streamOn(module, fs.WriteStream);
+  const ReadStream = streamOn(() => exported, fs.ReadStream);
+  const WriteStream = streamOn(() => exported, fs.WriteStream);
   const open = async (...args: unknown[]) =>
     new FileHandle((await promised("open", ...args)) as number, { promised, ReadStream, WriteStream });
   const opendirSync = (path: PathLike, options?: object) =>
@@ -75,7 +82,7 @@ export function makeFs(proc: AppProcess): { readonly module: Module; readonly pr
   const writeWith = (flag: string) => async (file: unknown, data: unknown, given: unknown) => {
     const options = { flag, ...optionsOf(given) };
     if (file instanceof FileHandle) return file.writeFile(data, options);
-    if (typeof data !== "object" || ArrayBuffer.isView(data)) return promised("writeFile", file, data, options);
+    if (!isPieces(data)) return promised("writeFile", file, data, options);
     const handle = await open(file, options.flag, options.mode);
     return handle.writeFile(data, options).finally(() => handle.close());
   };
@@ -106,13 +113,15 @@ export function makeFs(proc: AppProcess): { readonly module: Module; readonly pr
   });
   refuseRest(fs, module);
   refuseRest(fs.promises, promises);
-  return { module: like(fs, module), promises };
+  // Streams call the functions of this object, which a program may replace.
+  const exported: Module = like(fs, module);
+  return { module: exported, promises };
 }
 
 /** Refuses every function that is not simulated, so that none reaches the real file system. */
 function refuseRest(real: object, module: Module): void {
   for (const name of Object.keys(real)) {
-    if (name in module || /^(?:Stats|Dirent|Dir|constants|._OK)$/.test(name)) continue;
+    if (name in module || /^(?:Stats|Dirent|Dir|_toUnixTimestamp|constants|._OK)$/.test(name)) continue;
     module[name] = function refused() {
       refuse(`fs.${name} is not simulated; use another function of node:fs`);
     };
@@ -121,25 +130,30 @@ function refuseRest(real: object, module: Module): void {
 
 /** `read` may be given its buffer among its options, or none. */
 function readArguments(args: unknown[]): unknown[] {
-  if (ArrayBuffer.isView(args[1])) return args;
+  if (ArrayBuffer.isView(args[1]) || args.length > 3 || (args[1] !== undefined && typeof args[1] !== "object")) return args;
   const options = (args[1] ?? {}) as { readonly buffer?: unknown };
-  return [args[0], options.buffer ?? Buffer.alloc(16_384), options];
+  return [args[0], options.buffer === undefined ? Buffer.alloc(16_384) : options.buffer, options];
 }
 
 /** Node's class of streams over the simulated calls. A plain function, as graceful-fs applies it to an object of its own. */
 function streamOn<Stream extends object>(
-  module: Module,
+  exported: () => Module,
   Real: { prototype: Stream },
 ): (path: unknown, options?: unknown) => Stream {
   function FileStream(this: unknown, path: unknown, options?: unknown): Stream {
     const stream = (this instanceof FileStream ? this : Object.create(FileStream.prototype)) as Stream;
-    const given = optionsOf(options) as { readonly fd?: unknown; readonly fs?: object };
+    checkArguments("stream", [path, options]);
+    // Node takes inherited options too.
+    const given: { fd?: unknown; fs?: object } = {};
+    const all = optionsOf(options);
+    for (const name in all) Reflect.set(given, name, Reflect.get(all, name));
     const { fd } = given;
     const own =
       fd instanceof FileHandle
-        ? { fd: fd.fd, fs: { ...module, close: callbackify((_fd: number) => fd.close()) } }
-        : { fs: given.fs ?? module };
+        ? { fd: fd.fd, fs: { ...exported(), close: callbackify((_fd: number) => fd.close()) } }
+        : { fs: given.fs ?? exported() };
     Reflect.apply(Real as unknown as () => void, stream, [path, { ...given, ...own }]);
+    if (fd instanceof FileHandle) fd.once("close", () => (stream as fs.ReadStream).close());
     return stream;
   }
   Object.setPrototypeOf(FileStream.prototype, Real.prototype);

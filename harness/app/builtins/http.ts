@@ -7,7 +7,7 @@ import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
-import { callable, like } from "./like.ts";
+import { callable, like, standingFor } from "./like.ts";
 import type { NetModule } from "./net.ts";
 
 type Parameters_ = unknown[];
@@ -18,29 +18,78 @@ export interface HttpModule {
   request(...args: unknown[]): http.ClientRequest;
 }
 
-/**
- * Stops the real timer with which Node checks for slow requests. The simulated `socket.setTimeout` handles the other
- * timeouts. This needs Node's own `clearInterval`, because the global one belongs to the running process.
- */
-function stopRealTimer(server: object): void {
-  for (const key of Object.getOwnPropertySymbols(server)) {
-    if (key.description !== "http.server.connectionsCheckingInterval") continue;
-    clearInterval(Reflect.get(server, key) as NodeJS.Timeout);
-  }
+/** A private field of Node's, by the description of its symbol. */
+function fieldOf<T>(object: object, description: string): T | undefined {
+  const key = Object.getOwnPropertySymbols(object).find((one) => one.description === description);
+  return key === undefined ? undefined : (Reflect.get(object, key) as T);
 }
 
 /** Node lists a server's connections by their addresses in memory, so `close` would end them in another order in each run. */
 function orderConnections(server: object): void {
   type Parser = { readonly socket?: { readonly remoteAddress?: string; readonly remotePort?: number } | null };
-  const key = Object.getOwnPropertySymbols(server).find(({ description }) => description === "http.server.connections");
-  const list = key === undefined ? undefined : (Reflect.get(server, key) as Record<"all" | "idle", () => Parser[]> | undefined);
+  const list = fieldOf<Record<"all" | "idle" | "active", () => Parser[]>>(server, "http.server.connections");
   if (list === undefined) return;
   const peerOf = ({ socket }: Parser): string => `${socket?.remoteAddress} ${socket?.remotePort}`;
-  for (const name of ["all", "idle"] as const) {
+  for (const name of ["all", "idle", "active"] as const) {
     const real = list[name].bind(list);
     list[name] = () => real().sort((a, b) => (peerOf(a) < peerOf(b) ? -1 : 1));
   }
 }
+
+interface Parser {
+  /** Called when a message begins. */
+  0?: (() => void) | null;
+  headersCompleted(): boolean;
+}
+
+/** Node's list of a server's connections. `active` are those in the middle of a request. */
+interface Connections {
+  active(): Parser[];
+  all(): Parser[];
+  expired(headersMs: number, requestMs: number): Parser[];
+}
+
+/** Moves Node's check for slow requests from the real clock to the machine's. Returns what to call for each new connection. */
+function timeRequests(proc: AppProcess, server: http.Server): (parser: Parser) => void {
+  const real = fieldOf<NodeJS.Timeout & { _onTimeout(): void }>(server, "http.server.connectionsCheckingInterval");
+  const connections = fieldOf<Connections>(server, "http.server.connections");
+  if (real === undefined || connections === undefined) return () => {};
+  const check = real._onTimeout;
+  // Node's own `clearInterval`, because the global one belongs to the running process.
+  clearInterval(real);
+  const { host } = proc;
+  const [listenedMs, begunMs] = [host.elapsed(), new WeakMap<Parser, number>()];
+  connections.expired = (headersMs, requestMs) =>
+    connections.active().filter((parser) => {
+      const ms = host.elapsed() - (begunMs.get(parser) ?? Number.POSITIVE_INFINITY);
+      const isLate = (headersMs > 0 && ms > headersMs && !parser.headersCompleted()) || (requestMs > 0 && ms > requestMs);
+      return isLate && begunMs.delete(parser);
+    });
+  let isPlanned = false;
+  // The checks keep Node's rhythm, but rest while there is no connection.
+  const plan = (): void => {
+    if (isPlanned) return;
+    isPlanned = true;
+    const everyMs = Math.max(1, Number(Reflect.get(server, "connectionsCheckingInterval")));
+    const turn = (): void => {
+      isPlanned = false;
+      if (!server.listening) return;
+      check();
+      if (connections.all().length > 0) plan();
+    };
+    proc.after(everyMs - ((host.elapsed() - listenedMs + 0.01) % everyMs) + 0.01, turn).unref();
+  };
+  return (parser) => {
+    const begin = (): void => void begunMs.set(parser, host.elapsed());
+    parser[0] = begin;
+    begin();
+    plan();
+  };
+}
+
+/** Where Node puts the Date header: before those that it adds after it. */
+const afterDate =
+  /(?<=\r\n)(?=(?:Connection: .*\r\n)?(?:Keep-Alive: .*\r\n)?(?:(?:Content-Length|Transfer-Encoding): .*\r\n)?\r\n$)/;
 
 const mostSaid = 200;
 /** How many bytes of a body are searched for facts. */
@@ -85,16 +134,19 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
   }
 
   class ServerResponse extends http.ServerResponse {
-    constructor(...args: Parameters_) {
-      super(...(args as [http.IncomingMessage]));
+    declare _header: string;
+    /** Node's own Date header comes from a cache with a real timer. */
+    _storeHeader(...args: Parameters_): void {
+      const { sendDate } = this;
       this.sendDate = false;
-    }
-    override writeHead(...args: Parameters_): this {
-      if (!this.headersSent && !this.hasHeader("date")) {
-        const OwnDate = proc.globals["Date"] as DateConstructor;
-        this.setHeader("Date", new OwnDate().toUTCString());
+      try {
+        Reflect.apply(Reflect.get(http.ServerResponse.prototype, "_storeHeader") as Listener, this, args);
+      } finally {
+        this.sendDate = sendDate;
       }
-      return super.writeHead(...(args as [number]));
+      if (!sendDate || /\r\ndate:/i.test(this._header)) return;
+      const OwnDate = proc.globals["Date"] as DateConstructor;
+      this._header = this._header.replace(afterDate, `Date: ${new OwnDate().toUTCString()}\r\n`);
     }
     override end(...args: Parameters_): this {
       if (isMutated(proc, "reply")) return this;
@@ -111,17 +163,22 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     constructor(options?: object | Listener, listener?: Listener) {
       const first = typeof options === "function" ? {} : options;
       const second = typeof options === "function" ? (options as Listener) : listener;
-      super({ IncomingMessage, ServerResponse, ...first, connectionsCheckingInterval: 2 ** 31 - 1 } as object, second as never);
-      stopRealTimer(this);
-      // Node's "listening" handler starts such a real timer too.
+      const isOptions = first == null || (typeof first === "object" && !Array.isArray(first));
+      super((isOptions ? { IncomingMessage, ServerResponse, ...first } : first) as object, second as never);
+      let watch: (parser: Parser) => void = () => {};
+      // Node's "listening" handler starts a real timer.
       for (const track of this.listeners("listening") as Listener[]) {
         this.removeListener("listening", track);
         this.on("listening", function (this: Server) {
           permit(() => track.call(this));
-          stopRealTimer(this);
           orderConnections(this);
+          watch = timeRequests(proc, this);
         });
       }
+      this.on("connection", (socket: object) => {
+        const parser = Reflect.get(socket, "parser") as Parser | null | undefined;
+        if (parser != null) watch(parser);
+      });
     }
     override listen(...args: unknown[]): this {
       return net.listen.apply(this, args) as this;
@@ -136,7 +193,7 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
       const where = isAddress ? urlToHttpOptions(url as URL) : (input as object);
       const more = isAddress && typeof options !== "function" ? (options as object | undefined) : undefined;
       const done = typeof options === "function" ? options : listener;
-      super({ _defaultAgent: globalAgent, ...where, ...more } as never, done as never);
+      super({ _defaultAgent: module["globalAgent"], ...where, ...more } as never, done as never);
     }
   }
 
@@ -146,10 +203,10 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     made.end();
     return made;
   };
-  const module = like(http, {
+  const module: Record<string, unknown> = like(http, {
     Agent: callable(Agent),
     Server: callable(Server),
-    IncomingMessage: callable(IncomingMessage),
+    IncomingMessage: callable(standingFor(http.IncomingMessage, IncomingMessage)),
     ServerResponse: callable(ServerResponse),
     ClientRequest: callable(ClientRequest),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,

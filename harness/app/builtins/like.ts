@@ -34,3 +34,15 @@ export function callable<T extends abstract new (...args: never[]) => unknown>(t
     },
   });
 }
+
+/** Makes `instanceof type` true for all instances of Node's own class, which Node's code makes without knowing ours. */
+export function standingFor<T extends { readonly prototype: unknown }>(
+  real: abstract new (...args: never[]) => unknown,
+  type: T,
+): T {
+  return Object.defineProperty(type, Symbol.hasInstance, {
+    value(this: T, value: unknown) {
+      return Function.prototype[Symbol.hasInstance].call(this.prototype === type.prototype ? real : this, value);
+    },
+  });
+}

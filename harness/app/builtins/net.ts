@@ -7,10 +7,12 @@ import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
 import type { Connection } from "../tcp.ts";
 import { notice } from "../telling/notices.ts";
-import { callable, like } from "./like.ts";
+import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
+import { callable, like, standingFor } from "./like.ts";
 import { noteClosed, noteOpened } from "./parsers.ts";
 import { refuse } from "./refused.ts";
 
+const loopback = "127.0.0.1";
 const numbers = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
 
 /** An error as a system call of a socket gives it: "connect ECONNREFUSED 10.0.0.1:3000". */
@@ -118,6 +120,12 @@ export function makeNet(proc: AppProcess): NetModule {
       noteOpened(this);
     }
 
+    get localFamily(): string | undefined {
+      return this.remoteFamily;
+    }
+    get _connecting(): boolean {
+      return this.connecting;
+    }
     get pending(): boolean {
       return this.connection === undefined || this.connecting;
     }
@@ -146,7 +154,7 @@ export function makeNet(proc: AppProcess): NetModule {
       if (proc.dead) return this;
       if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
       this.connecting = true;
-      if (options.timeout !== undefined) this.setTimeout(options.timeout);
+      if (options.timeout) this.setTimeout(options.timeout);
       const peer = host.resolve(name);
       if (peer === undefined) {
         notice(`there is no host "${name}" in the simulated network; use the name of a node, or add a role of that name`);
@@ -158,7 +166,7 @@ export function makeNet(proc: AppProcess): NetModule {
         });
         return this;
       }
-      const address = name === "localhost" ? "127.0.0.1" : host.address(peer);
+      const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : host.address(peer);
       this.remotePort = port;
       const connection = tcp.connect(peer, port, {
         connected: proc.inContext(() => {
@@ -177,15 +185,21 @@ export function makeNet(proc: AppProcess): NetModule {
       });
       this.connection = connection;
       proc.handles.add(this.keepsAlive);
-      process.nextTick(() => this.emit("lookup", null, address, 4, name));
+      if (net.isIP(name) === 0) process.nextTick(() => this.emit("lookup", null, address, 4, name));
       return this;
     }
 
-    /** Attaches this socket to an incoming connection. */
-    accepted(connection: Connection): this {
+    /** Attaches this socket to an incoming connection. `isDual`: the server listens for IPv6 too, and sees all addresses in that form. */
+    accepted(connection: Connection, isDual: boolean): this {
       this.connection = connection;
       proc.handles.add(this.keepsAlive);
-      this.setAddresses(connection.peer, host.address(connection.peer), connection.port, connection.localPort);
+      const { peer } = connection;
+      this.setAddresses(peer, peer === host.id ? loopback : host.address(peer), connection.port, connection.localPort);
+      if (isDual) {
+        this.remoteAddress = `::ffff:${this.remoteAddress}`;
+        this.localAddress = `::ffff:${this.localAddress}`;
+        this.remoteFamily = "IPv6";
+      }
       connection.end = { connected: () => {}, ...this.receiver(this.remoteAddress!, connection.port) };
       return this;
     }
@@ -313,10 +327,13 @@ export function makeNet(proc: AppProcess): NetModule {
     }
 
     setTimeout(ms: number, listener?: Listener): this {
+      if (this.destroyed) return this;
+      checkDuration("msecs", ms);
+      if (listener !== undefined) checkFunction("callback", listener);
       this.timeout = ms;
       this.idle?.cancel();
       this.idle = undefined;
-      if (ms > 0 && !this.destroyed) this.watch();
+      if (ms > 0) this.watch();
       if (listener !== undefined) {
         if (ms > 0) this.once("timeout", listener);
         else this.removeListener("timeout", listener);
@@ -342,7 +359,9 @@ export function makeNet(proc: AppProcess): NetModule {
       return this;
     }
     address(): object {
-      return this.localAddress === undefined ? {} : { address: this.localAddress, port: this.localPort, family: "IPv4" };
+      return this.localAddress === undefined
+        ? {}
+        : { address: this.localAddress, port: this.localPort, family: this.localFamily };
     }
     resetAndDestroy(): this {
       if (!proc.dead) this.connection?.reset();
@@ -359,6 +378,13 @@ export function makeNet(proc: AppProcess): NetModule {
   const listen = function (this: unknown, ...args: unknown[]): unknown {
     const server = this as ServerParts & { _pipeName?: string; _unref?: boolean };
     const [options, listener] = readArguments(args);
+    if (server._handle !== null)
+      throw withCode("ERR_SERVER_ALREADY_LISTEN", new Error("Listen method has been called more than once without closing."));
+    checkSignal(options.signal);
+    // A listener that comes first is read as the port.
+    const asked = typeof args[0] === "function" ? 0 : Number(options.port ?? 0);
+    if (!options.path && !(Number.isInteger(asked) && asked >= 0 && asked < 65_536))
+      throw withCode("ERR_SOCKET_BAD_PORT", new RangeError(`options.port should be >= 0 and < 65536. Received ${options.port}.`));
     if (listener !== null) server.once("listening", listener);
     if (options.path) refuse(`a server at the path ${options.path} is not simulated; let it listen on a port`);
     if (proc.dead) return server;
@@ -366,10 +392,20 @@ export function makeNet(proc: AppProcess): NetModule {
     const accept = (connection: Connection): void => {
       if (server.maxConnections !== undefined && server._connections >= server.maxConnections) {
         connection.close();
-        server.emit("drop", { remoteAddress: host.address(connection.peer), remotePort: connection.port, localPort: port });
+        server.emit("drop", {
+          remoteAddress: host.address(connection.peer),
+          remotePort: connection.port,
+          remoteFamily: "IPv4",
+          localAddress: host.address(host.id),
+          localPort: port,
+          localFamily: "IPv4",
+        });
         return;
       }
-      const socket = new Socket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(connection);
+      const socket = new Socket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(
+        connection,
+        (options.host ?? "::") === "::",
+      );
       socket.setKeepAlive(server.keepAlive, (server.keepAliveInitialDelay ?? 0) * 1_000);
       if (server.pauseOnConnect === true) {
         connection.pause();
@@ -385,6 +421,7 @@ export function makeNet(proc: AppProcess): NetModule {
       return server;
     }
     options.signal?.addEventListener("abort", () => (this as net.Server).close(), { once: true });
+    if (options.signal?.aborted === true) process.nextTick(() => (this as net.Server).close());
     host.log(`listens on port ${port}`);
     proc.hasListened = true;
     // Node notes an `unref` before `listen` in this field.
@@ -429,7 +466,7 @@ export function makeNet(proc: AppProcess): NetModule {
   const module = like(net, {
     Socket: callable(Socket),
     Stream: callable(Socket),
-    Server: callable(Server),
+    Server: callable(standingFor(net.Server, Server)),
     connect,
     createConnection: connect,
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,

@@ -1,10 +1,12 @@
 /** The global `process` of a hosted program, and its console. */
 
+import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import process from "node:process";
 import { Readable, Writable } from "node:stream";
 import { format, inspect, parseEnv } from "node:util";
 import { type AppProcess, exit } from "../app-process.ts";
+import { checkFunction } from "./arguments.ts";
 import { fileError } from "./fs-values.ts";
 import { refuse, refuseAddOn } from "./refused.ts";
 
@@ -59,11 +61,29 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     proc.leave(code);
     throw exit;
   };
+  const deprecated = new Set<string>();
+  const emitWarning = (
+    warning: unknown,
+    type?: string | { readonly type?: string; readonly code?: string },
+    code?: unknown,
+  ): void => {
+    const options = typeof type === "object" ? type : { type, code };
+    const fields = { name: options.type ?? "Warning", ...(typeof options.code === "string" ? { code: options.code } : {}) };
+    say(`warning: ${String(warning)}`);
+    process.nextTick(() =>
+      bus.emit("warning", warning instanceof Error ? warning : Object.assign(new Error(String(warning)), fields)),
+    );
+  };
+  // Node warns once of each thing that is deprecated.
+  proc.warn = (message, type, code) => {
+    if (code === undefined || !deprecated.has(code)) emitWarning(message, type, code);
+    if (code !== undefined) deprecated.add(code);
+  };
   const memory = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 1e6, arrayBuffers: 1e5 };
   const refused = (name: string) => () =>
     refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`);
   const own: Record<string, unknown> = {
-    env: { ...proc.env },
+    env: new Proxy({ ...proc.env }, { set: (all, name, value) => Reflect.set(all, name, String(value)) }),
     argv: [...argv],
     argv0: "node",
     execArgv: [],
@@ -97,7 +117,7 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     memoryUsage: Object.assign(() => memory, { rss: () => memory.rss }),
     cpuUsage: () => ({ user: 0, system: 0 }),
     resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: 50_000 }),
-    emitWarning: (warning: unknown) => say(`warning: ${String(warning)}`),
+    emitWarning,
     umask: () => 0o22,
     getuid: () => 1000,
     geteuid: () => 1000,
@@ -131,7 +151,10 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
       throw new Error(`process.binding("${name}") is not simulated`);
     },
     chroot: undefined,
-    nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => process.nextTick(run, ...args),
+    nextTick: (run: (...args: unknown[]) => void, ...args: unknown[]) => {
+      checkFunction("callback", run);
+      process.nextTick(run, ...args);
+    },
   };
   const simulated = Object.create(process) as object;
   proc.emit = (event, ...args) => bus.emit(event, ...args);
@@ -176,8 +199,6 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
     },
     countReset: (label = "default") => void counts.delete(label),
   };
-  console["Console"] = function Console() {
-    return console;
-  };
+  console["Console"] = Console;
   return { process: simulated, console };
 }

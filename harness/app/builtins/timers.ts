@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
 import type { Task } from "../loop.ts";
+import { checkDuration, checkFunction } from "./arguments.ts";
 
 const longest = 2 ** 31 - 1;
 /** This many immediates in a row take no time. Each further one takes 1 ms. */
@@ -48,6 +49,11 @@ export class Timeout {
       this.run();
     });
     if (!this.hasReference) this.task.unref();
+  }
+
+  /** Packages read this field of Node's timers. */
+  get _destroyed(): boolean {
+    return this.task === undefined;
   }
 
   refresh(): this {
@@ -112,13 +118,48 @@ interface WaitOptions {
   readonly ref?: boolean;
 }
 
-export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonly promises: object } {
+/** An object that is its own timer, by the functions that Node had before `refresh`. */
+interface Enrolled {
+  _idleTimeout?: number;
+  _idleStart?: number;
+  _idleNext?: unknown;
+  _idlePrev?: unknown;
+  _onTimeout?: () => void;
+}
+
+/** Node's own versions of these would start real timers. */
+function makeEnrolling(proc: AppProcess, timers: Timers): object {
+  const running = new WeakMap<Enrolled, Timeout>();
+  const start = (item: Enrolled): Timeout | undefined => {
+    if (item instanceof Timeout) return item.refresh();
+    running.get(item)?.close();
+    if (item._idleTimeout === undefined || item._idleTimeout < 0) return undefined;
+    const timer = timers.setTimeout(() => item._onTimeout?.(), item._idleTimeout);
+    Object.assign(item, { _idleStart: Math.floor(proc.host.elapsed() - proc.startedMs) + 1, _idleNext: timer, _idlePrev: timer });
+    running.set(item, timer);
+    return timer;
+  };
+  const unenroll = (item: Enrolled): void => {
+    (item instanceof Timeout ? item : running.get(item))?.close();
+    Object.assign(item, { _idleTimeout: -1 });
+  };
+  return {
+    unenroll,
+    enroll(item: Enrolled, ms: number) {
+      checkDuration("msecs", ms);
+      unenroll(item);
+      item._idleTimeout = Math.min(ms, longest);
+    },
+    active: (item: Enrolled) => void start(item),
+    _unrefActive: (item: Enrolled) => void start(item)?.unref(),
+  };
+}
+
+export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonly promises: object; enrolling(): object } {
   const numbers = Object.assign(new Map<number, Timeout>(), { last: 0 });
   const make = (run: Callback, ms: number, args: unknown[], repeats: boolean): Timeout => {
-    if (typeof run !== "function") {
-      throw Object.assign(new TypeError('The "callback" argument must be of type function.'), { code: "ERR_INVALID_ARG_TYPE" });
-    }
-    const timer = new Timeout(proc, numbers, ms, args.length === 0 ? run : () => run(...args), repeats);
+    checkFunction("callback", run);
+    const timer: Timeout = new Timeout(proc, numbers, ms, () => Reflect.apply(run, timer, args), repeats);
     return ms > 0 && isMutated(proc, "timer") ? timer.close() : timer;
   };
   let lastImmediateMs = Number.NEGATIVE_INFINITY;
@@ -186,5 +227,5 @@ export function makeTimers(proc: AppProcess): { readonly timers: Timers; readonl
   };
   Object.defineProperty(timers.setTimeout, promisify.custom, { value: later });
   Object.defineProperty(timers.setImmediate, promisify.custom, { value: next });
-  return { timers, promises };
+  return { timers, promises, enrolling: () => makeEnrolling(proc, timers) };
 }
