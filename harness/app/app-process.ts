@@ -78,8 +78,8 @@ export class AppProcess {
   origin: string | undefined = undefined;
   /** Whether callbacks carry their asynchronous context. That costs time, so it begins with the first AsyncLocalStorage. */
   hasContexts = false;
-  /** Called when the program asks for a file or a module that is not there. */
-  missed: (kind: "file" | "module", name: string) => void = () => {};
+  /** Called when the program asks for a file that is not there. */
+  missed: (kind: "file", name: string) => void = () => {};
 
   constructor(host: Host, loop: EventLoop, env: Readonly<Record<string, string>>, pid: number) {
     this.host = host;

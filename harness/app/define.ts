@@ -46,8 +46,8 @@ export interface AppRole {
    */
   readonly files?: readonly string[];
   /**
-   * Packages, files and folders that the program loads by a name that it computes, as Express does with a view engine: `["ejs", "../src/routes"]`.
-   * The files are on the simulated disk too, so the program can list them.
+   * Packages, files and folders that are bundled although the program does not name them: `["ejs", "../test/plugins"]`. Their files are
+   * on the simulated disk too. Computed names work without this; list what a warning says is missing.
    */
   readonly modules?: readonly string[];
 }

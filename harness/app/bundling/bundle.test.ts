@@ -5,7 +5,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
+import { runTraced } from "../../run/simulate.ts";
+import { inMacrotask } from "../drain.ts";
+import { prepareFile, printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
 
 const project = mkdtempSync(join(tmpdir(), "bundle-"));
 afterAll(() => rmSync(project, { recursive: true }));
@@ -84,6 +86,22 @@ it("names the line of an import that is sure to fail", async () => {
   await expect(printedBy(project, { entry: "./src/surer.js" })).rejects.toThrow(
     "broken.cjs:1:17: this cannot be bundled: unexpected",
   );
+});
+
+it("presets NODE_ENV, unless the role unsets it, and gives clients the first role as `servers`", async () => {
+  writeFiles(project, {
+    "src/env.cjs": "console.log(String(process.env.NODE_ENV));",
+    "two.app.js": `import { defineApp } from "seedquake/app";
+      export default defineApp({
+        roles: { api: { entry: "./src/env.cjs" }, db: { entry: "./src/env.cjs", env: { NODE_ENV: undefined } } },
+        operate: (op, { servers }) => console.log(servers.join()),
+      });`,
+    "two.yaml": "app: ./two.app.js\nclients: 1\nworkload: { counter: { operations: 1, within: 1s } }\ncheck: invariants\n",
+  });
+  const prepared = await prepareFile(join(project, "two.yaml"));
+  const { trace } = await inMacrotask(() => runTraced(prepared, 1));
+  const lines = trace.flatMap((one) => (one.kind === "log" ? [`${one.node} ${one.message}`] : []));
+  expect(lines).toEqual(expect.arrayContaining(["api production", "db undefined", "c1 api"]));
 });
 
 it("says what is wrong with the modules of a role", async () => {

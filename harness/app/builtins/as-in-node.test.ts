@@ -1,0 +1,70 @@
+/** Arguments, addresses, classes, headers and time-outs are those of Node, which runs each program too. */
+
+import type * as consoles from "node:console";
+import type * as files from "node:fs";
+import type * as web from "node:http";
+import type * as sockets from "node:net";
+import { Writable } from "node:stream";
+import { it } from "vitest";
+import { codeOf, expectAsInNode } from "../testing/twin.ts";
+
+it("fs refuses wrong arguments at once, and knows links, /dev/null and the empty path", () =>
+  expectAsInNode(async ({ require }, folder) => {
+    const fs = require<typeof files>("node:fs");
+    const fd = fs.openSync(`${folder}/a`, "w+");
+    fs.linkSync(`${folder}/a`, `${folder}/b`);
+    fs.fchmodSync(fd, 0o600);
+    const wrong = [
+      () => fs.writeSync(fd, Buffer.from("abc"), 100),
+      () => fs.readSync(fd, Buffer.alloc(2), 0, 3, 0),
+      () => fs.unlink(5 as never, () => {}),
+      () => fs.readFile(`${folder}/a\0`, () => {}),
+      () => fs.readFileSync(`${folder}/a`, "utf9" as never),
+      () => fs.closeSync(-1),
+      () => fs.statSync(""),
+      () => fs.writeFileSync("/dev/null", "x"),
+    ];
+    const codes = await Promise.all(wrong.map(codeOf));
+    fs.closeSync(fd);
+    const { nlink, mode } = fs.statSync(`${folder}/a`);
+    return [codes, nlink, mode, fs.existsSync("")];
+  }));
+
+it("a slow request is answered with 408, and a quick one with Node's headers in Node's order", () =>
+  expectAsInNode(async ({ require }) => {
+    const [http, net] = [require<typeof web>("node:http"), require<typeof sockets>("node:net")];
+    const options = { requestTimeout: 1_000, headersTimeout: 1_000, connectionsCheckingInterval: 20 };
+    const server = http.createServer(options, (request, answer) => {
+      request.resume().on("end", () => answer.writeHead(200, ["A", "1", "A", "2"]).end(request.socket.remoteAddress));
+    });
+    await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
+    const ask = async (body: string): Promise<string> => {
+      const socket = net.connect((server.address() as sockets.AddressInfo).port, "127.0.0.1");
+      socket.write(`POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 2\r\n\r\n${body}`);
+      return (await socket.toArray()).join("").replace(/Date: .*/, "Date");
+    };
+    const answers = [await ask("xy"), await ask("x")];
+    server.close();
+    return [answers, server instanceof net.Server, await codeOf(() => net.createServer().listen(70_000))];
+  }));
+
+it("a timer is the `this` of its callback, a Console has its own stream, and the environment holds text", () =>
+  expectAsInNode(async ({ require, setTimeout, process }) => {
+    let text = "";
+    const stream = new Writable({
+      write(chunk, _encoding, done) {
+        text += chunk;
+        done();
+      },
+    });
+    new (require<typeof consoles>("node:console").Console)(stream).log("line");
+    Reflect.set(process.env, "SOME_PORT", 3000);
+    const port = process.env["SOME_PORT"];
+    delete process.env["SOME_PORT"];
+    const isOwn = await new Promise((done) => {
+      const timer = setTimeout(function (this: unknown) {
+        done(this === timer);
+      }, 1);
+    });
+    return [text, port, isOwn];
+  }));
