@@ -29,6 +29,7 @@ export const codes = [
 
   // Runs without a verdict, runs that differ
   "run-too-long",
+  "cannot-host",
   "too-hard-to-check",
   "beyond-what-it-bears",
   "interrupted",

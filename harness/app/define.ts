@@ -50,6 +50,16 @@ export interface AppRole {
    * on the simulated disk too. Computed names work without this; list what a warning says is missing.
    */
   readonly modules?: readonly string[];
+  /**
+   * Packages and files of the project, each with the file or package that is loaded in its place: `{ sharp: "./fake-sharp.ts" }`. Paths are
+   * relative to the file that defines the app. The replacement itself can still import the original.
+   */
+  readonly replace?: Readonly<Record<string, string>>;
+  /**
+   * A program that runs once on the role's disk, with the role's `env`, before any run: "../migrate.ts". Every run starts from the files
+   * that it leaves, such as an SQLite database with its tables. It has no network.
+   */
+  readonly setup?: string;
 }
 
 /** A server that seedquake brings, as `postgres()` and `redis()` describe it. It has one node. */

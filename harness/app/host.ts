@@ -8,6 +8,7 @@ import { programsIn, type System } from "../worlds/world.ts";
 import { starts } from "./bundling/starts.ts";
 import { ClientMachine } from "./client.ts";
 import { services } from "./databases/index.ts";
+import { makeSetups } from "./databases/migration.ts";
 import type { Server } from "./databases/service.ts";
 import { ServiceMachine } from "./databases/service-machine.ts";
 import type { App, AppNode, AppRole } from "./define.ts";
@@ -45,6 +46,8 @@ export interface HostedRole {
   readonly entry: string;
   /** The file with the initial contents of the role's disk. */
   readonly files: string;
+  /** The program that prepares that disk. */
+  readonly setup?: { readonly program: string; readonly entry: string };
 }
 
 export interface HostedService {
@@ -79,6 +82,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
       makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
     ]),
   );
+  const afterSetup = makeSetups();
   const empty = makeImage(usualFolders);
   const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
   let definition: App | undefined;
@@ -118,12 +122,14 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
       create(ctx: Context, options) {
         const server = servers.get(ctx.role);
         if (server !== undefined) return new ServiceMachine(ctx as Context<Segment>, server, { env: () => ({}), image: empty });
-        const { program, entry } = own.find(({ name }) => name === ctx.role)!;
-        return new Machine(ctx as Context<Segment>, {
+        const { program, entry, setup } = own.find(({ name }) => name === ctx.role)!;
+        const all = {
           ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),
           entry,
           missed: warnOfMissed(ctx.role, root, from),
-        });
+        };
+        const image = setup === undefined ? all.image : afterSetup(ctx, { ...all, ...setup, program: programOf(setup.program) });
+        return new Machine(ctx as Context<Segment>, { ...all, image });
       },
       createClient: (ctx: ClientContext, _options, _settings, policy) =>
         new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), {

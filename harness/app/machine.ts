@@ -4,6 +4,7 @@ import type { Context, Node, NodeId } from "../protocol.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
 import type { Statement } from "../sim/model/trace.ts";
+import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host } from "./app-process.ts";
 import { cannotStart, failedStart } from "./bundling/starts.ts";
 import type { Facts } from "./define.ts";
@@ -21,7 +22,7 @@ import { notice } from "./telling/notices.ts";
 import { printing } from "./telling/printing.ts";
 
 /** When the virtual world begins: 2026-01-01T00:00:00Z. */
-const epochMs = 1_767_225_600_000;
+export const epochMs = 1_767_225_600_000;
 export const home = "/app";
 /** The folders of an empty disk. */
 export const usualFolders = [home, "/data", "/tmp"];
@@ -148,6 +149,7 @@ export class Machine implements Node<Segment>, Host {
 
   exited(proc: AppProcess, code: number, error?: unknown): void {
     if (proc !== this.proc) return;
+    blameAddOn(proc, error);
     this.stop();
     // The source line is kept out of the fact, because a run must not depend on the project's location.
     const line = lineOfError(error);

@@ -35,6 +35,15 @@ export function noteSource(file: string, code: string, map: string | undefined):
   loaded.set(file, { code, map, holder, places: new Map() });
 }
 
+/** The packages on the stack, from the innermost outwards, as far as the first file of the user's own. */
+export function packagesNow(): string[] {
+  const files = captureStack(packagesNow, deepest, (_error, all) => all).map((frame) => frame.getFileName() ?? "");
+  const names = files
+    .filter((file) => loaded.has(file))
+    .map((file) => /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll("\\", "/"))?.[1] ?? "");
+  return names.includes("") ? names.slice(0, names.indexOf("")) : names;
+}
+
 /** The real path of the innermost file of a program on the stack. */
 export function callingFile(): string | undefined {
   const frames = captureStack(callingFile, deepest, (_error, all) => all);

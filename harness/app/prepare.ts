@@ -5,7 +5,17 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../text/suggest.ts";
-import { type Bundle, BundleError, bundleProgram, MissingEntry, rootOf, toSimulatedPath } from "./bundling/bundle.ts";
+import { findReplacements } from "./add-ons/replace.ts";
+import {
+  type Bundle,
+  BundleError,
+  type BundleOptions,
+  bundleProgram,
+  MissingEntry,
+  type ProgramBundle,
+  rootOf,
+  toSimulatedPath,
+} from "./bundling/bundle.ts";
 import { services } from "./databases/index.ts";
 import type { Service } from "./databases/service.ts";
 import type { App, AppRole, ServiceRole } from "./define.ts";
@@ -56,7 +66,12 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
     const [ownModules, packages] = [modules.filter((one) => one.startsWith(".")), modules.filter((one) => !one.startsWith("."))];
     const sources = ownModules.flatMap((one) => listFiles(resolve(from, one), "modules")).filter((one) => isModule.test(one));
-    const program = await bundleProgram(file, { root, from, modules: [...packages, ...sources] }).catch((error: unknown) => {
+    const { replace, setup } = fields;
+    const swapped = findReplacements(`${name}: the role ${role}`, replace, path);
+    const options = { root, from, modules: [...packages, ...sources], replace: swapped };
+    const first = setup === undefined ? undefined : await bundleSetup(`${name}: the setup of the role ${role}`, setup, options);
+    if (first !== undefined) programs.set(first.name, first);
+    const program = await bundleProgram(file, options).catch((error: unknown) => {
       throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
     });
     programs.set(program.name, program);
@@ -65,6 +80,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
         program.entry,
         ...[join(root, "package.json")].filter((one) => existsSync(one)),
         ...program.shown,
+        ...(first?.shown ?? []),
         ...sources,
         ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
       ],
@@ -77,6 +93,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       program: program.name,
       entry: toSimulatedPath(program.entry, root),
       files: disk.name,
+      ...(first && { setup: { program: first.name, entry: toSimulatedPath(first.entry, root) } }),
     });
   }
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
@@ -101,8 +118,19 @@ function serviceOf(name: string, role: string, { service }: ServiceRole): Promis
   );
 }
 
+/** `whose` begins the message. @throws BundleError */
+async function bundleSetup(whose: string, setup: unknown, options: BundleOptions): Promise<ProgramBundle> {
+  const missing = new BundleError(
+    `${whose} is ${JSON.stringify(setup)}, and there is no such file; write the path of a program from this file, such as "../migrate.ts"`,
+  );
+  if (typeof setup !== "string") throw missing;
+  return bundleProgram(setup, options).catch((error: unknown) => {
+    throw error instanceof MissingEntry ? missing : error;
+  });
+}
+
 const appFields = ["description", "roles", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
-const roleFields = ["entry", "env", "args", "nodes", "files", "modules"] as const satisfies (keyof AppRole)[];
+const roleFields = ["entry", "env", "args", "nodes", "files", "modules", "replace", "setup"] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
 function checkFields(name: string, { roles, facts = {} }: App): void {

@@ -73,6 +73,10 @@ export class TcpStack implements Stack {
     return true;
   }
 
+  listens(port: number): boolean {
+    return this.listeners.has(port);
+  }
+
   unlisten(port: number | string): void {
     this.listeners.delete(port);
     for (const connection of this.unaccepted) if (connection.localPort === port) connection.reset();

@@ -1,5 +1,6 @@
 /** Hosted apps as a world: the simulator, with a machine on each node that runs the app's own code. */
 
+import { defaultBudgets } from "../sim/model/budgets.ts";
 import { simulate } from "../worlds/simulated.ts";
 import type { World } from "../worlds/world.ts";
 import { watchActs } from "./acts.ts";
@@ -21,6 +22,9 @@ const refused: Readonly<Record<string, string>> = {
   operate: "the processes of an app take no orders; remove it",
 };
 
+/** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
+const mostEffects = 500_000;
+
 export const hostedWorld: World = {
   runs: "app",
   repeats: true,
@@ -31,7 +35,14 @@ export const hostedWorld: World = {
     const begin = (): void => {
       seen = watchActs(survey, mutation);
     };
-    const recording = simulate({ ...setup, mutation: undefined }, plan, seed, options, { begin, finalReads: true });
+    const budgets = { ...(options.budgets ?? defaultBudgets), effects: mostEffects };
+    const recording = simulate(
+      { ...setup, mutation: undefined },
+      plan,
+      seed,
+      { ...options, budgets },
+      { begin, finalReads: true },
+    );
     return { ...recording, trace: options.trace === true ? withTranscript(recording.trace) : [], mutationSeen: seen?.() };
   },
 };

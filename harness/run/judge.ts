@@ -88,7 +88,8 @@ function verdictOf(
   findingOf: (checker: Checker) => Finding,
 ): Finding {
   const { stop, history } = recording;
-  let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code: "run-too-long" };
+  const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
+  let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...checkers]) {
     const finding = findingOf(checker);
     if (finding.verdict === "invalid") return finding;

@@ -2,6 +2,7 @@
 
 import dns from "node:dns";
 import { callbackify, promisify } from "node:util";
+import { checkServer } from "../add-ons/servers.ts";
 import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 import { unknownHost } from "./net.ts";
@@ -48,11 +49,16 @@ export function makeDns(proc: AppProcess): {
         }
       }),
     );
+  const refuseCall = (name: string, wanted: string): never => {
+    // MongoDB's driver begins with a look-up of this kind.
+    checkServer(proc, wanted, undefined);
+    refuse(`dns.${name} is not simulated; use dns.lookup, which finds the hosts of the app`);
+  };
   const refused = (real: object): Record<string, unknown> =>
     Object.fromEntries(
       Object.keys(real)
         .filter((name) => /^(?:resolve|reverse|lookupService|Resolver)/.test(name))
-        .map((name) => [name, () => refuse(`dns.${name} is not simulated; use dns.lookup, which finds the hosts of the app`)]),
+        .map((name) => [name, (wanted: unknown) => refuseCall(name, String(wanted))]),
     );
   const promises = like(dns.promises, {
     ...refused(dns.promises),

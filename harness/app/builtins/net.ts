@@ -4,6 +4,7 @@ import net from "node:net";
 import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { isMutated } from "../acts.ts";
+import { checkServer } from "../add-ons/servers.ts";
 import type { AppProcess } from "../app-process.ts";
 import type { Connection } from "../tcp.ts";
 import { notice } from "../telling/notices.ts";
@@ -154,6 +155,7 @@ export function makeNet(proc: AppProcess): NetModule {
       if (proc.dead) return this;
       if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
       this.connecting = true;
+      checkServer(proc, name, port);
       if (options.timeout) this.setTimeout(options.timeout);
       const peer = host.resolve(name);
       if (peer === undefined) {

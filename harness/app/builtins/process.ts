@@ -5,10 +5,11 @@ import { EventEmitter } from "node:events";
 import process from "node:process";
 import { Readable, Writable } from "node:stream";
 import { format, inspect, parseEnv } from "node:util";
+import { refuseAddOn } from "../add-ons/refusal.ts";
 import { type AppProcess, exit } from "../app-process.ts";
 import { checkFunction } from "./arguments.ts";
 import { fileError } from "./fs-values.ts";
-import { refuse, refuseAddOn } from "./refused.ts";
+import { refuse } from "./refused.ts";
 
 /** The EventEmitter methods of `process`. Chainable ones return the process instead of the emitter. */
 const emitting = [

@@ -4,6 +4,8 @@
  */
 
 import { createRequire } from "node:module";
+import { CannotHostError } from "../../sim/contract/breach.ts";
+import type { AppProcess } from "../app-process.ts";
 import { notice } from "../telling/notices.ts";
 
 const require = createRequire(import.meta.url);
@@ -20,7 +22,6 @@ const instead: Readonly<Record<string, string>> = {
   repl: "leave it out",
   wasi: "leave it out",
   trace_events: "leave it out",
-  sqlite: "keep the data in files, or use a database that is written in JavaScript",
 };
 
 /** Thrown when an app asks for something that no simulated process can have. */
@@ -34,10 +35,11 @@ export function refuse(sentence: string): never {
   throw new RefusedError(sentence);
 }
 
-export function refuseAddOn(file: string): never {
-  refuse(
-    `${file} is a native add-on, which cannot run in a simulated process; use a package that is written in JavaScript or WebAssembly`,
-  );
+/** Ends the run without a verdict, also if the program catches the error. */
+export function endRun(proc: AppProcess, sentence: string): never {
+  const error = new CannotHostError(sentence);
+  proc.host.escaped(error);
+  throw error;
 }
 
 export function refuseRandomness(call: string): never {

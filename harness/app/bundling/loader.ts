@@ -6,8 +6,8 @@
 import { builtinModules, isBuiltin, SourceMap } from "node:module";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
+import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
-import { refuseAddOn } from "../builtins/refused.ts";
 import { callingFile } from "../places.ts";
 import { notice } from "../telling/notices.ts";
 import { laterWayOf, wayOf } from "./bundle.ts";

@@ -6,6 +6,7 @@ import { createRequire } from "node:module";
 import { Duplex } from "node:stream";
 import util from "node:util";
 import v8 from "node:v8";
+import { makeStandIn } from "../add-ons/stand-ins.ts";
 import type { AppProcess } from "../app-process.ts";
 import { makeCrypto } from "../builtins/crypto.ts";
 import { makeDns } from "../builtins/dns.ts";
@@ -86,7 +87,7 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   const made = new Map<string, unknown>();
   const builtin = (name: string): unknown => {
     if (passed.test(name)) return watchShared(`node:${name}`, nodeRequire(`node:${name}`));
-    if (!made.has(name)) made.set(name, simulated[name]?.() ?? makeRefused(name));
+    if (!made.has(name)) made.set(name, simulated[name]?.() ?? makeStandIn(proc, name) ?? makeRefused(name));
     return made.get(name);
   };
 

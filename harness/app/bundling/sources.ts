@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { withStandIns } from "../add-ons/rewrites.ts";
 import { isInPackage, isPath, Resolver, type Way } from "./resolve.ts";
 import { type Translation, translate } from "./translate.ts";
 
@@ -19,7 +20,7 @@ export interface Source extends Translation {
 export interface Packed {
   /** The real path of the folder that the program sees as /app. */
   readonly root: string;
-  /** Names of packages, with the real paths of the files that are loaded in their place. */
+  /** Names of packages and real paths of files, with the real paths of the files that are loaded in their place. */
   readonly replace: Readonly<Record<string, string>>;
   readonly sources: Record<string, Source>;
   /** For each file, what the names in it lead to: `{ "require ./a": "/app/a.js" }`. Null if there is no such module. */
@@ -61,7 +62,8 @@ export class Sources {
     if (Object.hasOwn(replace, name) && replace[name] !== importer) return replace[name];
     if (importer === undefined && name.startsWith(".")) return undefined;
     const wanted = name.startsWith("/") ? this.fileAt(name) : name;
-    return wanted === undefined ? undefined : this.resolver.find(wanted, importer ?? join(root, "index.js"), way);
+    const file = wanted === undefined ? undefined : this.resolver.find(wanted, importer ?? join(root, "index.js"), way);
+    return file !== undefined && Object.hasOwn(replace, file) && replace[file] !== importer ? replace[file] : file;
   }
 
   /** Whether a computed name may lead to this file. Other files of the real machine are not there for the program. */
@@ -77,7 +79,7 @@ export class Sources {
     const file = this.files.get(path)!;
     this.packed.sources[path] ??= file.endsWith(".node")
       ? { file, kind: "add-on", code: "" }
-      : this.translate(file, readFileSync(file, "utf8"));
+      : this.translate(file, withStandIns(file, readFileSync(file, "utf8")));
     return this.packed.sources[path];
   }
 

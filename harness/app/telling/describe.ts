@@ -47,7 +47,8 @@ export function readDefinition(program: Program): App {
   return app as App;
 }
 
-function nowhere(): Host {
+/** A machine without a network, on which no time passes. */
+export function nowhere(): Host {
   let draws = 0;
   const host: Host = {
     id: "nowhere",
@@ -57,7 +58,7 @@ function nowhere(): Host {
     elapsed: () => 0,
     now: () => 0,
     draw: () => Math.imul(++draws, 0x9e37_79b9) >>> 0,
-    files: new Files(memory(), "/app", () => 0, makeImage(["/app"])),
+    files: new Files(memoryDisk(), "/app", () => 0, makeImage(["/app"])),
     tcp: new TcpStack({ send: () => {}, draw: () => 1 }, new EventLoop(() => 0), () => 0),
     log: () => {},
     print: () => {},
@@ -73,7 +74,7 @@ function nowhere(): Host {
   return host;
 }
 
-function memory(): Disk {
+export function memoryDisk(): Disk {
   const records = new Map<string, unknown>();
   const logs = new Map<string, unknown[]>();
   return {

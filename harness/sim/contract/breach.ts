@@ -7,6 +7,9 @@ import { siteOf } from "./sites.ts";
 /** Thrown into protocol code that breaks the contract. The message is the violation's sentence. */
 export class ContractError extends Error {}
 
+/** A hosted app needs what no simulated process can have. The run ends without a verdict, and the message is its sentence. */
+export class CannotHostError extends Error {}
+
 export interface Breach {
   readonly sentence: string;
   /** Names what is wrong, and stays when the sentence is reworded. */

@@ -1,7 +1,7 @@
 /** The handler that is running: whose it is, which effects it has recorded, and what ends the run when it breaks the contract. */
 
 import { DiskError, type NodeId, type ViolationData } from "../../protocol.ts";
-import { type Breach, breachFromError, ContractError, recordLateBreach } from "../contract/breach.ts";
+import { type Breach, breachFromError, CannotHostError, ContractError, recordLateBreach } from "../contract/breach.ts";
 import { type Effects, effectKind } from "../contract/effects.ts";
 import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
@@ -69,7 +69,8 @@ export class ActiveHandler {
       this.effects.add(effectKind.die, error, undefined, 0, 0);
       return;
     }
-    this.reportBreach(breachFromError(node.id, this.label(), error));
+    if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
+    else this.reportBreach(breachFromError(node.id, this.label(), error));
   }
 
   /** "message AppendEntries": how reports and crash points name the handler. */

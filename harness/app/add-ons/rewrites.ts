@@ -1,0 +1,47 @@
+/** The places where packages load native code, and what a hosted program has there instead. */
+
+import type { StandIn } from "./stand-ins.ts";
+
+const load = (name: StandIn): string => `require("seedquake:${name}")`;
+const whole = (name: StandIn) => (): string => `module.exports = ${load(name)};`;
+
+/** Apps also import error classes from these files of Prisma, so only the client itself is refused. */
+const withoutPrismaEngine = (text: string, file: string): string => {
+  if (!text.includes("getPrismaClient")) return text;
+  return file.endsWith(".mjs")
+    ? `export * from "./${file.slice(file.lastIndexOf("/") + 1, -".mjs".length)}.js";`
+    : `${text}\nmodule.exports = { ...module.exports, getPrismaClient: () => ${load("PrismaClient")} };`;
+};
+
+const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: string) => string])[] = [
+  // Up to version 12, and from version 13.
+  [
+    /\/better-sqlite3[\w-]*\/lib\/database\.js$/,
+    (text) => text.replace("require('bindings')('better_sqlite3.node')", load("better-sqlite3")),
+  ],
+  [/\/better-sqlite3[\w-]*\/lib\/binding\.js$/, () => `exports.getBinding = () => ${load("better-sqlite3")};`],
+  [/\/better-sqlite3[\w-]*\/lib\/\w+-\w+64\.js$/, (text) => text.replace(/require\('[^']+\.node'\)/, load("better-sqlite3"))],
+  [/\/node_modules\/sqlite3\/lib\/sqlite3-binding\.js$/, whole("sqlite3")],
+  [
+    /\/node_modules\/libsql\/(?:index|promise)\.js$/,
+    (text) =>
+      text
+        .replace('require("@neon-rs/load")', `{ load: () => ${load("libsql")}, currentTarget() {} }`)
+        .replace('require("detect-libc")', "{ familySync() {} }")
+        .replace(/require\(`@libsql\/\$\{target\}`\)/, load("libsql")),
+  ],
+  [/\/node_modules\/bcrypt\/bcrypt\.js$/, whole("bcrypt")],
+  [/\/node_modules\/argon2\/argon2\.c?js$/, whole("argon2")],
+  [/\/@node-rs\/bcrypt\/index\.js$/, whole("@node-rs/bcrypt")],
+  [/\/@node-rs\/argon2\/index\.js$/, whole("@node-rs/argon2")],
+  // These would search the disk for an add-on, and fail with a sentence about building it.
+  [/\/node_modules\/(?:bindings\/bindings|node-gyp-build(?:-optional-packages)?\/index)\.js$/, whole("add-on-finder")],
+  [/\/node-pre-gyp\/lib\/node-pre-gyp\.js$/, whole("add-on-finder")],
+  [/\/runtime\/(?:library|binary)\.m?js$/, withoutPrismaEngine],
+];
+
+/** The text of a file as a hosted program loads it. `file`: its real path. */
+export function withStandIns(file: string, text: string): string {
+  const path = file.replaceAll("\\", "/");
+  return rewrites.find(([pattern]) => pattern.test(path))?.[1](text, path) ?? text;
+}

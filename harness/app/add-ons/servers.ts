@@ -1,0 +1,38 @@
+/** Recognises connections to database servers that are not simulated, so that the app is not blamed when they fail. */
+
+import type { AppProcess } from "../app-process.ts";
+import { endRun } from "../builtins/refused.ts";
+import { packagesNow } from "../places.ts";
+
+const servers = [
+  {
+    name: "MySQL",
+    port: 3306,
+    drivers: ["mysql", "mysql2", "mariadb"],
+    instead:
+      "point the app's query builder or ORM at a postgres() role or at an SQLite file, or swap the module that stores its data with `replace`",
+  },
+  {
+    name: "MongoDB",
+    port: 27_017,
+    drivers: ["mongodb"],
+    instead:
+      "swap the module that stores the app's data with `replace`, for one that uses SQLite, a postgres() role or a role of your own",
+  },
+];
+
+/** Ends the run if a connection is meant for such a server, and no role of the app answers for it. */
+export function checkServer(proc: AppProcess, name: string, port: number | undefined): void {
+  const { host } = proc;
+  const peer = host.resolve(name);
+  const usual = servers.find((server) => server.port === port);
+  if (peer !== undefined && (peer !== host.id || usual === undefined || host.tcp.listens(usual.port))) return;
+  const [caller = ""] = packagesNow();
+  const server = servers.find(({ drivers }) => drivers.includes(caller)) ?? usual;
+  if (server === undefined) return;
+  const address = port === undefined ? name : `${name}:${port}`;
+  endRun(
+    proc,
+    `the app connects to ${server.name} at ${address}, and seedquake has no simulated ${server.name}; ${server.instead}`,
+  );
+}

@@ -1,0 +1,43 @@
+/** What a hosted program gets in the place of native code. Each process has its own. */
+
+import type { AppProcess } from "../app-process.ts";
+import { endRun } from "../builtins/refused.ts";
+import { makeBetterSqlite3 } from "../databases/sqlite/better-sqlite3.ts";
+import { makeLibsql } from "../databases/sqlite/libsql.ts";
+import { makeNodeSqlite } from "../databases/sqlite/node-sqlite.ts";
+import { makeSqlite3 } from "../databases/sqlite/sqlite3.ts";
+import { makeArgon2, makeRustArgon2 } from "./argon2.ts";
+import { makeBcrypt, makeRustBcrypt } from "./bcrypt.ts";
+import { refuseAddOn } from "./refusal.ts";
+
+const prismaEngine =
+  'Prisma\'s query engine is native code, which cannot run in a simulated process; use Prisma 7, or set engineType = "client" in the generator of schema.prisma (6.16 and later), and give PrismaClient a driver adapter such as @prisma/adapter-pg or @prisma/adapter-better-sqlite3';
+
+const makers = {
+  "better-sqlite3": makeBetterSqlite3,
+  sqlite3: makeSqlite3,
+  libsql: makeLibsql,
+  bcrypt: makeBcrypt,
+  "@node-rs/bcrypt": makeRustBcrypt,
+  argon2: makeArgon2,
+  "@node-rs/argon2": makeRustArgon2,
+  "add-on-finder": () => {
+    const find = (): never => refuseAddOn();
+    return Object.assign(find, { find, path: find, resolve: find });
+  },
+  PrismaClient: (proc: AppProcess) =>
+    class PrismaClient {
+      constructor() {
+        endRun(proc, prismaEngine);
+      }
+    },
+} as const;
+
+export type StandIn = keyof typeof makers;
+
+/** `name`: "sqlite" for node:sqlite, or a name that rewrites.ts has put into a package. Undefined for all others. */
+export function makeStandIn(proc: AppProcess, name: string): object | undefined {
+  if (name === "sqlite") return makeNodeSqlite(proc);
+  const own = name.replace(/^seedquake:/, "");
+  return own !== name && Object.hasOwn(makers, own) ? makers[own as StandIn](proc) : undefined;
+}
