@@ -29,7 +29,7 @@ export function hashWith(salt: Uint8Array, length: number, inputs: readonly unkn
   if (digest(markBytes, salt.subarray(0, drawnBytes)).equals(salt.subarray(drawnBytes))) return digest(length, key);
   if (known.size >= mostKnown) known.clear();
   if (!known.has(key)) known.set(key, real());
-  return Buffer.from(known.get(key)!);
+  return Buffer.from(Uint8Array.from(known.get(key)!).buffer);
 }
 
 /** Makes a function asynchronous, as if it ran in the thread pool. */

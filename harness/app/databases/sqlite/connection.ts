@@ -98,7 +98,7 @@ export class Connection {
   }
 
   set(setting: keyof typeof settings, isOn: boolean): void {
-    this.wasm.c.sqlite3__wasm_db_config_pii(this.at, settings[setting], Number(isOn), 0);
+    this.wasm.c.sqlite3__wasm_db_config_ip(this.at, settings[setting], Number(isOn), 0);
   }
 
   /** Ends the run, because the program needs something that only its driver's own SQLite has. */

@@ -34,7 +34,7 @@ export function beginCopy(from: Connection, fromSchema: string, to: Connection, 
 
 export function serialize({ wasm, at }: Connection, schema: string): Buffer {
   const bytes = wasm.lend(schema, (name) => wasm.c.sqlite3_serialize(at, name, wasm.scratch, 0));
-  const copy = Buffer.from(wasm.bytes(bytes, bytes === 0 ? 0 : wasm.get(wasm.scratch)));
+  const copy = wasm.buffer(bytes, bytes === 0 ? 0 : wasm.get(wasm.scratch));
   wasm.c.sqlite3_free(bytes);
   return copy;
 }

@@ -74,7 +74,7 @@ export function readValue(wasm: Wasm, at: Pointer): Value {
     case 3:
       return wasm.bytes(c.sqlite3_value_text(at), c.sqlite3_value_bytes(at)).toString();
     case 4:
-      return Buffer.from(wasm.bytes(c.sqlite3_value_blob(at), c.sqlite3_value_bytes(at)));
+      return wasm.buffer(c.sqlite3_value_blob(at), c.sqlite3_value_bytes(at));
     default:
       return null;
   }

@@ -335,7 +335,7 @@ function bindAll(prepared: Prepared, args: readonly unknown[], options: RowOptio
   prepared.unbind();
   const names = prepared.parameters();
   const bind = (index: number, given: unknown): void => {
-    const value = toSqlite(given);
+    const value = toSqlite(typeof given === "boolean" ? BigInt(given) : given);
     if (value === undefined) throw wrongType(`Provided value cannot be bound to SQLite parameter ${index + 1}.`);
     prepared.bind(index + 1, value);
   };

@@ -27,7 +27,7 @@ export type CApi = Calls<
   | "libversion_number"
   | "sourceid"
   | "_wasm_enum_json"
-  | "_wasm_db_config_pii"
+  | "_wasm_db_config_ip"
   | "open_v2"
   | "close_v2"
   | "exec"
@@ -153,6 +153,11 @@ export class Wasm {
   /** A view of the memory, valid until the next call of C. */
   bytes(at: Pointer, length: number): Buffer {
     return this.view.subarray(at, at + length);
+  }
+
+  /** A copy with an ArrayBuffer of its own. Programs read `.buffer`, and Node's pool would show them the bytes of earlier runs. */
+  buffer(at: Pointer, length: number): Buffer {
+    return Buffer.from(this.memory.buffer.slice(at, at + length));
   }
 
   get(at: Pointer): number {

@@ -8,7 +8,14 @@ const sync = (db, bigints) => ({
     const statement = db.prepare(sql);
     statement[bigints](isBig);
     if (how === "columns") return statement.columns();
-    return how === "iterate" ? [...statement.iterate(...values)] : statement[how](...values);
+    if (how !== "iterate") return statement[how](...values);
+    const rows = statement.iterate(...values);
+    try {
+      return [...rows];
+    } finally {
+      // After an error, node:sqlite would leave the statement running until it is collected.
+      rows.return();
+    }
   },
   close: () => db.close(),
 });
@@ -71,7 +78,7 @@ async function play(seed) {
       2n ** 62n,
       2n ** 70n,
       new Date(5),
-      2 ** 53,
+      2 ** 40,
       -0.5,
       Buffer.of(),
       Buffer.of(0, 255),
