@@ -120,3 +120,22 @@ export class NotDone extends Error {
 export function defineApp<Op = Operation>(app: App<Op>): App<Op> {
   return app;
 }
+
+/** The options of a PostgreSQL server. Paths count from the file that defines the app. */
+export interface PostgresOptions {
+  /** Files of SQL, and folders of migrations, applied once and in order. Every run starts from the result. */
+  readonly sql?: readonly string[];
+  /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. */
+  readonly setup?: string | Omit<AppRole, "nodes">;
+  /** Extensions that the app creates or uses while it runs, such as "pgcrypto". Those of `sql` and `setup` are found without this. */
+  readonly extensions?: readonly string[];
+  /** Settings as in postgresql.conf: `{ synchronous_commit: "off" }`. */
+  readonly settings?: Readonly<Record<string, string | number | boolean>>;
+  /** 1 adds a replica, which the fault `fail-over` promotes. It is asynchronous unless `synchronous_standby_names` is set. Default: 0. */
+  readonly replicas?: number;
+}
+
+/** A role that is a real PostgreSQL on port 5432, for any user, password and database name. It needs the package @electric-sql/pglite. */
+export function postgres(options: PostgresOptions = {}): ServiceRole {
+  return { service: "postgres", options };
+}

@@ -121,7 +121,8 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
       },
       create(ctx: Context, options) {
         const server = servers.get(ctx.role);
-        if (server !== undefined) return new ServiceMachine(ctx as Context<Segment>, server, { env: () => ({}), image: empty });
+        if (server !== undefined)
+          return new ServiceMachine(ctx as Context<Segment>, server, { env: () => ({}), image: server.image ?? empty });
         const { program, entry, setup } = own.find(({ name }) => name === ctx.role)!;
         const all = {
           ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),

@@ -22,6 +22,13 @@ export interface Image {
 }
 
 export function makeImage(folders: readonly string[], files: StartFiles = []): Image {
+  return imageOf(
+    folders,
+    files.map(([path, text]) => [path, Buffer.from(text, "base64")]),
+  );
+}
+
+export function imageOf(folders: readonly string[], files: Iterable<readonly [path: string, contents: Buffer]>): Image {
   const names = new Map<string, Record<string, Entry>>([["/", {}]]);
   const contents = new Map<string, Buffer>();
   /** Makes the folder and those above it, and returns what it holds. */
@@ -35,10 +42,10 @@ export function makeImage(folders: readonly string[], files: StartFiles = []): I
     return own;
   };
   for (const folder of folders) folderAt(folder);
-  for (const [path, text] of files) {
+  for (const [path, bytes] of files) {
     const at = path.lastIndexOf("/");
     folderAt(path.slice(0, at) || "/")[path.slice(at + 1)] = { id: path, kind: "file", mode: 0o644 };
-    contents.set(path, Buffer.from(text, "base64"));
+    contents.set(path, bytes);
   }
   return { names, contents };
 }

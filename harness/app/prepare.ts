@@ -17,7 +17,7 @@ import {
   toSimulatedPath,
 } from "./bundling/bundle.ts";
 import { services } from "./databases/index.ts";
-import type { Service } from "./databases/service.ts";
+import type { BundledRole, Service } from "./databases/service.ts";
 import type { App, AppRole, ServiceRole } from "./define.ts";
 import { inMacrotask } from "./drain.ts";
 import { defaultClientMs, type HostedApp } from "./host.ts";
@@ -51,47 +51,20 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
       warnOfOthers(name, `the role ${role}`, fields.options, service.fields);
-      const { built, files = [] } = await service.build(fields.options, { app: name, role, from, root });
+      const bundle = (own: AppRole) => bundleRole(name, path, role, own);
+      const { built, files = [] } = await service.build(fields.options, { app: name, role, from, root, bundle });
       for (const file of files) programs.set(file.name, file);
       roles.push({ name: role, service: fields.service, built });
       continue;
     }
     warnOfOthers(name, `the role ${role}`, fields, roleFields);
-    const { entry, nodes = 1, files = [], modules = [] } = fields;
-    if (typeof entry !== "string") {
-      throw new BundleError(
-        `${name}: the role ${role} has no \`entry\`; write the program's first file, such as "../src/server.ts"`,
-      );
-    }
-    const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
-    const [ownModules, packages] = [modules.filter((one) => one.startsWith(".")), modules.filter((one) => !one.startsWith("."))];
-    const sources = ownModules.flatMap((one) => listFiles(resolve(from, one), "modules")).filter((one) => isModule.test(one));
-    const { replace, setup } = fields;
-    const swapped = findReplacements(`${name}: the role ${role}`, replace, path);
-    const options = { root, from, modules: [...packages, ...sources], replace: swapped };
-    const first = setup === undefined ? undefined : await bundleSetup(`${name}: the setup of the role ${role}`, setup, options);
-    if (first !== undefined) programs.set(first.name, first);
-    const program = await bundleProgram(file, options).catch((error: unknown) => {
-      throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
-    });
-    programs.set(program.name, program);
-    const disk = packFiles(
-      [
-        program.entry,
-        ...[join(root, "package.json")].filter((one) => existsSync(one)),
-        ...program.shown,
-        ...(first?.shown ?? []),
-        ...sources,
-        ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
-      ],
-      root,
-    );
-    programs.set(disk.name, disk);
+    const { program, disk, entry, first } = await bundleRole(name, path, role, fields);
+    for (const one of [...(first === undefined ? [] : [first]), program, disk]) programs.set(one.name, one);
     roles.push({
       name: role,
-      nodes,
+      nodes: fields.nodes ?? 1,
       program: program.name,
-      entry: toSimulatedPath(program.entry, root),
+      entry,
       files: disk.name,
       ...(first && { setup: { program: first.name, entry: toSimulatedPath(first.entry, root) } }),
     });
@@ -108,6 +81,44 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
   };
   const module = `import { hostApp } from "seedquake:app";\nexport const protocol = await hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
   return { module, programs: [...programs.values()] };
+}
+
+/** `path`: that of the app's file. @throws BundleError */
+async function bundleRole(
+  name: string,
+  path: string,
+  role: string,
+  fields: AppRole,
+): Promise<BundledRole & { readonly first: ProgramBundle | undefined }> {
+  const [root, from] = [rootOf(path), dirname(path)];
+  const { entry, files = [], modules = [] } = fields;
+  if (typeof entry !== "string") {
+    throw new BundleError(
+      `${name}: the role ${role} has no \`entry\`; write the program's first file, such as "../src/server.ts"`,
+    );
+  }
+  const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
+  const [ownModules, packages] = [modules.filter((one) => one.startsWith(".")), modules.filter((one) => !one.startsWith("."))];
+  const sources = ownModules.flatMap((one) => listFiles(resolve(from, one), "modules")).filter((one) => isModule.test(one));
+  const { replace, setup } = fields;
+  const swapped = findReplacements(`${name}: the role ${role}`, replace, path);
+  const options = { root, from, modules: [...packages, ...sources], replace: swapped };
+  const first = setup === undefined ? undefined : await bundleSetup(`${name}: the setup of the role ${role}`, setup, options);
+  const program = await bundleProgram(file, options).catch((error: unknown) => {
+    throw error instanceof MissingEntry ? new BundleError(`${name}: ${noEntry(role, entry, path, root)}`) : error;
+  });
+  const disk = packFiles(
+    [
+      program.entry,
+      ...[join(root, "package.json")].filter((one) => existsSync(one)),
+      ...program.shown,
+      ...(first?.shown ?? []),
+      ...sources,
+      ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
+    ],
+    root,
+  );
+  return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
 }
 
 /** @throws BundleError */

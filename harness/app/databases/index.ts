@@ -4,5 +4,5 @@ import type { Service } from "./service.ts";
 
 /** Each is loaded only for an app that uses it. */
 export const services: Readonly<Record<string, () => Promise<Service>>> = {
-  // The servers follow, in the order of their names.
+  postgres: async () => (await import("./postgres/service.ts")).postgresService,
 };

@@ -2,6 +2,8 @@
 
 import type { AppProcess } from "../app-process.ts";
 import type { Bundle } from "../bundling/bundle.ts";
+import type { AppRole } from "../define.ts";
+import type { Image } from "../image.ts";
 
 /** `Options` are what the app's file gives. `Built` is plain JSON, as it goes to every worker. */
 export interface Service<Options extends object = object, Built = unknown> {
@@ -24,11 +26,22 @@ export interface Site {
   /** The folder of the app's file, from which its paths count, and the project's folder. */
   readonly from: string;
   readonly root: string;
+  /** Bundles a program as that of a role, for a step such as migrations. @throws BundleError */
+  bundle(role: AppRole): Promise<BundledRole>;
+}
+
+export interface BundledRole {
+  readonly program: Bundle;
+  /** The initial contents of its disk, and the path of its entry there. */
+  readonly disk: Bundle;
+  readonly entry: string;
 }
 
 export interface Server {
   /** Whether it has a replica that can take over. */
   readonly canFailOver: boolean;
+  /** The initial contents of its disk. Default: empty folders. */
+  readonly image?: Image;
   /**
    * Starts the server in a new process, at boot and at each restart. All that it may use of the world is `proc` and `proc.host`: sockets,
    * files, clocks, timers and chance. After a fail-over it `isPromoted`, and must go on from what its replica had received.

@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { type Causes, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
+import { type Causes, findLostAnswers, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
 import { wordsOf } from "../words/text.ts";
@@ -34,7 +34,7 @@ export type Changes = ReadonlyMap<number, readonly StateChange[]>;
 export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights: Weights, changes: Changes): CauseStep[] {
   const { trace } = run;
   const operations = operationWords(run, words);
-  const causes: Causes = { of: (n) => trace[n - 1] };
+  const causes: Causes = { of: (n) => trace[n - 1], lostAnswer: findLostAnswers(trace) };
   const clients = new Set(run.history.map(({ client }) => client));
   const answered = new Set(trace.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
   const lines = new Map<number, StoryLine[]>();

@@ -1,7 +1,16 @@
 /** Turns a trace record into a story line: its importance, who acted, and what happened. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { crashText, eventWords, fateText, occasionText, type RecordOf, receiptText, shortSite } from "../words/events.ts";
+import {
+  crashText,
+  eventWords,
+  fateText,
+  occasionText,
+  type RecordOf,
+  receiptText,
+  sentText,
+  shortSite,
+} from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import type { OperationWords } from "../words/operations.ts";
 import { ms, wordsOf } from "../words/text.ts";
@@ -50,6 +59,34 @@ export interface Causes {
   cameAgain?(n: number): boolean;
   /** The description of this fault if it begins with a crash. The crash's line then reports it. */
   begunWith?(id: string): string | undefined;
+  /** Whether the answer to a statement never reached its sender. */
+  lostAnswer?(statement: RecordOf<"statement">): boolean;
+}
+
+/** Finds statements after which their sender stopped, or their connection did, before any data came back on it. */
+export function findLostAnswers(trace: readonly TraceRecord[]): (statement: RecordOf<"statement">) => boolean {
+  const lost = new Set<number>();
+  const open = new Map<number, RecordOf<"statement">[]>();
+  const lose = (isMeant: (statement: RecordOf<"statement">) => boolean): void => {
+    for (const [connection, statements] of open) {
+      if (!isMeant(statements[0]!)) continue;
+      for (const { n } of statements) lost.add(n);
+      open.delete(connection);
+    }
+  };
+  for (const record of trace) {
+    if (record.kind === "statement" && record.waitsFor === undefined && record.from !== record.node)
+      open.set(record.connection, [...(open.get(record.connection) ?? []), record]);
+    else if (record.kind === "crash") lose(({ from }) => from === record.node);
+    else if (record.kind === "order") lose(({ from, node }) => from === record.node && node === record.breaks?.peer);
+    else if (record.kind === "deliver" && record.tcp !== undefined) {
+      const connection = Math.abs((record.message as { readonly c: number }).c);
+      if (open.get(connection)?.[0]?.from !== record.node) continue;
+      if (record.tcp === "data") open.delete(connection);
+      else if (record.tcp === "reset" || record.tcp === "end") lose((statement) => statement.connection === connection);
+    }
+  }
+  return ({ n }) => lost.has(n);
 }
 
 const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "terminate", "pause"]);
@@ -119,6 +156,17 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
         where: record.site === undefined ? "" : ` (${shortSite(record.site)})`,
       };
       return { ...line(rank.fact, parts.what + parts.why + parts.where), from, parts, fold: `${node} fact ${record.name}` };
+    }
+    case "statement": {
+      // Its sender is the one who acts, at the line that wrote the message.
+      const site = cause?.kind === "deliver" ? causes.of(cause.cause)?.site : record.site;
+      const where = site === undefined ? "" : ` (${shortSite(site)})`;
+      const isLost = causes.lostAnswer?.(record) === true;
+      const isOwn = record.waitsFor !== undefined || from === undefined || from === record.from;
+      const parts = { what: sentText(record, isLost), why: "", where: isOwn ? where : "" };
+      const own = isLost ? rank.operation : record.verb === "BEGIN" ? rank.message : rank.fact;
+      const fold = `${record.from} ${record.connection} ${parts.what}`;
+      return { ...line(own, parts.what + parts.where, record.from), from: node, parts, fold };
     }
     case "send": {
       const fate = fateText(record);

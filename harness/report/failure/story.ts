@@ -11,7 +11,7 @@ import { wrapped } from "../words/wrap.ts";
 import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { chooseLines } from "./story-choice.ts";
-import { type Causes, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
+import { type Causes, findLostAnswers, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
 import { accusationOf } from "./story-relevance.ts";
 
 /** The maximum number of lines, so that a story fits on one screen. */
@@ -67,6 +67,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   const crashing = findCrashBeginnings(until);
   const causes: Causes = {
     of: (n) => records.get(n),
+    lostAnswer: findLostAnswers(trace),
     cameAgain: (n) => copies.has(n),
     begunWith: (id) => crashing.at.get(id)?.what,
   };

@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { messageDetail, messageName } from "./messages.ts";
-import { count, formatData, visible } from "./text.ts";
+import { count, cut, formatData, visible } from "./text.ts";
 
 export type RecordOf<K extends TraceRecord["kind"]> = Extract<TraceRecord, { kind: K }>;
 
@@ -85,12 +85,8 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       return say("s", `syncs ${record.of === undefined ? "its disk" : visible(record.of)}`, "sync");
     case "fact":
       return say("*", factText(record));
-    case "statement": {
-      const { text, from, result, error, waitsFor } = record;
-      const outcome = waitsFor === undefined ? (error ?? result) : `waits for a lock of ${waitsFor}`;
-      const label = visible(`${text}${outcome === undefined ? "" : ` -> ${outcome}`}`);
-      return say("*", `runs for ${from}: ${label}`, `${from} ${label}`);
-    }
+    case "statement":
+      return say("*", `runs for ${record.from}: ${statementText(record)}`, `${record.from} ${statementText(record)}`);
     case "goal":
       return say("!", `reaches the goal "${visible(record.name)}"`, visible(record.name));
     case "log":
@@ -165,6 +161,31 @@ export function occasionText(record: TraceRecord | undefined, adjective = ""): s
 function factText({ name, data, request = name }: RecordOf<"fact">): string {
   const shown = formatData(data ?? {});
   return shown === "{}" ? visible(name) : `${visible(request)} ${shown}${visible(name.slice(request.length))}`;
+}
+
+/** A statement is cut to this length, so that its outcome fits into the line. */
+const longestStatement = 80;
+
+/** "update accounts ... -> UPDATE 1", "update accounts ... -> waits for api1's lock on accounts" */
+function statementText(record: RecordOf<"statement">): string {
+  const outcome = record.waitsFor === undefined ? (record.error ?? record.result) : waitText(record);
+  const text = cut(visible(record.text), longestStatement);
+  return outcome === undefined || outcome === record.verb ? text : `${text} -> ${visible(outcome)}`;
+}
+
+function waitText({ from, waitsFor, writes = [] }: RecordOf<"statement">): string {
+  const lock = waitsFor === from ? "another of its connections' lock" : `${waitsFor}'s lock`;
+  return `waits for ${lock}${writes.length === 1 ? ` on ${writes[0]}` : ""}`;
+}
+
+/** A statement as its sender's act: "runs ...", "waits for api1's lock on accounts: ...". `isLost`: its answer never reached the sender. */
+export function sentText(record: RecordOf<"statement">, isLost: boolean): string {
+  const text = cut(visible(record.text), longestStatement);
+  if (record.waitsFor !== undefined) return `${visible(waitText(record))}: ${text}`;
+  // PostgreSQL answers ROLLBACK to the COMMIT of a transaction that has failed.
+  const hasEffect = record.verb === "COMMIT" ? record.result !== "ROLLBACK" : record.writes !== undefined;
+  if (!isLost || !hasEffect || record.error !== undefined) return `runs ${statementText(record)}`;
+  return record.verb === "COMMIT" ? "COMMIT took effect, its answer was lost" : `runs ${text}; its answer was lost`;
 }
 
 /** Shortens a source location to "raft.ts:214". */

@@ -1,0 +1,116 @@
+import { beforeAll, describe, expect, it } from "vitest";
+import { freshServers, type Sessions, schema } from "./testing/sessions.ts";
+import { message, startup } from "./wire.ts";
+
+let fresh: (seed?: number) => Sessions;
+beforeAll(async () => {
+  fresh = await freshServers(`${schema}; create role reader; grant select on account to reader`);
+});
+
+const take = (id: number): string => `update account set balance = balance + 1 where id = ${id}`;
+
+describe("several backends", () => {
+  it("let a statement wait for a lock, and say for whose", () => {
+    const db = fresh();
+    db.send("a", `begin; ${take(1)}`);
+    expect(db.send("b", `${take(1)} returning balance`)).toBe("");
+    expect(db.statements.at(-1)).toMatchObject({ node: "b", verb: "UPDATE", waitsFor: "a", writes: ["account"] });
+    expect(db.send("a", "commit")).toBe("a: COMMIT | b: (102) UPDATE 1");
+  });
+
+  it("keep the row locks and the snapshot of a statement that waits", () => {
+    const db = fresh();
+    db.send("a", `begin; ${take(2)}`);
+    db.send("b", "begin isolation level repeatable read; update account set balance = 0");
+    expect(db.send("c", "select id from account where id = 1 for update nowait")).toBe("c: ERROR 55P03");
+    expect(db.send("a", "commit")).toContain("ERROR 40001");
+  });
+
+  it("find a deadlock after a second", () => {
+    const db = fresh();
+    db.send("a", `begin; ${take(1)}`);
+    db.send("b", `begin; ${take(2)}`);
+    db.send("a", take(2), 10);
+    expect(db.send("b", take(1), 980)).toBe("");
+    expect(db.pass(20)).toBe("a: ERROR 40P01 | b: UPDATE 1");
+  });
+
+  it("release the locks of a client that hangs up", () => {
+    const db = fresh();
+    const a = db.open("a");
+    db.send("a", `begin; ${take(1)}`);
+    db.send("b", `${take(1)} returning balance`);
+    a.hangUp();
+    expect(db.pass(0)).toBe("a is closed | b: (101) UPDATE 1");
+  });
+
+  it("notify a listener when the transaction commits", () => {
+    const db = fresh();
+    db.send("a", "listen news");
+    expect(db.send("b", "begin; notify news")).toBe("b: BEGIN NOTIFY");
+    expect(db.send("b", "commit")).toBe("b: COMMIT | a: NOTIFY news");
+  });
+
+  it("serve more connections than were started ahead, and changes of the schema", () => {
+    const db = fresh();
+    for (let i = 0; i < 15; i++) expect(db.send(`s${i}`, take(1))).toBe(`s${i}: UPDATE 1`);
+    expect(db.send("s0", "drop table once; alter table account add note text")).toBe("s0: DROP TABLE ALTER TABLE");
+    expect(db.send("s14", "select * from account where id = 1")).toBe("s14: (1,115,) SELECT 1");
+  });
+});
+
+describe("time is virtual", () => {
+  it.each([
+    ["set lock_timeout = 300", take(1), "b: ERROR 55P03"],
+    ["set statement_timeout = 300", "select pg_sleep(60)", "b: ERROR 57014"],
+    ["select", "select pg_sleep(0.3)", "b: () SELECT 1"],
+    ["set idle_in_transaction_session_timeout = 300", "begin", "b: ERROR 25P03 | b is closed"],
+  ])("%s; %s", (setting, sql, outcome) => {
+    const db = fresh();
+    db.send("a", `begin; ${take(1)}`);
+    db.send("b", setting);
+    db.send("b", sql, 295);
+    expect(db.pass(10)).toBe(outcome);
+  });
+});
+
+describe("a connection", () => {
+  it("is cancelled by a request, and by another session", () => {
+    const db = fresh();
+    const { pid } = db.open("a").backend!;
+    const request = Buffer.alloc(12);
+    request.writeInt32BE(80_877_102);
+    request.writeInt32BE(pid, 4);
+    db.send("a", "select pg_sleep(60)");
+    db.open("request", message("", request));
+    expect(db.pass(0)).toBe("request is closed | a: ERROR 57014");
+    expect(db.send("b", `select pg_terminate_backend(${pid})`)).toBe("b: (t) SELECT 1 | a: ERROR 57P01 | a is closed");
+  });
+
+  it("takes its settings, and the rights of its role if that exists", () => {
+    const db = fresh();
+    db.open("a", startup({ user: "reader", application_name: "bank", options: "-c work_mem=9MB" }));
+    const asked = "select current_user, current_setting('application_name'), current_setting('work_mem')";
+    expect(db.send("a", asked)).toBe("a: (reader,bank,9MB) SELECT 1");
+    expect(db.send("a", take(1))).toBe("a: ERROR 42501");
+    db.open("b", startup({ user: "x", no_such_setting: "1" }));
+    expect(db.pass(0)).toBe("b: ERROR 42704 | b is closed");
+  });
+
+  it("copies rows in", () => {
+    const db = fresh();
+    db.send("a", "copy once from stdin");
+    db.send("a", message("d", "1\t1\n"));
+    expect(db.send("a", message("c"))).toBe("a: COPY 1");
+  });
+
+  it("gets its chance from the seed", () => {
+    const drawn = (seed: number): string[] => {
+      const db = fresh(seed);
+      return ["a", "b"].map((node) => db.send(node, "select gen_random_uuid(), random()").slice(3));
+    };
+    const [first, other, again] = [drawn(1), drawn(2), drawn(1)];
+    expect(again).toEqual(first);
+    expect(new Set([...first, ...other]).size).toBe(4);
+  });
+});

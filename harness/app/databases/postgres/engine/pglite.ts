@@ -1,0 +1,192 @@
+/**
+ * The npm package of PGlite: PostgreSQL compiled to WebAssembly. Its binary is not changed, but the engine relies on the layout of a few of
+ * PostgreSQL's structures, so only one exact build will do.
+ */
+
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { webAssembly } from "../../../builtins/webassembly.ts";
+
+export const pglite = {
+  name: "@electric-sql/pglite",
+  version: "0.6.4",
+  sha256: "c1a3ac5a4d29723133b4fdff6dc8ea7d0e2754dd3820992ca72a525a35cb7ad8",
+} as const;
+
+/** The folder with the package's files, from the first of these folders that has the right build. */
+export function findPglite(folders: readonly string[]): string | undefined {
+  for (const folder of folders) {
+    for (const modules of createRequire(join(folder, "any.js")).resolve.paths(pglite.name) ?? []) {
+      const binary = join(modules, pglite.name, "dist", "pglite.wasm");
+      if (existsSync(binary) && createHash("sha256").update(readFileSync(binary)).digest("hex") === pglite.sha256)
+        return dirname(binary);
+    }
+  }
+  return undefined;
+}
+
+/** The functions of the binary that are used. Pointers are numbers. */
+export interface Functions {
+  __main_argc_argv(count: number, words: number): number;
+  _emscripten_timeout(which: number, now: number): void;
+  emscripten_get_sbrk_ptr(): number;
+  malloc(bytes: number): number;
+  free(at: number): void;
+  dlopen(path: number, flags: number): number;
+  dlsym(library: number, name: number): number;
+  getpid(): number;
+  pgl_getMyProcPort(): number;
+  pgl_pq_flush(): void;
+  pgl_run_atexit_funcs(): void;
+  pgl_set_use_native_sockets(on: number): void;
+  pgl_setPGliteActive(on: number): void;
+  pgl_startPGlite(): void;
+  CommitTransactionCommand(): void;
+  get_rel_name(oid: number): number;
+  get_role_oid(name: number, mayBeMissing: number): number;
+  OidFunctionCall1Coll(oid: number, collation: number, argument: bigint): bigint;
+  on_shmem_exit(callback: number, argument: bigint): void;
+  pgstat_bestart_initial(): void;
+  PostgresMainLongJmp(): void;
+  PostgresMainLoopOnce(): void;
+  PostgresSendReadyForQueryIfNecessary(): void;
+  pq_buffer_remaining_data(): number;
+  ProcessInterrupts(): void;
+  ProcessStartupPacket(port: number, isTlsDone: number, isGssDone: number): number;
+  procsignal_sigusr1_handler(signal: number): void;
+  SetConfigOption(name: number, value: number, context: number, source: number): void;
+  StartTransactionCommand(): void;
+}
+
+/** Each holds the address of the variable of its name; the first two hold the addresses that they are named for. */
+export type Variable =
+  | "__stack_pointer"
+  | "__heap_base"
+  | "ClientAuthentication_hook"
+  | "ExecutorCheckPerms_hook"
+  | "InterruptPending"
+  | "MyBackendType"
+  | "MyLatch"
+  | "MyProc"
+  | "MyProcPid"
+  | "ProcDiePending"
+  | "QueryCancelPending"
+  | "shmem_startup_hook";
+
+export type Exports = Functions & Readonly<Record<Variable, { value: number }>>;
+
+/** A function that the binary imports. Its arguments of 64 bits arrive as bigint. */
+export type Import = (...args: never[]) => unknown;
+
+export interface Binary {
+  readonly exports: Exports;
+  /** Makes a function of ours callable by a pointer. `signature`: as emscripten writes it, such as "vii". */
+  pointerTo(call: Import, signature: string): number;
+  /** The files that come with PostgreSQL, by path: time zones, scripts of extensions, libraries. */
+  readonly files: Map<string, Buffer>;
+  /** Loads a library among `files`, and resolves all its functions, so that their pointers do not depend on the order of their use. */
+  loadLibrary(path: string): void;
+}
+
+interface Emscripten {
+  ENV: Record<string, string>;
+  FS: {
+    readdir(path: string): string[];
+    stat(path: string): { readonly mode: number };
+    isDir(mode: number): boolean;
+    readFile(path: string): Uint8Array;
+    writeFile(path: string, bytes: Uint8Array): void;
+  };
+  addFunction(call: Import, signature: string): number;
+  stringToNewUTF8(text: string): number;
+}
+
+type Imports = Record<string, Record<string, unknown>>;
+
+const environment = { HOME: "/home/postgres", USER: "postgres", LANG: "en_US.UTF-8", TZ: "UTC", ICU_DATA: "/pglite/icu" };
+const [resolveNow, forAll] = [0x2, 0x100];
+
+/** Makes an instance of the binary. `replace` may return a function in place of each one that it imports. */
+export async function instantiate(
+  folder: string,
+  memory: object,
+  replace: (name: string, own: Import) => Import | undefined,
+): Promise<Binary> {
+  const { default: create } = createRequire(join(folder, "any.js"))("./pglite.cjs") as {
+    default(options: object): Promise<Emscripten>;
+  };
+  let instance: { readonly exports: object } | undefined;
+  const runtime = await create({
+    thisProgram: "/pglite/bin/postgres",
+    noExitRuntime: true,
+    wasmMemory: memory,
+    getPreloadedPackage: () => new Uint8Array(readFileSync(join(folder, "pglite.data"))).buffer,
+    preRun: [({ ENV }: Emscripten) => Object.assign(ENV, environment)],
+    instantiateWasm(imports: Imports, done: (instance: object, module: object) => void) {
+      for (const space of new Set([imports["env"]!, imports["wasi_snapshot_preview1"]!])) {
+        for (const [name, own] of Object.entries(space)) {
+          const ours = typeof own === "function" ? replace(name, own as Import) : undefined;
+          // Emscripten keeps a function's signature as its property.
+          if (ours !== undefined) space[name] = Object.assign(ours, own);
+        }
+      }
+      const module = new webAssembly.Module(readFileSync(join(folder, "pglite.wasm")));
+      instance = new webAssembly.Instance(module, imports);
+      done(instance, module);
+    },
+  });
+  const exports = instance!.exports as unknown as Exports;
+  const files = new Map(filesBelow(runtime, "/pglite"));
+  return {
+    exports,
+    files,
+    pointerTo: (call, signature) => runtime.addFunction(call, signature),
+    loadLibrary(path) {
+      const bytes = files.get(path)!;
+      runtime.FS.writeFile(path, bytes);
+      const library = exports.dlopen(runtime.stringToNewUTF8(path), resolveNow | forAll);
+      if (library === 0) throw new Error(`PostgreSQL cannot load ${path}`);
+      for (const { name, kind } of webAssembly.Module.exports(new webAssembly.Module(bytes))) {
+        if (kind !== "function" || name.startsWith("__")) continue;
+        const text = runtime.stringToNewUTF8(name);
+        exports.dlsym(library, text);
+        exports.free(text);
+      }
+    },
+  };
+}
+
+function filesBelow(runtime: Emscripten, path: string): [string, Buffer][] {
+  const { FS } = runtime;
+  if (!FS.isDir(FS.stat(path).mode)) return [[path, Buffer.from(FS.readFile(path))]];
+  return FS.readdir(path).flatMap((name) => (name.startsWith(".") ? [] : filesBelow(runtime, `${path}/${name}`)));
+}
+
+export function hasExtension(folder: string, name: string): boolean {
+  return /^[\w-]+$/.test(name) && existsSync(archiveOf(folder, name));
+}
+
+/** The trigger functions of PostgreSQL's contrib/spi share one archive. */
+const spi: ReadonlySet<string> = new Set(["autoinc", "insert_username", "moddatetime", "refint"]);
+const archiveOf = (folder: string, name: string): string => join(folder, `${spi.has(name) ? "spi" : name}.tar.gz`);
+
+/** The files of an extension that comes with the package, by their paths among those of `Binary`. */
+export function filesOfExtension(folder: string, name: string): [string, Buffer][] {
+  return untar(gunzipSync(readFileSync(archiveOf(folder, name)))).map(([path, bytes]) => [`/pglite/${path}`, bytes]);
+}
+
+/** The files of a tar archive whose names are short. The name of a folder ends with a slash. */
+function untar(archive: Buffer): [string, Buffer][] {
+  const found: [string, Buffer][] = [];
+  for (let at = 0; at < archive.length && archive[at] !== 0; ) {
+    const name = archive.toString("utf8", at, at + 100).replace(/\0.*/s, "");
+    const size = Number.parseInt(archive.toString("latin1", at + 124, at + 136), 8);
+    const isFolder = archive[at + 156] === "5".charCodeAt(0);
+    found.push([isFolder ? name.replace(/\/?$/, "/") : name, archive.subarray(at + 512, at + 512 + size)]);
+    at += 512 + Math.ceil(size / 512) * 512;
+  }
+  return found;
+}

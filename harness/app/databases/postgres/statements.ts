@@ -1,0 +1,93 @@
+/** Reads from the messages of a connection which statement runs and what came of it, for stories and for faults that wait for one. */
+
+import { isUtf8 } from "node:buffer";
+import { letterOf, problemOf, split, stringsOf, valuesAt } from "./wire.ts";
+
+const [longestText, longestValue, longestResult, rowsShown] = [300, 40, 90, 3];
+
+const cut = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 3)}...` : text);
+
+function valueText(value: Buffer | undefined): string {
+  if (value === undefined) return "NULL";
+  if (!isUtf8(value) || value.some((byte) => byte < 9)) return cut(`0x${value.toString("hex", 0, longestValue)}`, longestValue);
+  const text = cut(value.toString(), longestValue);
+  return /^-?\d+(?:\.\d+)?$/.test(text) ? text : `'${text}'`;
+}
+
+export interface Outcome {
+  readonly result?: string;
+  readonly error?: string;
+}
+
+export class StatementReader {
+  /** The statement that the backend has been given, with its parameters filled in. */
+  text: string | undefined;
+  private readonly prepared = new Map<string, string>();
+  private readonly portals = new Map<string, string>();
+  private lastParsed: string | undefined;
+  private rows: string[] = [];
+  private tag: string | undefined;
+  private error: string | undefined;
+  private rest: Buffer = Buffer.alloc(0);
+
+  /** The first word of the statement, in capitals. END is another word for COMMIT. */
+  get verb(): string {
+    const word = /^(?:\/\*.*?\*\/|[\s(])*([a-z]+)/i.exec(this.text ?? "")?.[1]?.toUpperCase() ?? "";
+    return word === "END" ? "COMMIT" : word;
+  }
+
+  /** Takes a message of the client. */
+  asked(whole: Buffer): void {
+    const letter = letterOf(whole);
+    if (!"QPBE".includes(letter)) return;
+    const [first = "", second = ""] = stringsOf(whole, 2);
+    const tidy = (sql: string): string =>
+      sql
+        .replace(/^(?:\s*--.*\n)+/, "")
+        .slice(0, 4 * longestText)
+        .replace(/\s+/g, " ")
+        .trim();
+    if (letter === "Q") this.text = cut(tidy(first), longestText);
+    else if (letter === "E") this.text = this.portals.get(first) ?? "";
+    else if (letter === "P") {
+      this.lastParsed = tidy(second);
+      this.prepared.set(first, this.lastParsed);
+    } else {
+      const formats = whole.indexOf(0, whole.indexOf(0, 5) + 1) + 1;
+      const values = formats + 2 > whole.length ? [] : valuesAt(whole, formats + 2 + 2 * whole.readUInt16BE(formats));
+      const fill = (place: string, n: string): string => (Number(n) <= values.length ? valueText(values[Number(n) - 1]) : place);
+      this.portals.set(first, cut((this.prepared.get(second) ?? "").replace(/\$(\d+)/g, fill), longestText));
+    }
+  }
+
+  /** Takes bytes of the server, and returns the messages that they complete. */
+  answered(bytes: Buffer): Buffer[] {
+    const [messages, rest] = split(this.rest.length === 0 ? bytes : Buffer.concat([this.rest, bytes]));
+    this.rest = rest;
+    for (const whole of messages) {
+      const letter = letterOf(whole);
+      if (letter === "D" && this.rows.length <= rowsShown) this.rows.push(`(${valuesAt(whole, 5).map(valueText).join(", ")})`);
+      else if (letter === "C") [this.tag] = stringsOf(whole, 1);
+      else if (letter === "E") {
+        const { code, text } = problemOf(whole);
+        this.error = cut(`${code} ${text}`, longestText);
+        // A statement may fail when it is only prepared.
+        this.text ??= this.lastParsed && cut(this.lastParsed, longestText);
+      }
+    }
+    return messages;
+  }
+
+  get outcome(): Outcome {
+    if (this.error !== undefined) return { error: this.error };
+    const rows = this.rows.map((row, i) => (i < rowsShown ? row : "...")).join(" ");
+    const isSelect = this.tag?.startsWith("SELECT") === true;
+    const result = isSelect ? rows || "no rows" : `${this.tag ?? ""} ${rows}`.trim();
+    return result === "" ? {} : { result: cut(result, longestResult) };
+  }
+
+  /** The statement has ended. */
+  clear(): void {
+    [this.text, this.lastParsed, this.tag, this.error, this.rows] = [undefined, undefined, undefined, undefined, []];
+  }
+}
