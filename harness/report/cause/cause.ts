@@ -2,6 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { findLostAnswers } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
 import { messageName } from "../words/messages.ts";
 import { valuesOf, visible } from "../words/text.ts";
@@ -17,6 +18,7 @@ import type { CauseStep } from "./step.ts";
 /** Violations of these families do not show in the answers of clients. */
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
 const mostAnswers = 4;
+const mostStatements = 6;
 
 export interface Cause {
   readonly headline: string;
@@ -75,6 +77,7 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }
   for (const n of findMentionedFacts(run)) add(handlerOf(trace, n), 0.9);
+  for (const n of findLastStatements(run)) add(handlerOf(trace, n), 0.8);
   if (violation?.check === "liveness") for (const n of findLastRequests(run, changes)) add(n, 0.9);
   return ends;
 }
@@ -132,6 +135,17 @@ function findMentionedFacts({ trace, violation }: TracedRun): number[] {
     .sort((a, b) => b.shared - a.shared || b.n - a.n)
     .slice(0, 3)
     .map(({ n }) => n);
+}
+
+/** A database shows no state, so its last statements stand for it: commits whose answer was lost, and what led up to its last write. */
+function findLastStatements({ trace, violation }: TracedRun): number[] {
+  const all = trace.filter((record) => record.kind === "statement").filter(({ atUs }) => atUs <= (violation?.atUs ?? atUs));
+  if (all.length === 0) return [];
+  const isLost = findLostAnswers(trace);
+  const touching = all
+    .slice(0, all.findLastIndex(({ writes }) => writes !== undefined) + 1)
+    .filter((one) => one.writes ?? one.reads);
+  return [...touching.slice(-mostStatements), ...all.filter((one) => one.verb === "COMMIT" && isLost(one))].map(({ n }) => n);
 }
 
 /** For unanswered operations: the last delivery of a request, and the events that explain the receiver's state then. */
