@@ -48,16 +48,16 @@ function keep(files: Files, path: string, bytes: Buffer): void {
 }
 
 /** Makes the data folder that of the replica, if it `isPromoted` now or a crash has interrupted that. */
-export function promote(files: Files, image: Image, isPromoted: boolean): void {
+export function promote(files: Files, image: Image, imageWalEnd: number, isPromoted: boolean): void {
   if (isPromoted) keep(files, promotingFile, Buffer.alloc(0));
   if (files.find(files.split(promotingFile)) === undefined) return;
   const received = files.find(files.split(lengthFile));
-  const length = received === undefined ? 0 : Number(files.read(received).toString());
+  const length = Math.max(imageWalEnd, received === undefined ? 0 : Number(files.read(received).toString()) || 0);
   const restore = (folder: Entry, path: string): void => {
     const first = image.names.get(path)!;
     for (const [name, entry] of Object.entries(files.names(folder))) {
       const start = startOfSegment(`${path}/${name}`);
-      if (start !== undefined) cutSegment(files, entry, length - start, image.contents.get(`${path}/${name}`));
+      if (start !== undefined) cutSegment(files, entry, length - start);
       else if (first[name] === undefined) files.remove(`${path}/${name}`);
     }
     for (const [name, { kind }] of Object.entries(first)) {
@@ -72,10 +72,9 @@ export function promote(files: Files, image: Image, isPromoted: boolean): void {
   files.sync(files.must("/tmp"));
 }
 
-/** The replica has at least what the image has. */
-function cutSegment(files: Files, entry: Entry, length: number, first: Buffer | undefined): void {
+function cutSegment(files: Files, entry: Entry, length: number): void {
   const size = files.size(entry);
-  files.truncate(entry, Math.min(size, Math.max(length, (first?.findLastIndex((byte) => byte !== 0) ?? -1) + 1)));
+  files.truncate(entry, Math.min(size, Math.max(0, length)));
   files.truncate(entry, size);
   files.sync(entry);
 }

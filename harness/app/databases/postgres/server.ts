@@ -20,7 +20,9 @@ const keepAliveMs = 5_000;
 
 /** Starts the server once, so that a run's first start is only a copy. */
 export function serverOf(engine: Engine, from: Image, port: number, replication: Replication): Server {
-  const { started, image } = new Workshop(engine, from).freeze();
+  const workshop = new Workshop(engine, from);
+  const { started, image } = workshop.freeze();
+  const { walEnd } = workshop;
   /** By machine, so that the memory of a killed server is freed at the next start. */
   const running = new WeakMap<Files, Database>();
   return {
@@ -35,7 +37,7 @@ export function serverOf(engine: Engine, from: Image, port: number, replication:
         files.create(usedFile, "file", 0o600);
         files.sync(files.must("/tmp"));
       }
-      promote(files, image, isPromoted);
+      promote(files, image, walEnd, isPromoted);
       const replica = replication === "none" ? undefined : new Replica(proc, replication === "synchronous");
       const place = {
         files,

@@ -28,6 +28,8 @@ export class Workshop {
   readonly database: Database;
   readonly files: Files;
   elapsedMs = 0;
+  /** Where the durable write-ahead log ends. */
+  walEnd = 0;
   private readonly engine: Engine;
 
   /** @throws Error with PostgreSQL's own words if it cannot start */
@@ -44,9 +46,12 @@ export class Workshop {
     const print = (text: string): void => {
       printed += text;
     };
+    const flushed = (position: number): void => {
+      this.walEnd = position;
+    };
     const clocks = { now: () => workshopMs + this.elapsedMs, elapsed: () => this.elapsedMs };
     try {
-      this.database = new Database(engine, { files: this.files, ...clocks, fill, print }, started);
+      this.database = new Database(engine, { files: this.files, ...clocks, fill, print, flushed }, started);
     } catch (thrown) {
       throw typeof thrown === "symbol" ? new Error(`PostgreSQL does not start: ${printed.replace(/\s+/g, " ").trim()}`) : thrown;
     }
