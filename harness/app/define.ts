@@ -139,3 +139,16 @@ export interface PostgresOptions {
 export function postgres(options: PostgresOptions = {}): ServiceRole {
   return { service: "postgres", options };
 }
+
+/** The options of a Redis server. */
+export interface RedisOptions {
+  /** Turns the append-only file on, and says when it is synced, as in redis.conf. Without it, a restart loses all data. */
+  readonly appendfsync?: "always" | "everysec" | "no";
+  /** 1 adds an asynchronous replica, which WAIT waits for and the fault `fail-over` promotes. Default: 0. */
+  readonly replicas?: number;
+}
+
+/** A role that is seedquake's own Redis server on port 6379, for any user and password. It answers as Redis 7.0 does. */
+export function redis(options: RedisOptions = {}): ServiceRole {
+  return { service: "redis", options };
+}

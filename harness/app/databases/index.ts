@@ -5,4 +5,5 @@ import type { Service } from "./service.ts";
 /** Each is loaded only for an app that uses it. */
 export const services: Readonly<Record<string, () => Promise<Service>>> = {
   postgres: async () => (await import("./postgres/service.ts")).postgresService,
+  redis: async () => (await import("./redis/service.ts")).redisService,
 };

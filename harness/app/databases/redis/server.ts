@@ -14,6 +14,7 @@ export interface Statement {
   readonly keys: readonly string[];
   /** Undefined while it waits. */
   readonly reply: Reply | undefined;
+  readonly hasWritten: boolean;
 }
 
 /**
@@ -243,14 +244,15 @@ export class RedisServer implements Shared {
     };
     const cancel = result.timeoutMs > 0 ? this.around.after(result.timeoutMs, timeOut) : undefined;
     this.blocked.set(session, { wait: result, request, cancel });
-    this.around.stated({ session, request, keys: result.keys, reply: undefined });
+    this.around.stated({ session, request, keys: result.keys, reply: undefined, hasWritten: false });
   }
 
   private finish(session: Session, request: readonly string[], reply: Reply, isQuiet = false): void {
+    const hasWritten = this.writes.length > 0;
     this.commit();
     session.offset = this.offset;
     session.output += encode(reply, session.protocol);
-    if (!isQuiet) this.around.stated({ session, request, keys: [...this.keys], reply });
+    if (!isQuiet) this.around.stated({ session, request, keys: [...this.keys], reply, hasWritten });
   }
 
   private run(session: Session, request: readonly string[]): Reply | Wait {

@@ -39,12 +39,18 @@ function toLua(reply: Reply): Value {
   return toLua(reply.kind === "map" || reply.kind === "pairs" ? reply.items.flat(1) : (reply.items as Reply[]));
 }
 
-function toReply(value: Value): Reply {
+/** A table may hold itself. */
+const deepestReply = 200;
+
+function toReply(value: Value, depth = 0): Reply {
+  if (depth > deepestReply) return error("ERR reached lua stack limit");
   if (typeof value === "number") return Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : minLong;
   if (!(value instanceof Table)) return typeof value === "string" ? value : value === true ? 1 : null;
   const [err, text, end] = [value.get("err"), value.get("ok"), value.list.indexOf(undefined)];
   if (typeof err === "string") return error(err);
-  return typeof text === "string" ? status(text) : value.list.slice(0, end < 0 ? undefined : end).map(toReply);
+  return typeof text === "string"
+    ? status(text)
+    : value.list.slice(0, end < 0 ? undefined : end).map((item) => toReply(item, depth + 1));
 }
 
 function send({ server, session, name }: Call, { all }: Given): Reply {
@@ -118,7 +124,7 @@ const evaluates = (isBySha: boolean): Command =>
     if (count < 0) refuse("Number of keys can't be negative");
     const sha = isBySha ? script.toLowerCase() : load(call, script);
     if (!call.server.scripts.has(sha)) refuseAs("NOSCRIPT No matching script. Please use EVAL.");
-    Object.assign(running, { line: 0, steps: 0 });
+    Object.assign(running, { line: 0, steps: 0, depth: 0 });
     try {
       return toReply(compiled.get(sha)!(globalsFor(call, words.slice(0, count), words.slice(count))));
     } catch (thrown) {

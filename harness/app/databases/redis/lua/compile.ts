@@ -15,6 +15,8 @@ type Get<T = Value> = (frame: Frame) => T;
 type Step = Get<Value[] | "break" | undefined>;
 
 const mostSteps = 20_000_000;
+/** Lua allows about 20,000 nested calls. Ours lie on the stack of JavaScript, whose end differs from run to run and must not be reached. */
+const mostDepth = 200;
 const lineOf = (node: Node): number => node.loc!.start.line;
 const endOf = (node: Node): number => (node as Node & { readonly range: [number, number] }).range[1];
 const handler = (value: Value, event: string): Value => (value instanceof Table ? value.meta?.get(event) : undefined);
@@ -188,7 +190,12 @@ class Compiler {
       const captured = cells.slice();
       return (args) => {
         const frame = { cells: captured.slice(), rest: args.slice(names.length), globals };
-        return (bind(frame, args) ?? run(frame) ?? []) as Value[];
+        try {
+          if (++running.depth > mostDepth) fail("stack overflow");
+          return (bind(frame, args) ?? run(frame) ?? []) as Value[];
+        } finally {
+          running.depth--;
+        }
       };
     };
   }

@@ -6,8 +6,8 @@ export type Callable = (args: Value[]) => Value[];
 /** `null` is cjson.null. */
 export type Value = undefined | null | boolean | number | string | Table | Callable;
 
-/** The line that is running and the steps so far. Scripts never overlap, and each begins by resetting this. */
-export const running = { line: 0, steps: 0 };
+/** The line that is running, the steps so far and the depth of calls. Scripts never overlap, and each begins by resetting this. */
+export const running = { line: 0, steps: 0, depth: 0 };
 
 export class LuaError {
   readonly value: Value;

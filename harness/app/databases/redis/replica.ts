@@ -1,0 +1,44 @@
+/** A replica is the beginning of the primary's log. It is kept off the primary's disk, so that faults of that disk do not reach it. */
+
+import type { AppProcess } from "../../app-process.ts";
+import type { LogEntry } from "./server.ts";
+
+/** How long after a write the replica has it, in ms. */
+const lagMs = { min: 1, max: 100 };
+
+export class Replica {
+  readonly address = "replica";
+  private log: LogEntry[] = [];
+  private isPromoted = false;
+  private dueMs = 0;
+
+  /** How many entries it has. */
+  get offset(): number {
+    return this.log.length;
+  }
+
+  /** What the next primary starts from, if a fail-over is under way. */
+  get inheritance(): readonly LogEntry[] | undefined {
+    return this.isPromoted ? this.log : undefined;
+  }
+
+  promote(): void {
+    this.isPromoted = true;
+  }
+
+  /** Copies a primary that has just started. As in Redis, the replica thereby forgets what that primary has lost. */
+  follow(log: readonly LogEntry[]): void {
+    [this.log, this.isPromoted, this.dueMs] = [[...log], false, 0];
+  }
+
+  /** The entry is lost if the primary's process ends before it arrives. */
+  send(proc: AppProcess, entry: LogEntry, acknowledged: () => void): void {
+    const { host } = proc;
+    // A microsecond between two entries keeps them in order, whatever the rounding.
+    this.dueMs = Math.max(this.dueMs + 0.001, host.elapsed() + lagMs.min + (host.draw() % (lagMs.max - lagMs.min)));
+    proc.after(this.dueMs - host.elapsed(), () => {
+      this.log.push(entry);
+      acknowledged();
+    });
+  }
+}
