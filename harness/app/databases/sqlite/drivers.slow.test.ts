@@ -48,7 +48,7 @@ describe("random statements", () => {
   ])("give the same values and errors as in %s", async (driver, { skip }) => {
     const ours = await printedBy(project, { entry: "./statements.cjs", args: [driver, "/data", seeds] });
     expect(ours).toHaveLength(100 * Number(seeds));
-    const real = inNode(["statements.cjs", driver, mkdtempSync(join(scratch, "data-")), seeds], /13|node:/.test(driver));
+    const real = inNode(["--expose-gc", "statements.cjs", driver, mkdtempSync(join(scratch, "data-")), seeds], /13|node:/.test(driver));
     if (real === undefined) return skip(`the native part of ${driver} does not load here`);
     const differences = real.flatMap((line, i) => (line === ours[i] ? [] : [{ real: line, ours: ours[i] }]));
     expect(differences.slice(0, 6)).toEqual([]);

@@ -19,11 +19,13 @@ interface Statement {
   safeIntegers: boolean;
 }
 
-const defaults = { driver: "libsql", foreignKeys: true, doubleQuotes: true, defensive: false, relaxesInWal: false } as const;
+const defaults = { driver: "libsql", foreignKeys: true, doubleQuotes: false, defensive: false, relaxesInWal: false } as const;
 
 export function makeLibsql(proc: AppProcess): object {
+  // libsql has no name for the error of a STRICT table.
+  const nameOf = (code: number): string => (code === 3091 ? `UNKNOWN_SQLITE_ERROR_${code}` : nameOfCode(engineOf(proc), code));
   const convert = ({ message, code }: Failure): Error =>
-    Object.assign(new Error(message), { rawCode: code, code: nameOfCode(engineOf(proc), code), libsqlError: true });
+    Object.assign(new Error(message), { rawCode: code, code: nameOf(code), libsqlError: true });
   const lacks = (what: string) => (): never =>
     endRun(
       proc,

@@ -137,7 +137,15 @@ async function play(seed) {
         ? connections[at].exec(sql)
         : connections[at].call(how, sql, values, below(3) === 0));
     } catch (error) {
-      outcome = [error.name, error.code, error.errno ?? error.errcode ?? error.rawCode, error.message];
+      // Newer versions of SQLite add advice.
+      const message = error.message.replace(/"(\w+)" - should this be.*/, "$1");
+      outcome = [error.name, error.code, error.errno ?? error.errcode ?? error.rawCode, message];
+      // libsql leaves a statement that found a lock running, until it is collected.
+      if (error.rawCode % 256 === 5) {
+        await new Promise(setImmediate);
+        globalThis.gc?.();
+        await new Promise((go) => setImmediate(setImmediate, go));
+      }
     }
     console.log(
       `${seed}.${step} on ${at}: ${how} ${sql} ${JSON.stringify(values, show)} -> ${JSON.stringify(outcome, show)}`.slice(
