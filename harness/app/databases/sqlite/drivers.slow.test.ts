@@ -55,6 +55,17 @@ describe("random statements", () => {
   });
 });
 
+it.for(["better-sqlite3", "better-sqlite3-13", "sqlite3", "node:sqlite"])(
+  "copies, functions and the order of calls are as in %s",
+  async (driver, { skip }) => {
+    const ours = await printedBy(project, { entry: "./features.cjs", args: [driver, "/data"] });
+    expect(ours.at(-1)).toMatch(/^\[.*(?:false|not open"|2\]\])\]$/);
+    const real = inNode(["features.cjs", driver, mkdtempSync(join(scratch, "data-"))], /13|node:/.test(driver));
+    if (real === undefined) return skip(`the native part of ${driver} does not load here`);
+    expect(ours).toEqual(real);
+  },
+);
+
 it.each([
   ["knex", "better-sqlite3"],
   ["knex", "sqlite3"],

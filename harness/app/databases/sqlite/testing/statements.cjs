@@ -140,12 +140,12 @@ async function play(seed) {
       // Newer versions of SQLite add advice.
       const message = error.message.replace(/"(\w+)" - should this be.*/, "$1");
       outcome = [error.name, error.code, error.errno ?? error.errcode ?? error.rawCode, message];
-      // libsql leaves a statement that found a lock running, until it is collected.
-      if (error.rawCode % 256 === 5) {
-        await new Promise(setImmediate);
-        globalThis.gc?.();
-        await new Promise((go) => setImmediate(setImmediate, go));
-      }
+    }
+    // libsql leaves a statement that found a lock running, until it is collected.
+    if (driver === "@libsql/client" && outcome?.[2] % 256 === 5) {
+      await new Promise(setImmediate);
+      globalThis.gc?.();
+      await new Promise((go) => setImmediate(setImmediate, go));
     }
     console.log(
       `${seed}.${step} on ${at}: ${how} ${sql} ${JSON.stringify(values, show)} -> ${JSON.stringify(outcome, show)}`.slice(
