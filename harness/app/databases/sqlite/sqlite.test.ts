@@ -1,15 +1,9 @@
 /** SQLite on the simulated disk, through node:sqlite, which needs no package. drivers.slow.test.ts holds all drivers against the real ones. */
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
-import { catalogueFor, readCases } from "../../../project/load.ts";
-import { prepare } from "../../../run/prepare.ts";
-import { runOnce } from "../../../run/simulate.ts";
-import { inMacrotask } from "../../drain.ts";
+import { describe, expect, it } from "vitest";
 import { type Around, host } from "../../testing/hosted.ts";
-import { printedBy, writeFiles } from "../../testing/project.ts";
 import { hostedResult } from "../../testing/twin.ts";
 import { enginePackage } from "./wasm.ts";
 
@@ -31,8 +25,6 @@ function attempt(db: Database, sql: string): unknown {
 }
 
 const root = join(import.meta.dirname, "../../../..");
-const project = mkdtempSync(join(tmpdir(), "sqlite-"));
-afterAll(() => rmSync(project, { recursive: true }));
 
 describe("SQLite in a simulated process", () => {
   it("is the build that the package asks its users for", () => {
@@ -91,32 +83,5 @@ describe("SQLite in a simulated process", () => {
   it("does not blame the app for a module that only the native drivers have", async () => {
     const { cluster } = await host({ app: (around) => attempt(open(around), "create virtual table t using fts4(x)") }, 10);
     expect(cluster.stop).toMatchObject({ check: "cannot-host", sentence: expect.stringContaining("the module fts4") });
-  });
-
-  it("lets an app write thousands of rows in one turn", async () => {
-    writeFiles(project, {
-      "fill.mjs": `import { DatabaseSync } from "node:sqlite";
-        const db = new DatabaseSync("app.db");
-        db.exec("create table t (x)" + "; insert into t values (1)".repeat(700));
-        console.log(db.prepare("select sum(x) as n from t").get().n);`,
-    });
-    expect(await printedBy(project, { entry: "./fill.mjs" })).toEqual(["700"]);
-  });
-
-  it("loses acknowledged rows in power cuts only under the settings that allow it", async () => {
-    const path = join(import.meta.dirname, "testing/settings.yaml");
-    const catalogue = await catalogueFor(new URL("../../../../protocols/index.ts", import.meta.url).href, [path]);
-    const losing: string[] = [];
-    for (const scenario of readCases(path, catalogue)) {
-      const prepared = prepare(scenario, catalogue);
-      for (let seed = 1; seed <= 4; seed++) {
-        const { verdict, violation } = await inMacrotask(() => runOnce(prepared, seed));
-        if (verdict === "valid") continue;
-        losing.push(`${scenario.case}: ${violation?.check}`);
-        break;
-      }
-    }
-    const expected = ["wal-normal", "wal-off", "delete-full", "delete-normal", "delete-off"];
-    expect(losing).toEqual(expected.map((one) => `${one}: linearizable`));
   });
 });

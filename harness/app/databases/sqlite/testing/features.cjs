@@ -14,7 +14,10 @@ function addFunctions(db) {
   db.aggregate("moving", { start: () => 0, step: (sum, x) => sum + x, inverse: (sum, x) => sum - x, result: (sum) => `${sum}` });
   db.function("fails", () => JSON.parse(null).x);
   say(db.prepare("select moving(x) over (order by x rows 1 preceding) as sum from t").all());
-  say(attempt(() => db.exec("update t set x = iif(x = 3, fails(), 0)")), db.prepare("select moving(x) as sum from t").get());
+  say(
+    attempt(() => db.exec("update t set x = iif(x = 3, fails(), 0)")),
+    db.prepare("select moving(x) as sum from t").get(),
+  );
 }
 
 async function better(Database) {
@@ -39,8 +42,15 @@ const drivers = {
     const { DatabaseSync, backup } = require("node:sqlite");
     const db = new DatabaseSync(`${folder}/a.db`);
     addFunctions(db);
-    say(await backup(db, `${folder}/b.db`), new DatabaseSync(`${folder}/b.db`).createTagStore().all`select x from t where x > ${1}`);
-    say(attempt(() => new DatabaseSync(`${folder}/none/a.db`)), db.close(), attempt(() => db.exec("select 1")));
+    say(
+      await backup(db, `${folder}/b.db`),
+      new DatabaseSync(`${folder}/b.db`).createTagStore().all`select x from t where x > ${1}`,
+    );
+    say(
+      attempt(() => new DatabaseSync(`${folder}/none/a.db`)),
+      db.close(),
+      attempt(() => db.exec("select 1")),
+    );
   },
   async sqlite3() {
     const { Database, OPEN_READONLY } = require("sqlite3").verbose();
