@@ -32,7 +32,7 @@ const SHORT = 24;
  *
  * @param operations of one part, in order of invocation, without failed ones and crashed reads; known to be invalid
  * @param culprit the operation whose return no order got past
- * @param steps how many steps all attempts together may take
+ * @param steps how many steps all attempts together may take; one that leads to a large state counts as many
  * @param names may be shared with what looks at the same operations
  * @param doomed true if no operation can produce the culprit's answer; the core is then the culprit alone
  */
@@ -79,9 +79,10 @@ class Budget {
       this.#left -= steps + 1;
       return valid ? "valid" : "invalid";
     }
-    const limits = { steps: Math.min(this.#left, this.#most), configurations: 200_000, states: 20_000 };
+    const steps = Math.min(this.#left, this.#most);
+    const limits = { steps, configurations: 200_000, states: 20_000, stop: () => this.#frontier.work > steps };
     const verdict = this.#frontier.judge(history, model, limits, optional);
-    this.#left -= this.#frontier.steps;
+    this.#left -= this.#frontier.work;
     return verdict;
   }
 }

@@ -26,6 +26,9 @@ export interface EscalationThreshold {
 
 const PATIENCE: EscalationThreshold = { greedy: { base: 64, each: 16 }, plain: { base: 64, each: 4 } };
 
+/** Writing so many characters of the key of a state takes about as long as a step on a small state. */
+const CHARACTERS_PER_STEP = 16;
+
 /** How far a search got in a history that it calls invalid. */
 export interface Reach {
   /** The number of the operation whose return no order got past. */
@@ -113,6 +116,11 @@ export class Frontier {
     }
     this.exhausted = search.exhausted;
     return verdict;
+  }
+
+  /** The steps of the judgement so far, where one that leads to a large state counts as many. The same on every machine. */
+  get work(): number {
+    return this.#search.steps + Math.floor(this.#search.characters / CHARACTERS_PER_STEP);
   }
 
   /** After "unknown": the operation whose return no order tried got past (-1 when none was tried), and what was open there. */

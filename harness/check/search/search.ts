@@ -118,6 +118,11 @@ export class Search {
     return this.#demand?.doomed ?? Infinity;
   }
 
+  /** See `States.characters`. */
+  get characters(): number {
+    return this.#states?.characters ?? 0;
+  }
+
   /** True when nothing that was invoked in time leads to the state that is needed at the end of `window`. */
   isDoomed(window: number): boolean {
     return Demand.of(this.#operations, this.windows, window + 1, this.#model!, this.#states!)?.doomed === window;

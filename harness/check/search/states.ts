@@ -8,6 +8,8 @@ export class States {
   readonly values: unknown[] = [];
   /** About how many bytes they take: a state may be a set of ten thousand elements. */
   bytes = 0;
+  /** The characters of all keys and fingerprints that were worked out, also of known states. */
+  characters = 0;
   readonly #model: Model;
   /** By the model's key, by primitive value, or by identity. */
   readonly #numbers = new Map<unknown, number>();
@@ -37,6 +39,7 @@ export class States {
         numbers = this.#contents as Map<unknown, number>;
       }
     }
+    if (name !== state && typeof name === "string") this.characters += name.length;
     const known = numbers.get(name);
     if (known !== undefined) return known;
     numbers.set(name, this.values.length);
