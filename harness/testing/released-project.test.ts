@@ -23,9 +23,11 @@ function digestsIn(out: string): string[] {
   return campaigns.map(({ digest }) => digest);
 }
 
-describe("its journals", () => {
-  // The shards ran before the regression was saved.
+// The folder edition2 has the same two shards as 51a35b4 ran them.
+describe.each([1, 2])("its journals of edition %i", (edition) => {
   beforeEach(() => {
+    if (edition === 2) cpSync(join(folder, "edition2"), folder, { recursive: true });
+    // The shards ran before the regression was saved.
     for (const path of ["regressions", "regressions.yaml"]) rmSync(join(folder, "scenarios", path), { recursive: true });
   });
 
