@@ -40,3 +40,34 @@ cases:
     faults: &clock [{ clock-jump: service, between: readings, by: -1s, every: 100ms..300ms }]
     runs: 5
   clock-trusted: { env: { BUG: times-by-date }, faults: *clock, expect: { violation: contract, within: 20 runs } }
+  # The pause is longer than the 5s after which TCP gives up on a machine that does not answer.
+  paused-peer:
+    app: ./snapshot.app.js
+    faults: &paused [{ pause: backup1, at: 0s, for: 8s }]
+    workload: &long { counter: { operations: 6, within: 9s } }
+    runs: 3
+  paused-peer-awaited:
+    app: ./snapshot.app.js
+    env: { BUG: waits-for-error }
+    faults: *paused
+    workload: *long
+    expect: { violation: contract, within: 5 runs }
+  large-write:
+    app: ./snapshot.app.js
+    env: { PADDING: "600000" }
+    faults: &mid-write [{ kill: counter, between: persists, every: 100ms..300ms, back-after: 10ms }]
+    runs: 2
+  small-write-in-place: { app: ./snapshot.app.js, env: { BUG: overwrites }, faults: *mid-write, runs: 5 }
+  large-write-in-place:
+    app: ./snapshot.app.js
+    env: { PADDING: "600000", BUG: overwrites }
+    faults: *mid-write
+    expect: { violation: starts, within: 10 runs }
+  idle-exit: { app: ./snapshot.app.js, env: { IDLE_MS: "200" }, workload: *long, runs: 3 }
+  idle-exit-saves-later:
+    app: ./snapshot.app.js
+    env: { IDLE_MS: "200", BUG: saves-later }
+    workload: *long
+    expect: { violation: linearizable, within: 5 runs }
+  gone: { app: ./snapshot.app.js, faults: &gone [{ gone: backup1 }], runs: 5 }
+  gone-needed: { app: ./snapshot.app.js, env: { BUG: needs-both }, faults: *gone, expect: { violation: liveness, within: 3 runs } }
