@@ -1,6 +1,7 @@
 /** A simulated machine with one hosted process on it, as a node of the simulated cluster. */
 
 import type { Context, Node, NodeId } from "../protocol.ts";
+import { CannotHostError } from "../sim/contract/breach.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
 import type { Statement } from "../sim/model/trace.ts";
@@ -163,6 +164,7 @@ export class Machine implements Node<Segment>, Host {
       this.starts === 1 &&
       !proc.hasListened &&
       !this.isClient &&
+      !(this.failure?.error instanceof CannotHostError) &&
       !("NODE_ENV" in this.options.env())
     )
       notice(
