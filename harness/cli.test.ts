@@ -234,7 +234,8 @@ describe("seedquake check", () => {
     const args = ["check", file("many.jsonl", many), "--model", file("slow.mjs", slow).replace(/^/, "./"), "--timeout", "100ms"];
     const { status, out } = await seedquake(...args);
     expect(status).toBe(3);
-    expect(out).toContain("it ran out of time");
+    // The time may end while the model loads, or in the search.
+    expect(out).toMatch(/undecided, because (?:it ran out of time|--timeout ended)/);
   });
 
   it("prints only one object per file with --json", async () => {

@@ -342,8 +342,8 @@ test("every fault has its effect shown in one of these tests, except those that 
   const tests = readdirSync(here).filter((name) => name.endsWith("effects.test.ts"));
   const texts = tests.map((name) => readFileSync(join(here, name), "utf8")).join("\n");
   const isShown = (word: string): boolean => new RegExp(`\\{ "?${word}"?: `).test(texts);
-  // app/testing/controls/kernel.yaml shows the last two.
-  expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual(["resubmit", "sync-error", "terminate"]);
+  // app/databases/postgres/faults.slow.test.ts shows the first, and app/testing/controls/kernel.yaml the last two.
+  expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual(["fail-over", "resubmit", "sync-error", "terminate"]);
 });
 
 test.each<Record<string, unknown>>([

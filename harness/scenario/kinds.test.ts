@@ -136,6 +136,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("expect: { violation: linearisable }"),
     lines("expect: { violation: any, within: 10 }"),
   ],
+  promises: [
+    lines("promises: [{ never: data-corrupt }]"),
+    lines("promises: never"),
+    lines("promises: [{ nevr: data-corrupt }]"),
+    lines("promises: [{ never: data-corrupt, only-grows: term }]"),
+  ],
   reach: [
     lines("reach: [second leader elected]"),
     lines("reach: [second leadr elected]"),
@@ -411,6 +417,12 @@ const words: Readonly<Record<string, Kind>> = {
     item("equivocate: n1, to: c1, beyond: true"),
     item("equivocate: n1, to: n9, beyond: true"),
   ],
+  "fail-over": [
+    ofApp("faults: [{ fail-over: server1, at: 1s, for: 200ms }]"),
+    item("fail-over: n1"),
+    ofApp("faults: [{ fail-over: nobody }]"),
+    ofApp("faults: [{ fail-over: server1, for: soon }]"),
+  ],
   "full-disk": [
     item("full-disk: leader, for: 1s..2s"),
     item("full-disk: ledaer"),
@@ -528,6 +540,18 @@ const words: Readonly<Record<string, Kind>> = {
     item("swizzle: [n1, n2], release: [n2, n3]"),
     item("swizzle: any, release: [n2]"),
     item("swizzle: minoriti"),
+  ],
+  "sync-error": [
+    ofApp("faults: [{ sync-error: any, for: 1s }]"),
+    item("sync-error: any"),
+    ofApp("faults: [{ sync-error: nobody }]"),
+    ofApp("faults: [{ sync-error: any, for: soon }]"),
+  ],
+  terminate: [
+    ofApp("faults: [{ terminate: any, grace: 1s }]"),
+    item("terminate: any"),
+    ofApp("faults: [{ terminate: nobody }]"),
+    ofApp("faults: [{ terminate: any, grace: soon }]"),
   ],
   "torn-write": [
     item("torn-write: any, for: 1s"),
@@ -821,7 +845,7 @@ test("every kind of user module", () => {
       2:13: workload[../my/fault.ts]: unknown key; it belongs to "faults", as an item of that list.
       2:34: workload[../my/workload.ts].wihtin: unknown key; did you mean "within"?
     fault
-      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, duplicate, equivocate, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, reorder, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, torn-write, ./my/fault.ts.
+      3:12: faults[0][../my/selector.ts]: there is no fault "./my/selector.ts"; expected one of bandwidth, bias, bit-rot, clock-drift, clock-freeze, clock-jump, clock-offset, corrupt, crash, crash-loop, disconnect, duplicate, equivocate, fail-over, full-disk, gone, half-open, hold, jam, kill, loss, lost-sync, old-disk, operate, partition, pause, power-cut, read-error, reorder, replay, resubmit, rolling-restart, slow, slow-lane, slow-link, slow-sync, swizzle, sync-error, terminate, torn-write, ./my/fault.ts.
       3:28: faults[0][../my/fault.ts]: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, ./my/selector.ts, server, any, one, minority, majority, all, one client, zone.
       3:33: faults[0].exrta: unknown key; did you mean "extra"?
     selector
