@@ -343,7 +343,12 @@ test("every fault has its effect shown in one of these tests, except those that 
   const texts = tests.map((name) => readFileSync(join(here, name), "utf8")).join("\n");
   const isShown = (word: string): boolean => new RegExp(`\\{ "?${word}"?: `).test(texts);
   // app/databases/postgres/faults.slow.test.ts shows the first, and app/testing/controls/kernel.yaml the last two.
-  expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual(["fail-over", "resubmit", "sync-error", "terminate"]);
+  expect(faults.map(({ word }) => word).filter((word) => !isShown(word))).toEqual([
+    "fail-over",
+    "resubmit",
+    "sync-error",
+    "terminate",
+  ]);
 });
 
 test.each<Record<string, unknown>>([

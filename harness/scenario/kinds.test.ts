@@ -56,7 +56,7 @@ const explicit = ["format: 1", "seed: 1", "plan: []"];
 const lines = (...texts: string[]): string => of("all", ...texts);
 
 const keys: Readonly<Record<string, Kind>> = {
-  format: [lines(...explicit), lines("format: 2", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
+  format: [lines(...explicit), lines("format: 3", "seed: 1", "plan: []"), lines("format: 1"), lines("format: yes")],
   description: [lines("description: of leaders"), lines("description: 5"), lines("description: [a]"), lines("descripton: a")],
   aliases: [
     lines("aliases: [old-name]"),
@@ -183,7 +183,7 @@ const keys: Readonly<Record<string, Kind>> = {
   seed: [
     lines(...explicit),
     lines("seed: 1"),
-    lines("format: 1", "seed: -1", "plan: []"),
+    lines("format: 1", "seed: 1.5", "plan: []"),
     lines("format: 1", "seed: one", "plan: []"),
   ],
   heal: [lines(...explicit, "heal: 3s"), lines("heal: 3s"), lines(...explicit, "heal: 3"), lines(...explicit, "heal: soon")],
@@ -202,10 +202,10 @@ test("every key of a file", () => {
   expect(messagesOf(keys)).toMatchInlineSnapshot(`
     "
     format
-      3:9: format: expected 1, found the number 2.
+      3:9: format: expected one of 1, 2, found the number 3.
       3:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
       3:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-      3:9: format: expected 1, found the text "yes".
+      3:9: format: expected one of 1, 2, found the text "yes".
     description
       3:14: description: expected text, found the number 5.
       3:14: description: expected text, found a list.
@@ -288,6 +288,10 @@ test("every key of a file", () => {
       3:9: expect: "invalid" does not say which check must fail; write { violation: any }, or name the check, as in { violation: linearizable }.
       3:22: expect.violation: there is no check "linearisable"; did you mean "linearizable"?
       3:35: expect.within: expected a number of runs such as 100 runs, found the number 10; write 10 runs.
+    promises
+      3:11: promises: expected a list of promises such as [{ at-most-one: leader, per: term }], found the text "never".
+      3:14: promises[0].nevr: unknown key; did you mean "never"?
+      3:21: promises[0].never: a promise has one shape, found only-grows and never; write two promises.
     reach
       3:9: reach[0]: all has no goal "second leadr elected"; did you mean "second leader elected"?
       3:8: reach: expected a list such as [second leader elected], found the text "second leader elected".
@@ -318,11 +322,11 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
-      4:7: seed: expected a whole number of at least 0 such as 408, found the number -1.
+      4:7: seed: expected a whole number such as 408, found the number 1.5.
       4:7: seed: expected a whole number such as 408, found the text "one".
     heal
       3:1: heal: only an explicit scenario has this key; add "format: 1", or remove the key.
@@ -617,6 +621,10 @@ test("every fault", () => {
       3:24: faults[0].equivocate: this protocol does not claim to tolerate equivocate (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway.
       3:32: faults[0].to: c1 is a client, and only servers receive changed messages; name a server.
       3:32: faults[0].to: there is no node "n9" in this cluster; expected one of n1, n2, n3, c1, c2, c3.
+    fail-over
+      3:12: faults[0].fail-over: fail-over is for apps, whose processes run on machines; write crash.
+      3:23: faults[0].fail-over: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:37: faults[0].for: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
     full-disk
       3:23: faults[0].full-disk: "ledaer" is not a node, role or selector of this cluster; did you mean "leader"?
       3:27: faults[0].beyond: unknown key; full-disk has no such option; remove it.
@@ -709,6 +717,14 @@ test("every fault", () => {
       3:40: faults[0].release: expected the same nodes as under swizzle in another order, found n2, n3; write all of n1, n2.
       3:35: faults[0].release: "release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or remove it.
       3:21: faults[0].swizzle: "minoriti" is not a node, role or selector of this cluster; did you mean "minority"?
+    sync-error
+      3:12: faults[0].sync-error: sync-error is for apps, whose processes run on machines; write lost-sync.
+      3:24: faults[0].sync-error: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:34: faults[0].for: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
+    terminate
+      3:12: faults[0].terminate: terminate is for apps, whose processes run on machines; write crash.
+      3:23: faults[0].terminate: "nobody" is not a node, role or selector of this cluster; expected one of server1, server2, server3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
+      3:35: faults[0].grace: expected a duration such as 500ms, or a range such as 1s..3s, found the text "soon".
     torn-write
       3:24: faults[0].torn-write: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:37: faults[0].beyond: expected true or false, found the number 1.
