@@ -81,7 +81,7 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const { dependencies = {}, devDependencies = {} } = sources.resolver.manifestAbove(root) ?? {};
   const isTool = (name: string): boolean => Object.hasOwn(devDependencies, name) && !Object.hasOwn(dependencies, name);
   const mayLoad = ofProject.filter((one) => /\.[cm]?[jt]s$/.test(one)).map((one) => sources.pathOf(one));
-  follow(sources, mayLoad, seen, isTool);
+  if (mayLoad.length <= mostAhead) follow(sources, mayLoad, seen, isTool);
 
   // Frameworks only read the tables of the stateless packages, but an app may add to them.
   const ownCodeShares = all().some((one) => !isInPackage(one.file) && namesIn(one).some(([name]) => statelessPackages.has(name)));
@@ -93,6 +93,9 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const shown = [...ofProject, ...filesOfPackages(all())];
   return { name: `${hash.digest("hex").slice(0, 16)}.code.json`, text: JSON.stringify(packed), entry: file, shown };
 }
+
+/** In a project with more files, those that no text names are translated when they are asked for. Most of them never are. */
+const mostAhead = 200;
 
 const computesName = /\b(?:require|__import)\(\s*(?!["'][^"'\n]*["']\s*\))/;
 const looksAround = /\b(?:readdir|opendir|exists|stat|access)(?:Sync)?\b/;
