@@ -5,6 +5,6 @@ import { stops } from "./tour.ts";
 
 it("shows files that exist, so that the tour works in every checkout", () => {
   const files = stops.flatMap(({ args }) => args.filter((word) => word.startsWith("scenarios/")));
-  expect(files).toHaveLength(stops.length);
+  expect(stops.filter(({ args }) => !files.includes(args[1]!))).toEqual([]);
   for (const file of files) expect(existsSync(join(import.meta.dirname, "..", "..", "..", file)), file).toBe(true);
 });

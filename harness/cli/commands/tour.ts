@@ -47,7 +47,7 @@ export const stops: readonly Stop[] = [
   {
     title: "Node programs run unchanged in the simulator",
     says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note is stored twice. A worker that was asleep does a job that another one has done. The fixed version of each program passes.",
-    args: ["run", "scenarios/apps"],
+    args: ["run", "scenarios/apps/counter", "scenarios/apps/notes", "scenarios/apps/jobs"],
     status: exit.asExpected,
   },
 ];
