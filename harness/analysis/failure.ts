@@ -85,7 +85,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     shrinkRuns: small.runs,
     minimal: small.minimal,
     cutShort: small.cutShort,
-    // Whoever interrupts wants what there is.
+    // After an interrupt the failure is reported as it is, without further runs.
     ...stoppable(watch.interrupted, () => why(left, catalogue, traced, futures)),
     signature: signature(small.scenario, traced),
   };

@@ -17,7 +17,7 @@ export function converges(
   return anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
     const result = checkConvergence(recording.history, kind);
     if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
-    // Earlier reads may lag. Whoever did not answer the last ones has broken liveness, which is judged next.
+    // Earlier reads may lag. A missing answer to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run did not come to its last reads.", anomalies: [] };
   });
 }

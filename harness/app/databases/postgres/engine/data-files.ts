@@ -13,7 +13,7 @@ const isInstalled = (path: string): boolean => path === "/pglite" || path.starts
 const unsyncedOf = new WeakMap<Files, Map<string, Entry>>();
 
 export interface FileWatcher {
-  /** A file of the installation was looked for in vain. */
+  /** A file of the installation was looked for and not found. */
   missed(path: string): void;
   /** The write-ahead log is durable up to this byte. */
   flushed(position: number): void;
@@ -66,7 +66,7 @@ export class DataFiles {
   }
 
   write(file: Entry, path: string, at: number, bytes: Buffer): void {
-    // There is no checkpointer that is told what each backend has written. So whoever ends a checkpoint syncs all files.
+    // There is no checkpointer that is told what each backend has written. So the backend that ends a checkpoint syncs all files.
     if (path === controlFile) for (const entry of [...this.unsynced.values()]) this.sync(entry, "");
     this.files.write(this.changed(file), at, bytes);
     const start = startOfSegment(path);

@@ -64,7 +64,7 @@ export const setCommands: Commands = {
     const [key, text] = args;
     const count = positive(text ?? "1");
     const drawn = sample(call, listed(call.db.open("set", key)), count);
-    // Whoever applies the log would draw other members.
+    // A server that applies the log would draw other members.
     if (remove(call, key, drawn) > 0) call.logAs = ["srem", key, ...drawn];
     return text === undefined ? (drawn[0] ?? null) : set(drawn);
   }),
