@@ -41,6 +41,8 @@ export interface Evidence {
 export type Finding = {
   /** Called only for a run that is reported, since evidence may cost more than the verdict. */
   readonly evidence?: () => Evidence;
+  /** How old the reads had to be allowed to be, in microseconds, where that was measured. */
+  readonly stalenessUs?: number;
 } & (
   | { readonly verdict: "valid"; readonly sentence?: string }
   | { readonly verdict: "invalid"; readonly violation: Violation }
@@ -58,6 +60,8 @@ export interface Checker<Subject = Recording> {
   readonly onRequest?: true;
   /** What is asked of each server once the time to settle is over, given the workload's settings. Each gets the field `replica`. */
   lastReads?(settings: unknown): readonly Op[];
+  /** The same checker for a scenario that bounds the figure which it measures, in microseconds. */
+  bounded?(mostUs: number): Checker<Subject>;
   judge(subject: Subject): Finding;
 }
 

@@ -20,9 +20,11 @@ export function anomalyChecker(
     ...about,
     judge(recording) {
       const { history, endUs } = recording;
-      const { verdict, reason, anomalies } = check(recording);
+      const { verdict, reason, anomalies, figures } = check(recording);
+      const stalenessMs = figures?.["stalenessMs"];
+      const measured = stalenessMs === undefined ? {} : { stalenessUs: Math.round(stalenessMs * 1_000) };
       const evidence = (): Evidence => anomalyEvidence(anomalies);
-      if (verdict === "valid") return { verdict, sentence: reason, evidence };
+      if (verdict === "valid") return { verdict, sentence: reason, evidence, ...measured };
       if (verdict === "unknown") return { verdict, sentence: reason, code: "not-answered", evidence };
       const { name, sentence, operations } = anomalies[0]!;
       const named = operations.map((place) => history[place]!);
@@ -35,6 +37,7 @@ export function anomalyChecker(
         verdict,
         violation: { family: "checker", check: about.name, sentence: told, code: name, data: { anomaly: name }, atUs },
         evidence,
+        ...measured,
       };
     },
   };

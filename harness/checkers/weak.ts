@@ -1,7 +1,7 @@
 /** Checkers of promises weaker than linearizability, for workloads to offer. */
 
 import type { Model } from "../check/model.ts";
-import { checkSequential } from "../check/weak/orders.ts";
+import { checkSequential, checkStaleness } from "../check/weak/orders.ts";
 import { checkConvergence } from "../check/weak/replicas.ts";
 import { checkSessions, type SessionGuarantee, sessionGuarantees } from "../check/weak/sessions.ts";
 import type { Checker } from "./checker.ts";
@@ -30,6 +30,18 @@ const demands: Readonly<Record<SessionGuarantee, string>> = {
   causal: "No client reads a value older than a write among the causes of its read.",
 };
 
+export const boundedStaleness = "bounded-staleness";
+
+/** Without a bound, it measures how old reads were, and fails only where no age explains them. */
+export function staleness(model: Model, describe: Describe, mostUs = Infinity): Checker {
+  const demands = "The history is linearizable if reads may be some time old, and that time is within the limit on staleness.";
+  return anomalyChecker(
+    { name: boundedStaleness, demands, bounded: (us) => staleness(model, describe, us) },
+    describe,
+    ({ history }) => checkStaleness(history, model, mostUs / 1_000),
+  );
+}
+
 /** All on request. */
 export function registerCheckers(model: Model, describe: Describe, lastReads?: Checker["lastReads"]): readonly Checker[] {
   const order = "One order of all operations, which keeps that of each client, explains every answer.";
@@ -39,6 +51,7 @@ export function registerCheckers(model: Model, describe: Describe, lastReads?: C
       anomalyChecker({ name, demands: demands[name] }, describe, ({ history }) => checkSessions(history, name)),
     ),
     converges("register", describe, lastReads),
+    staleness(model, describe),
   ].map(onRequest);
 }
 

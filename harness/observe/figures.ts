@@ -1,13 +1,16 @@
 /** Figures of runs, in virtual time: what they were, and whether they keep to a scenario's limits. */
 
 import { type Checker, valid } from "../checkers/checker.ts";
-import { limitName } from "../scenario/index.ts";
+import { isBound, limitName } from "../scenario/index.ts";
 import type { FigureName, Limit } from "../scenario/scenario.ts";
 import { formatUs } from "../text/units.ts";
 import { Histogram, type HistogramData } from "./histogram.ts";
 
 /** One run's values of each figure, in microseconds (messages: a number). A figure may have none, one or many. */
-export type Figures = Readonly<Record<FigureName, readonly number[]>>;
+export type Figures = Readonly<Record<Exclude<FigureName, "staleness">, readonly number[]>> & {
+  /** Only where the check bounded-staleness measured it. */
+  readonly staleness?: readonly number[];
+};
 
 /** What is known of an operation for this. */
 export interface TimedOperation {
@@ -160,13 +163,14 @@ export class FigureTotals {
 
   add(seed: number, figures: Figures): void {
     for (const [figure, all] of this.values) {
-      for (const value of figures[figure]) {
+      for (const value of figures[figure] ?? []) {
         all.add(value);
         this.consider(figure, { value, seed });
       }
     }
+    for (const value of figures.staleness ?? []) this.consider("staleness", { value, seed });
     for (const [i, { figure, most }] of this.limits.entries())
-      for (const value of figures[figure]) if (value > most) this.above[i]!++;
+      for (const value of figures[figure] ?? []) if (value > most) this.above[i]!++;
   }
 
   merge({ values, worst, above }: FiguresData): void {
@@ -190,15 +194,17 @@ export class FigureTotals {
       this.worst.set(figure, { value, seed });
   }
 
-  /** By the limit's name: what it came to. A figure without any value has none. */
+  /** By the limit's name: what it came to. A figure without any value has none. Staleness needs no limit, as it is asked for by its check. */
   figures(): Readonly<Record<string, number>> {
     const reached = this.limits.map((limit) => [limitName(limit), this.value(limit)] as const);
+    reached.push(["staleness", this.worst.get("staleness")?.value]);
     return Object.fromEntries(reached.filter((entry): entry is [string, number] => entry[1] !== undefined));
   }
 
   /** A sentence about the first limit that was exceeded. */
   exceeded(): string | undefined {
     for (const [i, limit] of this.limits.entries()) {
+      if (isBound(limit)) continue;
       const { figure, quantile } = limit;
       const { count } = this.values.get(figure)!;
       const within = quantile === "max" ? count : Math.ceil((count * Number(quantile.slice(1))) / 100);

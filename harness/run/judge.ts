@@ -23,7 +23,13 @@ export function judgeRun(
   findingOf = (checker: Checker): Finding => checker.judge(recording),
 ): Run {
   const { history, exceeded, settled, endUs, messages = noMessages, silent = [], goals = [], facts = [] } = recording;
-  const finding = verdictOf(prepared, plan, recording, findingOf);
+  const staleness: number[] = [];
+  const finding = verdictOf(prepared, plan, recording, (checker) => {
+    const found = findingOf(checker);
+    if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
+    return found;
+  });
+  const figures = figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs);
   const operations = { asked: plan.operations.length, ok: 0, fail: 0, info: 0 };
   for (const { id, outcome } of history) if (!id.startsWith("probe-")) operations[outcome]++;
   const effects: Record<string, number> = {};
@@ -45,7 +51,7 @@ export function judgeRun(
     effects,
     goals: [...goals].sort(),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
-    figures: figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs),
+    figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
 }
 

@@ -4,7 +4,7 @@ import { linearizability } from "../checkers/linearizable.ts";
 import { promise } from "../promises/index.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import type { Catalogue } from "../scenario/index.ts";
-import { clusterOf, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
+import { clusterOf, isBound, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
@@ -27,7 +27,10 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   const mutant =
     scenario.mutant === undefined ? undefined : find(protocol.mutants, scenario.mutant, `mutant of ${protocol.name}`);
   const world = worldOf(protocol);
-  const checkers = checkersOf(workload).filter(({ name }) => scenario.check.includes(name));
+  const bound = scenario.limits.find(isBound);
+  const checkers = checkersOf(workload)
+    .filter(({ name }) => scenario.check.includes(name))
+    .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
   const draw = planDrawer(scenario, catalogue);
   const drawn = (seed: number): Plan => draw(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
   const prepared: Prepared = {

@@ -1,6 +1,6 @@
 /** What a seed decides: the strategy that searches its schedule, and the seed for its random choices. */
 
-import { type StrategyName, usualStrategy } from "../scenario/index.ts";
+import { isBound, type StrategyName, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { strategyRoot } from "./strategies/index.ts";
 
@@ -23,7 +23,7 @@ export function enumeratedEffect(seed: number): number {
  */
 export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
-  const hasLimits = scenario.limits.length > 0 && scenario.expect.kind === "valid";
+  const hasLimits = !scenario.limits.every(isBound) && scenario.expect.kind === "valid";
   return scenario.strategy ?? (hasLimits ? "random" : usualStrategy);
 }
 

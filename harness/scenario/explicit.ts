@@ -11,6 +11,7 @@ import { randomFrom } from "./plan/random.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { FaultItem, Plan, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
+import { isBound } from "./values/limits.ts";
 
 /** Keys that only explicit scenarios have. */
 const keys = ["seed", "heal", "plan"] as const;
@@ -167,7 +168,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     expect: expect.kind === "valid" ? expect : { ...expect, within: 1 },
     require: { answeredPpm: 0 },
     reach: [],
-    limits: [],
+    limits: scenario.limits.filter(isBound),
     runs: 1,
     explicit: { seed, plan: planned },
   };

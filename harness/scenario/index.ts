@@ -18,4 +18,4 @@ export { writeExplicit } from "./text/write.ts";
 export { type OwnFiles, ownPath, ownPaths, textsOf } from "./user-files.ts";
 export { withOwn } from "./user-modules.ts";
 export { type Amount, amountAt, formatAmount, readSize, spread, withAmount } from "./values/amounts.ts";
-export { limitName } from "./values/limits.ts";
+export { isBound, limitName } from "./values/limits.ts";

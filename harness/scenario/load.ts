@@ -288,7 +288,7 @@ function compile(
     ),
     require: { answeredPpm: file.require?.answered === undefined ? 0 : parseShare(file.require.answered)! },
     ...compileGoals(file, protocol, report),
-    limits: compileLimits(file.limits),
+    limits: compileLimits(file.limits, check, report),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),
     line: variant.name === undefined ? lineOf(["protocol"]) : lineOfCase(variant.name, yaml),
   };

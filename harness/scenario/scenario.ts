@@ -40,7 +40,7 @@ export interface FaultItem {
 }
 
 /** Figures that `limits` can bound, in virtual time or in messages. */
-export type FigureName = "failover" | "unavailable" | "latency" | "messages";
+export type FigureName = "failover" | "unavailable" | "latency" | "messages" | "staleness";
 
 /** An upper limit for one figure of a campaign. */
 export interface Limit {

@@ -6,7 +6,7 @@ import type { Model } from "../check/model.ts";
 import { counter as model } from "../check/models/counters.ts";
 import { checkCounterBounds } from "../check/weak/replicas.ts";
 import { anomalyChecker } from "../checkers/consistency.ts";
-import { converges, onRequest } from "../checkers/weak.ts";
+import { converges, onRequest, staleness } from "../checkers/weak.ts";
 import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
@@ -24,6 +24,7 @@ export const counter: Workload<Timed> = {
   model: model as unknown as Model<unknown, Op, unknown>,
   checkers: [
     converges("counter", (op, result) => counter.describe(op, result)),
+    staleness(model as unknown as Model, (op, result) => counter.describe(op, result)),
     anomalyChecker(
       {
         name: "counter-bounds",

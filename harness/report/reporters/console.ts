@@ -3,6 +3,7 @@
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
+import { formatUs } from "../../text/units.ts";
 import { causeFor, causeLines, headlineFor } from "../cause/index.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
@@ -70,12 +71,14 @@ export function campaignLine(
   const faults = effective(campaign);
   const reached = Object.values(goals).filter((times) => times > 0).length;
   const finds = isExpectedFind(campaign) && !verbose;
+  const stalenessUs = campaign.figures["staleness"];
   const figures = [
     ...(finds
       ? campaign.failures.slice(0, 1).map((failure) => found(campaign, failure))
       : [count(runs, "run").padStart(runsWidth)]),
     ...(invalid === 0 || finds ? [] : [`${invalid} invalid`]),
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),
+    ...(stalenessUs === undefined || finds ? [] : [`reads up to ${formatUs(stalenessUs)} old`]),
     ...(verbose
       ? [
           faults.planned === 0 ? noFaults(scenario) : `faults ${faults.effective}/${faults.planned} effective`,

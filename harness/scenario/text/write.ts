@@ -6,6 +6,7 @@ import { formatShare, formatUs } from "../../text/units.ts";
 import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import type { Scenario } from "../scenario.ts";
+import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
 import { explicitOptions } from "../values/options.ts";
@@ -37,6 +38,8 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("settle", formatUs(scenario.settleUs));
   if (scenario.check.length > 0) add("check", scenario.check);
   if (scenario.promises !== undefined) list("promises", scenario.promises, lines);
+  const bounds = scenario.limits.filter(isBound).map(({ figure, most }) => [figure, formatUs(most)]);
+  if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
   add("seed", seed);
   add("heal", formatUs(plan.healAtUs));

@@ -1,9 +1,11 @@
-/** Limits on what the runs cost: latency, failover time, unavailability and messages, in virtual time. */
+/** Limits on what the runs cost: latency, failover time, unavailability, messages and staleness, in virtual time. */
 
 import { z } from "zod";
+import { boundedStaleness } from "../../checkers/weak.ts";
 import { parseDuration } from "../../text/units.ts";
 import { duration } from "../../text/units-schema.ts";
 import { doc } from "../fields.ts";
+import type { Report } from "../problems/problems.ts";
 import type { FigureName, Limit } from "../scenario.ts";
 
 /** What each figure measures. */
@@ -12,6 +14,7 @@ const figureDocs: Readonly<Record<FigureName, string>> = {
   unavailable: "The longest time of a run in which operations were open and none was answered",
   latency: "From an operation's invocation to its ok",
   messages: "Messages of a run per answered operation",
+  staleness: "How old the reads of a run must be allowed to be, as the check bounded-staleness measures it",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;
@@ -28,16 +31,27 @@ const shape = Object.fromEntries(
 
 export const limits = doc(
   z.strictObject(shape),
-  "Upper limits on latency, failover time, unavailability and messages, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value.",
+  "Upper limits on latency, failover time, unavailability, messages and staleness, in virtual time. A limit with a suffix such as .p95 applies to that quantile over all runs. A limit without a suffix applies to every single value.",
   { "failover.p95": "2s", unavailable: "3s", messages: 40 },
 );
 
-export function compileLimits(written: Readonly<Record<string, string | number | undefined>> | undefined): readonly Limit[] {
+export function compileLimits(
+  written: Readonly<Record<string, string | number | undefined>> | undefined,
+  check: readonly string[],
+  report: Report,
+): readonly Limit[] {
   return Object.entries(written ?? {}).flatMap(([key, most]): Limit[] => {
     if (most === undefined) return [];
     const [figure, quantile] = key.split(".") as [FigureName, Limit["quantile"] | undefined];
+    if (figure === "staleness" && !check.includes(boundedStaleness))
+      report(["limits", key], "check-does-not-apply", `nothing measures it; add ${boundedStaleness} to "check"`, "key");
     return [{ figure, quantile: quantile ?? "max", most: typeof most === "number" ? most : parseDuration(most)! }];
   });
+}
+
+/** A checker judges this limit in each single run, so a run that exceeds it is shrunk, and its counterexample keeps the limit. */
+export function isBound({ figure, quantile }: Limit): boolean {
+  return figure === "staleness" && quantile === "max";
 }
 
 /** "failover.p95", or "messages" where no value may exceed it. */
