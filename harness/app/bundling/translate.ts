@@ -2,9 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
+import { cached } from "./cache.ts";
 import { isInPackage, isTypeScript } from "./resolve.ts";
 
 export interface Translation {
@@ -61,19 +62,43 @@ export function translate(file: string, written: string, { type, compilerOptions
   }
 }
 
-let esbuild: typeof Esbuild | undefined;
+const nodeRequire = createRequire(import.meta.url);
+let installed: { readonly version: string; readonly cache: string } | undefined;
+
+type Transformed = Pick<Esbuild.TransformResult, "code" | "map"> | Pick<Esbuild.TransformFailure, "errors">;
+
+/** esbuild's `transformSync`, with a cache. Each call is a round trip to another process, and a framework has hundreds of files. */
+function transformCached(text: string, options: Esbuild.TransformOptions): Pick<Esbuild.TransformResult, "code" | "map"> {
+  installed ??= {
+    version: (nodeRequire("esbuild/package.json") as { readonly version: string }).version,
+    cache: join(nodeRequire.resolve("esbuild/package.json"), "../../.cache/seedquake"),
+  };
+  const folder = join(process.env["SEEDQUAKE_CACHE"] ?? installed.cache, "translations");
+  const result = cached(folder, [installed.version, options, text], (): Transformed => {
+    try {
+      const { code, map } = (nodeRequire("esbuild") as typeof Esbuild).transformSync(text, options);
+      return { code, map };
+    } catch (error) {
+      // Only an error with a place is one of the text. Others, such as a process that was killed, must not be kept.
+      const { errors = [] } = error as Partial<Esbuild.TransformFailure>;
+      if (errors.length === 0 || errors.some(({ location }) => location?.file !== options.sourcefile)) throw error;
+      return { errors };
+    }
+  });
+  if ("errors" in result) throw Object.assign(new Error(result.errors[0]!.text), result);
+  return result;
+}
 
 /** esbuild writes no CommonJS with top-level `await`. So an operator and a label of the same length stand in for it meanwhile. */
 const [awaitMark, loopMark] = ["~+~+~", "$aw8:"];
 
 function transform(file: string, text: string, isNative: boolean, compilerOptions = {}, awaits = false): Translation {
-  esbuild ??= createRequire(import.meta.url)("esbuild") as typeof Esbuild;
   // esbuild tells an ES module by the ending of its name.
   const sourcefile = `${basename(file)}${isNative ? ".mjs" : ""}`;
   const syntax = isTypeScript(file) ? "ts" : "js";
-  let result: Esbuild.TransformResult;
+  let result: ReturnType<typeof transformCached>;
   try {
-    result = esbuild.transformSync(text, {
+    result = transformCached(text, {
       sourcefile,
       loader: file.endsWith("x") ? `${syntax}x` : syntax,
       format: "cjs",
