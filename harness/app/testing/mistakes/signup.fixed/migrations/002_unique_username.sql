@@ -1,0 +1,1 @@
+create unique index users_username on users (username);

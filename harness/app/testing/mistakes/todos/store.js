@@ -1,0 +1,11 @@
+import { readFile } from "node:fs/promises";
+import { replaceFile } from "./disk.js";
+
+export const load = async () => JSON.parse(await readFile(process.env.TODO_FILE, "utf8"));
+
+export async function change(edit) {
+  const todos = await load();
+  const result = edit(todos);
+  await replaceFile(process.env.TODO_FILE, JSON.stringify(todos));
+  return result;
+}

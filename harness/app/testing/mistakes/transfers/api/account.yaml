@@ -1,0 +1,3 @@
+type: object
+required: [id, balance]
+properties: { id: { type: integer }, balance: { type: integer } }
