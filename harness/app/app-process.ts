@@ -13,7 +13,7 @@ export interface Host {
   readonly id: string;
   readonly isClient: boolean;
   /** Resolves a host name to a node; undefined if there is no such host. */
-  resolve(host: string): string | undefined;
+  resolve(host: string, port?: number): string | undefined;
   /** A machine's IP address, as programs see it. */
   address(id: string): string;
   /** Stopwatch, in ms. */

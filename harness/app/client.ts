@@ -1,9 +1,12 @@
 /** A client of an app: a hosted process that performs operations by calling the app's `operate`. */
 
 import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
+import { CannotHostError } from "../sim/contract/breach.ts";
 import type { App, Operation } from "./define.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
+import { getReady, type Readiness } from "./starting/readiness.ts";
 import type { Segment } from "./tcp.ts";
+import { causes, explain } from "./telling/errors.ts";
 import { notice } from "./telling/notices.ts";
 
 /** How long a client waits after an error before it goes on, in ms. */
@@ -13,13 +16,26 @@ export class ClientMachine extends Machine {
   override readonly isClient = true;
   private readonly client: ClientContext<Segment>;
   private readonly policy: ClientPolicy;
+  private readonly readiness: Readiness | undefined;
   private open = 0;
   private request: Request | undefined;
 
-  constructor(ctx: ClientContext<Segment>, options: MachineOptions, policy: ClientPolicy) {
+  /** `readiness`: given if the app has `ready` or `setup`. */
+  constructor(ctx: ClientContext<Segment>, options: MachineOptions, policy: ClientPolicy, readiness?: Readiness) {
     super(ctx, options);
     this.client = ctx;
     this.policy = policy;
+    this.readiness = readiness;
+  }
+
+  protected override loaded(): void {
+    const { proc, client, readiness, policy } = this;
+    if (proc === undefined || readiness === undefined || readiness.sessions.has(this.id)) return;
+    const nodes = (role?: string): readonly string[] => client.nodes(role);
+    const asked = { servers: nodes(policy.role), client: this.id, nodes, timeoutMs: policy.timeoutMs };
+    getReady(proc, (this.exports as { readonly default: App }).default, readiness, asked).catch((error: Error) =>
+      this.escaped(new CannotHostError(error.message)),
+    );
   }
 
   onRequest(request: Request): void {
@@ -61,7 +77,14 @@ export class ClientMachine extends Machine {
     const all = nodes(this.policy.role);
     // A last read is meant for one server, whichever of the list the app picks.
     const isLastRead = request.id.startsWith("probe-") && typeof replica === "string" && all.includes(replica);
-    const asked = { servers: isLastRead ? all.map(() => replica) : all, client: client.id, nodes, signal: controller.signal };
+    const session = this.readiness?.sessions.get(this.id);
+    const asked = {
+      servers: isLastRead ? all.map(() => replica) : all,
+      client: client.id,
+      nodes,
+      signal: controller.signal,
+      session,
+    };
     const { writes } = this.tcp;
     const failed = (error: unknown): void => {
       const why = explain(error);
@@ -98,24 +121,10 @@ function toJsonValue(value: unknown): unknown {
     : value;
 }
 
-function causes(error: unknown): unknown[] {
-  const found: unknown[] = [];
-  for (let at = error; at !== undefined && at !== null && found.length < 10; at = (at as { readonly cause?: unknown }).cause)
-    found.push(at);
-  return found;
-}
-
 /** A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived. */
 function isSurelyNotDone(error: unknown, hasSent: boolean): boolean {
   return causes(error).some((one) => {
     const { name, code } = one as { readonly name?: unknown; readonly code?: unknown };
     return (code === "ECONNREFUSED" && !hasSent) || name === "NotDone";
   });
-}
-
-/** "fetch failed: connect ECONNREFUSED 10.0.0.1:3000". */
-function explain(error: unknown): string {
-  return causes(error)
-    .map((one) => (one instanceof Error ? one.message || one.name : String(one)))
-    .join(": ");
 }

@@ -1,7 +1,7 @@
 /** An app as a system under test: what scenarios, runs, shrinking and reports see of it. */
 
 import { readFileSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ClientContext, Context } from "../protocol.ts";
 import { programsIn, type System } from "../worlds/world.ts";
@@ -16,13 +16,16 @@ import { canDrain } from "./drain.ts";
 import { selectorOf } from "./facts.ts";
 import { leadGlobals } from "./globals.ts";
 import { makeImage, type StartFiles } from "./image.ts";
-import { Machine, type MachineOptions, usualFolders } from "./machine.ts";
+import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
 import { loadProgram, type Program } from "./program.ts";
+import { maskOf, readEnvFile } from "./starting/env-files.ts";
+import type { HostName } from "./starting/hosts.ts";
+import { isAwaited, Readiness } from "./starting/readiness.ts";
 import type { Segment } from "./tcp.ts";
 import { readDefinition } from "./telling/describe.ts";
 import { warnOfMissed } from "./telling/missed.ts";
 import { dropNotices, printNotices } from "./telling/notices.ts";
-import { hostedWorld } from "./world.ts";
+import { type Hosting, worldOfApp } from "./world.ts";
 
 /** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
 export interface HostedApp {
@@ -34,6 +37,7 @@ export interface HostedApp {
   readonly roles: readonly (HostedRole | HostedService)[];
   /** The names of its facts. */
   readonly facts: readonly string[];
+  readonly hosts: readonly HostName[];
   /** The project's folder, relative to the working directory. */
   readonly root: string;
 }
@@ -46,6 +50,9 @@ export interface HostedRole {
   readonly entry: string;
   /** The file with the initial contents of the role's disk. */
   readonly files: string;
+  /** Its `envFile` and those among its `files`, by their paths from the project's folder. */
+  readonly envFile?: string;
+  readonly secretFiles: readonly string[];
   /** The program that prepares that disk. */
   readonly setup?: { readonly program: string; readonly entry: string };
 }
@@ -66,10 +73,22 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   for (const role of hosted.roles) {
     if ("service" in role) servers.set(role.name, await (await services[role.service]!()).load(role.built, new URL(".", folder)));
   }
+  const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
+  const variables = new Map(
+    own.map(({ name, envFile }) => [name, envFile === undefined ? {} : readEnvFile(resolve(root, envFile))]),
+  );
+  const secretFiles = own.flatMap((role) => role.secretFiles);
+  const mask = maskOf([...variables.values(), ...secretFiles.map((file) => readEnvFile(resolve(root, file)))]);
+  let definition: App | undefined;
+  let run: ReturnType<Hosting["begin"]> | undefined;
+  const world = worldOfApp({
+    mask,
+    begin: (clients) => (run = { readiness: new Readiness(clients), waits: isAwaited(definition!) }),
+  });
   const refuses = (fault: string, role: string): string | undefined =>
     fault === "fail-over" && servers.get(role)?.canFailOver !== true
       ? `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`
-      : hostedWorld.refuses(fault, role);
+      : world.refuses(fault, role);
   const programs = new Map<string, Program>();
   const programOf = (file: string): Program => {
     const program = programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, folder)));
@@ -77,20 +96,27 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     return program;
   };
   const images = new Map(
-    own.map(({ name, files }) => [
+    own.map(({ name, files, secretFiles }) => [
       name,
-      makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
+      makeImage(usualFolders, [
+        ...(JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
+        ...secretFiles.map((file) => [posix.join(home, file), readFileSync(resolve(root, file), "base64")] as const),
+      ]),
     ]),
   );
   const afterSetup = makeSetups();
   const empty = makeImage(usualFolders);
-  const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
-  let definition: App | undefined;
+  const shared = { hosts: hosted.hosts, mask };
   /** `added`: what the scenario puts into the environment. */
   const optionsFor = (ctx: Context, file: string, role?: AppRole, added: Environment = {}): MachineOptions => {
     const image = images.get(ctx.role) ?? empty;
-    const env = (): Environment => ({ ...(typeof role?.env === "function" ? role.env(nodeOf(ctx)) : role?.env), ...added });
+    const env = (): Environment => ({
+      ...variables.get(ctx.role),
+      ...(typeof role?.env === "function" ? role.env(nodeOf(ctx)) : role?.env),
+      ...added,
+    });
     return {
+      ...shared,
       program: programOf(file),
       env,
       image,
@@ -99,7 +125,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     };
   };
   return programsIn(
-    { ...hostedWorld, refuses },
+    { ...world, refuses },
     {
       name: hosted.name,
       description: hosted.description,
@@ -116,13 +142,17 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
         const release = leadGlobals();
         return () => {
           release();
-          printNotices(fileURLToPath(new URL(".", folder)));
+          printNotices(fileURLToPath(new URL(".", folder)), mask);
         };
       },
       create(ctx: Context, options) {
         const server = servers.get(ctx.role);
         if (server !== undefined)
-          return new ServiceMachine(ctx as Context<Segment>, server, { env: () => ({}), image: server.image ?? empty });
+          return new ServiceMachine(ctx as Context<Segment>, server, {
+            ...shared,
+            env: () => ({}),
+            image: server.image ?? empty,
+          });
         const { program, entry, setup } = own.find(({ name }) => name === ctx.role)!;
         const all = {
           ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),
@@ -130,13 +160,21 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
           missed: warnOfMissed(ctx.role, root, from),
         };
         const image = setup === undefined ? all.image : afterSetup(ctx, { ...all, ...setup, program: programOf(setup.program) });
-        return new Machine(ctx as Context<Segment>, { ...all, image });
+        const machine = new Machine(ctx as Context<Segment>, { ...all, image });
+        if (ctx.role === hosted.roles[0]!.name && !ctx.spares.includes(ctx.id))
+          run?.readiness.servers.set(ctx.id, () => machine.isUp);
+        return machine;
       },
       createClient: (ctx: ClientContext, _options, _settings, policy) =>
-        new ClientMachine(ctx as ClientContext<Segment>, optionsFor(ctx, hosted.client), {
-          ...policy,
-          role: policy.role ?? hosted.roles[0]!.name,
-        }),
+        new ClientMachine(
+          ctx as ClientContext<Segment>,
+          optionsFor(ctx, hosted.client),
+          {
+            ...policy,
+            role: policy.role ?? hosted.roles[0]!.name,
+          },
+          run?.waits === true ? run.readiness : undefined,
+        ),
       invariants: [starts],
       goals: hosted.facts,
       // A fact named like a role gets no selector, so that the name still targets the role.

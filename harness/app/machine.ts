@@ -18,6 +18,8 @@ import { EventLoop } from "./loop.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { makeScope } from "./scope.ts";
+import type { Mask } from "./starting/env-files.ts";
+import { forwardedPorts, type HostName, isLoopback, roleOfHost } from "./starting/hosts.ts";
 import { type Segment, TcpStack } from "./tcp.ts";
 import { notice } from "./telling/notices.ts";
 import { printing } from "./telling/printing.ts";
@@ -48,6 +50,10 @@ export interface MachineOptions {
   /** The initial contents of the disk. */
   readonly image: Image;
   readonly timeoutMs?: number;
+  /** The further names of all roles. */
+  readonly hosts?: readonly HostName[];
+  /** Hides the values of `envFile`. */
+  readonly mask?: Mask | undefined;
 }
 
 export class Machine implements Node<Segment>, Host {
@@ -94,6 +100,7 @@ export class Machine implements Node<Segment>, Host {
       options.timeoutMs,
       this.progress,
     );
+    this.tcp.forwarded = forwardedPorts(options.hosts ?? [], ctx.role);
   }
 
   // What a process may use
@@ -111,7 +118,7 @@ export class Machine implements Node<Segment>, Host {
     this.ctx.log(message);
   }
   print(line: string): void {
-    printing.onLine(line);
+    printing.onLine(this.options.mask?.(line) ?? line);
     this.ctx.log(line);
     this.match(() => line);
   }
@@ -136,11 +143,13 @@ export class Machine implements Node<Segment>, Host {
     (this.ctx as MachineContext).statement(statement);
   }
 
-  resolve(host: string): NodeId | undefined {
-    if (host === "localhost" || host === "::1" || host === "0.0.0.0" || host === "::" || host.startsWith("127.")) return this.id;
+  resolve(host: string, port?: number): NodeId | undefined {
+    const role = roleOfHost(this.options.hosts ?? [], host, port);
+    if (isLoopback(host) && (role === undefined || role === this.ctx.role || port === undefined || this.tcp.listens(port)))
+      return this.id;
     const all = [...this.ctx.nodes(), ...this.ctx.spares];
     if (all.includes(host) || host === this.id) return host;
-    return all.find((id) => this.address(id) === host) ?? this.ctx.nodes(host)[0];
+    return all.find((id) => this.address(id) === host) ?? this.ctx.nodes(host)[0] ?? (role && this.ctx.nodes(role)[0]);
   }
 
   address(id: NodeId): string {
@@ -244,6 +253,11 @@ export class Machine implements Node<Segment>, Host {
 
   get isFinished(): boolean {
     return this.finished !== undefined;
+  }
+
+  /** Whether its process has begun to listen, or has done its work. */
+  get isUp(): boolean {
+    return this.proc?.hasListened === true || this.isFinished;
   }
 
   onOrder(_order: string, what?: MachineOrder): void {
@@ -363,11 +377,15 @@ export class Machine implements Node<Segment>, Host {
       void Promise.resolve(program.start(values)).then(
         () => {
           proc.isLoading = false;
+          this.loaded();
         },
         (error: unknown) => proc.threw(error, false),
       );
     });
   }
+
+  /** Called in the process when its entry has been evaluated. */
+  protected loaded(): void {}
 
   protected stop(): void {
     const { proc } = this;

@@ -20,9 +20,11 @@ import { services } from "./databases/index.ts";
 import type { BundledRole, Service } from "./databases/service.ts";
 import type { App, AppRole, ServiceRole } from "./define.ts";
 import { inMacrotask } from "./drain.ts";
-import { defaultClientMs, type HostedApp } from "./host.ts";
+import { defaultClientMs, type HostedApp, type HostedRole } from "./host.ts";
 import type { StartFiles } from "./image.ts";
 import { loadProgram } from "./program.ts";
+import { isEnvFile } from "./starting/env-files.ts";
+import { type HostName, readHosts } from "./starting/hosts.ts";
 import { readDefinition } from "./telling/describe.ts";
 
 export interface PreparedApp {
@@ -45,12 +47,13 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
   const definition = await define(name, client);
   warnOfOthers(name, "the app", definition, appFields);
   checkFields(name, definition);
+  const hosts = hostsOf(name, definition);
   const programs = new Map<string, Bundle>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
   for (const [role, fields] of Object.entries(definition.roles)) {
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
-      warnOfOthers(name, `the role ${role}`, fields.options, service.fields);
+      warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
       const bundle = (own: AppRole) => bundleRole(name, path, role, own);
       const { built, files = [] } = await service.build(fields.options, { app: name, role, from, root, bundle });
       for (const file of files) programs.set(file.name, file);
@@ -66,6 +69,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       program: program.name,
       entry,
       files: disk.name,
+      ...envFilesOf(name, role, fields, { root, from }),
       ...(first && { setup: { program: first.name, entry: toSimulatedPath(first.entry, root) } }),
     });
   }
@@ -77,6 +81,7 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     client: client.name,
     roles,
     facts: Object.keys(definition.facts ?? {}),
+    hosts,
     root: relative(process.cwd(), root),
   };
   const module = `import { hostApp } from "seedquake:app";\nexport const protocol = await hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
@@ -114,11 +119,38 @@ async function bundleRole(
       ...program.shown,
       ...(first?.shown ?? []),
       ...sources,
-      ...files.flatMap((one) => listFiles(resolve(from, one), "files")),
+      ...files.flatMap((one) => listFiles(resolve(from, one), "files")).filter((one) => !isEnvFile(one)),
     ],
     root,
   );
   return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
+}
+
+/** @throws BundleError */
+function hostsOf(name: string, { roles }: App): HostName[] {
+  const listOf = (fields: App["roles"][string]) => (("service" in fields ? fields.options : fields) as Partial<AppRole>).hosts;
+  try {
+    return readHosts(Object.fromEntries(Object.entries(roles).map(([role, fields]) => [role, listOf(fields)])));
+  } catch (error) {
+    throw new BundleError(`${name}: ${(error as Error).message}`);
+  }
+}
+
+/** Only their paths are kept, so that no secret is written to a bundle. One in a listed folder does not count. @throws BundleError */
+function envFilesOf(
+  name: string,
+  role: string,
+  { envFile, files = [] }: AppRole,
+  { root, from }: { readonly root: string; readonly from: string },
+): Pick<HostedRole, "envFile" | "secretFiles"> {
+  const fromRoot = (path: string): string => relative(root, resolve(from, path)).replaceAll("\\", "/");
+  const secretFiles = files.filter(isEnvFile).map(fromRoot);
+  if (envFile === undefined) return { secretFiles };
+  if (typeof envFile === "string" && statSync(resolve(from, envFile), { throwIfNoEntry: false })?.isFile() === true)
+    return { secretFiles, envFile: fromRoot(envFile) };
+  throw new BundleError(
+    `${name}: the \`envFile\` of the role ${role} is ${JSON.stringify(envFile)}, and there is no such file; write its path from this file, such as "../.env"`,
+  );
 }
 
 /** @throws BundleError */
@@ -140,11 +172,28 @@ async function bundleSetup(whose: string, setup: unknown, options: BundleOptions
   });
 }
 
-const appFields = ["description", "roles", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
-const roleFields = ["entry", "env", "args", "nodes", "files", "modules", "replace", "setup"] as const satisfies (keyof AppRole)[];
+const appFields = ["description", "roles", "ready", "setup", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
+const roleFields = [
+  "entry",
+  "env",
+  "args",
+  "nodes",
+  "files",
+  "modules",
+  "replace",
+  "setup",
+  "hosts",
+  "envFile",
+] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
-function checkFields(name: string, { roles, facts = {} }: App): void {
+function checkFields(name: string, { roles, facts = {}, ready, setup }: App): void {
+  for (const [field, value] of Object.entries({ ready, setup })) {
+    if (value === undefined || typeof value === "function") continue;
+    throw new BundleError(
+      `${name}: expected a function as \`${field}\` of the app, found ${JSON.stringify(value)}; write async ${field}({ servers, signal }) { ... }`,
+    );
+  }
   for (const [fact, pattern] of Object.entries(facts)) {
     if (pattern instanceof RegExp) continue;
     throw new BundleError(

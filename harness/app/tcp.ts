@@ -33,6 +33,8 @@ export class TcpStack implements Stack {
   readonly progress: Progress;
   /** How often programs have written to a connection. */
   writes = 0;
+  /** Ports that lead to the first listener, unless they have one of their own. */
+  forwarded: readonly number[] = [];
   private readonly network: Network;
   private readonly listeners = new Map<number | string, Acceptor>();
   private readonly connections = new Map<string, Connection>();
@@ -114,12 +116,13 @@ export class TcpStack implements Stack {
       this.send(from, { kind: "accept", type: "accept", c: -segment.c });
       return;
     }
-    const listener = this.listeners.get(segment.port);
-    if (listener === undefined) {
+    const isForwarded = !this.listeners.has(segment.port) && this.forwarded.includes(segment.port as number);
+    const [port = segment.port] = isForwarded ? this.listeners.keys() : [];
+    if (!this.listeners.has(port)) {
       this.send(from, { kind: "reset", type: "refused", c: -segment.c, refused: true });
       return;
     }
-    const connection = new Connection(this, from, segment.local, segment.port, -segment.c);
+    const connection = new Connection(this, from, segment.local, port as number, -segment.c);
     this.connections.set(keyOf(from, connection.number), connection);
     connection.opened();
     this.send(from, { kind: "accept", type: "accept", c: -segment.c });

@@ -1,9 +1,13 @@
 /** Hosted apps as a world: the simulator, with a machine on each node that runs the app's own code. */
 
+import type { NodeId } from "../protocol.ts";
+import type { Cluster } from "../sim/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
 import { simulate } from "../worlds/simulated.ts";
 import type { World } from "../worlds/world.ts";
 import { watchActs } from "./acts.ts";
+import { type Mask, masked } from "./starting/env-files.ts";
+import { longestStartMs, type Readiness } from "./starting/readiness.ts";
 import { withTranscript } from "./telling/transcript.ts";
 
 const connections = "an app uses connections, which deliver every byte once and in order";
@@ -25,24 +29,62 @@ const refused: Readonly<Record<string, string>> = {
 /** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */
 const mostEffects = 500_000;
 
-export const hostedWorld: World = {
-  runs: "app",
-  repeats: true,
-  refuses: (fault) => (Object.hasOwn(refused, fault) ? refused[fault] : undefined),
-  run(setup, plan, seed, { survey, mutation = setup.mutation, ...options }) {
-    // Bugs are planted in the acts of programs, so the simulator's own effects are left alone.
-    let seen: ReturnType<typeof watchActs> | undefined;
-    const begin = (): void => {
-      seen = watchActs(survey, mutation);
-    };
-    const budgets = { ...(options.budgets ?? defaultBudgets), effects: mostEffects };
-    const recording = simulate(
-      { ...setup, mutation: undefined },
-      plan,
-      seed,
-      { ...options, budgets },
-      { begin, finalReads: true },
-    );
-    return { ...recording, trace: options.trace === true ? withTranscript(recording.trace) : [], mutationSeen: seen?.() };
-  },
-};
+/** What one app adds to the world. */
+export interface Hosting {
+  /** Called before the machines of a run are made. Returns what they will report to, and whether the run must wait for them. */
+  readonly begin: (clients: readonly NodeId[]) => { readonly readiness: Readiness; readonly waits: boolean };
+  readonly mask?: Mask | undefined;
+}
+
+export function worldOfApp(hosting?: Hosting): World {
+  return {
+    runs: "app",
+    repeats: true,
+    takesTimeToStart: hosting !== undefined,
+    refuses: (fault) => (Object.hasOwn(refused, fault) ? refused[fault] : undefined),
+    run(setup, plan, seed, { survey, mutation = setup.mutation, observer, ...options }) {
+      // Bugs are planted in the acts of programs, so the simulator's own effects are left alone.
+      let seen: ReturnType<typeof watchActs> | undefined;
+      let app: ReturnType<Hosting["begin"]> | undefined;
+      let readyAtUs: number | undefined;
+      const begin = (): void => {
+        seen = watchActs(survey, mutation);
+        app = hosting?.begin(setup.scenario.clients);
+      };
+      const start = (cluster: Cluster): void => {
+        if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
+      };
+      // Strategies count the moments that faults can wait for, and no fault waits before the app is ready.
+      const later: typeof observer =
+        observer && ((...handled) => (app?.waits === true && readyAtUs === undefined ? undefined : observer(...handled)));
+      const budgets = { ...(options.budgets ?? defaultBudgets), effects: mostEffects };
+      const recording = simulate(
+        { ...setup, mutation: undefined },
+        plan,
+        seed,
+        { ...options, observer: later, budgets },
+        { begin, start, finalReads: true },
+      );
+      const told = {
+        ...recording,
+        ...(readyAtUs !== undefined && { readyAtUs }),
+        trace: options.trace === true ? withTranscript(recording.trace) : [],
+        mutationSeen: seen?.(),
+      };
+      return hosting?.mask === undefined ? told : masked(told, hosting.mask);
+    },
+  };
+}
+
+export const hostedWorld: World = worldOfApp();
+
+/** Returns when that was, or undefined if never. Where the run waits, a client ends it if the app takes too long. */
+function runUntilReady(cluster: Cluster, { readiness, waits }: ReturnType<Hosting["begin"]>): number | undefined {
+  const lastUs = (waits ? 4 : 1) * longestStartMs * 1_000;
+  for (let atUs = 0; atUs <= lastUs; atUs += 1_000) {
+    cluster.runUntil(atUs);
+    if (cluster.stop !== undefined) break;
+    if (waits ? readiness.areClientsReady : readiness.deaf.length === 0) return atUs;
+  }
+  return undefined;
+}

@@ -67,6 +67,8 @@ export interface Recording {
   readonly digest: string;
   readonly events: number;
   readonly messages?: MessageFates;
+  /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
+  readonly readyAtUs?: number;
   /** When all faults ended. */
   readonly healAtUs: number;
   readonly endUs: number;

@@ -8,6 +8,7 @@ import { clusterOf, isBound, planDrawer, planSource, protocolOf, workloadOf } fr
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
+import { measureLead, postponed } from "./lead.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
@@ -33,6 +34,9 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
   const draw = planDrawer(scenario, catalogue);
   const drawn = (seed: number): Plan => draw(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
+  // Strategies plan as if the system were ready at time 0.
+  let measuredUs: number | undefined;
+  const leadUs = (): number => (measuredUs ??= measureLead(withoutPlantedBug(withoutLemmas(prepared))));
   const prepared: Prepared = {
     scenario,
     protocol,
@@ -52,7 +56,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     world,
     checkers,
     linearizable: checkers.some(({ name }) => name === linearizability),
-    plan: (seed) => scenario.explicit?.plan ?? plans.plan(seed),
+    plan: (seed) => scenario.explicit?.plan ?? postponed(plans.plan(seed), leadUs()),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   const site: Site = {
@@ -65,10 +69,19 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     orders: protocol.orders ?? {},
     profile: () => {
       // Taken without the planted bug, so that runs with and without it have the same plans and can be compared.
-      shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), drawn);
+      shared.profile ??= takeProfile(withoutPlantedBug(withoutLemmas(prepared)), (seed) => postponed(drawn(seed), leadUs()));
       return shared.profile;
     },
-    dry: (seed, plan, observer) => void record(withoutLemmas(prepared), seed, { plan, observer }),
+    dry(seed, plan, observer) {
+      const byUs = leadUs();
+      const earlier: typeof observer = (node, handler, effects, handled) =>
+        observer(node, handler, effects, {
+          atUs: Math.max(0, handled.atUs - byUs),
+          subject: handled.subject,
+          inspected: (read) => handled.inspected(read),
+        });
+      record(withoutLemmas(prepared), seed, { plan: postponed(plan, byUs), observer: byUs === 0 ? observer : earlier });
+    },
   };
   // The other strategies plan by dry runs, which say nothing about a run that will go differently.
   const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, drawn);

@@ -31,7 +31,12 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
     };
     fault.prepare?.(cluster, params);
     if (moment === undefined) cluster.at(atUs, begin);
-    else cluster.watch(id, moment, nodesOfMoment(cluster, moment, params), begin);
+    else {
+      const counts = nodesOfMoment(cluster, moment, params);
+      // What an app sends to its database while it starts, such as migrations, does not count.
+      const isStatement = moment.what === "sql" || moment.what === "command";
+      cluster.watch(id, moment, isStatement ? (node) => cluster.operations.length > 0 && counts(node) : counts, begin);
+    }
   }
   return () => {
     for (const { id, fault } of plan.faults) endFault(id, fault, "");

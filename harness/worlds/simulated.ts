@@ -32,6 +32,8 @@ export const simulated: World = {
 export interface Variation {
   /** Called once the cluster stands, before it boots. */
   readonly begin?: () => void;
+  /** Called after the boot. It may run the cluster until the system is ready; what is planned for an earlier time begins then. */
+  readonly start?: (cluster: Cluster) => void;
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
 }
@@ -45,6 +47,9 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
   try {
     variation.begin?.();
     cluster.boot();
+    variation.start?.(cluster);
+    if (options.untilReady === true) return recordingOf(setup, plan, cluster, undefined);
+    if (plan.healAtUs < cluster.nowUs) plan = { ...plan, healAtUs: cluster.nowUs };
     for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
     const endFaults = scheduleFaults(setup, cluster, plan);
     cluster.runUntil(plan.healAtUs);

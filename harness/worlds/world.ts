@@ -16,6 +16,8 @@ export interface World {
    * another, and a failure is reported with the trace of the very run that failed.
    */
   readonly repeats: boolean;
+  /** Whether its systems need time until clients can use them. Drawn plans then begin that much later: see `untilReady`. */
+  readonly takesTimeToStart?: boolean;
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */
   refuses(fault: string, role: string): string | undefined;
   /** Runs a plan. `seed` decides what the plan leaves open, such as delays. A world that must wait blocks its thread. */
@@ -58,6 +60,8 @@ export type Heartbeat = (event: number, node: number, atUs: number) => void;
 export interface WorldOptions {
   /** Whether the recording must have its trace, samples and states. */
   readonly trace?: boolean;
+  /** Ends the run when the system is ready for clients, and records that time as `readyAtUs`. */
+  readonly untilReady?: boolean;
   readonly budgets?: Budgets;
   /** Whether a trace names the lines of protocol code that its effects come from; default true. */
   readonly sites?: boolean;

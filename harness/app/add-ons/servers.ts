@@ -24,7 +24,7 @@ const servers = [
 /** Ends the run if a connection is meant for such a server, and no role of the app answers for it. */
 export function checkServer(proc: AppProcess, name: string, port: number | undefined): void {
   const { host } = proc;
-  const peer = host.resolve(name);
+  const peer = host.resolve(name, port);
   const usual = servers.find((server) => server.port === port);
   if (peer !== undefined && (peer !== host.id || usual === undefined || host.tcp.listens(usual.port))) return;
   const [caller = ""] = packagesNow();

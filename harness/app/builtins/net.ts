@@ -157,7 +157,7 @@ export function makeNet(proc: AppProcess): NetModule {
       this.connecting = true;
       checkServer(proc, name, port);
       if (options.timeout) this.setTimeout(options.timeout);
-      const peer = host.resolve(name);
+      const peer = host.resolve(name, port);
       if (peer === undefined) {
         notice(`there is no host "${name}" in the simulated network; use the name of a node, or add a role of that name`);
         proc.soon(() => {

@@ -44,7 +44,7 @@ export function dropNotices(): void {
 }
 
 /** Called after a run. All threads share `folder`, and the one that creates a warning's file there prints it. */
-export function printNotices(folder: string): void {
+export function printNotices(folder: string, mask = (text: string) => text): void {
   const due = waiting;
   waiting = [];
   for (const { line, sentence } of due) {
@@ -52,7 +52,7 @@ export function printNotices(folder: string): void {
     if (text === undefined || printed++ >= mostPrinted) continue;
     try {
       writeFileSync(join(folder, `${createHash("sha256").update(text).digest("hex")}.said`), "", { flag: "wx" });
-      writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${text}\n`);
+      writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${mask(text)}\n`);
     } catch {
       // Another thread was first, or stderr is closed.
     }

@@ -1,0 +1,61 @@
+/** The further names of roles, as `hosts` lists them: "api.stripe.com", "*.amazonaws.com", "localhost:6379". */
+
+export interface HostName {
+  /** In lower case. One that begins with "*." stands for every name with that ending. */
+  readonly name: string;
+  /** Default: any. */
+  readonly port?: number;
+  readonly role: string;
+}
+
+const form = /^((?:\*\.)?[a-z\d_-]+(?:\.[a-z\d_-]+)*)(?::(\d{1,5}))?$/;
+
+export function isLoopback(name: string): boolean {
+  return name === "localhost" || name === "::1" || name === "0.0.0.0" || name === "::" || name.startsWith("127.");
+}
+
+/** `lists`: the `hosts` of every role. @throws an error that says what to write instead */
+export function readHosts(lists: Readonly<Record<string, unknown>>): HostName[] {
+  const all: HostName[] = [];
+  for (const [role, list = []] of Object.entries(lists)) {
+    const where = `\`hosts\` of the role ${role}`;
+    if (!Array.isArray(list))
+      throw new Error(
+        `expected a list of names as ${where}, found ${JSON.stringify(list)}; write ${JSON.stringify([String(list)])}`,
+      );
+    for (const text of list as unknown[]) {
+      const [, written, port] = (typeof text === "string" && form.exec(text.toLowerCase())) || [];
+      if (written === undefined || Number(port) > 65_535) {
+        const meant = (URL.canParse(String(text)) && new URL(String(text)).hostname) || "api.example.com";
+        throw new Error(`expected a host name in ${where}, found ${JSON.stringify(text)}; write "${meant}"`);
+      }
+      const name = isLoopback(written) ? "localhost" : written;
+      if (name === "localhost" && port === undefined)
+        throw new Error(`${where} has "${written}", which is each machine's own name; add the port, as in "${written}:6379"`);
+      const one = { name, role, ...(port !== undefined && { port: Number(port) }) };
+      const rival = Object.hasOwn(lists, name) ? name : all.find((other) => other.name === name && other.port === one.port)?.role;
+      if (rival !== undefined && rival !== role)
+        throw new Error(`${where} has "${String(text)}", which is a name of the role ${rival} already; leave it to one of them`);
+      all.push(one);
+    }
+  }
+  // The more exact name wins.
+  const rank = ({ name, port }: HostName): number =>
+    (name.startsWith("*") ? name.length : 1_000) * 2 + Number(port !== undefined);
+  return all.sort((a, b) => rank(b) - rank(a));
+}
+
+/** The role that answers to a name. Without a port, as in a look-up, any entry of that name counts. */
+export function roleOfHost(hosts: readonly HostName[], host: string, port?: number): string | undefined {
+  const wanted = isLoopback(host) ? "localhost" : host.toLowerCase().replace(/\.$/, "");
+  return hosts.find(
+    (one) =>
+      (one.name.startsWith("*") ? wanted.endsWith(one.name.slice(1)) : one.name === wanted) &&
+      (one.port === undefined || port === undefined || one.port === port),
+  )?.role;
+}
+
+/** The ports that lead to a role's first listener, unless it listens on them itself. */
+export function forwardedPorts(hosts: readonly HostName[], role: string): number[] {
+  return hosts.flatMap((one) => (one.role !== role ? [] : one.port === undefined ? [80, 443] : [one.port]));
+}

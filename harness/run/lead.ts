@@ -1,0 +1,30 @@
+/** Postpones drawn plans by the time that a system needs to start, so that clients and faults meet one that is ready. */
+
+import type { Plan } from "../scenario/scenario.ts";
+import type { Prepared } from "./prepared.ts";
+import { record } from "./simulate.ts";
+
+/** A system that is ready this early counts as ready at once. */
+const stepUs = 10_000;
+/** The start takes longer under some seeds than under the one that is measured. */
+const margin = 1.25;
+/** It is used for nothing else. */
+const measuredSeed = -2_000;
+
+/** In microseconds. 0 also for a system that never gets ready: its runs say why. */
+export function measureLead(prepared: Prepared): number {
+  if (prepared.world.takesTimeToStart !== true) return 0;
+  const plan = { operations: [], faults: [], healAtUs: 0 };
+  const { readyAtUs = 0 } = record(prepared, measuredSeed, { plan, untilReady: true });
+  return readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
+}
+
+export function postponed(plan: Plan, leadUs: number): Plan {
+  if (leadUs === 0) return plan;
+  return {
+    ...plan,
+    operations: plan.operations.map((operation) => ({ ...operation, atUs: operation.atUs + leadUs })),
+    faults: plan.faults.map((fault) => (fault.moment === undefined ? { ...fault, atUs: fault.atUs + leadUs } : fault)),
+    healAtUs: plan.healAtUs + leadUs,
+  };
+}
