@@ -2,8 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { parseEnv } from "node:util";
-import type { Recording } from "../../checkers/recording.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { World } from "../../worlds/world.ts";
+
+type Recording = ReturnType<World["run"]>;
 
 export type Variables = Readonly<Record<string, string>>;
 
