@@ -19,6 +19,7 @@ export interface Client {
 const [cancelRequest, tlsRequest, gssRequest] = [80_877_102, 80_877_103, 80_877_104];
 const longestGreeting = 10_000;
 const terminate = message("X");
+const takesLocks = /\b(?:insert|update|delete|merge|share)\b|lock/i;
 
 export class Session implements Listener {
   backend: Backend | undefined;
@@ -96,7 +97,7 @@ export class Session implements Listener {
     while (count < queue.length && "SH".includes(letterOf(queue[count]!))) count++;
     const messages = queue.splice(0, count);
     for (const one of messages) this.reader.asked(one);
-    this.postmaster.feed(backend, Buffer.concat(messages));
+    this.postmaster.feed(backend, Buffer.concat(messages), takesLocks.test(this.reader.text ?? ""));
     return true;
   }
 

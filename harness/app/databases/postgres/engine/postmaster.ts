@@ -121,10 +121,11 @@ export class Postmaster {
     return this.listeners.has(backend) && (backend.wait === undefined || backend.wait.forInput);
   }
 
-  /** Gives whole messages to a backend that is ready. */
-  feed(backend: Backend, bytes: Buffer): void {
+  /** Gives whole messages to a backend that is ready. `takesLocks` is a guess, on which only the speed depends. */
+  feed(backend: Backend, bytes: Buffer, takesLocks: boolean): void {
     backend.input = Buffer.concat([backend.input, bytes]);
-    if (backend.wait === undefined) this.run(backend, () => this.engine.serve());
+    const othersHoldLocks = this.inTransaction.size > Number(this.inTransaction.has(backend));
+    if (backend.wait === undefined) this.run(backend, () => this.engine.serve(), takesLocks && othersHoldLocks);
     else this.resume(backend);
     this.report(backend);
   }
@@ -194,8 +195,8 @@ export class Postmaster {
     return backend;
   }
 
-  private run(backend: Backend, work: () => void): void {
-    this.attempt(backend, () => this.engine.turns.run(backend, () => this.engine.asBackend(work)));
+  private run(backend: Backend, work: () => void, mayWait = false): void {
+    this.attempt(backend, () => this.engine.turns.run(backend, () => this.engine.asBackend(work), mayWait));
   }
 
   private resume(backend: Backend): void {

@@ -8,12 +8,28 @@ const [mainMagic, controlMagic] = [679_834_894, 0x9a503d32 | 0];
 const keyBytes = 48;
 /** In a ProcSignalSlot, the flags follow the pid and the cancel key. */
 const signalFlags = { at: 40, count: 8 };
+/** A dsm_control_item has the first page and the number of pages of a dynamic segment, 8 and 12 bytes from its beginning. */
+const dynamicItem = { first: 12, bytes: 24, pageBytes: 4_096 };
+/** The allocator of dynamic segments keeps its notes in the free pages that follow them. */
+const notesBytes = 65_536;
+/** The caches of pages that PostgreSQL calls SLRU. Each begins with its number of slots, and pointers to their pages and their states. */
+const pageCaches = [
+  "transaction",
+  "commit_timestamp",
+  "subtransaction",
+  "multixact_offset",
+  "multixact_member",
+  "serializable",
+  "notify",
+];
+const pageBytes = 8_192;
 
 export class SharedMemory {
   /** The two segments, in the order of their addresses. */
   readonly segments: readonly Range[];
   private readonly memory: Memory;
   private readonly dynamic: Range;
+  private readonly caches: readonly number[];
   private readonly signals: Range;
   private readonly wal: number;
 
@@ -25,24 +41,47 @@ export class SharedMemory {
     const control = memory.findInt(controlMagic, mainEnd);
     this.segments = [
       [main, mainEnd],
-      [control, control + 12 + 24 * memory.int(control + 8)],
+      [control, control + dynamicItem.first + dynamicItem.bytes * memory.int(control + 8)],
     ];
     const structure = (name: string): Range => {
-      const entry = memory.bytes.subarray(0, mainEnd).indexOf(`${name}\0`, main);
-      if (entry < 0) throw new Error(`the shared memory of PostgreSQL has no "${name}"`);
-      const at = memory.int(entry + keyBytes);
-      return [at, at + memory.int(entry + keyBytes + 4)];
+      const bytes = memory.bytes.subarray(0, mainEnd);
+      // A name may also be the end of another one, or a part of something else.
+      for (let entry = bytes.indexOf(`${name}\0`, main); entry >= 0; entry = bytes.indexOf(`${name}\0`, entry + 1)) {
+        const at = memory.int(entry + keyBytes);
+        if (entry % 4 === 0 && at > main && at < mainEnd) return [at, at + memory.int(entry + keyBytes + 4)];
+      }
+      throw new Error(`the shared memory of PostgreSQL has no "${name}"`);
     };
+    this.caches = pageCaches.map((name) => structure(name)[0]).sort((a, b) => a - b);
     this.dynamic = structure("Preallocated DSM");
     this.signals = structure("ProcSignal");
     [this.wal] = structure("XLOG Ctl");
   }
 
-  /** What must be copied. The room for dynamic segments is large, and is left out until one has been made, as LISTEN does. */
+  /** What must be copied: all but the free room for dynamic segments and the empty slots of caches, which together are most of it. */
   get used(): readonly Range[] {
+    const { memory } = this;
     const [[main, mainEnd], control] = this.segments as [Range, Range];
-    if (this.memory.int(control[0] + 4) > 0) return this.segments;
-    return [[main, this.dynamic[0] + 16_384], [this.dynamic[1], mainEnd], control];
+    let pages = 0;
+    for (let i = 0; i < memory.int(control[0] + 4); i++) {
+      const item = control[0] + dynamicItem.first + dynamicItem.bytes * i;
+      pages = Math.max(pages, memory.int(item + 8) + memory.int(item + 12));
+    }
+    const unused: Range[] = [[this.dynamic[0] + pages * dynamicItem.pageBytes + notesBytes, this.dynamic[1]]];
+    for (const cache of this.caches) {
+      for (let slot = 0; slot < memory.int(cache); slot++) {
+        const page = memory.int(memory.int(cache + 4) + 4 * slot);
+        if (memory.int(memory.int(cache + 8) + 4 * slot) === 0) unused.push([page, page + pageBytes]);
+      }
+    }
+    const used: Range[] = [];
+    let at = main;
+    for (const [from, to] of unused.sort(([a], [b]) => a - b)) {
+      if (from >= to) continue;
+      if (from > at) used.push([at, from]);
+      at = to;
+    }
+    return [...used, [at, mainEnd], control];
   }
 
   /** A number that grows with each record in the write-ahead log. */

@@ -58,8 +58,8 @@ const unwinds = Symbol("the process waits");
 const stackBytes = 8 << 20;
 /** max_stack_depth, and a margin. */
 const usedStackBytes = 2.5 * (1 << 20);
-/** A longer chain saves copies, and makes replays longer. */
-const longestChain = 4;
+/** A longer chain saves copies and makes replays longer, so it is kept short where a wait is likely. Each switch in it holds a copy. */
+const longestChain = { beforeWait: 4, turns: 48, switches: 8 };
 
 export class Turns {
   /** Snapshots that outlive a run. */
@@ -159,9 +159,13 @@ export class Turns {
     return this.resume(process);
   }
 
-  /** Runs a process. False if it has to wait. */
-  run(process: Process, work: () => void): boolean {
-    const old = this.chain !== undefined && this.chain.turns.length < longestChain ? this.chain : undefined;
+  /** Runs a process. False if it has to wait. `mayWait` is a guess, on which only the speed depends. */
+  run(process: Process, work: () => void, mayWait: boolean): boolean {
+    const turns = this.chain?.turns ?? [];
+    const isShort =
+      turns.length < (mayWait ? longestChain.beforeWait : longestChain.turns) &&
+      turns.filter(({ from }) => from !== undefined).length < longestChain.switches;
+    const old = isShort ? this.chain : undefined;
     const goesOn = old !== undefined && this.loaded === process;
     const isInPlace = this.loaded === process;
     if (!goesOn) this.saveLoaded();
