@@ -1,19 +1,13 @@
-/** Data folders as text, and their cache on the real disk. The first of them is what initdb makes. */
+/** Data folders as text. The first of them is what initdb makes. */
 
-import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { threadId, Worker } from "node:worker_threads";
+import { Worker } from "node:worker_threads";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { type Image, imageOf } from "../../image.ts";
 import { usualFolders } from "../../machine.ts";
+import { cached } from "./cache.ts";
 import { dataFolder } from "./engine/data-files.ts";
-import { pglite } from "./engine/pglite.ts";
 import { workshopMs } from "./workshop.ts";
-
-/** Raised when the same inputs give another image than before. */
-const format = 1;
 
 interface Packed {
   readonly folders: readonly string[];
@@ -40,28 +34,6 @@ export function unpackImage(text: string): Image {
     folders,
     files.map(([path, number]) => [path, buffers[number]!]),
   );
-}
-
-/** Returns what `make` gave for these inputs before, if the cache beside the package still has it. */
-export async function cached<Value>(packageFolder: string, inputs: unknown, make: () => Promise<Value>): Promise<Value> {
-  const folder = process.env["SEEDQUAKE_CACHE"] ?? join(packageFolder, "../../../.cache/seedquake");
-  const key = createHash("sha256").update(JSON.stringify([format, pglite.sha256, inputs]));
-  const file = join(folder, `postgres-${key.digest("hex").slice(0, 16)}.json`);
-  try {
-    if (existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as Value;
-  } catch {
-    // A damaged file is made again.
-  }
-  const value = await make();
-  try {
-    const draft = `${file}.${process.pid}-${threadId}`;
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(draft, JSON.stringify(value));
-    renameSync(draft, file);
-  } catch {
-    // Where nothing may be written, the image is made each time.
-  }
-  return value;
 }
 
 /** PGlite runs initdb in instances whose imports cannot be replaced. So it gets a thread of its own, with a fixed clock and no chance. */

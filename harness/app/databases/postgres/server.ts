@@ -2,7 +2,6 @@
 
 import type { AppProcess } from "../../app-process.ts";
 import type { Files } from "../../files.ts";
-import type { Image } from "../../image.ts";
 import { afterRun } from "../../leftovers.ts";
 import type { Task } from "../../loop.ts";
 import type { Connection } from "../../tcp.ts";
@@ -10,7 +9,7 @@ import type { Server } from "../service.ts";
 import { Database } from "./database.ts";
 import type { Engine } from "./engine/engine.ts";
 import { promote, Replica } from "./replica.ts";
-import { Workshop } from "./workshop.ts";
+import type { Frozen } from "./workshop.ts";
 
 export type Replication = "none" | "asynchronous" | "synchronous";
 
@@ -18,11 +17,8 @@ export type Replication = "none" | "asynchronous" | "synchronous";
 const usedFile = "/tmp/started";
 const keepAliveMs = 5_000;
 
-/** Starts the server once, so that a run's first start is only a copy. */
-export function serverOf(engine: Engine, from: Image, port: number, replication: Replication): Server {
-  const workshop = new Workshop(engine, from);
-  const { started, image } = workshop.freeze();
-  const { walEnd } = workshop;
+/** A run's first start is only a copy of the frozen server. */
+export function serverOf(engine: Engine, { started, image, walEnd }: Frozen, port: number, replication: Replication): Server {
   /** By machine, so that the memory of a killed server is freed at the next start. */
   const running = new WeakMap<Files, Database>();
   return {

@@ -8,15 +8,16 @@ import { BundleError } from "../../bundling/bundle.ts";
 import type { PostgresOptions } from "../../define.ts";
 import type { Image } from "../../image.ts";
 import type { Service, Site } from "../service.ts";
+import { cached } from "./cache.ts";
 import { Engine, MissingExtension } from "./engine/engine.ts";
 import { findPglite, hasExtension, pglite } from "./engine/pglite.ts";
-import { cached, newImage, packImage, unpackImage } from "./images.ts";
+import { newImage, packImage, unpackImage } from "./images.ts";
 import { migrationsAt, statementsOf } from "./migrations.ts";
 import { type Replication, serverOf } from "./server.ts";
 import { allSettings, fixedSettings } from "./settings.ts";
-import { runSetup } from "./setup.ts";
+import { envOfSetup, runSetup } from "./setup.ts";
 import { message, query } from "./wire.ts";
-import { Workshop } from "./workshop.ts";
+import { freezingCode, Workshop } from "./workshop.ts";
 
 interface Built {
   /** The folder of PGlite's files, relative to the working directory. */
@@ -60,7 +61,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
         const engine = await Engine.load(folder, extensions, { ...settings, max_locks_per_transaction: "128" });
         let image = migrate(engine, unpackImage(await newImage(folder)), migrations);
         if (role !== undefined) {
-          const server = serverOf(engine, image, portOf(settings), "none");
+          const server = serverOf(engine, new Workshop(engine, image).freeze(), portOf(settings), "none");
           const after = await runSetup(server, site.role, portOf(settings), role, bundled!).catch((error: Error) =>
             error instanceof MissingExtension
               ? Promise.reject(error)
@@ -75,7 +76,13 @@ export const postgresService: Service<PostgresOptions, Built> = {
         throw error instanceof BundleError ? error : refuse(`the role ${site.role}: ${(error as Error).message}`);
       }
     };
-    const setup = [site.role, bundled?.program.name, bundled?.disk.name, role?.args, role?.env, String(role?.env)];
+    const setup = [
+      site.role,
+      bundled?.program.name,
+      bundled?.disk.name,
+      role?.args,
+      role && envOfSetup(role, site.role, portOf(settings)),
+    ];
     const inputs = [migrations.map(({ text }) => text), options.extensions, settings, role && setup];
     const { image, extensions } = await cached(folder, inputs, () => make(options.extensions ?? []));
     const name = `${createHash("sha256").update(image).digest("hex").slice(0, 16)}.postgres`;
@@ -88,7 +95,11 @@ export const postgresService: Service<PostgresOptions, Built> = {
 
   async load({ folder, image, extensions, settings, replication }, files) {
     const engine = await Engine.load(resolve(folder), extensions, settings);
-    return serverOf(engine, unpackImage(readFileSync(new URL(image, files), "utf8")), portOf(settings), replication);
+    const inputs = [image, extensions, settings, engine.fingerprint, freezingCode(), process.versions.v8];
+    const frozen = await cached(resolve(folder), inputs, () =>
+      new Workshop(engine, unpackImage(readFileSync(new URL(image, files), "utf8"))).freeze(),
+    );
+    return serverOf(engine, frozen, portOf(settings), replication);
   },
 };
 

@@ -22,6 +22,17 @@ import { imageOfFiles } from "./workshop.ts";
 const quietMs = 10_000;
 const longestMs = 600_000;
 
+export function envOfSetup(role: AppRole, host: string, port: number) {
+  const node = { id: "setup", role: "setup", peers: ["setup"], nodes: () => [host] };
+  return {
+    DATABASE_URL: `postgres://postgres@${host}:${port}/postgres`,
+    PGHOST: host,
+    PGPORT: String(port),
+    PGUSER: "postgres",
+    ...(typeof role.env === "function" ? role.env(node) : role.env),
+  };
+}
+
 /** Returns the server's files after the program. @throws Error with what it threw or printed last */
 export async function runSetup(server: Server, host: string, port: number, role: AppRole, bundled: BundledRole): Promise<Image> {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-setup-"));
@@ -53,14 +64,7 @@ export async function runSetup(server: Server, host: string, port: number, role:
       image = imageOfFiles(this.files);
     }
   }
-  const node = { id: "setup", role: "setup", peers: ["setup"], nodes: () => [host] };
-  const env = {
-    DATABASE_URL: `postgres://postgres@${host}:${port}/postgres`,
-    PGHOST: host,
-    PGPORT: String(port),
-    PGUSER: "postgres",
-    ...(typeof role.env === "function" ? role.env(node) : role.env),
-  };
+  const env = envOfSetup(role, host, port);
   const run = (): void => {
     const start = makeImage(usualFolders, JSON.parse(disk.text) as StartFiles);
     const options = {

@@ -5,9 +5,13 @@ import { type Entry, type Image, imageOf } from "../../image.ts";
 import { usualFolders } from "../../machine.ts";
 import { memoryDisk } from "../../telling/describe.ts";
 import { Database } from "./database.ts";
-import { dataFolder } from "./engine/data-files.ts";
-import type { Engine } from "./engine/engine.ts";
-import type { Started } from "./engine/postmaster.ts";
+import { DataFiles, dataFolder } from "./engine/data-files.ts";
+import { Engine } from "./engine/engine.ts";
+import { Postmaster, type Started } from "./engine/postmaster.ts";
+import { findLayout, SharedMemory } from "./engine/shared-memory.ts";
+import { fileCalls } from "./engine/system-calls.ts";
+import { Turns } from "./engine/turns.ts";
+import { Session } from "./session.ts";
 import { letterOf, type Problem, problemOf, query, split, startup, valuesAt } from "./wire.ts";
 
 /** An hour before every run begins, so that what migrations did lies in the past. */
@@ -22,6 +26,13 @@ export interface Answer {
   /** The first error, and how many queries had ended before it. */
   readonly problem: Problem | undefined;
   readonly failed: number;
+}
+
+/** The state from which runs begin, with the files that belong to it, and where their write-ahead log ends. */
+export interface Frozen {
+  readonly started: Started;
+  readonly image: Image;
+  readonly walEnd: number;
 }
 
 export class Workshop {
@@ -81,8 +92,8 @@ export class Workshop {
     return imageOfFiles(this.files);
   }
 
-  /** Ends the server, and returns the state from which runs begin, with the files that belong to it. */
-  freeze(): { readonly started: Started; readonly image: Image } {
+  /** Ends the server, and keeps its state. */
+  freeze(): Frozen {
     const { engine } = this;
     const changed = engine.cold.bytes.findIndex((byte, at) => byte !== engine.memory.bytes[at]);
     engine.turns.constantsEnd = Math.max(0, changed - marginBytes);
@@ -96,9 +107,13 @@ export class Workshop {
         if (one.entry !== undefined)
           (descriptors as Map<number, object>).set(fd, { ...one, entry: { ...one.entry, id: one.path } });
     }
-    return { started, image: imageOfFiles(this.files) };
+    return { started, image: imageOfFiles(this.files), walEnd: this.walEnd };
   }
 }
+
+/** The text of the code on which a frozen server depends, so that a cache never hands one to another release. */
+export const freezingCode = (): string =>
+  [Workshop, Database, Session, Postmaster, Engine, Turns, SharedMemory, findLayout, DataFiles, fileCalls, spareBackends].join();
 
 /** The data folder as it is now. */
 export function imageOfFiles(files: Files): Image {

@@ -1,11 +1,12 @@
 /** One instance of PGlite's binary, with the system around it: files, clocks, chance, sockets and waiting. Any number of servers run in it. */
 
+import { createHash } from "node:crypto";
 import { type Image, imageOf } from "../../../image.ts";
 import { message, startup } from "../wire.ts";
 import { type DataFiles, dataFolder } from "./data-files.ts";
 import { Memory } from "./memory.ts";
 import { type Binary, type Exports, filesOfExtension, hasExtension, type Import, instantiate, type Variable } from "./pglite.ts";
-import { SharedMemory } from "./shared-memory.ts";
+import { findLayout, type Layout } from "./shared-memory.ts";
 import { type Descriptor, errorNumbers, fileCalls, int64, standardStreams } from "./system-calls.ts";
 import { type Prefix, type Process, type Saved, Turns } from "./turns.ts";
 
@@ -47,7 +48,7 @@ export interface Surroundings {
 
 /** The state of main() at the point where backends branch off. */
 export interface ForkPoint {
-  readonly layout: SharedMemory;
+  readonly layout: Layout;
   readonly prefix: Prefix;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
 }
@@ -165,8 +166,7 @@ export class Engine {
     }
     exports.pgl_setPGliteActive(1);
     exports.pgl_set_use_native_sockets(1);
-    this.cold = this.turns.save();
-    this.turns.kept.push(this.cold);
+    this.cold = Memory.detached(this.turns.save());
   }
 
   /** The place of a function's pointer in the table fmgr_builtins, where it follows the oid, three small fields and the name. */
@@ -176,6 +176,11 @@ export class Engine {
       const text = memory.int(at + 8);
       if (text > 0 && text < memory.bytes.length && memory.text(text) === name) return at + 12;
     }
+  }
+
+  /** Equal for two instances if one can go on from the memory of the other. */
+  get fingerprint(): string {
+    return createHash("sha1").update(this.cold.bytes).digest("hex");
   }
 
   get(variable: Variable): number {
@@ -198,7 +203,7 @@ export class Engine {
   /** Starts PostgreSQL from its files, with recovery if need be. `found` gets the point at which backends branch off. */
   boot(pid: number, found: (point: ForkPoint) => void): void {
     this.runMain(pid, () => {
-      const layout = new SharedMemory(this.memory, this.exports.__heap_base.value);
+      const layout = findLayout(this.memory, this.exports.__heap_base.value);
       found({ layout, prefix: this.turns.prefix(), descriptors: copyDescriptors(this.backend.descriptors) });
     });
   }

@@ -14,6 +14,8 @@ const pageBytes = 65_536;
 /** A buffer is made this much larger than needed, so that it still fits when a process has grown. */
 const slackBytes = 1 << 19;
 
+const sizeOf = (ranges: readonly Range[]): number => ranges.reduce((sum, [from, to]) => sum + to - from, 0);
+
 export class Memory {
   readonly wasm = new webAssembly.Memory({ initial: (128 << 20) / pageBytes, maximum: 32_768 });
   private view = Buffer.from(this.wasm.buffer);
@@ -53,7 +55,7 @@ export class Memory {
 
   /** Copies ranges into a buffer that none of the snapshots `inUse` has. */
   copy(ranges: readonly Range[], inUse: readonly (Snapshot | undefined)[]): Snapshot {
-    const size = ranges.reduce((sum, [from, to]) => sum + to - from, 0);
+    const size = sizeOf(ranges);
     const taken = new Set(inUse.map((snapshot) => snapshot?.bytes));
     let bytes = this.pool.find((one) => one.length >= size && one.length <= 2 * size + slackBytes && !taken.has(one));
     if (bytes === undefined) {
@@ -65,6 +67,11 @@ export class Memory {
     let at = 0;
     for (const [from, to] of ranges) at += this.bytes.copy(bytes, at, from, to);
     return { ranges, bytes };
+  }
+
+  /** The same snapshot in a buffer of its own, which is no longer than needed. */
+  static detached<Own extends Snapshot>(snapshot: Own): Own {
+    return { ...snapshot, bytes: Buffer.from(snapshot.bytes.subarray(0, sizeOf(snapshot.ranges))) };
   }
 
   put({ ranges, bytes }: Snapshot): void {

@@ -2,7 +2,8 @@
 
 import { message, query } from "../wire.ts";
 import { type Backend, type Engine, exited, type ForkPoint, newBackend, type Surroundings } from "./engine.ts";
-import type { Snapshot } from "./memory.ts";
+import { Memory, type Snapshot } from "./memory.ts";
+import { SharedMemory } from "./shared-memory.ts";
 import type { Group } from "./turns.ts";
 
 /** Who hears what a backend does. */
@@ -15,11 +16,13 @@ export interface Listener {
   ended(): void;
 }
 
-/** A server that has started and has no clients, from which any number of runs can begin. */
+/** A server that has started and has no clients, from which any number of runs can begin. It is plain data. */
 export interface Started {
   readonly point: ForkPoint;
   readonly shared: Snapshot;
   readonly spares: readonly Backend[];
+  /** The memory below this address never changes. */
+  readonly constantsEnd: number;
 }
 
 const firstPid = 100_000;
@@ -32,7 +35,7 @@ const idle = message("Z", "I");
 export class Postmaster {
   private readonly engine: Engine;
   private readonly surroundings: Surroundings;
-  private readonly group: Group = { layout: undefined, parked: undefined, processes: new Set() };
+  private readonly group: Group = { shared: undefined, parked: undefined, processes: new Set() };
   private readonly listeners = new Map<Backend, Listener>();
   /** Those that wait, in the order in which they began to. */
   private readonly waiting = new Set<Backend>();
@@ -49,7 +52,9 @@ export class Postmaster {
     this.surroundings = { ...surroundings, signal: (pid, signal) => this.signal(pid, signal) };
     if (started === undefined) return;
     this.point = started.point;
-    Object.assign(this.group, { layout: started.point.layout, parked: started.shared });
+    this.group.shared = new SharedMemory(engine.memory, started.point.layout);
+    this.group.parked = started.shared;
+    engine.turns.constantsEnd = started.constantsEnd;
     for (const { pid, descriptors, saved, output } of started.spares) {
       const spare = { ...newBackend(pid, descriptors), saved, output: [...output] };
       this.spares.push(spare);
@@ -67,7 +72,7 @@ export class Postmaster {
     this.engine.turns.begin(first, this.engine.cold, () =>
       this.engine.boot(first.pid, (point) => {
         this.point = point;
-        this.group.layout = point.layout;
+        this.group.shared = new SharedMemory(this.engine.memory, point.layout);
       }),
     );
   }
@@ -84,9 +89,12 @@ export class Postmaster {
       spare.tables.clear();
     }
     turns.saveLoaded();
-    const shared = turns.copyShared();
-    turns.kept.push(shared, ...spares.map(({ saved }) => saved!));
-    return { point: this.point, shared, spares };
+    return {
+      point: this.point,
+      shared: Memory.detached(turns.copyShared()),
+      spares: spares.map((spare) => ({ ...spare, saved: Memory.detached(spare.saved!) })),
+      constantsEnd: turns.constantsEnd,
+    };
   }
 
   stop(): void {
@@ -141,7 +149,7 @@ export class Postmaster {
 
   get walPosition(): number {
     this.engine.turns.enter(this.group);
-    return this.point.layout.walPosition;
+    return this.group.shared!.walPosition;
   }
 
   /** When the next timer of a backend is due, by the stopwatch. */
@@ -180,10 +188,10 @@ export class Postmaster {
   }
 
   private isSignalled(backend: Backend): boolean {
-    const slot = this.slots.get(backend) ?? this.point.layout.signalSlot(backend.pid);
+    const slot = this.slots.get(backend) ?? this.group.shared!.signalSlot(backend.pid);
     if (slot === undefined) return false;
     this.slots.set(backend, slot);
-    return this.point.layout.isSignalled(slot);
+    return this.group.shared!.isSignalled(slot);
   }
 
   private fork(): Backend {

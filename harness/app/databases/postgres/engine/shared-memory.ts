@@ -24,51 +24,63 @@ const pageCaches = [
 ];
 const pageBytes = 8_192;
 
-export class SharedMemory {
+/** Addresses in shared memory. */
+export interface Layout {
   /** The two segments, in the order of their addresses. */
-  readonly segments: readonly Range[];
-  private readonly memory: Memory;
-  private readonly dynamic: Range;
-  private readonly caches: readonly number[];
-  private readonly signals: Range;
-  private readonly wal: number;
+  readonly segments: readonly [main: Range, control: Range];
+  readonly dynamic: Range;
+  readonly caches: readonly number[];
+  readonly signals: Range;
+  readonly wal: number;
+}
 
-  /** Finds the segments that PostgreSQL has just made on the heap. */
-  constructor(memory: Memory, heap: number) {
-    this.memory = memory;
-    const main = memory.findInt(mainMagic, heap);
-    const mainEnd = main + memory.int(main + 8);
-    const control = memory.findInt(controlMagic, mainEnd);
-    this.segments = [
+/** Finds the segments that PostgreSQL has just made on the heap. */
+export function findLayout(memory: Memory, heap: number): Layout {
+  const main = memory.findInt(mainMagic, heap);
+  const mainEnd = main + memory.int(main + 8);
+  const control = memory.findInt(controlMagic, mainEnd);
+  const bytes = memory.bytes.subarray(0, mainEnd);
+  const structure = (name: string): Range => {
+    // A name may also be the end of another one, or a part of something else.
+    for (let entry = bytes.indexOf(`${name}\0`, main); entry >= 0; entry = bytes.indexOf(`${name}\0`, entry + 1)) {
+      const at = memory.int(entry + keyBytes);
+      if (entry % 4 === 0 && at > main && at < mainEnd) return [at, at + memory.int(entry + keyBytes + 4)];
+    }
+    throw new Error(`the shared memory of PostgreSQL has no "${name}"`);
+  };
+  return {
+    segments: [
       [main, mainEnd],
       [control, control + dynamicItem.first + dynamicItem.bytes * memory.int(control + 8)],
-    ];
-    const structure = (name: string): Range => {
-      const bytes = memory.bytes.subarray(0, mainEnd);
-      // A name may also be the end of another one, or a part of something else.
-      for (let entry = bytes.indexOf(`${name}\0`, main); entry >= 0; entry = bytes.indexOf(`${name}\0`, entry + 1)) {
-        const at = memory.int(entry + keyBytes);
-        if (entry % 4 === 0 && at > main && at < mainEnd) return [at, at + memory.int(entry + keyBytes + 4)];
-      }
-      throw new Error(`the shared memory of PostgreSQL has no "${name}"`);
-    };
-    this.caches = pageCaches.map((name) => structure(name)[0]).sort((a, b) => a - b);
-    this.dynamic = structure("Preallocated DSM");
-    this.signals = structure("ProcSignal");
-    [this.wal] = structure("XLOG Ctl");
+    ],
+    dynamic: structure("Preallocated DSM"),
+    caches: pageCaches.map((name) => structure(name)[0]),
+    signals: structure("ProcSignal"),
+    wal: structure("XLOG Ctl")[0],
+  };
+}
+
+export class SharedMemory {
+  readonly layout: Layout;
+  private readonly memory: Memory;
+
+  constructor(memory: Memory, layout: Layout) {
+    this.memory = memory;
+    this.layout = layout;
   }
 
   /** What must be copied: all but the free room for dynamic segments and the empty slots of caches, which together are most of it. */
   get used(): readonly Range[] {
     const { memory } = this;
-    const [[main, mainEnd], control] = this.segments as [Range, Range];
+    const { segments, dynamic, caches } = this.layout;
+    const [[main, mainEnd], control] = segments;
     let pages = 0;
     for (let i = 0; i < memory.int(control[0] + 4); i++) {
       const item = control[0] + dynamicItem.first + dynamicItem.bytes * i;
       pages = Math.max(pages, memory.int(item + 8) + memory.int(item + 12));
     }
-    const unused: Range[] = [[this.dynamic[0] + pages * dynamicItem.pageBytes + notesBytes, this.dynamic[1]]];
-    for (const cache of this.caches) {
+    const unused: Range[] = [[dynamic[0] + pages * dynamicItem.pageBytes + notesBytes, dynamic[1]]];
+    for (const cache of caches) {
       for (let slot = 0; slot < memory.int(cache); slot++) {
         const page = memory.int(memory.int(cache + 4) + 4 * slot);
         if (memory.int(memory.int(cache + 8) + 4 * slot) === 0) unused.push([page, page + pageBytes]);
@@ -86,12 +98,13 @@ export class SharedMemory {
 
   /** A number that grows with each record in the write-ahead log. */
   get walPosition(): number {
-    return this.memory.int(this.wal + 8);
+    return this.memory.int(this.layout.wal + 8);
   }
 
   /** The address of a process's slot for signals. */
   signalSlot(pid: number): number | undefined {
-    const found = this.memory.ints.subarray(0, this.signals[1] >> 2).indexOf(pid, this.signals[0] >> 2);
+    const [from, to] = this.layout.signals;
+    const found = this.memory.ints.subarray(0, to >> 2).indexOf(pid, from >> 2);
     return found < 0 ? undefined : found * 4;
   }
 

@@ -45,7 +45,7 @@ export interface Process {
 
 /** Processes that share memory: one running PostgreSQL. */
 export interface Group {
-  layout: SharedMemory | undefined;
+  shared: SharedMemory | undefined;
   /** Its shared memory, while another group is in place. */
   parked: Snapshot | undefined;
   readonly processes: Set<Process>;
@@ -62,8 +62,6 @@ const usedStackBytes = 2.5 * (1 << 20);
 const longestChain = { beforeWait: 4, turns: 48, switches: 8 };
 
 export class Turns {
-  /** Snapshots that outlive a run. */
-  readonly kept: Snapshot[] = [];
   /** The memory below this address never changes, and is not copied. */
   constantsEnd = 0;
   private readonly memory: Memory;
@@ -133,7 +131,7 @@ export class Turns {
   enter(group: Group): void {
     if (group === this.group) return;
     this.saveLoaded();
-    if (this.group?.layout !== undefined) this.group.parked = this.copyShared();
+    if (this.group?.shared !== undefined) this.group.parked = this.copyShared();
     // PostgreSQL writes a few bytes to disk that it has never set, so they must not depend on earlier runs.
     if (this.groups.size === 0) this.clear();
     this.groups.add(group);
@@ -216,14 +214,14 @@ export class Turns {
   /** Copies the private memory that is in place: variables, the stack in use, and the heap around the shared segments. */
   save(): Saved {
     const stackPointer = this.exports.__stack_pointer.value;
-    const edges = [stackPointer, ...(this.group?.layout?.segments.flat() ?? []), this.heapEnd];
+    const edges = [stackPointer, ...(this.group?.shared?.layout.segments.flat() ?? []), this.heapEnd];
     const heap = edges.flatMap((at, i): Range[] => (i % 2 === 0 ? [[at, edges[i + 1]!]] : []));
     const variables: Range = [this.constantsEnd, this.exports.__heap_base.value - stackBytes];
     return { ...this.memory.copy([variables, ...heap], this.inUse()), stackPointer };
   }
 
   copyShared(): Snapshot {
-    return this.memory.copy(this.group!.layout!.used, this.inUse());
+    return this.memory.copy(this.group!.shared!.used, this.inUse());
   }
 
   private load(saved: Saved): void {
@@ -243,7 +241,7 @@ export class Turns {
   }
 
   private inUse(): (Snapshot | undefined)[] {
-    const found: (Snapshot | undefined)[] = [...this.kept];
+    const found: (Snapshot | undefined)[] = [];
     const addChain = (chain: Chain | undefined): void => {
       if (chain === undefined) return;
       found.push(chain.shared, ...chain.turns.map(({ from }) => from));
