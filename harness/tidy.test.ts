@@ -44,6 +44,7 @@ const lower = [
   "checkers",
   "faults",
   "check",
+  "promql",
   "sim",
   "compat",
   "text",
@@ -59,6 +60,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   promises: ["protocol.ts"],
   build: [],
   check: ["text"],
+  promql: ["text"],
   sim: ["text", "protocol.ts"],
   faults: ["sim", "text", "protocol.ts"],
   checkers: ["check", "sim", "text", "protocol.ts"],
@@ -141,12 +143,20 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
         (file) => `harness/report/${file}`,
       ),
       "harness/campaign/forecast.ts",
+      // Functions that a user's rule calls.
+      "harness/promql/functions.ts",
     ],
   },
   {
     what: /\bDate\b(?!Constructor)/,
     instead: "virtual time",
-    allowed: ["harness/sim/contract/guards.ts", "harness/protocol.ts"],
+    // PromQL uses it as a calendar.
+    allowed: [
+      "harness/sim/contract/guards.ts",
+      "harness/protocol.ts",
+      "harness/promql/functions.ts",
+      "harness/promql/template-functions.ts",
+    ],
   },
   { what: /\bperformance\b/, instead: "virtual time", allowed: ["harness/sim/contract/guards.ts"] },
   {

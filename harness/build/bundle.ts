@@ -11,8 +11,12 @@ import { entries, loaderFile } from "./entries.ts";
 
 /** Loaded from node_modules, and only when they are needed. */
 const external = ["esbuild", "pino", "vitest"];
-/** Libraries that most commands never call, each with the one function that we import. Loading them takes a sixth of the start-up. */
-const lazy: Readonly<Record<string, string>> = { pino: "pino", tinyglobby: "globSync" };
+/** Libraries that most commands never call, each with the one function or method that we call. Loading them takes a sixth of the start-up. */
+const lazy: Readonly<Record<string, string>> = {
+  pino: "pino",
+  tinyglobby: "globSync",
+  "@prometheus-io/lezer-promql": "parser.parse",
+};
 
 /** Returns the paths of the files that went into it. */
 export async function bundleProgram(): Promise<readonly string[]> {
@@ -76,10 +80,11 @@ const lazyLibraries: Plugin = {
   setup({ onResolve, onLoad }) {
     const filter = new RegExp(`^(?:${Object.keys(lazy).join("|")})$`);
     onResolve({ filter, namespace: "file" }, ({ path }) => ({ path, namespace: "lazy" }));
-    onLoad({ filter, namespace: "lazy" }, ({ path }) => ({
-      contents: `export const ${lazy[path]} = (...args) => require("${path}").${lazy[path]}(...args);`,
-      resolveDir: ".",
-    }));
+    onLoad({ filter, namespace: "lazy" }, ({ path }) => {
+      const [name, method] = lazy[path]!.split(".");
+      const call = `(...args) => require("${path}").${lazy[path]}(...args)`;
+      return { contents: `export const ${name} = ${method === undefined ? call : `{ ${method}: ${call} }`};`, resolveDir: "." };
+    });
   },
 };
 
