@@ -20,7 +20,7 @@ describe.runIf(hasOutside)("outside data", () => {
     const differing = outcomes.filter(({ result }) => result === "differs");
     expect(differing.map(({ file, line, query, detail }) => `${file}:${line} ${query}: ${detail?.slice(0, 250)}`)).toEqual([]);
     const count = (wanted: string): number => outcomes.filter(({ result }) => result === wanted).length;
-    expect([count("agrees"), count("native histograms"), count("experimental")]).toEqual([0, 0, 0]);
+    expect([count("agrees"), count("native histograms"), count("experimental")]).toEqual([989, 841, 365]);
   });
 
   it("the public rules load, and their templates expand", () => {
