@@ -55,6 +55,8 @@ export class AppProcess {
   dead = false;
   /** Whether it has ever listened on a port. */
   hasListened = false;
+  /** Called when one of its servers has begun to listen. */
+  onListening: (port: number) => void = () => {};
   /** True until its entry has been evaluated, with every top-level `await`. */
   isLoading = true;
   /** Its open servers and sockets. Each says whether it keeps the process alive just now. */

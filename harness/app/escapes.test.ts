@@ -51,10 +51,7 @@ describe("what cannot be simulated", () => {
   it.each([
     ["child_process", "exec", "start the other program as a role of its own"],
     ["worker_threads", "Worker", "do the work in the process itself"],
-    ["cluster", "fork", "give the role several nodes"],
     ["http2", "createServer", "serve http/1.1"],
-    ["tls", "connect", "behind a proxy that ends TLS"],
-    ["https", "get", "speak plain http"],
     ["dgram", "createSocket", "speak TCP"],
   ])("node:%s may be imported, and is refused by name when it is called", async (name, call, instead) => {
     const [refusal] = await says(({ require }) => {

@@ -17,7 +17,7 @@ import { type Mark, Progress } from "./kernel/progress.ts";
 import { EventLoop } from "./loop.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
-import { makeScope } from "./scope.ts";
+import { type ClusterPart, makeScope } from "./scope.ts";
 import type { Mask } from "./starting/env-files.ts";
 import { forwardedPorts, type HostName, isLoopback, roleOfHost } from "./starting/hosts.ts";
 import { type Segment, TcpStack } from "./tcp.ts";
@@ -370,10 +370,11 @@ export class Machine implements Node<Segment>, Host {
     this.files.home = home;
     this.proc = proc;
     this.exports = undefined;
-    proc.act(() => {
-      const { values } = makeScope(proc, ["/usr/local/bin/node", entry, ...argv], (module) => {
-        this.exports = module;
-      });
+    const keep = (module: object): void => {
+      this.exports = module;
+    };
+    const load = (part: ClusterPart): void => {
+      const { values } = makeScope(proc, ["/usr/local/bin/node", entry, ...argv], keep, part);
       void Promise.resolve(program.start(values)).then(
         () => {
           proc.isLoading = false;
@@ -381,7 +382,8 @@ export class Machine implements Node<Segment>, Host {
         },
         (error: unknown) => proc.threw(error, false),
       );
-    });
+    };
+    proc.act(() => load({ startWorker: load }));
   }
 
   /** Called in the process when its entry has been evaluated. */

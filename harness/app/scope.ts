@@ -3,6 +3,7 @@
 import { isBuiltin } from "node:module";
 import nodeTimers from "node:timers";
 import type { AppProcess } from "./app-process.ts";
+import { type Fork, makeCluster } from "./builtins/cluster.ts";
 import { makeDate, makeIntl } from "./builtins/date.ts";
 import { makeFetch } from "./builtins/fetch.ts";
 import { like } from "./builtins/like.ts";
@@ -38,10 +39,21 @@ class SilentRegistry {
   }
 }
 
-export function makeScope(proc: AppProcess, argv: readonly string[], exports: (module: object) => void): Scope {
+/** The part that a program has in node:cluster: a primary can start its worker, and a worker was forked. */
+export type ClusterPart = { readonly startWorker: (fork: Fork) => void } | Fork;
+
+export function makeScope(
+  proc: AppProcess,
+  argv: readonly string[],
+  exports: (module: object) => void,
+  part?: ClusterPart,
+): Scope {
   const { timers, promises: timerPromises, enrolling } = makeTimers(proc);
   const OwnDate = makeDate(proc);
   const { process, console } = makeProcess(proc, argv);
+  const fork = part !== undefined && "join" in part ? part : undefined;
+  Object.assign((process as NodeJS.Process).env, fork?.env);
+  const asWorker = fork?.join(process as NodeJS.Process);
   const { performance, module: perfModule } = makePerformance(proc);
   let moduleSystem: object | undefined;
   const { builtin, http, webCrypto } = makeModules(proc, {
@@ -49,6 +61,7 @@ export function makeScope(proc: AppProcess, argv: readonly string[], exports: (m
     timers: () => like(nodeTimers, { ...timers, ...("enroll" in nodeTimers ? enrolling() : {}), promises: timerPromises }),
     "timers/promises": () => timerPromises,
     process: () => process,
+    cluster: () => asWorker ?? makeCluster(proc, part !== undefined && "startWorker" in part ? part.startWorker : undefined),
     console: () => console,
     perf_hooks: () => perfModule,
   });

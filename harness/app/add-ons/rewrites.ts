@@ -34,6 +34,8 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
   [/\/node_modules\/argon2\/argon2\.c?js$/, whole("argon2")],
   [/\/@node-rs\/bcrypt\/index\.js$/, whole("@node-rs/bcrypt")],
   [/\/@node-rs\/argon2\/index\.js$/, whole("@node-rs/argon2")],
+  // It would start a worker thread.
+  [/\/node_modules\/thread-stream\/index\.js$/, () => `module.exports = ${load("thread-stream")}((name) => import(name));`],
   // These would search the disk for an add-on, and fail with a sentence about building it.
   [/\/node_modules\/(?:bindings\/bindings|node-gyp-build(?:-optional-packages)?\/index)\.js$/, whole("add-on-finder")],
   [/\/node-pre-gyp\/lib\/node-pre-gyp\.js$/, whole("add-on-finder")],

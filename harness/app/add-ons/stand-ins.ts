@@ -9,6 +9,7 @@ import { makeSqlite3 } from "../databases/sqlite/sqlite3.ts";
 import { makeArgon2, makeRustArgon2 } from "./argon2.ts";
 import { makeBcrypt, makeRustBcrypt } from "./bcrypt.ts";
 import { refuseAddOn } from "./refusal.ts";
+import { makeThreadStream } from "./thread-stream.ts";
 
 const prismaEngine =
   'Prisma\'s query engine is native code, which cannot run in a simulated process; use Prisma 7, or set engineType = "client" in the generator of schema.prisma (6.16 and later), and give PrismaClient a driver adapter such as @prisma/adapter-pg or @prisma/adapter-better-sqlite3';
@@ -21,6 +22,7 @@ const makers = {
   "@node-rs/bcrypt": makeRustBcrypt,
   argon2: makeArgon2,
   "@node-rs/argon2": makeRustArgon2,
+  "thread-stream": makeThreadStream,
   "add-on-finder": () => {
     const find = (): never => refuseAddOn();
     return Object.assign(find, { find, path: find, resolve: find });

@@ -2,7 +2,6 @@
 
 import { Readable } from "node:stream";
 import type { HttpModule } from "./http.ts";
-import { refuse } from "./refused.ts";
 
 const realFetch = globalThis.fetch;
 
@@ -63,14 +62,12 @@ export function makeFetch(http: () => HttpModule): typeof fetch {
   const dispatcher = {
     dispatch(options: Request, handler: Handler): boolean {
       const url = new URL(options.path, options.origin);
-      if (url.protocol !== "http:") {
-        refuse(
-          `fetch of ${url.origin} needs TLS, which is not simulated; use plain http, with a role that stands in for that server`,
-        );
-      }
+      // No connection is encrypted, so https differs only in its port.
+      const defaultPort = url.protocol === "https:" ? 443 : 80;
       const request = http().request({
         host: url.hostname,
-        port: url.port || 80,
+        port: url.port || defaultPort,
+        defaultPort,
         path: url.pathname + url.search,
         method: options.method,
         headers: headersOf(options.headers),

@@ -16,6 +16,8 @@ type Listener = (...args: unknown[]) => void;
 export interface HttpModule {
   readonly module: Record<string, unknown>;
   request(...args: unknown[]): http.ClientRequest;
+  /** Like `request`, with another agent as the default. */
+  requestWith(agent: unknown, args: readonly unknown[]): http.ClientRequest;
 }
 
 /** A private field of Node's, by the description of its symbol. */
@@ -110,6 +112,15 @@ function objectIn(body: string): object | undefined {
   }
 }
 
+/** The arguments of `request` as options and a listener. */
+function readRequest(_defaultAgent: unknown, [input, options, listener]: readonly unknown[]): [object, unknown] {
+  const isAddress = typeof input === "string" || input instanceof URL;
+  const url = typeof input === "string" ? new URL(input) : input;
+  const where = isAddress ? urlToHttpOptions(url as URL) : (input as object);
+  const more = isAddress && typeof options !== "function" ? (options as object | undefined) : undefined;
+  return [{ _defaultAgent, ...where, ...more }, typeof options === "function" ? options : listener];
+}
+
 export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
   class Agent extends http.Agent {
     override createConnection(options: object, listener?: unknown): Duplex {
@@ -187,13 +198,7 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
 
   class ClientRequest extends http.ClientRequest {
     constructor(...args: Parameters_) {
-      const [input, options, listener] = args;
-      const isAddress = typeof input === "string" || input instanceof URL;
-      const url = typeof input === "string" ? new URL(input) : input;
-      const where = isAddress ? urlToHttpOptions(url as URL) : (input as object);
-      const more = isAddress && typeof options !== "function" ? (options as object | undefined) : undefined;
-      const done = typeof options === "function" ? options : listener;
-      super({ _defaultAgent: module["globalAgent"], ...where, ...more } as never, done as never);
+      super(...(readRequest(module["globalAgent"], args) as [never, never]));
     }
   }
 
@@ -214,5 +219,5 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     get,
     globalAgent,
   });
-  return { module, request };
+  return { module, request, requestWith: (agent, args) => request(...readRequest(agent, args)) };
 }

@@ -6,6 +6,7 @@ import { getSystemErrorMap } from "node:util";
 import { isMutated } from "../acts.ts";
 import { checkServer } from "../add-ons/servers.ts";
 import type { AppProcess } from "../app-process.ts";
+import { isLoopback, isOfService, roleFor } from "../starting/hosts.ts";
 import type { Connection } from "../tcp.ts";
 import { notice } from "../telling/notices.ts";
 import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
@@ -57,7 +58,7 @@ type Listener = (...args: unknown[]) => void;
 type Done = (error?: Error | null) => void;
 
 /** Node's own reading of (port, host, listener), (path, listener) and (options, listener). */
-const readArguments = (net as unknown as { readonly _normalizeArgs: (args: unknown[]) => [Options, Listener | null] })
+export const readArguments = (net as unknown as { readonly _normalizeArgs: (args: unknown[]) => [Options, Listener | null] })
   ._normalizeArgs;
 
 interface ServerParts {
@@ -159,7 +160,9 @@ export function makeNet(proc: AppProcess): NetModule {
       if (options.timeout) this.setTimeout(options.timeout);
       const peer = host.resolve(name, port);
       if (peer === undefined) {
-        notice(`there is no host "${name}" in the simulated network; use the name of a node, or add a role of that name`);
+        notice(
+          `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
+        );
         proc.soon(() => {
           const error = unknownHost(name);
           this.emit("lookup", error, undefined, undefined, name);
@@ -168,6 +171,10 @@ export function makeNet(proc: AppProcess): NetModule {
         });
         return this;
       }
+      if (peer === host.id && isOfService(port) && !tcp.listens(port) && isLoopback(name))
+        notice(
+          `nothing listens at ${name}:${port}, as each role has a machine of its own; use the name of a node, or add a role such as ${roleFor(name, port)}`,
+        );
       const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : host.address(peer);
       this.remotePort = port;
       const connection = tcp.connect(peer, port, {
@@ -449,7 +456,9 @@ export function makeNet(proc: AppProcess): NetModule {
       hasRef: keepsAlive,
     };
     process.nextTick(() => {
-      if (server._handle !== null) server.emit("listening");
+      if (server._handle === null) return;
+      server.emit("listening");
+      proc.onListening(port);
     });
     return server;
   };

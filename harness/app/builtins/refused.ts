@@ -13,10 +13,7 @@ const require = createRequire(import.meta.url);
 const instead: Readonly<Record<string, string>> = {
   child_process: "start the other program as a role of its own",
   worker_threads: "do the work in the process itself, or start it as a role of its own",
-  cluster: "start one process, or give the role several nodes",
   http2: "serve http/1.1 inside the simulated network",
-  tls: "speak plain TCP inside the simulated network, as behind a proxy that ends TLS",
-  https: "speak plain http inside the simulated network, as behind a proxy that ends TLS",
   dgram: "speak TCP inside the simulated network",
   inspector: "debug the run with `seedquake replay --inspect-brk`",
   repl: "leave it out",

@@ -3,7 +3,6 @@
 import hooks from "node:async_hooks";
 import channels from "node:diagnostics_channel";
 import { createRequire } from "node:module";
-import { Duplex } from "node:stream";
 import util from "node:util";
 import v8 from "node:v8";
 import { makeStandIn } from "../add-ons/stand-ins.ts";
@@ -16,6 +15,7 @@ import { like } from "../builtins/like.ts";
 import { makeNet } from "../builtins/net.ts";
 import { makeOs } from "../builtins/os.ts";
 import { makeRefused } from "../builtins/refused.ts";
+import { makeHttps, makeTls } from "../builtins/tls.ts";
 import { makeZlib } from "../builtins/zlib.ts";
 import { afterRun, watchShared } from "../leftovers.ts";
 
@@ -44,14 +44,15 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   const crypto = once(() => makeCrypto(proc));
   const net = once(() => makeNet(proc));
   const http = once(() => makeHttp(proc, net()));
+  const tls = once(() => makeTls(net()));
   const fs = once(() => makeFs(proc));
   const dns = once(() => makeDns(proc));
   const simulated: Loaders = {
     ...ofGlobals,
     net: () => net().module,
     http: () => http().module,
-    https: () => makeHttps(http()),
-    tls: makeTls,
+    https: () => makeHttps(http(), tls()),
+    tls: () => tls().module,
     util: () =>
       like(util, {
         parseArgs: (config?: util.ParseArgsConfig) =>
@@ -92,29 +93,6 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   };
 
   return { builtin, http, webCrypto: () => crypto().web };
-}
-
-/** HTTP clients make an agent for https whether they need it or not. */
-function makeHttps({ module }: HttpModule): object {
-  const refused = makeRefused("https");
-  class Agent extends (module["Agent"] as new () => object) {
-    readonly createConnection = refused["request"];
-  }
-  return { ...refused, Agent, globalAgent: new Agent() };
-}
-
-/** got creates a TLSSocket when it is loaded, only to look at its handle. So such a socket is refused when it is used. */
-function makeTls(): object {
-  const refused = makeRefused("tls");
-  const use = refused["TLSSocket"] as () => never;
-  class TLSSocket extends Duplex {
-    readonly _handle = { _parentWrap: {} };
-    readonly connect = use;
-    constructor() {
-      super({ read: use, write: use });
-    }
-  }
-  return { ...refused, TLSSocket };
 }
 
 /** Node keeps every storage and hook until it is disabled, and with it the whole process. */

@@ -51,7 +51,7 @@ export function translate(file: string, written: string, { type, compilerOptions
   const inline =
     given === undefined ? "" : `//# sourceMappingURL=data:application/json;base64,${Buffer.from(given).toString("base64")}`;
   try {
-    const source = withDecoratorMetadata(text, file) ?? text.replace(mapComment, () => inline);
+    const source = withDecoratorMetadata(text, file, isNative) ?? text.replace(mapComment, () => inline);
     return transform(file, source, isNative, compilerOptions);
   } catch (error) {
     const [first] = (error as Partial<Esbuild.TransformFailure>).errors ?? [];
@@ -201,11 +201,14 @@ interface Compiler {
   transpileModule?(text: string, options: object): { readonly outputText: string };
 }
 
+/** Values of TypeScript's option `module`. "node16" and its successors lie between the last two. */
+const [commonJs, firstOfNode, preserve] = [1, 100, 200];
+
 /**
  * NestJS and TypeORM need the types of decorated members at run time (`emitDecoratorMetadata`), which esbuild does not write. The project's own
  * TypeScript compiles such a file. Returns undefined for all others, and where the project has no TypeScript with an API.
  */
-function withDecoratorMetadata(text: string, path: string): string | undefined {
+function withDecoratorMetadata(text: string, path: string, isNative: boolean): string | undefined {
   if (!/\.[cm]?ts$/.test(path) || !/^\s*(?:export\s+)?@\w/m.test(text)) return undefined;
   let ts: Compiler;
   try {
@@ -220,6 +223,9 @@ function withDecoratorMetadata(text: string, path: string): string | undefined {
   if (options?.["emitDecoratorMetadata"] !== true) return undefined;
   const { target, useDefineForClassFields, strict, strictNullChecks, experimentalDecorators, emitDecoratorMetadata } = options;
   const kept = { target, useDefineForClassFields, strict, strictNullChecks, experimentalDecorators, emitDecoratorMetadata };
-  return ts.transpileModule(text, { fileName: path, compilerOptions: { ...kept, module: "esnext", inlineSourceMap: true } })
-    .outputText;
+  // Entities import each other in a circle. In CommonJS the type of a member is then undefined, whereas an ES module throws.
+  const { module, esModuleInterop = Number(module) >= firstOfNode } = options;
+  const isCommonJs = !isNative && (module === commonJs || (Number(module) >= firstOfNode && module !== preserve));
+  const modules = isCommonJs ? { module: "commonjs", esModuleInterop } : { module: "esnext" };
+  return ts.transpileModule(text, { fileName: path, compilerOptions: { ...kept, ...modules, inlineSourceMap: true } }).outputText;
 }

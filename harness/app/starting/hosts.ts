@@ -59,3 +59,19 @@ export function roleOfHost(hosts: readonly HostName[], host: string, port?: numb
 export function forwardedPorts(hosts: readonly HostName[], role: string): number[] {
   return hosts.flatMap((one) => (one.role !== role ? [] : one.port === undefined ? [80, 443] : [one.port]));
 }
+
+const services: Readonly<Record<number, string>> = { 5432: "db: postgres", 6379: "cache: redis" };
+
+/** Whether PostgreSQL or Redis usually listens on this port. */
+export function isOfService(port: number): boolean {
+  return port in services;
+}
+
+/** The role that would answer at this address, as an app's file has it. */
+export function roleFor(host: string, port: number): string {
+  const isUsual = !isLoopback(host) && (port === 80 || port === 443 || isOfService(port));
+  const hosts = `hosts: ["${isLoopback(host) && host.includes(":") ? "localhost" : host}${isUsual ? "" : `:${port}`}"]`;
+  if (isOfService(port)) return `${services[port]}({ ${hosts} })`;
+  const name = /([a-z][a-z\d]*)(?:\.[a-z]+)?$/i.exec(host)?.[1]?.toLowerCase() ?? "service";
+  return `${name}: { entry: "./fake-${name}.js", ${hosts} }`;
+}

@@ -66,7 +66,8 @@ export class Session implements Listener {
 
   private greet(first: Buffer): void {
     const code = first.readInt32BE(4);
-    if (code === tlsRequest || code === gssRequest) this.client.send(Buffer.from("N"));
+    // The simulated TLS encrypts nothing, so a client that insists on it goes on as any other.
+    if (code === tlsRequest || code === gssRequest) this.client.send(Buffer.from(code === tlsRequest ? "S" : "N"));
     else if (code === cancelRequest) {
       if (first.length >= 12) this.postmaster.signal(first.readInt32BE(8), "cancel");
       this.ended();
