@@ -50,7 +50,7 @@ export interface HostedRole {
   readonly entry: string;
   /** The file with the initial contents of the role's disk. */
   readonly files: string;
-  /** Its `envFile` and those among its `files`, by their paths from the project's folder. */
+  /** Paths from the project's folder: its `envFile`, and that one together with the .env files among its `files`. */
   readonly envFile?: string;
   readonly secretFiles: readonly string[];
   /** The program that prepares that disk. */
@@ -77,8 +77,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   const variables = new Map(
     own.map(({ name, envFile }) => [name, envFile === undefined ? {} : readEnvFile(resolve(root, envFile))]),
   );
-  const secretFiles = own.flatMap((role) => role.secretFiles);
-  const mask = maskOf([...variables.values(), ...secretFiles.map((file) => readEnvFile(resolve(root, file)))]);
+  const mask = maskOf(own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file)))));
   let definition: App | undefined;
   let run: ReturnType<Hosting["begin"]> | undefined;
   const world = worldOfApp({

@@ -147,7 +147,7 @@ function envFilesOf(
   const secretFiles = files.filter(isEnvFile).map(fromRoot);
   if (envFile === undefined) return { secretFiles };
   if (typeof envFile === "string" && statSync(resolve(from, envFile), { throwIfNoEntry: false })?.isFile() === true)
-    return { secretFiles, envFile: fromRoot(envFile) };
+    return { secretFiles: [...new Set([...secretFiles, fromRoot(envFile)])], envFile: fromRoot(envFile) };
   throw new BundleError(
     `${name}: the \`envFile\` of the role ${role} is ${JSON.stringify(envFile)}, and there is no such file; write its path from this file, such as "../.env"`,
   );

@@ -55,6 +55,8 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
     tls: () => tls().module,
     util: () =>
       like(util, {
+        // Node's own would warn on the real terminal, once for each simulated process.
+        deprecate: (old: unknown) => old,
         parseArgs: (config?: util.ParseArgsConfig) =>
           util.parseArgs({ ...config, args: config?.args ?? (proc.globals["process"] as NodeJS.Process).argv.slice(2) }),
       }),
@@ -67,6 +69,7 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
     "dns/promises": () => dns().promises,
     async_hooks: () => makeAsyncHooks(proc),
     diagnostics_channel: makeChannels,
+    child_process: () => makeChildProcess(proc),
     tty: () => ({ ...makeRefused("tty"), isatty: () => false }),
     // A run may take place in a worker of ours, and must be the same there.
     worker_threads: () => ({
@@ -93,6 +96,16 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
   };
 
   return { builtin, http, webCrypto: () => crypto().web };
+}
+
+/** The SDK of Stripe asks for the name of the system before its first request. Every other command is refused. */
+function makeChildProcess(proc: AppProcess): object {
+  const refused = makeRefused("child_process");
+  const exec = (command: unknown, done: unknown): void => {
+    if (command !== "uname -a" || typeof done !== "function") (refused["exec"] as () => never)();
+    else proc.soon(() => done(null, `Linux ${proc.host.id} 6.1.0 #1 SMP x86_64 GNU/Linux\n`, ""));
+  };
+  return { ...refused, exec };
 }
 
 /** Node keeps every storage and hook until it is disabled, and with it the whole process. */

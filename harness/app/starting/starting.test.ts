@@ -124,7 +124,7 @@ describe("a .env file", () => {
   });
 
   it.each([
-    ['envFile: ".env"', "key $KEY 24 no file"],
+    ['envFile: ".env"', "key $KEY 24 "],
     ['files: [".env"]', 'export KEY=\\"$KEY\\"'],
   ])("reaches the program with %s, and no report", async (field, printed) => {
     const { text, answers } = await withRole(field);

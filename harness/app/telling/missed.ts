@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { AppProcess } from "../app-process.ts";
 import { home } from "../machine.ts";
+import { isEnvFile } from "../starting/env-files.ts";
 import { noticeLater } from "./notices.ts";
 
 /** `root`: the project's folder. `from`: the folder of the app's file, to which the role's paths are relative. */
@@ -26,6 +27,7 @@ export function warnOfMissed(role: string, root: string, from: string): AppProce
     noticeLater(`${from} ${role} ${kind} ${name}`, () => {
       const entry = written(name);
       if (entry === undefined) return undefined;
-      return `${name} is in the project, but not on the simulated disk; if the program needs it, add files: [${JSON.stringify(entry)}] to the role ${role}`;
+      const field = isEnvFile(name) ? `envFile: ${JSON.stringify(entry)}` : `files: [${JSON.stringify(entry)}]`;
+      return `${name} is in the project, but not on the simulated disk; if the program needs it, add ${field} to the role ${role}`;
     });
 }

@@ -41,6 +41,10 @@ export async function runSetup(server: Server, host: string, port: number, role:
   let end: { readonly code: number; readonly error: unknown } | undefined;
   let statements = 0;
   class Setup extends Machine {
+    /** There is only this server, whatever the project's configuration calls it. */
+    override resolve(): string {
+      return host;
+    }
     override print(line: string): void {
       printed.push(line);
     }
