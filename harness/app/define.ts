@@ -66,10 +66,11 @@ export interface AppRole {
    */
   readonly replace?: Readonly<Record<string, string>>;
   /**
-   * A program that runs once on the role's disk, with the role's `env`, before any run: "../migrate.ts". Every run starts from the files
-   * that it leaves, such as an SQLite database with its tables. It has no network.
+   * A program that runs once on the role's disk, with the role's `env`, before any run: "../migrate.ts", or
+   * `{ entry: "knex/bin/cli.js", args: ["migrate:latest"] }`. Every run starts from the files that it leaves, such as an SQLite database with
+   * its tables. It has no network.
    */
-  readonly setup?: string;
+  readonly setup?: string | Pick<AppRole, "entry" | "args">;
 }
 
 /** A server that seedquake brings, as `postgres()` and `redis()` describe it. It has one node. */

@@ -54,7 +54,7 @@ export interface HostedRole {
   readonly envFile?: string;
   readonly secretFiles: readonly string[];
   /** The program that prepares that disk. */
-  readonly setup?: { readonly program: string; readonly entry: string };
+  readonly setup?: { readonly program: string; readonly entry: string; readonly argv: readonly string[] };
 }
 
 export interface HostedService {

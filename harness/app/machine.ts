@@ -174,6 +174,7 @@ export class Machine implements Node<Segment>, Host {
       !proc.hasListened &&
       !this.isClient &&
       !(this.failure?.error instanceof CannotHostError) &&
+      (error as NodeJS.ErrnoException | undefined)?.code !== "MODULE_NOT_FOUND" &&
       !("NODE_ENV" in this.options.env())
     )
       notice(

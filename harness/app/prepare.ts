@@ -54,7 +54,8 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
       warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
-      const bundle = (own: AppRole) => bundleRole(name, path, role, own);
+      // The disk of such a program is written to no bundle, so it may hold the .env file that it lists.
+      const bundle = (own: AppRole) => bundleRole(name, path, role, own, (own.files ?? []).filter(isEnvFile));
       const { built, files = [] } = await service.build(fields.options, { app: name, role, from, root, bundle });
       for (const file of files) programs.set(file.name, file);
       roles.push({ name: role, service: fields.service, built });
@@ -70,7 +71,13 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
       entry,
       files: disk.name,
       ...envFilesOf(name, role, fields, { root, from }),
-      ...(first && { setup: { program: first.name, entry: toSimulatedPath(first.entry, root) } }),
+      ...(first && {
+        setup: {
+          program: first.name,
+          entry: toSimulatedPath(first.entry, root),
+          argv: (typeof fields.setup === "object" && fields.setup.args) || [],
+        },
+      }),
     });
   }
   if (roles.length === 0) throw new BundleError(`${name}: expected at least one role under \`roles\`, found none`);
@@ -94,6 +101,7 @@ async function bundleRole(
   path: string,
   role: string,
   fields: AppRole,
+  envFiles: readonly string[] = [],
 ): Promise<BundledRole & { readonly first: ProgramBundle | undefined }> {
   const [root, from] = [rootOf(path), dirname(path)];
   const { entry, files = [], modules = [] } = fields;
@@ -120,6 +128,7 @@ async function bundleRole(
       ...(first?.shown ?? []),
       ...sources,
       ...files.flatMap((one) => listFiles(resolve(from, one), "files")).filter((one) => !isEnvFile(one)),
+      ...envFiles.map((one) => resolve(from, one)),
     ],
     root,
   );
@@ -166,8 +175,10 @@ async function bundleSetup(whose: string, setup: unknown, options: BundleOptions
   const missing = new BundleError(
     `${whose} is ${JSON.stringify(setup)}, and there is no such file; write the path of a program from this file, such as "../migrate.ts"`,
   );
-  if (typeof setup !== "string") throw missing;
-  return bundleProgram(setup, options).catch((error: unknown) => {
+  const { entry = setup, args = [] } = Object(setup) as Partial<AppRole>;
+  if (typeof entry !== "string") throw missing;
+  if (!Array.isArray(args)) throw new BundleError(`${whose} has ${JSON.stringify(args)} as \`args\`; write a list of strings`);
+  return bundleProgram(entry, options).catch((error: unknown) => {
     throw error instanceof MissingEntry ? missing : error;
   });
 }

@@ -50,7 +50,12 @@ export function variants(data: Keys, report: Report): readonly Variant[] {
   if (cases === undefined && matrix === undefined) return [variant(base)];
   if (rest["format"] !== undefined) {
     const key = cases === undefined ? "matrix" : "cases";
-    report([key], "explicit", `an explicit scenario (format: 1) is a single run and cannot have "${key}"; remove the key`, "key");
+    report(
+      [key],
+      "explicit",
+      `an explicit scenario (format: ${rest["format"] === 2 ? 2 : 1}) is a single run and cannot have "${key}"; remove the key`,
+      "key",
+    );
     return [variant(base)];
   }
   const axes = [

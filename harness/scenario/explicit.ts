@@ -24,7 +24,7 @@ export function isExplicit(file: ScenarioFile, report: Report): boolean {
       report(
         ["format"],
         "explicit",
-        `an explicit scenario (format: 1) needs the key "${key}"; add it, or remove "format"`,
+        `an explicit scenario (format: ${file.format}) needs the key "${key}"; add it, or remove "format"`,
         "key",
       );
     }
@@ -35,7 +35,7 @@ export function isExplicit(file: ScenarioFile, report: Report): boolean {
     const isForRuns = key === "seed" && file.plan === undefined;
     const instead = isForRuns
       ? "remove it, and choose the first seed with the option --seed"
-      : 'add "format: 1", or remove the key';
+      : `add "format: ${file.app === undefined ? 1 : 2}", or remove the key`;
     report([key], "explicit", `only an explicit scenario has this key; ${instead}`, "key");
   }
   return false;

@@ -103,7 +103,11 @@ export function compileExpectation(
 ): ExpectedResult {
   const explicit = file.format !== undefined;
   if (explicit && file.runs !== undefined && file.runs !== 1) {
-    report(["runs"], "explicit", `an explicit scenario (format: 1) is a single run, found ${file.runs}; remove the key`);
+    report(
+      ["runs"],
+      "explicit",
+      `an explicit scenario (format: ${file.format}) is a single run, found ${file.runs}; remove the key`,
+    );
   }
   const within =
     typeof file.expect === "object" && file.expect.within !== undefined ? Number.parseInt(file.expect.within, 10) : undefined;

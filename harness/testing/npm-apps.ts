@@ -119,6 +119,12 @@ describe("as in Node", () => {
     expect(await printedBy(project, { entry: `./probes/${name}`, ...needs[name] })).toContain(result);
   });
 
+  it("every client of HTTP reaches a role by its public name and https", async () => {
+    expect(await printedBy(project, { entry: "./https-clients.js", hosts: ["shop.example", "api.stripe.com"] })).toContain(
+      'result ["hi","hi","hi","hi",200,"hi","hi","pi_1"]',
+    );
+  });
+
   it("NestJS finds a constructor's arguments by their types", async () => {
     writeFiles(project, {
       "nest/tsconfig.json":
@@ -139,6 +145,19 @@ describe("as in Node", () => {
         console.log("result", await (await fetch("http://localhost:3000")).text());`,
     });
     expect(await printedBy(project, { entry: "./nest/main.ts" })).toContain("result 4");
+  });
+
+  it("decorated classes of a CommonJS project import each other, as entities do", async () => {
+    const entity = (name: string, other: string): string =>
+      `import "reflect-metadata";\nimport { ${other} } from "./${other}";\n@Reflect.metadata("b", 1)\nexport class ${name} {\n@Reflect.metadata("a", 1) other: ${other};\n}`;
+    writeFiles(project, {
+      "entities/package.json": "{}",
+      "entities/tsconfig.json":
+        '{ "compilerOptions": { "module": "commonjs", "target": "es2020", "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+      "entities/User.ts": `${entity("User", "Post")}\nconsole.log(Reflect.getMetadata("design:type", User.prototype, "other").name);`,
+      "entities/Post.ts": entity("Post", "User"),
+    });
+    expect(await printedBy(project, { entry: "./entities/User.ts" })).toEqual(["Post"]);
   });
 });
 

@@ -76,7 +76,10 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   follow(sources, [main, ...listed.map(([, path]) => path)], seen);
   const all = (): Source[] => Object.values(sources.packed.sources);
   const own = all().some(({ code }) => computesName.test(code)) && all().some(({ code }) => looksAround.test(code));
-  const ofProject = own ? codeOfProject(root, [file, resolve(from)]) : [];
+  const readsSql = !own && all().some(({ code }) => readsFile.test(code) && namesSql.test(code));
+  const ofProject = (own || readsSql ? codeOfProject(root, [file, resolve(from)]) : []).filter(
+    (one) => own || !/[jt]sx?$/.test(one),
+  );
   // The project's tools are left until they are asked for, as they are large and a server seldom loads them.
   const { dependencies = {}, devDependencies = {} } = sources.resolver.manifestAbove(root) ?? {};
   const isTool = (name: string): boolean => Object.hasOwn(devDependencies, name) && !Object.hasOwn(dependencies, name);
@@ -98,6 +101,8 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 const mostAhead = 200;
 
 const computesName = /\b(?:require|__import)\(\s*(?!["'][^"'\n]*["']\s*\))/;
+const readsFile = /\breadFile(?:Sync)?\b/;
+const namesSql = /\.sql["'`$]|["'`/]migrations["'`/]/;
 const looksAround = /\b(?:readdir|opendir|exists|stat|access)(?:Sync)?\b/;
 
 /** The way in which a module's import statements are resolved. A compiler would turn those of a CommonJS project into `require`. */

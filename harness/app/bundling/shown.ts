@@ -9,6 +9,9 @@ const mostBytes = 200_000;
 const mostFiles = 3_000;
 
 const isCode = /(?<!\.d|\.test|\.spec|-spec|\.app|\.workload)\.[cm]?[jt]sx?$/;
+/** SQL with drizzle's list of it, templates, schemas and scripts for Redis: texts that belong to the code. */
+const isWithCode =
+  /\.(?:sql|ejs|pug|hbs|handlebars|mustache|njk|liquid|eta|edge|graphql|gql|proto|lua)$|[\\/]meta[\\/]_journal\.json$/;
 const isAside = /^(?:\..*|node_modules|tests?|__tests__|e2e|docs?|examples?|coverage)$/i;
 
 /** The files below a folder, the upper ones first. */
@@ -25,7 +28,7 @@ function* filesBelow(top: string, enters: (folder: string, name: string) => bool
 }
 
 /**
- * The project's code and its SQL, so that a program finds its migrations, plugins, entities and routes by listing folders. Data and settings
+ * The project's code, SQL and templates, so that a program finds its migrations, plugins, entities and routes by listing folders. Data and settings
  * are left out: they may hold secrets, or the state of earlier runs on the real machine.
  */
 export function codeOfProject(root: string, [entry, from]: readonly [entry: string, from: string]): string[] {
@@ -34,7 +37,7 @@ export function codeOfProject(root: string, [entry, from]: readonly [entry: stri
   const found: string[] = [];
   let visited = 0;
   for (const file of existsSync(join(root, "package.json")) ? filesBelow(root, enters) : []) {
-    if (isCode.test(file) || /\.sql$|[\\/]meta[\\/]_journal\.json$/.test(file)) found.push(file);
+    if (isCode.test(file) || isWithCode.test(file)) found.push(file);
     if (found.length === mostFiles || ++visited === 10 * mostFiles) break;
   }
   return found;

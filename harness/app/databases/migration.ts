@@ -33,7 +33,7 @@ export function makeSetups(): (node: { readonly role: string; readonly id: strin
   };
 }
 
-function runSetup(role: string, id: string, { program, env, image, entry, missed }: MachineOptions): Image {
+function runSetup(role: string, id: string, { program, env, image, entry, argv = [], missed }: MachineOptions): Image {
   // The traps for ambient time and randomness apply only to protocols.
   leaveHandler();
   let nowMs = 0;
@@ -68,7 +68,7 @@ function runSetup(role: string, id: string, { program, env, image, entry, missed
   const proc = new AppProcess(host, loop, { NODE_ENV: "production", TZ: "UTC", HOSTNAME: id, ...env() }, 1);
   if (missed !== undefined) proc.missed = missed;
   proc.act(() => {
-    const { values } = makeScope(proc, ["/usr/local/bin/node", entry!], () => {
+    const { values } = makeScope(proc, ["/usr/local/bin/node", entry!, ...argv], () => {
       proc.isLoading = false;
     });
     void Promise.resolve(program.start(values)).catch((error: unknown) => proc.threw(error, false));

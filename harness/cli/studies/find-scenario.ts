@@ -40,7 +40,7 @@ export function rightCase(file: string, catalogue: Catalogue, own: string | unde
 export function refuseExplicit({ file, explicit }: Scenario): void {
   if (explicit !== undefined)
     throw new UsageError(
-      `${file}: expected a scenario with many runs, found an explicit one (format: 1), which has one fixed run; use the scenario that it came from`,
+      `${file}: expected a scenario with many runs, found an explicit one, which has one fixed run; use the scenario that it came from`,
       "seed-needed",
     );
 }

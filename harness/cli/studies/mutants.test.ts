@@ -144,7 +144,7 @@ describe("no table", () => {
     ["raft", "whose-scenario", "scenarios/raft-harsh.yaml"],
     ["primary-backup", "no-wrong-variants", "`seedquake mutate "],
     // A plan that is written out has a single run.
-    ["more/plan.yaml", "seed-needed", "format: 1"],
+    ["more/plan.yaml", "seed-needed", "found an explicit one"],
   ])("is printed for %s", async (what, code, named) => {
     const { status, out, err, codes } = await mutants(what);
     expect([status, out, codes, err]).toEqual([2, "", [code], expect.stringContaining(named)]);

@@ -43,7 +43,8 @@ export function breachFromError(node: string, handler: string, error: unknown): 
   }
   const named = error instanceof Error ? `${error.name}: ${text}` : text;
   return {
-    sentence: `${node} threw in ${place}: ${named}`,
+    // Node adds a "Require stack" to the message about a missing package, and the sentence ends with that place anyway.
+    sentence: `${node} threw in ${place}: ${named.replace(/\nRequire stack:\n.*/s, "").replace(/\n/g, " ")}`,
     code: "handler-threw",
     data: { node, handler, error: named },
     ...where,
