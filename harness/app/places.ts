@@ -1,5 +1,6 @@
 /** Finds the line of the user's own source behind what a hosted process does: "src/server.ts:41". */
 
+import { type AsyncHook, createHook, executionAsyncResource } from "node:async_hooks";
 import { Module, SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
 import { captureStack, findSitesWith, formatLine } from "../sim/contract/sites.ts";
@@ -63,7 +64,11 @@ export function nameLines(earlier: () => string | undefined): () => void {
     isTraced = true;
     return lineNow() ?? earlier();
   });
-  return () => findSitesWith(undefined);
+  return () => {
+    findSitesWith(undefined);
+    follower?.disable();
+    follower = undefined;
+  };
 }
 
 /** Makes this run keep lines although it has no trace. */
@@ -78,13 +83,73 @@ export function lineToKeep(): string | undefined {
 
 /** The innermost stack line in the user's files, or else the innermost one in a package. */
 export function lineNow(): string | undefined {
+  const own = follower === undefined ? undefined : askingLine(deepest);
+  if (own !== undefined) return own;
   let inPackage: string | undefined;
   for (const frame of captureStack(lineNow, deepest, (_error, frames) => frames)) {
     const place = placeOf(frame);
     if (place?.isPackage === false) return place.text;
     inPackage ??= place?.text;
   }
+  if (inPackage !== undefined) packageLines.add(inPackage);
   return inPackage;
+}
+
+const packageLines = new Set<string>();
+
+/** Whether a line that `lineNow` gave is in a package. */
+export const isInPackage = (line: string): boolean => packageLines.has(line);
+
+let follower: AsyncHook | undefined;
+/** For promises, ticks and whatever waits in a driver's queue: the user's line that asked for it. */
+const askers = new WeakMap<object, string | undefined>();
+let carried: { readonly line: string | undefined } | undefined;
+/** Each frame costs time, and a promise that lies deeper in a package is nearly always one of several. */
+const deepestForPromise = 16;
+
+/**
+ * Makes work that a package defers keep the user's line, until the run ends. The stack does not show it where an ORM returns an object with a
+ * `then` of its own. This costs time for every promise, so it happens only in a traced run of an app that loads a database's driver.
+ */
+export function followLines(): void {
+  if (!isTraced) return;
+  follower ??= createHook({
+    init: (_id, _type, _trigger, resource) => void askers.set(resource, askingLine(deepestForPromise)),
+  }).enable();
+}
+
+/** The user's line for which the current work is done. */
+function askingLine(depth: number): string | undefined {
+  for (const frame of captureStack(askingLine as () => unknown, depth, (_error, frames) => frames)) {
+    if (frame.isAsync() || (carried !== undefined && frame.getFunctionName() === withLine.name)) break;
+    const place = placeOf(frame);
+    if (place?.isPackage === false) return place.text;
+  }
+  return carried === undefined ? askers.get(executionAsyncResource()) : carried.line;
+}
+
+/** The user's line at which `subject` was first seen, if lines are followed. */
+export function keptLine(subject: unknown): string | undefined {
+  if (follower === undefined || Object(subject) !== subject) return undefined;
+  if (!askers.has(subject as object)) askers.set(subject as object, askingLine(deepest));
+  return askers.get(subject as object);
+}
+
+/** Does `work` for a line of the user's, whoever has called. */
+export function withLine<Result>(line: string | undefined, work: () => Result): Result {
+  const before = carried;
+  carried = { line };
+  try {
+    return work();
+  } finally {
+    carried = before;
+  }
+}
+
+/** Returns a function that calls `run` for the line of this moment. Its frames are there in every run, as a program may send its stack. */
+export function forLineOfNow(run: () => void): () => void {
+  const line = keptLine(follower && {});
+  return () => withLine(line, run);
 }
 
 function placeOf(frame: NodeJS.CallSite): Place | undefined {

@@ -6,6 +6,7 @@ import { defaultBudgets } from "../sim/model/budgets.ts";
 import { simulate } from "../worlds/simulated.ts";
 import type { World } from "../worlds/world.ts";
 import { watchActs } from "./acts.ts";
+import { withSenders } from "./databases/senders.ts";
 import { type Mask, masked } from "./starting/env-files.ts";
 import { longestStartMs, type Readiness } from "./starting/readiness.ts";
 import { withTranscript } from "./telling/transcript.ts";
@@ -68,7 +69,7 @@ export function worldOfApp(hosting?: Hosting): World {
       const told = {
         ...recording,
         ...(readyAtUs !== undefined && { readyAtUs }),
-        trace: options.trace === true ? withTranscript(recording.trace) : [],
+        trace: options.trace === true ? withSenders(withTranscript(recording.trace)) : [],
         mutationSeen: seen?.(),
       };
       return hosting?.mask === undefined ? told : masked(told, hosting.mask);

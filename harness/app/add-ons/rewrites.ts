@@ -1,5 +1,6 @@
 /** The places where packages load native code, and what a hosted program has there instead. */
 
+import { driverRewrites } from "../databases/drivers.ts";
 import type { StandIn } from "./stand-ins.ts";
 
 const load = (name: StandIn): string => `require("seedquake:${name}")`;
@@ -40,6 +41,7 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
   [/\/node_modules\/(?:bindings\/bindings|node-gyp-build(?:-optional-packages)?\/index)\.js$/, whole("add-on-finder")],
   [/\/node-pre-gyp\/lib\/node-pre-gyp\.js$/, whole("add-on-finder")],
   [/\/runtime\/(?:library|binary)\.m?js$/, withoutPrismaEngine],
+  ...driverRewrites,
 ];
 
 /** The text of a file as a hosted program loads it. `file`: its real path. */

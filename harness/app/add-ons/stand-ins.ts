@@ -2,6 +2,7 @@
 
 import type { AppProcess } from "../app-process.ts";
 import { endRun } from "../builtins/refused.ts";
+import { makeLineKeeper } from "../databases/drivers.ts";
 import { makeBetterSqlite3 } from "../databases/sqlite/better-sqlite3.ts";
 import { makeLibsql } from "../databases/sqlite/libsql.ts";
 import { makeNodeSqlite } from "../databases/sqlite/node-sqlite.ts";
@@ -18,6 +19,7 @@ const makers = {
   "better-sqlite3": makeBetterSqlite3,
   sqlite3: makeSqlite3,
   libsql: makeLibsql,
+  lines: makeLineKeeper,
   bcrypt: makeBcrypt,
   "@node-rs/bcrypt": makeRustBcrypt,
   argon2: makeArgon2,

@@ -51,7 +51,7 @@ interface Options {
   readonly keepAliveInitialDelay?: number;
   readonly pauseOnConnect?: boolean;
   readonly exclusive?: boolean;
-  readonly onread?: unknown;
+  readonly onread?: { readonly buffer: Uint8Array | (() => Uint8Array); callback(count: number, buffer: Uint8Array): unknown };
   readonly lookup?: unknown;
 }
 type Listener = (...args: unknown[]) => void;
@@ -104,11 +104,12 @@ export function makeNet(proc: AppProcess): NetModule {
     private idle: { cancel(): void } | undefined = undefined;
     private keepAliveMs: number | undefined = undefined;
     private isReferenced = true;
+    private readonly onread: Options["onread"];
+    private unread: Buffer | undefined = undefined;
     private readonly keepsAlive = (): boolean =>
       this.connection?.isAwaited === true && (this.isReferenced || this.full !== undefined);
 
     constructor(options: Options = {}) {
-      if (options.onread !== undefined) refuse('the option onread of a socket is not simulated; listen for "data" instead');
       const mark = options.highWaterMark;
       super({
         allowHalfOpen: options.allowHalfOpen ?? false,
@@ -119,6 +120,8 @@ export function makeNet(proc: AppProcess): NetModule {
         ...(options.signal === undefined ? {} : { signal: options.signal }),
       });
       this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
+      this.onread = options.onread;
+      if (this.onread) this.on("resume", () => this.callOnread(Buffer.alloc(0)));
       noteOpened(this);
     }
 
@@ -226,7 +229,8 @@ export function makeNet(proc: AppProcess): NetModule {
         data: proc.inContext((bytes: Buffer) => {
           this.bytesRead += bytes.length;
           this.touch();
-          if (!this.push(bytes)) this.connection?.pause();
+          if (this.onread) this.callOnread(bytes);
+          else if (!this.push(bytes)) this.connection?.pause();
         }),
         ended: () => {
           this.push(null);
@@ -245,6 +249,21 @@ export function makeNet(proc: AppProcess): NetModule {
           full?.();
         },
       };
+    }
+
+    /** With the option `onread`, data goes to its callback instead of the stream. The callback pauses the socket by returning false. */
+    private callOnread(bytes: Buffer): void {
+      const { buffer: given, callback } = this.onread!;
+      let rest = this.unread === undefined ? bytes : Buffer.concat([this.unread, bytes]);
+      while (rest.length > 0 && !this.isPaused()) {
+        const buffer = typeof given === "function" ? given() : given;
+        const count = rest.copy(buffer);
+        rest = rest.subarray(count);
+        if (callback.call(this, count, buffer) === false) this.pause();
+      }
+      this.unread = rest.length === 0 ? undefined : rest;
+      if (this.isPaused()) this.connection?.pause();
+      else this._read();
     }
 
     override _read(): void {

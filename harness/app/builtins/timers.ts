@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
 import type { Task } from "../loop.ts";
+import { forLineOfNow } from "../places.ts";
 import { checkDuration, checkFunction } from "./arguments.ts";
 
 const longest = 2 ** 31 - 1;
@@ -36,7 +37,7 @@ export class Timeout {
     this.proc = proc;
     this.numbers = numbers;
     this.ms = ms;
-    this.run = proc.inContext(run);
+    this.run = proc.inContext(forLineOfNow(run));
     this.repeats = repeats;
     this.set();
   }

@@ -159,11 +159,9 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
     }
     case "statement": {
       // Its sender is the one who acts, at the line that wrote the message.
-      const site = cause?.kind === "deliver" ? causes.of(cause.cause)?.site : record.site;
-      const where = site === undefined ? "" : ` (${shortSite(site)})`;
+      const where = record.site === undefined ? "" : ` (${shortSite(record.site)})`;
       const isLost = causes.lostAnswer?.(record) === true;
-      const isOwn = record.waitsFor !== undefined || from === undefined || from === record.from;
-      const parts = { what: sentText(record, isLost), why: "", where: isOwn ? where : "" };
+      const parts = { what: sentText(record, isLost), why: "", where };
       const own = isLost ? rank.operation : record.verb === "BEGIN" ? rank.message : rank.fact;
       const fold = `${record.from} ${record.connection} ${parts.what}`;
       return { ...line(own, parts.what + parts.where, record.from), from: node, parts, fold };

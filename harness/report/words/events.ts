@@ -173,9 +173,9 @@ function statementText(record: RecordOf<"statement">): string {
   return outcome === undefined || outcome === record.verb ? text : `${text} -> ${visible(outcome)}`;
 }
 
-function waitText({ from, waitsFor, writes = [] }: RecordOf<"statement">): string {
+function waitText({ from, waitsFor, lockOn }: RecordOf<"statement">): string {
   const lock = waitsFor === from ? "another of its connections' lock" : `${waitsFor}'s lock`;
-  return `waits for ${lock}${writes.length === 1 ? ` on ${writes[0]}` : ""}`;
+  return `waits for ${lock}${lockOn === undefined ? "" : ` on ${lockOn}`}`;
 }
 
 /** A statement as its sender's act: "runs ...", "waits for api1's lock on accounts: ...". `isLost`: its answer never reached the sender. */

@@ -51,6 +51,8 @@ export interface Statement {
   readonly error?: string;
   /** It has not ended: it waits for a lock that this node holds. Another record follows when it ends. */
   readonly waitsFor?: NodeId;
+  /** What that lock is on: a table, also for one of its rows; a unique index, for a key; or "advisory key 7". */
+  readonly lockOn?: string;
   /** The tables or keys that it touched, as far as they are known. */
   readonly reads?: readonly string[];
   readonly writes?: readonly string[];

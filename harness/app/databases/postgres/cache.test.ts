@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { cached, decode, encode } from "./cache.ts";
 
 it("keeps a block once, however many buffers have it", () => {
-  const large = Buffer.from(Array.from({ length: 100_001 }, (_, i) => (i * i) % 251));
+  const large = Buffer.from(Array.from({ length: 9_001 }, (_, i) => (i * i) % 251));
   const value = { files: new Map([["a", large]]), others: [Buffer.concat([large, Buffer.from("more")]), Buffer.alloc(0)], n: 1n };
   const bytes = encode(value);
   expect(decode(bytes)).toEqual(value);

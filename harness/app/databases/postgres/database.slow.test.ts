@@ -4,7 +4,9 @@ import { message, startup } from "./wire.ts";
 
 let fresh: (seed?: number) => Sessions;
 beforeAll(async () => {
-  fresh = await freshServers(`${schema}; create role reader; grant select on account to reader`);
+  fresh = await freshServers(
+    `${schema}; create table card(id int references account); create role reader; grant select on account to reader`,
+  );
 });
 
 const take = (id: number): string => `update account set balance = balance + 1 where id = ${id}`;
@@ -16,6 +18,21 @@ describe("several backends", () => {
     expect(db.send("b", `${take(1)} returning balance`)).toBe("");
     expect(db.statements.at(-1)).toMatchObject({ node: "b", verb: "UPDATE", waitsFor: "a", writes: ["account"] });
     expect(db.send("a", "commit")).toBe("a: COMMIT | b: (102) UPDATE 1");
+  });
+
+  it.each([
+    ["a row, behind another that waits", take(1), take(1), "account"],
+    ["a row that a foreign key names", "delete from account where id = 1", "insert into card values (1)", "account"],
+    ["a key that is being inserted", "insert into once values (1)", "insert into once select id from account", "once_pkey"],
+    ["a table", "select from once", "alter table once add note text", "once"],
+    ["an advisory lock", "select pg_advisory_xact_lock(-7)", "select pg_advisory_lock(-7)", "advisory key -7"],
+  ])("say what is locked: %s", (_, holds, wants, lockOn) => {
+    const db = fresh();
+    db.send("a", `begin; ${holds}`);
+    for (const node of ["b", "c"]) {
+      db.send(node, wants);
+      expect(db.statements.at(-1)).toMatchObject({ node, lockOn });
+    }
   });
 
   it("keep the row locks and the snapshot of a statement that waits", () => {

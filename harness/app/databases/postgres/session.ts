@@ -1,7 +1,7 @@
 /** One connection of a client: its greeting, and then its messages, which its backend gets one statement at a time. */
 
 import type { Statement } from "../../../sim/model/trace.ts";
-import type { Backend } from "./engine/engine.ts";
+import type { Backend, Wait } from "./engine/engine.ts";
 import type { Listener, Postmaster } from "./engine/postmaster.ts";
 import { StatementReader } from "./statements.ts";
 import { letterOf, message, split, stringsOf } from "./wire.ts";
@@ -106,9 +106,9 @@ export class Session implements Listener {
     for (const one of this.reader.answered(bytes)) this.answers.push(one);
   }
 
-  waits(blockers: readonly number[]): void {
+  waits({ blockers, lockOn }: Wait): void {
     const waitsFor = blockers.map(this.nodeOf).find((node) => node !== undefined);
-    if (waitsFor !== undefined && blockers.join() !== this.blockers) this.state({ waitsFor });
+    if (waitsFor !== undefined && blockers.join() !== this.blockers) this.state({ waitsFor, ...(lockOn && { lockOn }) });
     this.blockers = blockers.join();
     this.send();
   }
@@ -127,7 +127,7 @@ export class Session implements Listener {
     this.client.close();
   }
 
-  private state(outcome: Pick<Statement, "result" | "error" | "waitsFor">): void {
+  private state(outcome: Pick<Statement, "result" | "error" | "waitsFor" | "lockOn">): void {
     const { text, verb } = this.reader;
     if (text === undefined) return;
     const tables = [...this.backend!.tables];

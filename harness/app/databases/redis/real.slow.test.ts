@@ -1,36 +1,12 @@
 /** Our server against Debian's redis-server: the same random requests must get the same bytes. */
 
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer } from "node:net";
-import { tmpdir } from "node:os";
+import { connect } from "node:net";
 import seedrandom from "seedrandom";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { encode } from "./resp.ts";
 import { bench } from "./testing/bench.ts";
+import { isThere, startRedis } from "./testing/real.ts";
 import { randomRequests } from "./testing/requests.ts";
-
-const isThere = /v=7\.0\./.test(spawnSync("redis-server", ["--version"], { encoding: "utf8" }).stdout ?? "");
-if (!isThere) console.log("skipped: redis-server 7.0 is not installed");
-
-/** Starts a server for this test, and returns its port. */
-async function startRedis(): Promise<number> {
-  const probe = createServer().listen(0, "127.0.0.1");
-  await once(probe, "listening");
-  const { port } = probe.address() as AddressInfo;
-  await once(probe.close(), "close");
-  const child = spawn(
-    "redis-server",
-    ["--bind", "127.0.0.1", "--port", String(port), "--save", "", "--dbfilename", `${port}.rdb`],
-    { cwd: tmpdir() },
-  );
-  onTestFinished(() => void child.kill("SIGKILL"));
-  await new Promise<void>((resolve, reject) => {
-    child.stdout.on("data", (text) => String(text).includes("Ready to accept") && resolve());
-    child.on("exit", () => reject(new Error("redis-server did not start")));
-  });
-  return port;
-}
 
 /** Sends all requests to both servers. The reply to the first, a HELLO, holds the id of the connection and is not compared. */
 async function firstDifference(port: number, requests: readonly string[][]): Promise<string | undefined> {

@@ -223,7 +223,8 @@ export class RedisServer implements Shared {
         discard(session);
         reply = error(`EXECABORT Transaction discarded because of: ${(thrown as Error).message.replace(/^ERR /, "")}`);
       }
-      this.finish(session, request, reply);
+      // Clients greet with subcommands of later releases, and expect a refusal.
+      this.finish(session, request, reply, name.startsWith("client|"));
       return;
     }
     session.lastCommand = name;

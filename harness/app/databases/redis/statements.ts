@@ -2,6 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import type { Statement as Stated } from "../../../sim/model/trace.ts";
+import { sha1 } from "./commands/scripts.ts";
 import { formatScore } from "./numbers.ts";
 import { errorOf, type Reply } from "./resp.ts";
 import type { Statement } from "./server.ts";
@@ -28,6 +29,9 @@ function replyText(reply: Reply): string {
 
 export function describe({ request, keys, reply, hasWritten }: Statement): Omit<Stated, "from" | "connection"> {
   const [verb, ...args] = request.slice(0, mostWords).map((word, i) => (i === 0 ? wordText(word).toUpperCase() : wordText(word)));
+  // A script's digest or its first comment would fill the line.
+  if (verb!.startsWith("EVAL") && (request[1]?.length ?? 0) >= 40)
+    args[0] = (verb!.startsWith("EVALSHA") ? args[0]! : sha1(request[1]!)).slice(0, 7);
   const error = reply === undefined ? undefined : errorOf(reply);
   const result = reply === undefined ? "blocks" : cut(replyText(reply), longestResult);
   return {

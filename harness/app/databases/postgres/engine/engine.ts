@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { type Image, imageOf } from "../../../image.ts";
 import { message, startup } from "../wire.ts";
 import { type DataFiles, dataFolder } from "./data-files.ts";
+import { lockOn } from "./locks.ts";
 import { Memory } from "./memory.ts";
 import { type Binary, type Exports, filesOfExtension, hasExtension, type Import, instantiate, type Variable } from "./pglite.ts";
 import { findLayout, type Layout } from "./shared-memory.ts";
@@ -18,6 +19,8 @@ export interface Wait {
   readonly untilMs: number | undefined;
   /** The pids of those that hold the lock which it wants. */
   readonly blockers: readonly number[];
+  /** What that lock is on, if that is known: a table, also for one of its rows, or "advisory key 7". */
+  readonly lockOn?: string | undefined;
 }
 
 /** A process of PostgreSQL, with what an operating system keeps of it. Times are those of the machine's stopwatch. */
@@ -42,6 +45,8 @@ export interface Surroundings {
   elapsed(): number;
   random(count: number): Uint8Array;
   print(text: string): void;
+  /** By oid, for the tables that statements have used. */
+  readonly tableNames: Map<number, string>;
   /** False if there is no such backend. */
   signal(pid: number, signal: NonNullable<Backend["signal"]>): boolean;
 }
@@ -315,18 +320,21 @@ export class Engine {
       if (name === 0) continue;
       this.turns.recorded("table", () => {
         const { tables } = this.backend;
+        this.surroundings.tableNames.set(memory.int(info + 4), memory.text(name));
         tables.set(memory.text(name), tables.get(memory.text(name)) === true || memory.int(info + 16) !== aclSelect);
       });
     }
     return 1;
   }
 
-  /** Asked just before the backend is unwound, so the call leaves nothing behind. */
-  private findBlockers(): number[] {
+  /** Asked just before the backend is unwound, so the calls leave nothing in its memory. */
+  private findLock(): Pick<Wait, "blockers" | "lockOn"> {
     const { memory } = this;
     const array = Number(this.exports.OidFunctionCall1Coll(builtIn.pg_blocking_pids, 0, BigInt(this.backend.pid)));
     const count = memory.int(array + 4) === 0 ? 0 : memory.int(array + 16);
-    return Array.from({ length: count }, (_, i) => memory.int(array + 24 + 4 * i));
+    const blockers = Array.from({ length: count }, (_, i) => memory.int(array + 24 + 4 * i));
+    const on = count === 0 ? undefined : lockOn(memory, this.get("error_context_stack"));
+    return { blockers, lockOn: typeof on === "number" ? this.surroundings.tableNames.get(on) : on };
   }
 
   /** The calls whose results are recorded. */
@@ -392,7 +400,7 @@ export class Engine {
             // If the latch is set already, the backend waits for something else.
             latch: memory.int(latch) === 0 ? latch : undefined,
             untilMs: ms < 0 ? undefined : this.surroundings.elapsed() + ms,
-            blockers: this.findBlockers(),
+            ...this.findLock(),
           };
         });
         this.takeSignals();

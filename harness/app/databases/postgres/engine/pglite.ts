@@ -66,6 +66,7 @@ export type Variable =
   | "__stack_pointer"
   | "__heap_base"
   | "ClientAuthentication_hook"
+  | "error_context_stack"
   | "ExecutorCheckPerms_hook"
   | "InterruptPending"
   | "MyBackendType"

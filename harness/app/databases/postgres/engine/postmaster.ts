@@ -1,7 +1,7 @@
 /** One running PostgreSQL: it starts backends, gives them their input, and wakes those whose wait is over. */
 
 import { message, query } from "../wire.ts";
-import { type Backend, type Engine, exited, type ForkPoint, newBackend, type Surroundings } from "./engine.ts";
+import { type Backend, type Engine, exited, type ForkPoint, newBackend, type Surroundings, type Wait } from "./engine.ts";
 import { Memory, type Snapshot } from "./memory.ts";
 import { SharedMemory } from "./shared-memory.ts";
 import type { Group } from "./turns.ts";
@@ -9,8 +9,7 @@ import type { Group } from "./turns.ts";
 /** Who hears what a backend does. */
 export interface Listener {
   said(bytes: Buffer): void;
-  /** It has begun to wait, for the locks of these pids if there are any. */
-  waits(blockers: readonly number[]): void;
+  waits(wait: Wait): void;
   /** It has handled all its input. */
   done(): void;
   ended(): void;
@@ -47,9 +46,9 @@ export class Postmaster {
   private nextPid = firstPid + 1;
 
   /** Goes on from `started`, or else needs `boot`. */
-  constructor(engine: Engine, surroundings: Omit<Surroundings, "signal">, started?: Started) {
+  constructor(engine: Engine, surroundings: Omit<Surroundings, "signal" | "tableNames">, started?: Started) {
     this.engine = engine;
-    this.surroundings = { ...surroundings, signal: (pid, signal) => this.signal(pid, signal) };
+    this.surroundings = { ...surroundings, tableNames: new Map(), signal: (pid, signal) => this.signal(pid, signal) };
     if (started === undefined) return;
     this.point = started.point;
     this.group.shared = new SharedMemory(engine.memory, started.point.layout);
@@ -245,6 +244,6 @@ export class Postmaster {
       this.listeners.delete(backend);
       listener.ended();
     } else if (backend.wait === undefined) listener.done();
-    else listener.waits(backend.wait.blockers);
+    else listener.waits(backend.wait);
   }
 }

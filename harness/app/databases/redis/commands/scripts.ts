@@ -11,7 +11,7 @@ import { formatScore, minLong } from "../numbers.ts";
 import { error, errorOf, ok, type Reply, status } from "../resp.ts";
 import { integer } from "./arguments.ts";
 
-const sha1 = (text: string): string => createHash("sha1").update(text, "latin1").digest("hex");
+export const sha1 = (text: string): string => createHash("sha1").update(text, "latin1").digest("hex");
 /** Compiled scripts hold no state, so runs share them. */
 const compiled = new Map<string, Script>();
 

@@ -1,0 +1,67 @@
+/**
+ * Lets a statement keep the user's line while it waits in a queue of its driver. The driver sends it later, often inside the call with which
+ * another request gives back its connection. These additions only observe, and leave the drivers' lines where they are.
+ */
+
+import { followLines, keptLine, withLine } from "../places.ts";
+
+/** What the additions call. */
+export function makeLineKeeper() {
+  followLines();
+  return {
+    note: keptLine,
+    /** Does `work` for the line at which `subject` was first seen. */
+    within: <Result>(subject: unknown, work: () => Result): Result => withLine(keptLine(subject), work),
+  };
+}
+
+const imported = (text: string): string =>
+  /^import /m.test(text)
+    ? `${text}\nimport __lines from "seedquake:lines";`
+    : `${text}\nvar __lines = require("seedquake:lines");`;
+
+/** Makes a method work for the line of its first argument. `body` has that as `first`, and the method as `call`. */
+const wrapping = (owner: string, method: string, body: string) => (text: string) =>
+  `${imported(text)}
+  ((prototype, own = prototype?.${method}) => {
+    if (own) prototype.${method} = function ${method}(first, ...rest) { const call = (first) => own.call(this, first, ...rest); ${body} };
+  })(${owner}?.prototype);`;
+
+export const driverRewrites: readonly (readonly [file: RegExp, rewrite: (text: string) => string])[] = [
+  [
+    /\/node_modules\/pg-pool\/index\.js$/,
+    wrapping(
+      "module.exports",
+      "connect",
+      `if (typeof first !== "function") return call(first);
+      const done = (...args) => __lines.within(done, () => first(...args));
+      __lines.note(done);
+      return call(done);`,
+    ),
+  ],
+  [
+    /\/node_modules\/pg\/lib\/query\.js$/,
+    (text) =>
+      wrapping(
+        "module.exports",
+        "submit",
+        "return __lines.within(this, () => call(first));",
+      )(text.replace(/^ {4}super\(\)$/m, "$&; __lines.note(this);")),
+  ],
+  // A query of postgres.js is a promise, and so has its line already. Version 3 gives it to `execute`, version 4 to `queue`.
+  [
+    /\/node_modules\/postgres\/(?:cjs\/)?src\/connection\.js$/,
+    (text) =>
+      imported(
+        text.replace(
+          /^ {2}function (execute(?=\(q\))|queue(?=\(x\)))/m,
+          "function $1(x) { return __lines.within(x.query ?? x, () => $1Now(x)) } function $1Now",
+        ),
+      ),
+  ],
+  [
+    /\/node_modules\/ioredis\/built\/(?:Redis|redis\/index)\.js$/,
+    wrapping("exports.default", "sendCommand", "return __lines.within(first, () => call(first));"),
+  ],
+  [/\/node_modules\/@redis\/client\/dist\/lib\/client\/socket\.js$/, imported],
+];
