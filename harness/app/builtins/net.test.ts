@@ -188,3 +188,24 @@ describe("a socket", () => {
     expect(lines("server")).toContain("300000 whole");
   });
 });
+
+it("gives data to `onread` in pieces of its buffer, and none while that has paused the socket", async () => {
+  const reader: Main = ({ require, console, setTimeout }) => {
+    const callback = (count: number, buffer: Uint8Array): boolean => {
+      console.log(Buffer.from(buffer).toString("utf8", 0, count));
+      return false;
+    };
+    const socket = require<typeof net>("node:net").connect({
+      port,
+      host: "server",
+      onread: { buffer: Buffer.alloc(3), callback },
+    });
+    socket.on("data", () => console.log("data")).write("abcde");
+    setTimeout(() => {
+      console.log("resumes");
+      socket.resume();
+    }, 100);
+  };
+  const { lines } = await host({ server: echo, client: reader }, 1_000);
+  expect(lines("client")).toEqual(["abc", "resumes", "de"]);
+});
