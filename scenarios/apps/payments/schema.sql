@@ -1,0 +1,1 @@
+create table charges (id uuid primary key, amount integer not null);
