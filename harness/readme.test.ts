@@ -1,4 +1,4 @@
-/** The examples of the documentation run, find their bugs, and print what the pages show. `npm run docs` rewrites what they show. */
+/** The examples of the documentation run and find their bugs, and its pages name what exists. The README's app is in readme.slow.test.ts. */
 
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { command, type } from "./testing/command.ts";
-import { correctedServer, protocolExample, readmeExample } from "./testing/examples-in-docs.ts";
+import { protocolExample } from "./testing/examples-in-docs.ts";
 
 const file = join(import.meta.dirname, "..", "README.md");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-readme-"));
@@ -19,61 +19,13 @@ function save(files: Readonly<Record<string, string>>): void {
   }
 }
 
-/** Returns the text between two markers, after replacing it if SEEDQUAKE_UPDATE is set. */
-function between(name: string, now: string): string {
-  const readme = readFileSync(file, "utf8");
-  const [begin, end] = [`<!-- ${name}: begin -->\n`, `<!-- ${name}: end -->`];
-  const from = readme.indexOf(begin) + begin.length;
-  const to = readme.indexOf(end);
-  if (process.env["SEEDQUAKE_UPDATE"] !== undefined) {
-    writeFileSync(file, readme.slice(0, from) + now + readme.slice(to));
-    return now;
-  }
-  return readme.slice(from, to);
-}
-
-/** The point of no return takes hundreds of runs, and `run` does not print it. A transcript that is rewritten shows the whole time. */
-const quickly = process.env["SEEDQUAKE_UPDATE"] === undefined ? ["--futures", "1"] : [];
-
-const withoutTiming = (text: string): string => text.replace(/\d+(?:\.\d)? m?s(?=$| elapsed|; reports)/gm, "0.0 s");
+/** The point of no return takes hundreds of runs, and `run` does not print it. */
+const quickly = ["--futures", "1"];
 
 /** The command that repeats a failure, as it was printed. */
 const replayOf = (out: string): string[] => /npx seedquake (replay \S+)/.exec(out)![1]!.split(" ");
 
 describe("README.md", () => {
-  const run = (server: string, ...options: string[]) => {
-    save({ ...readmeExample(), "src/server.ts": server });
-    return type(folder, "run", "scenarios/counter.yaml", "--workers", "1", ...options);
-  };
-  const expectShown = (name: string, out: string): void => {
-    const transcript = `\`\`\`\n$ npx seedquake run scenarios/counter.yaml\n${out}\`\`\`\n`;
-    expect(withoutTiming(between(name, transcript))).toBe(withoutTiming(transcript));
-  };
-  const wrong = readmeExample()["src/server.ts"]!;
-
-  it("shows an app with a bug, which is found, printed as shown, and repeated", async () => {
-    const { status, out } = await run(wrong, ...quickly);
-    expect([status, out]).toEqual([1, expect.stringContaining("linearizable")]);
-    expectShown("transcript", out);
-    // The paragraph below the transcript says that two additions of 1 should have given 2, and is not rewritten with it.
-    expect([out.match(/add 1 -> ok/g)?.length, /read -> (\d+)/.exec(out)?.[1]]).toEqual([2, "1"]);
-    const again = await type(folder, ...replayOf(out), ...quickly);
-    expect([again.status, again.out]).toEqual([1, expect.stringContaining("the digest matches")]);
-  });
-
-  it("is right that syncing the file is not enough", async () => {
-    const synced = wrong.replace('"count", String(count)', "$&, { flush: true }");
-    expect(synced).not.toBe(wrong);
-    const { status, out } = await run(synced, "--bail", "--shrink", "none");
-    expect([status, out]).toEqual([1, expect.stringContaining("linearizable")]);
-  });
-
-  it("shows the corrected server, which passes", async () => {
-    const { status, out } = await run(correctedServer());
-    expect(status).toBe(0);
-    expectShown("corrected", `${out.split("\n").find((line) => line.startsWith("✓"))}\n`);
-  });
-
   it("is short, and names only files that exist", () => {
     const readme = readFileSync(file, "utf8");
     expect(readme.length).toBeLessThan(8_000);

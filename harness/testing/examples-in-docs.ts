@@ -15,7 +15,7 @@ function codeBlocks(page: string, language: string): readonly string[] {
 export function readmeExample(): Readonly<Record<string, string>> {
   const [server, app] = codeBlocks("README.md", "ts");
   const [scenario] = codeBlocks("README.md", "yaml");
-  return { "src/server.ts": server!, "scenarios/counter.app.ts": app!, "scenarios/counter.yaml": scenario! };
+  return { "src/server.ts": server!, "scenarios/shop.app.ts": app!, "scenarios/shop.yaml": scenario! };
 }
 
 /** README.md: the server after the change that its diff shows. */

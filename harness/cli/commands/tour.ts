@@ -1,9 +1,11 @@
 /** seedquake tour: shows within a minute what the product does, by running a few of its commands. */
 
 import { existsSync } from "node:fs";
-import { relative } from "node:path";
+import { createRequire } from "node:module";
+import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
+import { pglite } from "../../app/databases/postgres/engine/pglite.ts";
 import { catalogueFor, findScenarioFiles, readScenarios } from "../../project/load.ts";
 import { count } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
@@ -22,6 +24,8 @@ export interface Stop {
   readonly args: readonly string[];
   /** The exit status that the command must have here. */
   readonly status: number;
+  /** Optional packages without which it is left out, with their versions. */
+  readonly needs?: Readonly<Record<string, string>>;
 }
 
 /** Each shows another use of the product, and takes a few seconds. */
@@ -50,12 +54,19 @@ export const stops: readonly Stop[] = [
     args: ["run", "scenarios/apps/counter", "scenarios/apps/notes", "scenarios/apps/jobs"],
     status: exit.asExpected,
   },
+  {
+    title: "An app is tested together with a real PostgreSQL",
+    says: "A server books payments, and tries again when its connection to the database breaks. Here it breaks just after a commit, whose answer is lost, so a payment is charged twice. With one id for all tries, it passes.",
+    args: ["run", "scenarios/apps/payments"],
+    status: exit.asExpected,
+    needs: { [pglite.name]: pglite.version, pg: "8" },
+  },
 ];
 
 export const add: Add = (cli, end) => {
   cli
     .command("tour")
-    .description("show what seedquake does, in about half a minute")
+    .description("show what seedquake does, within a minute")
     .addOption(outOption().default("reports/tour"))
     .addHelpText("after", "\nExamples:\n  seedquake tour")
     .action(async (flags: { readonly out: string }) => end(await tour(flags.out)));
@@ -67,10 +78,15 @@ async function tour(folder: string): Promise<number> {
   // An installed package brings the scenarios along.
   const home = existsSync(stops[0]!.args[1]!) ? "" : `${relative(process.cwd(), fileURLToPath(packageFolder))}/`;
   let status: number = exit.asExpected;
-  for (const [i, { title, says, args, status: expected }] of stops.entries()) {
+  for (const [i, { title, says, args, status: expected, needs = {} }] of stops.entries()) {
     const typed = args.map((word) => (word.startsWith("scenarios/") ? `${home}${word}` : word));
     out(paint("bold", `${i === 0 ? "" : "\n"}${i + 1}. ${title}`));
     for (const line of wrapped(says, "", "", width)) out(line);
+    const why = whyLeftOut(needs, typed[1]!);
+    if (why !== undefined) {
+      out(`\n${why}`);
+      continue;
+    }
     out(`\n${paint("cyan", `$ npx seedquake ${typed.join(" ")}`)}`);
     const came = await runCommand(typed[0] === "run" ? [...typed, "--out", folder] : typed);
     if (came !== expected) status = came === exit.asExpected ? exit.violation : came;
@@ -79,6 +95,15 @@ async function tour(folder: string): Promise<number> {
   if (status === exit.asExpected) takeProblems();
   out(`\n${await describeFullSuite(`${home}scenarios`)}`);
   return status;
+}
+
+/** A sentence, if a package is not found from this folder. */
+export function whyLeftOut(needs: Readonly<Record<string, string>>, folder: string): string | undefined {
+  const { resolve: search } = createRequire(resolve(folder, "any.js"));
+  const missing = Object.keys(needs).filter((name) => !search.paths(name)?.some((one) => existsSync(resolve(one, name))));
+  if (missing.length === 0) return undefined;
+  const install = `npm install --save-dev --save-exact ${missing.map((name) => `${name}@${needs[name]}`).join(" ")}`;
+  return `This part is left out, as ${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} not installed. To see it, run: ${install}`;
 }
 
 /** Runs a command line in this process; returns its exit status. */
@@ -93,11 +118,11 @@ async function runCommand(args: readonly string[]): Promise<number> {
   return status;
 }
 
-/** What a full run adds. */
+/** What a full run adds. The apps are not counted, as some of them cannot be loaded without optional packages. */
 async function describeFullSuite(folder: string): Promise<string> {
-  const files = findScenarioFiles([folder]);
+  const files = findScenarioFiles([folder]).filter((file) => !/scenarios[\\/]apps[\\/]/.test(file));
   const { scenarios } = readScenarios(files, await catalogueFor(registry, files));
   const runs = scenarios.reduce((sum, scenario) => sum + scenario.runs, 0);
   const protocols = new Set(scenarios.map(({ protocol }) => protocol)).size;
-  return `The whole suite is ${count(scenarios.length, "scenario")} of ${protocols} protocols and apps with up to ${runs} runs: \`npx seedquake run ${folder}\` takes some minutes.`;
+  return `The whole suite is ${count(scenarios.length, "scenario")} of ${protocols} protocols with up to ${runs} runs, and the example apps: \`npx seedquake run ${folder}\` takes some minutes.`;
 }

@@ -13,7 +13,7 @@ const isIdempotent = process.env.IDEMPOTENT === "yes";
 
 async function credit({ id, data }) {
   // It stands for the rest of the work, such as asking a bank.
-  await sleep(100);
+  await sleep(200);
   await (isIdempotent ? redis.hset("ledger", id, data.amount) : redis.hincrby("ledger", id, data.amount));
 }
 

@@ -3,7 +3,7 @@ app: ./payments.app.ts
 clients: 1
 workload: { counter: { operations: 6, within: 500ms } }
 faults:
-  - { disconnect: [api, db], after: { sql: COMMIT, nth: 1..2 } }
+  - { disconnect: db, after: { sql: COMMIT, nth: 1..2 } }
 runs: 10
 cases:
   same-id: { env: { SAME_ID: "yes" } }
