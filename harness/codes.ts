@@ -31,6 +31,7 @@ export const codes = [
   "run-too-long",
   "cannot-host",
   "too-hard-to-check",
+  "overloaded",
   "beyond-what-it-bears",
   "interrupted",
   "determinism",

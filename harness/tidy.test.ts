@@ -69,8 +69,13 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   worlds: ["scenario/scenario.ts", "workloads", "checkers", "faults", "sim", "text", "protocol.ts"],
   scenario: lower,
   app: ["worlds", "sim", "text", "protocol.ts"],
+  live: ["app", "scenario/scenario.ts", "worlds", "checkers", "sim", "text", "protocol.ts"],
+  maelstrom: ["live", "app", "scenario/scenario.ts", "worlds", "workloads", "checkers", "check", "sim", "text", "protocol.ts"],
   ...Object.fromEntries(
-    floors.map((room, i) => [room, [...floors.slice(0, i), ...(hosting.includes(room) ? ["app"] : []), ...lower]]),
+    floors.map((room, i) => [
+      room,
+      [...floors.slice(0, i), ...(hosting.includes(room) ? ["app", "live", "maelstrom"] : []), ...lower],
+    ]),
   ),
 };
 
@@ -300,6 +305,7 @@ describe("the source tree", () => {
       if (
         path in doors ||
         path.startsWith("harness/app/") ||
+        path.startsWith("harness/live/") ||
         path.startsWith("harness/bench/") ||
         path.startsWith("harness/build/") ||
         path.startsWith("harness/cli/")

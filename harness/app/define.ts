@@ -73,6 +73,31 @@ export interface AppRole {
   readonly setup?: string | Pick<AppRole, "entry" | "args">;
 }
 
+/** A node of a role with `command`. */
+export interface CommandNode extends AppNode {
+  /** An empty folder, in which the process starts. It outlasts a kill, and is removed after the run. */
+  readonly folder: string;
+  /** The scenario's `env`. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The free port of 127.0.0.1 on which this node must listen, for one of its `ports`. Default: the first. */
+  port(name?: string): number;
+  /** Where a port of any node, this one too, is reached through the faults: "127.0.0.1:20017". `port` is its name or number; default: the first. */
+  address(node: string, port?: string | number): string;
+}
+
+/** A real program in any language. An app with such a role always runs on real processes. */
+export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"> {
+  /**
+   * The program and its arguments; it must stay in the foreground. A path counts from the file that defines the app. A function is called
+   * once for each node and run, and may write files into `node.folder`.
+   */
+  readonly command: readonly (string | number)[] | ((node: CommandNode) => readonly (string | number)[]);
+  /** Its TCP ports by name, each with the number that `operate` and programs under Node dial. It is ready when the first one is open. */
+  readonly ports?: Readonly<Record<string, number>>;
+  /** Environment variables. Of your own ones, it gets only PATH. */
+  readonly env?: CommandNode["env"] | ((node: CommandNode) => CommandNode["env"]);
+}
+
 /** A server that seedquake brings, as `postgres()` and `redis()` describe it. It has one node. */
 export interface ServiceRole {
   readonly service: string;
@@ -106,7 +131,7 @@ export interface App<Op = Operation, Session = unknown> {
   /** One sentence, for lists and reports. */
   readonly description?: string;
   /** The processes of the app. Clients send their requests to the servers of the first role. */
-  readonly roles: Readonly<Record<string, AppRole | ServiceRole>>;
+  readonly roles: Readonly<Record<string, AppRole | ServiceRole | CommandRole>>;
   /**
    * Says whether the app is ready for clients. The first client asks every 50 ms, for at most 30 s, until it neither throws nor returns
    * `false`. Default: the app is ready when every node of the first role listens on a port.

@@ -39,8 +39,8 @@ export function definesApp(path: string): boolean {
   return /\bfrom\s*["']seedquake\/app["']/.test(readFileSync(path, "utf8"));
 }
 
-/** `name`: what the app is called, which is its path. @throws BundleError */
-export async function prepareApp(name: string, path: string): Promise<PreparedApp> {
+/** `name`: what the app is called, which is its path. `live` prepares an app that has a role with `command`. @throws BundleError */
+export async function prepareApp(name: string, path: string, live?: (app: App) => Promise<PreparedApp>): Promise<PreparedApp> {
   const root = rootOf(path);
   const from = dirname(path);
   const client = await bundleProgram(path, { root, from });
@@ -48,9 +48,10 @@ export async function prepareApp(name: string, path: string): Promise<PreparedAp
   warnOfOthers(name, "the app", definition, appFields);
   checkFields(name, definition);
   const hosts = hostsOf(name, definition);
+  if (live !== undefined && Object.values(definition.roles).some((role) => "command" in role)) return live(definition);
   const programs = new Map<string, Bundle>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
-  for (const [role, fields] of Object.entries(definition.roles)) {
+  for (const [role, fields] of Object.entries(definition.roles as Record<string, AppRole | ServiceRole>)) {
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
       warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
@@ -212,7 +213,7 @@ function checkFields(name: string, { roles, facts = {}, ready, setup }: App): vo
     );
   }
   for (const [role, fields] of Object.entries(roles)) {
-    if ("service" in fields) continue;
+    if ("service" in fields || "command" in fields) continue;
     const { args, files, modules } = fields;
     for (const [field, list = []] of Object.entries({ args, files, modules })) {
       if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;

@@ -48,6 +48,10 @@ export async function bundleProgram(): Promise<readonly string[]> {
   });
   writeLineTable();
   await build({ ...common, entryPoints: ["harness/build/loader.ts"], outfile: loaderFile });
+  // Each is a process of its own in every live run, which would take longer to load all of seedquake.
+  const helpers = { supervisor: "supervisor/main", preload: "inside/preload", client: "inside/client" };
+  const entryPoints = Object.entries(helpers).map(([name, path]) => ({ in: `harness/live/${path}.ts`, out: `live-${name}` }));
+  await build({ ...common, entryPoints, outdir: "dist/bundle", outExtension: { ".js": ".cjs" } });
   return Object.keys(metafile.inputs);
 }
 

@@ -23,6 +23,8 @@ export interface CampaignOptions extends ShrinkOptions {
   readonly bail?: boolean | undefined;
   readonly twice?: boolean;
   readonly onProgress?: (progress: Progress) => void;
+  /** Called with each run, in the order of the seeds. */
+  readonly onRun?: ((run: Run) => void) | undefined;
   /** Only the runs of this one of several machines; `turn` is the campaign's place in its suite. */
   readonly shard?: Shard | undefined;
   readonly turn?: number;
@@ -57,6 +59,8 @@ const largestBatch = 50;
 const timedBatchMs = 200;
 /** With a time, shrinking may take as long again as the runs, and at least this long. */
 const leastShrinkMs = 30_000;
+/** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
+const liveShrinkMs = { valid: 120_000, violation: 15_000 } as const;
 
 function seedsOf(scenario: Scenario, { baseSeed, runs, timeMs, bail }: CampaignOptions): Seeds {
   const own = extent(scenario);
@@ -74,7 +78,9 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const end = options.gather === true ? undefined : yield* runBatches(dispatch, prepared, seeds, totals, options);
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
   const { timeMs } = options;
-  const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + performance.now() + Math.max(timeMs, leastShrinkMs);
+  const { live, expect } = prepared.scenario;
+  const shrinkMs = timeMs === undefined ? live && liveShrinkMs[expect.kind] : Math.max(timeMs, leastShrinkMs);
+  const untilMs = shrinkMs === undefined ? undefined : performance.timeOrigin + performance.now() + shrinkMs;
   const failures = yield* shrinkFailures(dispatch, prepared.scenario, totals, options, untilMs);
   const endedEarly = end !== undefined || Number.isFinite(lastOf(recorded));
   const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);
@@ -101,7 +107,7 @@ function* runBatches(
   prepared: Prepared,
   { baseSeed, count, bail }: Seeds,
   totals: CampaignTotals,
-  { shard, turn = 0, journal, timeMs, twice = false, interrupted, onProgress }: CampaignOptions,
+  { shard, turn = 0, journal, timeMs, twice = false, interrupted, onProgress, onRun }: CampaignOptions,
 ): Steps<number | undefined> {
   const startedAt = performance.now();
   const elapsed = (): number => performance.now() - startedAt;
@@ -153,6 +159,7 @@ function* runBatches(
     const runs = (yield* wait(batch.runs)) ?? [];
     for (const [i, run] of runs.entries()) {
       totals.add(run);
+      onRun?.(run);
       if (endsCampaign(run)) end = batch.from + i + 1;
       writer?.add(batch.from + i, run, end !== undefined);
       if (end !== undefined) break;

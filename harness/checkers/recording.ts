@@ -78,6 +78,8 @@ export interface Recording {
   readonly stop?: Stop | undefined;
   /** That more durable state was destroyed than the system tolerates, in a sentence without a stop. */
   readonly exceeded?: string | undefined;
+  /** That the machine was too busy for a missed deadline to mean anything, in a sentence without a stop. */
+  readonly overloaded?: string | undefined;
   readonly goals?: ReadonlySet<string>;
   /** The names of the facts that were stated. */
   readonly facts?: ReadonlySet<string>;

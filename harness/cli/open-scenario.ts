@@ -45,9 +45,10 @@ export function openScenario(what: string): OpenedScenario {
 export async function loadNamed(
   what: string,
   chosen?: string,
+  isLive = false,
 ): Promise<{ file: string; catalogue: Catalogue; scenario: Scenario }> {
   const { file, case: own = chosen } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file]);
+  const catalogue = await catalogueFor(registry, [file], isLive);
   return { file, catalogue, scenario: readScenario(file, catalogue, own) };
 }
 
@@ -55,6 +56,8 @@ export async function loadNamed(
 export function openScenarios(paths: readonly string[]): {
   readonly files: readonly string[];
   includes(scenario: Scenario): boolean;
+  /** Whether an argument is this very file, and not a folder or a glob that leads to it. */
+  names(file: string): boolean;
 } {
   const whole: string[] = [];
   const cases: Required<OpenedScenario>[] = [];
@@ -65,7 +68,11 @@ export function openScenarios(paths: readonly string[]): {
     else cases.push({ file: opened.file, case: opened.case });
   }
   const files = whole.length === 0 ? [] : findScenarioFiles(whole);
+  const single = [...whole, ...cases.map(({ file }) => file)].filter((path) =>
+    statSync(path, { throwIfNoEntry: false })?.isFile(),
+  );
   return {
+    names: (file) => findScenarioFiles(single).includes(file),
     files: cases.length === 0 ? files : findScenarioFiles([...files, ...cases.map(({ file }) => file)]),
     includes: (scenario) =>
       !cases.some(({ file }) => file === scenario.file) ||

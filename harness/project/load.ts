@@ -31,11 +31,11 @@ export async function catalogueFrom(registry: string, own?: OwnFiles): Promise<C
   return own === undefined ? ours : importUserModules(ours, own);
 }
 
-/** The catalogue for these scenario files. @throws UserModuleError */
-export async function catalogueFor(registry: string, files: readonly string[]): Promise<Catalogue> {
+/** The catalogue for these scenario files. `isLive`: apps run on real processes. @throws UserModuleError */
+export async function catalogueFor(registry: string, files: readonly string[], isLive = false): Promise<Catalogue> {
   return catalogueFrom(
     registry,
-    await bundleUserModules([...files, ...files.flatMap(namedBy).filter((file) => !files.includes(file))]),
+    await bundleUserModules([...files, ...files.flatMap(namedBy).filter((file) => !files.includes(file))], isLive),
   );
 }
 

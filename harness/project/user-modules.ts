@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Plugin } from "esbuild";
+import type { App } from "../app/define.ts";
 import type { PreparedApp } from "../app/prepare.ts";
 import { CodedError } from "../codes.ts";
 import type { Fault } from "../faults/fault.ts";
@@ -32,8 +33,8 @@ interface OwnModule {
 }
 const kinds = ["protocol", "workload", "fault", "selector", "invariant"] as const;
 
-/** Bundles everything that these scenario files name by path; undefined when they name nothing. @throws UserModuleError */
-export async function bundleUserModules(files: readonly string[]): Promise<OwnFiles | undefined> {
+/** Bundles everything that these scenario files name by path; undefined when they name nothing. `isLive`: apps run on real processes. @throws UserModuleError */
+export async function bundleUserModules(files: readonly string[], isLive = false): Promise<OwnFiles | undefined> {
   const names: Record<string, Record<string, string>> = {};
   const found = new Map<string, string>();
   for (const file of files) {
@@ -60,7 +61,7 @@ export async function bundleUserModules(files: readonly string[]): Promise<OwnFi
     }
   }
   if (found.size === 0) return undefined;
-  const apps = await prepareApps(found);
+  const apps = await prepareApps(found, isLive);
   const bundled = await bundle(
     [...found].sort(([a], [b]) => (a < b ? -1 : 1)),
     apps,
@@ -114,16 +115,17 @@ interface Bundle {
 type Apps = ReadonlyMap<string, PreparedApp>;
 
 /** The apps among these files, by their paths. */
-async function prepareApps(files: ReadonlyMap<string, string>): Promise<Apps> {
+async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean): Promise<Apps> {
   // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
   const { definesApp, prepareApp } = await import("../app/prepare.ts");
   const { BundleError } = await import("../app/bundling/bundle.ts");
   const apps = new Map<string, PreparedApp>();
   for (const [name, path] of files) {
     if (!definesApp(path)) continue;
+    const live = async (app?: App) => (await import("../live/prepare.ts")).prepareLive(name, path, app);
     try {
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
-      apps.set(realpathSync(path), await prepareApp(name, path));
+      apps.set(realpathSync(path), await (isLive ? live() : prepareApp(name, path, live)));
     } catch (error) {
       throw error instanceof BundleError ? new UserModuleError(error.message, "own-file") : error;
     }
@@ -220,6 +222,7 @@ const ourselves: Plugin = {
     onResolve({ filter: /^seedquake$/ }, () => ours("index"));
     onResolve({ filter: /^seedquake\/protocol$/ }, () => ours("protocol"));
     onResolve({ filter: /^seedquake:app$/ }, () => ours("app/host"));
+    onResolve({ filter: /^seedquake:live$/ }, () => ours("live/host"));
     // The first module of a bundle: all the others are evaluated behind it, and none of them may be another one in another process.
     onResolve({ filter: /^seedquake:guards$/ }, () => ours("sim/contract/guards"));
     onResolve({ filter: /^seedquake:begin$/ }, () => ({ path: "begin", namespace: "seedquake" }));

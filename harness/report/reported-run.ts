@@ -68,19 +68,24 @@ export function reportedFailures(campaigns: readonly Campaign[]): ReadonlyMap<Fa
 export function replayOf(reported: ReportedRun, out: string): string {
   return reported.failure === undefined
     ? asFound(reported)
-    : replayCommand(inFolder(out, reported.folder, "counterexample.yaml"));
+    : replayCommand(inFolder(out, reported.folder, "counterexample.yaml")) + liveFlag(reported.origin);
 }
 
 /** The command that repeats the run before it was shrunk. */
 export function asFound({ origin, run, failure }: ReportedRun): string {
   const seed = origin.explicit === undefined ? (failure?.seed ?? run.seed) : undefined;
-  return replayCommand(origin.file, seed, origin.case, seed === undefined ? undefined : origin.strategy);
+  return replayCommand(origin.file, seed, origin.case, seed === undefined ? undefined : origin.strategy) + liveFlag(origin);
 }
 
+const liveFlag = ({ live }: Scenario): string => (live === true ? " --live" : "");
+
+/** What every report of a run on real processes says. */
+export const doesNotRepeat = "these runs do not repeat exactly: the plan is the same each time, and what comes of it may differ";
+
 /** The command that continues shrinking, if the budget ran out. A counterexample is shrunk like any other scenario. */
-export function smallerOf({ folder, failure }: ReportedRun, out: string): string | undefined {
+export function smallerOf({ origin, folder, failure }: ReportedRun, out: string): string | undefined {
   return failure !== undefined && endedEarly(failure)
-    ? `npx seedquake run ${argument(inFolder(out, folder, "counterexample.yaml"))}`
+    ? `npx seedquake run ${argument(inFolder(out, folder, "counterexample.yaml"))}${liveFlag(origin)}`
     : undefined;
 }
 
@@ -118,6 +123,7 @@ export function heading({ origin, scenario, run, failure }: ReportedRun, headlin
       count(plan.faults.length, "fault"),
       `digest ${digest}`,
     ].join(", "),
+    ...(origin.live === true ? [`on real processes; ${doesNotRepeat}`] : []),
     ...(failure !== undefined && endedEarly(failure)
       ? [`partly shrunk: ${sizes(failure)}; to continue, pass the counterexample.yaml in this folder to \`seedquake run\``]
       : []),

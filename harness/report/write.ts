@@ -17,6 +17,7 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import type { Suite } from "../campaign/campaign.ts";
 import { CodedError } from "../codes.ts";
+import { processLogs } from "./failure/log.ts";
 import { withOthers } from "./html/index.ts";
 import type { OtherReport } from "./html/model.ts";
 import { reporters, runFiles } from "./index.ts";
@@ -174,6 +175,10 @@ function stageRun(root: string, run: ReportedRun, setting: Setting, staged: Stag
   for (const file of runFiles) {
     const text = partOf(setting, `${run.folder}/${file.name}`, () => file.render(run, setting));
     if (text !== undefined) writeDurably(join(temporary, file.name), text);
+  }
+  if (run.scenario.live === true) {
+    mkdirSync(join(temporary, "logs"));
+    for (const [name, text] of processLogs(run)) writeDurably(join(temporary, "logs", name), text);
   }
   syncFolder(temporary);
 }

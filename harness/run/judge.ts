@@ -97,14 +97,26 @@ function verdictOf(
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
   for (const checker of [contract, invariants, ...checkers]) {
-    const finding = findingOf(checker);
+    const finding = excused(findingOf(checker), recording);
     if (finding.verdict === "invalid") return finding;
     if (finding.verdict === "unknown") unknown ??= finding;
   }
-  const last = unknown ?? liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording);
+  const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);
   if (last.verdict === "valid" && plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
     return { verdict: "unknown", sentence: "no operation was answered in this run, so it shows nothing", code: "not-answered" };
   return last;
+}
+
+/** The checks that rest on a deadline. */
+const timed = ["liveness", "converges", "bounded-staleness"];
+
+function excused(finding: Finding, { overloaded }: Recording): Finding {
+  if (overloaded === undefined || finding.verdict !== "invalid" || !timed.includes(finding.violation.check)) return finding;
+  return {
+    verdict: "unknown",
+    sentence: `${finding.violation.sentence.replace(/\.$/, "")}; but ${overloaded}`,
+    code: "overloaded",
+  };
 }
 
 function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {

@@ -60,12 +60,11 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
   return recording;
 }
 
-/** Runs a seed and keeps no trace: the fast way. A failing run that cannot be repeated keeps it: see `tracedOf`. */
+/** Runs a seed and keeps no trace: the fast way. A run that cannot be repeated keeps it: see `tracedOf`. */
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
   const plan = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan });
-  const run = judgeRun(prepared, seed, plan, recording);
-  return prepared.world.repeats || run.verdict !== "invalid" ? run : judgeTraced(prepared, seed, plan, recording);
+  return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording);
 }
 
 /** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */

@@ -164,6 +164,11 @@ export function compileItems(
       for (const problem of fault.check(item, cluster))
         report([...path, ...problem.path], problem.code ?? "fault-item", problem.message);
     const times = compileTimes(read, cluster, withinUs, explicit, report);
+    const awaited = "moment" in times.when ? times.when.moment.what : "enumerate" in times.when ? "effect" : undefined;
+    if (awaited !== undefined && world.moments?.includes(awaited) === false) {
+      const sentence = `a fault cannot wait for the moment "${awaited}" of a real process; write a time with "at", or wait for ${world.moments.join(" or ")}`;
+      report([...path, fault.word], "does-not-go-together", sentence, "key");
+    }
     if ("enumerate" in times.when) {
       if (enumerating !== undefined) {
         report(

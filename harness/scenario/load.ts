@@ -268,6 +268,7 @@ function compile(
     description: file.description ?? fullName(own),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
     ...placed,
+    ...(worldOf(protocol).isLive && { live: true }),
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
     options,

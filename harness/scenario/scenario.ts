@@ -85,6 +85,8 @@ export interface Scenario {
   /** The claim that the cases of its file test. */
   readonly claim?: Claim;
   readonly protocol: string;
+  /** It runs on real processes, so its runs do not repeat exactly. */
+  readonly live?: true;
   /** The mutant's name, never its id or an old name. */
   readonly mutant?: string;
   /** The id of a bug that `seedquake mutate` planted. */

@@ -52,8 +52,9 @@ export class Cluster implements FaultTarget {
   healed = false;
   private readonly hasStreams: boolean;
   private readonly random: CurrentRoots;
-  private readonly loop: EventLoop;
-  private readonly recorder: Recorder;
+  protected readonly loop: EventLoop;
+  protected readonly recorder: Recorder;
+  private readonly timers: Timers;
   private readonly faultEffects: FaultEffects;
   private readonly states: StateHistory | undefined;
   private readonly watches = new Watches();
@@ -191,6 +192,7 @@ export class Cluster implements FaultTarget {
     this.hasStreams = options.transport === "stream";
     this.random = random;
     this.loop = loop;
+    this.timers = timers;
     this.recorder = recorder;
     this.faultEffects = faultEffects;
     this.states = states;
@@ -255,6 +257,16 @@ export class Cluster implements FaultTarget {
   /** Schedules an action of the run, such as the begin or end of a planned fault. */
   at(atUs: number, action: () => void): void {
     this.loop.call(atUs, action);
+  }
+
+  /** Calls the node's timer without a name as soon as it can act: something has happened outside the cluster. */
+  protected wake(id: NodeId): void {
+    const node = this.find(id);
+    if (node.up) this.timers.set(node, "", undefined, node.clock.elapsedUs(this.nowUs), 0, 0, undefined);
+  }
+
+  protected pausesOf(node: NodeId): readonly FaultId[] {
+    return [...this.find(node).pausedBy];
   }
 
   /** Calls `then` once, at the given moment of a node that `counts` accepts. After the heal it is not called any more. */

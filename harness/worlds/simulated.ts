@@ -4,6 +4,7 @@ import type { Op, RecordedOperation, Recording } from "../checkers/recording.ts"
 import type { ClusterView } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";
+import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
 import { scheduleFaults } from "./schedule-faults.ts";
 import { settle } from "./settle.ts";
@@ -34,6 +35,8 @@ export interface Variation {
   readonly begin?: () => void;
   /** Called after the boot. It may run the cluster until the system is ready; what is planned for an earlier time begins then. */
   readonly start?: (cluster: Cluster) => void;
+  /** Makes the cluster, instead of the simulator's own. */
+  readonly cluster?: (options: ClusterOptions) => Cluster;
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
 }
@@ -42,7 +45,7 @@ export interface Variation {
 const halted = Symbol("halted");
 
 export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions, variation: Variation = {}): Recording {
-  const cluster = createCluster(setup, plan, seed, options);
+  const cluster = createCluster(setup, plan, seed, options, variation.cluster);
   const release = setup.protocol.surround?.() ?? setGuards();
   try {
     variation.begin?.();
@@ -124,7 +127,13 @@ function exceededTolerance(setup: Setup, plan: Plan, cluster: Cluster): string |
   return `more durable state was destroyed than ${setup.protocol.name} states that it tolerates: of ${countOf(count, "member")}, ${destroyed}`;
 }
 
-function createCluster(setup: Setup, plan: Plan, seed: number, options: WorldOptions): Cluster {
+function createCluster(
+  setup: Setup,
+  plan: Plan,
+  seed: number,
+  options: WorldOptions,
+  make = (given: ClusterOptions) => new Cluster(given),
+): Cluster {
   const { scenario, protocol, mutant } = setup;
   const protocolOptions = plan.options ?? scenario.options;
   const mutation = options.mutation ?? setup.mutation;
@@ -144,7 +153,7 @@ function createCluster(setup: Setup, plan: Plan, seed: number, options: WorldOpt
           throw halted;
         };
   let sharedView: ClusterView | undefined;
-  const cluster: Cluster = new Cluster({
+  const cluster: Cluster = make({
     roots: roots(seed),
     servers: scenario.servers,
     clients: scenario.clients,

@@ -4,7 +4,7 @@ import type { Recording } from "../checkers/recording.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
-import type { Budgets, Cluster, Mutation, Observer, Survey } from "../sim/index.ts";
+import type { Budgets, Cluster, MomentWord, Mutation, Observer, Survey } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { Workload } from "../workloads/workload.ts";
 
@@ -18,6 +18,10 @@ export interface World {
   readonly repeats: boolean;
   /** Whether its systems need time until clients can use them. Drawn plans then begin that much later: see `untilReady`. */
   readonly takesTimeToStart?: boolean;
+  /** Its nodes are real processes, in real time. A run of a folder leaves such scenarios out unless it is asked for them. */
+  readonly isLive?: true;
+  /** The moments that its faults can wait for; default: all. */
+  readonly moments?: readonly MomentWord[];
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */
   refuses(fault: string, role: string): string | undefined;
   /** Runs a plan. `seed` decides what the plan leaves open, such as delays. A world that must wait blocks its thread. */

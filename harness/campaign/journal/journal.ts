@@ -147,7 +147,7 @@ export function readJournal(path: string): JournalFile {
   const cut = lines.pop();
   const parsed = lines.map((line, i): unknown => {
     try {
-      return JSON.parse(line);
+      return JSON.parse(line, line.includes('"returnedAtUs":null') ? withInfinity : undefined);
     } catch {
       throw new LoadError(
         `${file}:${i + 1}: expected a line of JSON, found something else; the file was changed after it was written`,
@@ -167,6 +167,13 @@ export function readJournal(path: string): JournalFile {
   for (const { campaign, ...entry } of parsed as readonly (Entry & { readonly campaign: string })[])
     entries.set(campaign, [...(entries.get(campaign) ?? []), entry]);
   return { path: file, head, entries };
+}
+
+/** A run that cannot be repeated keeps its history, where an operation that never returned did so at Infinity. JSON has no such number. */
+function withInfinity(this: object, key: string, value: unknown): unknown {
+  return value === null && (key === "returned" || key === "returnedAtUs") && "invokedAtUs" in this
+    ? Number.POSITIVE_INFINITY
+    : value;
 }
 
 const told: Readonly<Record<keyof Asked, string>> = {

@@ -9,6 +9,7 @@ import { metricsOf } from "../../observe/metrics.ts";
 import { readRecorded } from "../../project/load.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
+import { doesNotRepeat } from "../../report/reported-run.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
@@ -30,6 +31,7 @@ import { saveRegression } from "../run/save.ts";
 import { setting } from "../setting.ts";
 import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { replayLive, usualTries } from "./live.ts";
 import { replayUntil } from "./until.ts";
 
 interface ReplayFlags {
@@ -44,6 +46,8 @@ interface ReplayFlags {
   readonly until?: string;
   readonly inspectBrk?: string | true;
   readonly save?: string;
+  readonly live?: boolean;
+  readonly runs?: number;
 }
 
 export const add: Add = (cli, end) => {
@@ -56,6 +60,8 @@ export const add: Add = (cli, end) => {
     .addOption(strategyOption())
     .option("--save <name>", "save a violation as scenarios/regressions/<name>.yaml, which `run` runs first from then on")
     .option("--mutation <id>", "plant a bug, by the id that `seedquake mutate` prints")
+    .option("--live", "try the plan on real processes several times, and say how often the violation shows")
+    .addOption(new Option("--runs <n>", `with --live: how many times (default: ${usualTries})`).argParser(count(1)))
     .addOption(futuresOption())
     .addOption(outOption())
     .addOption(logLevelOption("show the nodes' log from this level on instead of the timeline; it also applies to run.log"))
@@ -108,7 +114,7 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 }
 
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
-  const { file, catalogue, scenario: written } = await loadNamed(what, flags.case);
+  const { file, catalogue, scenario: written } = await loadNamed(what, flags.case, flags.live);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   const seed = scenario.explicit?.seed ?? flags.seed;
   if (seed === undefined)
@@ -120,6 +126,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
   }
   const workers = { workers: 1, registry, own: catalogue.own };
+  if (flags.live === true || flags.runs !== undefined) return replayLive(scenario, seed, catalogue, flags);
   if (flags.until !== undefined) {
     const { traced } = await withExecutor(workers, (executor) => runAgain(executor, scenario, seed, catalogue));
     return replayUntil(scenario, traced, catalogue, flags.until, flags.inspectBrk);
@@ -201,7 +208,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       return exit.undecided;
     }
     if (recorded !== undefined) out(`the digest matches ${recorded.where}`);
-    if (!repeats) out("these runs do not repeat exactly: the plan is the same each time, and what comes of it may differ");
+    if (!repeats) out(doesNotRepeat);
     if (violation !== undefined) return isExpected(scenario, violation) ? exit.asExpected : exit.violation;
     if (scenario.expect.kind === "violation") {
       complain(`expected a violation of ${scenario.expect.check}, found none in this run`, "violation-not-found");

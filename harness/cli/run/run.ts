@@ -1,6 +1,6 @@
 /** seedquake run: runs scenarios with many seeds and writes the reports. */
 
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
@@ -10,8 +10,9 @@ import type { Shrinking } from "../../campaign/shrink-failures.ts";
 import { runSuite, type SuiteOptions } from "../../campaign/suite.ts";
 import { exitStatus } from "../../campaign/verdict.ts";
 import { catalogueFor, readScenarios } from "../../project/load.ts";
-import { type LogLevel, lookAt, noPaint, reportedFailures } from "../../report/index.ts";
-import { ensureWritable, writePage, writeReports } from "../../report/write.ts";
+import { type LogLevel, lookAt, noPaint, reportedFailures, reportedRun } from "../../report/index.ts";
+import { ensureWritable, writePage, writeReports, writeRun } from "../../report/write.ts";
+import type { Run, TracedRun } from "../../run/run.ts";
 import { fullName, type StrategyName } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { countOf } from "../../text/count.ts";
@@ -80,6 +81,7 @@ export interface RunFlags {
   readonly save?: boolean;
   readonly suggest?: boolean;
   readonly resume?: boolean;
+  readonly live?: boolean;
   readonly strategy?: StrategyName;
   /** The results of shards. They are combined instead of running the seeds. */
   readonly merged?: MergeResult;
@@ -124,6 +126,7 @@ export const add: Add = (cli, end) => {
     .option("--suggest", "after a scenario has passed, print promises that held in all its runs and in fresh ones")
     .option("--save", "save failures in scenarios/regressions/, which are run first from then on")
     .option("--ledger <file>", "the file that records which seeds were run (default: ledger.jsonl in the reports folder)")
+    .option("--live", "run apps on real processes, and include the scenarios of a folder that need them")
     .option("--resume", "continue an interrupted run from the journal in the reports folder")
     .addHelpText(
       "after",
@@ -156,15 +159,17 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const { terminal, beside, files: into } = destinations(flags.reporter, process.env);
   const gate = new Gate(flags);
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
-  const { files, includes } = openScenarios(paths);
-  const catalogue = await catalogueFor(registry, files);
+  const { files, includes, names } = openScenarios(paths);
+  const catalogue = await catalogueFor(registry, files, flags.live);
   const { scenarios: all, errors } = readScenarios(files, catalogue);
   for (const error of errors) complainAbout(error);
   if (errors.length > 0) return exit.usage;
   const note = terminal.live === undefined ? complain : out;
   const { scenarios: selected, notes } = await select(all.filter(includes), flags);
-  const scenarios = selected.map((scenario) => withStrategy(scenario, flags.strategy));
+  const skipped = selected.filter(({ live, file }) => live === true && flags.live !== true && !names(file));
+  const scenarios = selected.filter((one) => !skipped.includes(one)).map((scenario) => withStrategy(scenario, flags.strategy));
   for (const line of notes) note(line);
+  if (skipped.length > 0) note(`skipping ${countOf(skipped.length, "live scenario")}; --live runs them, on real processes`);
   ensureWritable(flags.out);
   for (const { file } of into) ensureWritable(dirname(file), `--reporter, for ${file}`);
   const ledger = ledgerOf(flags.out, flags.ledger);
@@ -195,10 +200,23 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const status = new Status();
   const { shrink, futures, runs } = flags;
   const common = { shrink, futures, runs, shard, twice: flags.checkDeterminism === true };
+  // No seed brings a live run back, so each one is written at once, whatever its verdict.
+  const keep = (scenario: Scenario, one: Run): void => {
+    if ("trace" in one)
+      writeRun(join(flags.out, "live"), reportedRun(scenario, one as TracedRun), {
+        ...setting(catalogue, join(flags.out, "live")),
+        ...fixedSetting,
+      });
+  };
   const options: SuiteOptions = {
     baseSeed: flags.seed,
     timeMs: flags.time,
-    optionsOf: (scenario) => ({ ...common, bail: gate.bails(scenario), ...journals.of(scenario) }),
+    optionsOf: (scenario) => ({
+      ...common,
+      bail: gate.bails(scenario),
+      ...journals.of(scenario),
+      onRun: scenario.live && ((one) => keep(scenario, one)),
+    }),
     // A shard runs everything, as `merge` needs the results of all shards.
     endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
     interrupted: interrupts.came,

@@ -3,7 +3,7 @@
 import { type Logger, pino } from "pino";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { judgedTrace } from "../reported-run.ts";
+import { judgedTrace, type ReportedRun } from "../reported-run.ts";
 import { type LogLevel, logLevels, type Paint, type RunFile, type Style } from "../reporter.ts";
 import { formatData, json, ms, visible } from "../words/text.ts";
 
@@ -90,3 +90,11 @@ export function prettyLog(run: TracedRun, level: LogLevel, paint: Paint): string
 }
 
 export const logFile: RunFile = { name: "run.log", render: ({ run }, { logLevel }) => logLines(run, logLevel) };
+
+/** What each real process printed, by the name of its file. */
+export function processLogs({ scenario: { servers, clients }, run }: ReportedRun): [name: string, text: string][] {
+  return [...servers.map(({ id }) => id), ...clients].map((node) => [
+    `${encodeURIComponent(node)}.log`,
+    run.trace.map((record) => (record.kind === "log" && record.node === node ? `${record.message}\n` : "")).join(""),
+  ]);
+}

@@ -8,7 +8,7 @@ import { causeFor, causeLines, headlineFor } from "../cause/index.ts";
 import { lastLinesOf } from "../failure/last-lines.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { missingLines } from "../missing.ts";
-import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
+import { asFound, doesNotRepeat, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
 import { inFolder } from "../words/names.ts";
 import {
@@ -259,11 +259,17 @@ export function suiteLine({ campaigns, baseSeed, interrupted, wallMs }: Suite, s
   return `${count(campaigns.length, "scenario")}: ${said.join("; ")}; reports in ${inFolder(out)}/${interrupted ? "; interrupted" : ""}`;
 }
 
+function liveLine({ campaigns }: Suite, { out }: Setting): string[] {
+  const live = campaigns.filter(({ scenario }) => scenario.live === true).length;
+  if (live === 0) return [];
+  return [`${count(live, "scenario")} ran on real processes; ${doesNotRepeat}. Every run is kept in ${inFolder(out, "live")}/`];
+}
+
 /** The closing lines: scenarios not run, baseline notes, the verdicts, and each failure by name. */
 export function endLines(suite: Suite, setting: Setting): string[] {
   const { paint, width } = setting;
   const could = confidenceLines(suite, setting.measured ?? [], setting.scored).map((line) => paint("dim", line));
-  const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting)];
+  const notes = [...notRunLine(suite), ...baselineLines(setting), ...missingLines(setting), ...liveLine(suite, setting)];
   return [
     // Lines are not wrapped in a file or a pipe, so that they can be searched.
     ...(width === undefined ? notes : notes.flatMap((line) => wrapped(line, "", "  ", width))),

@@ -12,7 +12,7 @@ const place = new URL("../../../protocols/README.md", import.meta.url);
 const root = new URL("../../../", import.meta.url);
 
 const scenarios = readdirSync(new URL("scenarios", root), { recursive: true, encoding: "utf8" })
-  .filter((name) => name.endsWith(".yaml") && !name.startsWith("apps"))
+  .filter((name) => name.endsWith(".yaml") && !/^(?:apps|live|maelstrom)/.test(name))
   .toSorted()
   .flatMap((name) => {
     const file = `scenarios/${name.replaceAll("\\", "/")}`;

@@ -1,0 +1,79 @@
+/** seedquake replay --live: tries one plan on real processes several times, and says how often its violation shows. */
+
+import { join } from "node:path";
+import { withExecutor } from "../../campaign/executors/open.ts";
+import { codeOf, isExpected } from "../../campaign/verdict.ts";
+import { lastLinesOf } from "../../report/failure/last-lines.ts";
+import { story } from "../../report/failure/story.ts";
+import { inFolder, reportedRun } from "../../report/index.ts";
+import { doesNotRepeat } from "../../report/reported-run.ts";
+import { visible } from "../../report/words/text.ts";
+import { ensureWritable, writeRun } from "../../report/write.ts";
+import type { TracedRun } from "../../run/run.ts";
+import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { registry } from "../command.ts";
+import { catchInterrupts } from "../run/interrupts.ts";
+import { setting } from "../setting.ts";
+import { exit, noteProblem, out, paint } from "../terminal.ts";
+import { UsageError } from "../usage.ts";
+
+export const usualTries = 5;
+
+interface LiveFlags {
+  readonly live?: boolean;
+  readonly runs?: number;
+  readonly out: string;
+  readonly until?: unknown;
+  readonly mutation?: unknown;
+  readonly save?: unknown;
+}
+
+function checkFlags({ live, protocol }: Scenario, flags: LiveFlags): void {
+  const refuse = (sentence: string): never => {
+    throw new UsageError(sentence, "selection");
+  };
+  if (flags.live !== true) refuse("--runs: a simulated run is the same every time; add --live, or remove --runs");
+  if (live !== true) refuse(`--live: ${protocol} is a protocol, which runs only in the simulator; remove --live`);
+  const other = (["until", "mutation", "save"] as const).find((name) => flags[name] !== undefined);
+  if (other !== undefined) refuse(`--${other} needs a run that repeats, and those of --live do not; remove one of the two`);
+}
+
+export async function replayLive(scenario: Scenario, seed: number, catalogue: Catalogue, flags: LiveFlags): Promise<number> {
+  checkFlags(scenario, flags);
+  ensureWritable(flags.out);
+  const how = setting(catalogue, join(flags.out, "live"));
+  const tries: { readonly run: TracedRun; readonly page: string }[] = [];
+  const interrupts = catchInterrupts("finishing the current try");
+  await withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
+    while (tries.length < (flags.runs ?? usualTries) && !interrupts.came()) {
+      const run = await executor.submit({ kind: "trace", scenario, seed });
+      const reported = reportedRun(scenario, run);
+      const folder = `${reported.folder}.try-${tries.length + 1}`;
+      writeRun(how.out, { ...reported, folder }, how);
+      tries.push({ run, page: inFolder(how.out, folder, "report.html") });
+      const said = run.violation === undefined ? (run.unknown ?? "nothing was violated") : `${run.violation.check} is violated`;
+      out(`try ${tries.length}: ${visible(said)}`);
+      // A program that is missing now is missing the next time too.
+      if (run.unknownCode === "cannot-host") break;
+    }
+  }).finally(interrupts.release);
+  const failed = tries.filter(({ run }) => run.violation !== undefined);
+  const sought = failed.filter(({ run }) => scenario.expect.kind === "valid" || isExpected(scenario, run.violation!));
+  const { run, page } = sought[0] ?? failed[0] ?? tries[0]!;
+  const { violation } = run;
+  noteProblem(violation === undefined ? run.unknownCode : codeOf(violation));
+  if (violation !== undefined) {
+    for (const line of ["", ...story(run, how.words(scenario.workload.name)), ...lastLinesOf(run), ""]) out(line);
+    out(`${paint("red", `${violation.check} is violated`)}: ${visible(violation.sentence)}`);
+  }
+  const judged = tries.filter((one) => one.run.verdict !== "unknown").length;
+  const of = `of ${tries.length} ${tries.length === 1 ? "try" : "tries"} on real processes`;
+  if (sought.length > 0) out(`the violation showed in ${sought.length} ${of}`);
+  else if (judged > 0) out(`the violation showed in none ${of}, which does not prove that it cannot; --runs tries more often`);
+  out(doesNotRepeat);
+  out(`report ${page}`);
+  if (interrupts.came()) return exit.interrupted;
+  if (judged === 0) return exit.undecided;
+  const isAsExpected = scenario.expect.kind === "valid" ? failed.length === 0 : sought.length > 0;
+  return isAsExpected ? exit.asExpected : exit.violation;
+}

@@ -1,0 +1,25 @@
+/** An app's definition as plain data, in which a function is `true`. */
+
+import type { App, AppRole, PostgresOptions } from "../app/define.ts";
+
+export interface RoleOutline
+  extends Partial<Pick<AppRole, "entry" | "nodes" | "files" | "modules" | "replace" | "setup" | "envFile">> {
+  readonly command?: unknown;
+  readonly ports?: unknown;
+  readonly service?: string;
+  readonly options?: PostgresOptions;
+}
+
+export interface Outline extends Pick<App, "description" | "timeoutMs"> {
+  readonly roles?: Readonly<Record<string, RoleOutline>>;
+  readonly operate?: unknown;
+  readonly facts?: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
+}
+
+export function outlineText(app: Partial<App> | undefined): string {
+  const { description, timeoutMs, roles, operate, facts } = app ?? {};
+  return JSON.stringify({ description, timeoutMs, roles, operate, facts }, (_key, value: unknown) => {
+    if (value instanceof RegExp) return { source: value.source, flags: value.flags };
+    return typeof value === "function" ? true : value;
+  });
+}

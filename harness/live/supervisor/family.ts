@@ -1,0 +1,51 @@
+/** What /proc tells of a process and its descendants. Where there is no /proc, a process group stands for them. */
+
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+
+/** A process may end at any moment while it is looked at. */
+function orElse<T>(read: () => T, nothing: T): T {
+  try {
+    return read();
+  } catch {
+    return nothing;
+  }
+}
+
+const list = (path: string): string[] => orElse(() => readdirSync(path), []);
+const text = (path: string): string => orElse(() => readFileSync(path, "latin1"), "");
+
+/** The process and all its descendants, also those in a session of their own, as PostgreSQL's are. */
+export function familyOf(pid: number): number[] {
+  const children = list(`/proc/${pid}/task`).flatMap((task) => text(`/proc/${pid}/task/${task}/children`).match(/\d+/g) ?? []);
+  return [pid, ...children.flatMap((child) => familyOf(Number(child)))];
+}
+
+export function signal(pid: number, name: NodeJS.Signals): void {
+  orElse(() => process.kill(pid, name), false);
+}
+
+/** `pid` leads its process group. */
+export function signalFamily(pid: number, name: NodeJS.Signals): void {
+  // Stopped first, so that it starts no child that would be missed.
+  if (name !== "SIGCONT") signal(-pid, "SIGSTOP");
+  for (const one of [...familyOf(pid), -pid]) signal(one, name);
+}
+
+/** The processes that have inherited this entry of the environment. A daemon that has left its family still has it. */
+export function heirsOf(entry: string): number[] {
+  return list("/proc")
+    .filter((name) => /^\d+$/.test(name) && text(`/proc/${name}/environ`).split("\0").includes(entry))
+    .map(Number);
+}
+
+/** Which of these processes, or of their descendants, has connected from the one port to the other. */
+export function diallerAmong(pids: readonly number[], fromPort: number, toPort: number): number | undefined {
+  const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, "0");
+  const row = new RegExp(`:${hex(fromPort)} [\\dA-F]+:${hex(toPort)} (?:\\S+ +){6}([1-9]\\d*)`);
+  // Java connects to IPv4 addresses from IPv6 sockets.
+  const inode = (row.exec(text("/proc/net/tcp")) ?? row.exec(text("/proc/net/tcp6")))?.[1];
+  if (inode === undefined) return undefined;
+  const holds = (pid: number): boolean =>
+    list(`/proc/${pid}/fd`).some((fd) => orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), "") === `socket:[${inode}]`);
+  return pids.find(holds) ?? pids.find((pid) => familyOf(pid).slice(1).some(holds));
+}

@@ -1,0 +1,113 @@
+/**
+ * The supervisor's process. It reads orders on its fourth descriptor and answers on its fifth; when they close, the run is over. With the
+ * bundle of an app as its argument, it only writes that app's outline.
+ */
+
+import { rmSync, writeFileSync } from "node:fs";
+import { Socket } from "node:net";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import type { App } from "../../app/define.ts";
+import { guard } from "../inside/guard.ts";
+import type { Cast, Turn } from "../orders.ts";
+import { outlineText } from "../outline.ts";
+import { AppRun } from "./app-run.ts";
+import { findProgram } from "./programs.ts";
+import { Supervisor } from "./supervisor.ts";
+
+async function importApp(bundle: string): Promise<App> {
+  return ((await import(pathToFileURL(bundle).href)) as { readonly default: App }).default;
+}
+
+async function begin(supervisor: Supervisor, cast: Cast): Promise<void> {
+  const { what } = cast;
+  if ("command" in what) {
+    const [name, ...args] = what.command;
+    const command = [findProgram("this scenario", name!, process.cwd()), ...args];
+    const preload = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))}`;
+    const env = { ...process.env, ...cast.env, NODE_OPTIONS: preload };
+    for (const { id } of cast.servers)
+      void supervisor.add(id, { command, cwd: supervisor.folderOf(id), env, talks: "stdio" }).start();
+    return;
+  }
+  const files = { ...what, from: resolve(what.from), root: resolve(what.root) };
+  // The app's file reads the scenario's variables as its clients do.
+  Object.assign(process.env, cast.env);
+  const run = new AppRun(supervisor, await importApp(join(what.kept, what.bundle)), files, cast);
+  supervisor.hooks = run;
+  await run.begin();
+}
+
+function supervise(): void {
+  const supervisor = new Supervisor();
+  const parent = process.ppid;
+  let cast: Cast | undefined;
+  let begun: Promise<unknown> = Promise.resolve();
+  let timer: NodeJS.Timeout | undefined;
+  const answer = (): void => {
+    if (timer === undefined) return;
+    clearTimeout(timer);
+    timer = undefined;
+    try {
+      writeFileSync(4, `${JSON.stringify(supervisor.news.splice(0))}\n`);
+    } catch {
+      // Nobody reads any more, which the other descriptor tells as well.
+    }
+  };
+  let isSoon = false;
+  const answerSoon = (): void => {
+    if (isSoon) return;
+    isSoon = true;
+    setImmediate(() => {
+      isSoon = false;
+      answer();
+    });
+  };
+  supervisor.onNews = answerSoon;
+  process.on("exit", () => supervisor.cleanUp());
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => process.exit(1));
+  // The app's file runs here too, and may have opened connections that the guard refuses.
+  process.on("uncaughtException", (error) => supervisor.fail(error));
+  const lines = createInterface({ input: new Socket({ fd: 3, writable: false }) });
+  lines.on("line", (line) => {
+    if (cast === undefined) {
+      cast = JSON.parse(line) as Cast;
+      const starting = begin(supervisor, cast);
+      if ("command" in cast.what) begun = starting;
+      starting.then(() => supervisor.started()).catch((error: unknown) => supervisor.fail(error));
+      return;
+    }
+    const { orders, waitMs, ends } = JSON.parse(line) as Turn;
+    // The end of the process is the answer.
+    if (ends === true) return void supervisor.end().finally(() => process.exit(0));
+    for (const order of orders) void supervisor.inTurn(() => begun.then(() => supervisor.obey(order)));
+    timer = setTimeout(answer, waitMs);
+    if (waitMs < 0.5 || supervisor.news.length > 0) answerSoon();
+  });
+  lines.on("close", async () => {
+    await supervisor.end();
+    // A seedquake that was killed cannot remove the folder of its bundles. Its end shows a moment after that of its descriptors.
+    await sleep(200);
+    if (process.ppid !== parent && cast !== undefined && "kept" in cast.what)
+      rmSync(cast.what.kept, { recursive: true, force: true });
+    process.exit(0);
+  });
+}
+
+guard();
+const [bundle] = process.argv.slice(2);
+if (bundle === undefined) supervise();
+else {
+  importApp(bundle).then(
+    (app) => {
+      writeFileSync(3, outlineText(app));
+      process.exit(0);
+    },
+    (error: Error) => {
+      writeFileSync(2, error.message);
+      process.exit(1);
+    },
+  );
+}

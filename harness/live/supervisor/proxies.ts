@@ -1,0 +1,107 @@
+/**
+ * The ports of a run. Each port of a node has one proxy for every process under Node, so that the port tells who dials. It has one more for
+ * all other programs, because servers such as etcd must all know a peer by the same address; there /proc tells who dials.
+ */
+
+import { renameSync, writeFileSync } from "node:fs";
+import { createServer, type Server, type Socket } from "node:net";
+import { serve } from "../inside/guard.ts";
+import type { Routes } from "../inside/routes.ts";
+import type { Links, Rewrite } from "./links.ts";
+
+/** Below the ports that systems hand out to outgoing connections, so that none is taken while its server is down. */
+const range = { from: 20_000, blocks: 190, size: 64 };
+
+/** Free ports that no other run takes: whoever listens on the first port of a block has all of it. */
+export async function claimPorts(count: number): Promise<number[]> {
+  const ports: number[] = [];
+  const first = Math.floor(Math.random() * range.blocks);
+  for (let i = 0; i < range.blocks && ports.length < count; i++) {
+    const start = range.from + ((first + i) % range.blocks) * range.size;
+    if (!(await serve(createServer(), start).catch(() => false))) continue;
+    for (let port = start + 1; port < start + range.size; port++) {
+      const probe = createServer();
+      if (await serve(probe, port).catch(() => false)) ports.push(port);
+      await new Promise((done) => probe.close(done));
+    }
+  }
+  if (ports.length < count) throw new Error(`the run needs ${count} free ports on loopback, and found ${ports.length}`);
+  return ports;
+}
+
+/** A port of a node that takes connections. */
+interface OpenPort {
+  readonly node: string;
+  readonly port: number;
+  readonly servers: Server[];
+  /** By the node that dials. */
+  readonly proxies: Map<string, number>;
+}
+
+export interface ProxySetting extends Pick<Routes, "names" | "hosts"> {
+  readonly links: Links;
+  /** The nodes under Node, each with its file of routes. */
+  readonly guarded: ReadonlyMap<string, string>;
+  takePort(): number;
+  /** The node whose process has opened this connection. */
+  diallerOf(socket: Socket): string | undefined;
+}
+
+export class Proxies {
+  private readonly setting: ProxySetting;
+  private readonly shared = new Map<string, number>();
+  private readonly addresses: Record<number, readonly [string, number]> = {};
+  private opened: OpenPort[] = [];
+
+  constructor(setting: ProxySetting) {
+    this.setting = setting;
+    this.publish();
+  }
+
+  /** The port under which every program reaches this one. */
+  sharedPort(node: string, port: number): number {
+    const proxy = this.shared.get(`${node} ${port}`) ?? this.setting.takePort();
+    this.shared.set(`${node} ${port}`, proxy);
+    this.addresses[proxy] = [node, port];
+    return proxy;
+  }
+
+  /** From now on `port` of the node leads to the `real` one. `rewriter` is called for each connection. */
+  async open(node: string, port: number, real: number, rewriter?: () => Rewrite): Promise<void> {
+    const { links, guarded, diallerOf } = this.setting;
+    this.close(node, port);
+    const own: OpenPort = { node, port, servers: [], proxies: new Map() };
+    const listen = (at: number, dialler: (socket: Socket) => string): Promise<number> => {
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
+        links.carry(socket, dialler(socket), node, real, rewriter?.()),
+      );
+      own.servers.push(server);
+      return serve(server, at);
+    };
+    const shared = this.shared.get(`${node} ${port}`);
+    // A dialler that has died already is on no link.
+    if (shared !== undefined) await listen(shared, (socket) => diallerOf(socket) ?? "");
+    for (const from of guarded.keys()) own.proxies.set(from, await listen(0, () => from));
+    this.opened.push(own);
+    this.publish();
+  }
+
+  /** New connections to this port of the node, or to any of them, are refused. */
+  close(node: string, port?: number): void {
+    const closing = this.opened.filter((one) => one.node === node && (port ?? one.port) === one.port);
+    if (closing.length === 0) return;
+    this.opened = this.opened.filter((one) => !closing.includes(one));
+    this.publish();
+    for (const { servers } of closing) for (const server of servers) server.close();
+  }
+
+  private publish(): void {
+    const { guarded, names, hosts } = this.setting;
+    for (const [from, file] of guarded) {
+      const open: Record<string, [number, number][]> = {};
+      for (const { node, port, proxies } of this.opened) open[node] = [...(open[node] ?? []), [port, proxies.get(from)!]];
+      writeFileSync(`${file}.new`, JSON.stringify({ names, hosts, open, addresses: this.addresses } satisfies Routes));
+      renameSync(`${file}.new`, file);
+    }
+  }
+}

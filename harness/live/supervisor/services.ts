@@ -1,0 +1,174 @@
+/** `postgres()` and `redis()` as the installed servers. Like the simulated ones, they take any user, password and name of a database. */
+
+import {
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { migrationsAt, statementsOf } from "../../app/databases/postgres/migrations.ts";
+import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
+import type { Rewrite } from "./links.ts";
+import { findProgram } from "./programs.ts";
+
+export interface ServiceSite {
+  readonly role: string;
+  /** The node's folder, that of the app's file, and one that lasts for all runs. */
+  readonly folder: string;
+  readonly from: string;
+  readonly kept: string;
+  /** The port to listen on. */
+  readonly real: number;
+  /** Runs a program to its end. @throws when it fails */
+  run(command: readonly string[], owner?: number): Promise<void>;
+}
+
+export interface RealService {
+  /** The port that programs dial. */
+  readonly port: number;
+  readonly command: readonly string[];
+  readonly owner?: number | undefined;
+  /** Before the first start, and after it. */
+  before?(): Promise<void>;
+  after?(): Promise<void>;
+  /** Whether it has recovered and takes clients, by what it prints. */
+  readonly isReady: RegExp;
+  rewriter(): Rewrite;
+}
+
+/** PostgreSQL refuses to run as root. */
+const nobody = 65_534;
+
+export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site: ServiceSite): RealService {
+  const { role, folder, from, kept, real, run } = site;
+  const find = (name: string): string => findProgram(`the role ${role}`, name, from);
+  const server = realpathSync(find("postgres"));
+  const beside = (name: string): string => (existsSync(join(dirname(server), name)) ? join(dirname(server), name) : find(name));
+  const [initdb, psql, data] = [beside("initdb"), beside("psql"), join(folder, "data")];
+  const owner = process.getuid?.() === 0 ? nobody : undefined;
+  const handOver = (): void => {
+    if (owner === undefined) return;
+    for (const name of ["", ...readdirSync(folder, { recursive: true, encoding: "utf8" })])
+      chownSync(join(folder, name), owner, owner);
+  };
+  // A kill leaves what the system has cached, so nothing needs to reach the disk.
+  const all = {
+    fsync: "off",
+    shared_buffers: "16MB",
+    ...settings,
+    port: real,
+    listen_addresses: "127.0.0.1",
+    unix_socket_directories: "",
+  };
+  // Shared memory of other kinds would outlast a killed server.
+  const memory = { dynamic_shared_memory_type: "mmap", lc_messages: "C" };
+  return {
+    port: Number(settings["port"] ?? 5432),
+    command: [
+      server,
+      "-D",
+      data,
+      ...Object.entries({ ...all, ...memory }).flatMap(([name, value]) => ["-c", `${name}=${value}`]),
+    ],
+    owner,
+    async before() {
+      const template = join(kept, "postgres");
+      if (existsSync(template)) cpSync(template, data, { recursive: true });
+      else {
+        mkdirSync(data, { recursive: true });
+        handOver();
+        await run(
+          [initdb, "-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync", "--wal-segsize=1"],
+          owner,
+        );
+        keep(data, template);
+      }
+      await run(["chmod", "700", data]);
+      handOver();
+    },
+    async after() {
+      for (const file of sql.flatMap((one) => migrationsAt(resolve(from, one)))) {
+        const statements = statementsOf(readFileSync(file, "utf8"));
+        const script = join(folder, "migration.sql");
+        writeFileSync(
+          script,
+          statements.map(({ text, rows }) => `${text}\n;\n${rows === undefined ? "" : `${rows}\\.\n`}`).join(""),
+        );
+        await run([
+          psql,
+          "-Xq",
+          "-v",
+          "ON_ERROR_STOP=1",
+          "-h",
+          "127.0.0.1",
+          "-p",
+          String(real),
+          "-U",
+          "postgres",
+          "-f",
+          script,
+        ]).catch((error: Error) => Promise.reject(new Error(`${file}: ${error.message}`)));
+      }
+    },
+    isReady: /ready to accept connections/,
+    rewriter: () => firstChunks(asSuperuser),
+  };
+}
+
+/** Several runs may make the template at once, and the first one counts. */
+function keep(data: string, template: string): void {
+  const own = `${template}.${process.pid}`;
+  cpSync(data, own, { recursive: true });
+  try {
+    renameSync(own, template);
+  } catch {
+    rmSync(own, { recursive: true, force: true });
+  }
+}
+
+export function realRedis({ appendfsync }: RedisOptions, { role, folder, from, real }: ServiceSite): RealService {
+  const log = appendfsync === undefined ? [] : ["--appendonly", "yes", "--appendfsync", appendfsync];
+  const server = findProgram(`the role ${role}`, "redis-server", from);
+  return {
+    port: 6379,
+    command: [server, "--bind", "127.0.0.1", "--port", String(real), "--dir", folder, "--save", "", ...log],
+    isReady: /Ready to accept connections/,
+    rewriter: () => firstChunks(asDefaultUser),
+  };
+}
+
+/** A client logs in with its first chunk, or with its second after it has asked for encryption. */
+function firstChunks(rewrite: Rewrite): Rewrite {
+  let chunks = 0;
+  return (chunk) => (++chunks <= 2 ? rewrite(chunk) : chunk);
+}
+
+/** Puts our user and database into a startup message of protocol 3. */
+export function asSuperuser(chunk: Buffer): Buffer {
+  if (chunk.length < 9 || chunk.readUInt32BE(0) > chunk.length || chunk.readUInt16BE(4) !== 3) return chunk;
+  const length = chunk.readUInt32BE(0);
+  const pairs = chunk.toString("latin1", 8, length - 1).match(/[^\0]+\0[^\0]*\0/g) ?? [];
+  const others = pairs.filter((pair) => !/^(?:user|database)\0/.test(pair)).join("");
+  const message = Buffer.concat([chunk.subarray(0, 8), Buffer.from(`user\0postgres\0${others}\0`, "latin1")]);
+  message.writeUInt32BE(message.length);
+  return Buffer.concat([message, chunk.subarray(length)]);
+}
+
+/** The user "default" has no password, and then takes any. */
+export function asDefaultUser(chunk: Buffer): Buffer {
+  const text = chunk
+    .toString("latin1")
+    .replace(
+      /^(\*3\r\n\$4\r\nauth\r\n|\*\d\r\n\$5\r\nhello\r\n\$1\r\n\d\r\n\$4\r\nauth\r\n)\$\d+\r\n[^\r]*\r\n/i,
+      "$1$$7\r\ndefault\r\n",
+    )
+    .replace(/^\*2(\r\n\$4\r\nauth\r\n)/i, "*3$1$$7\r\ndefault\r\n");
+  return Buffer.from(text, "latin1");
+}

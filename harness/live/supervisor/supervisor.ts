@@ -1,0 +1,149 @@
+/** Owns the processes, ports and folders of one run, carries out its orders, and leaves nothing of it behind. */
+
+import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import type { News, NodeNews, Order } from "../orders.ts";
+import { Child, type Launch } from "./child.ts";
+import { heirsOf, signal } from "./family.ts";
+import { Links } from "./links.ts";
+
+/** What an app does beyond starting and stopping processes. */
+export interface Hooks {
+  start(id: string): Promise<void>;
+  stopped(id: string): void;
+  filter(news: NodeNews): NodeNews;
+}
+
+const marker = "SEEDQUAKE_RUN";
+
+export class Supervisor {
+  readonly folder = realpathSync(mkdtempSync(join(tmpdir(), "seedquake-live-")));
+  readonly links = new Links((by) => this.effect(by));
+  /** What the run has not fetched yet. */
+  readonly news: News[] = [];
+  onNews: () => void = () => {};
+  hooks: Hooks | undefined;
+  private readonly children = new Map<string, Child>();
+  private readonly jobs = new Set<Child>();
+  private turn: Promise<unknown> = Promise.resolve();
+  private hasStarted = false;
+  private isOver = false;
+
+  constructor() {
+    // A server may run as another user, who must reach its folder and need not see the others.
+    chmodSync(this.folder, process.getuid?.() === 0 ? 0o711 : 0o700);
+  }
+
+  folderOf(id: string): string {
+    const folder = join(this.folder, encodeURIComponent(id));
+    mkdirSync(join(folder, "tmp"), { recursive: true });
+    return folder;
+  }
+
+  add(id: string, launch: Launch): Child {
+    const child = new Child(id, this.marked(launch), (given) => {
+      const news = this.hooks?.filter(given) ?? given;
+      // Whoever starts an app tells of a failed start.
+      if (news.kind !== "exit" || news.isDone || this.hasStarted || this.hooks === undefined) this.tell(news);
+    });
+    this.children.set(id, child);
+    return child;
+  }
+
+  child(id: string): Child {
+    return this.children.get(id)!;
+  }
+
+  /** Runs a program to its end, as part of this node. @throws when it fails */
+  async run(id: string, launch: Launch): Promise<void> {
+    if (this.isOver) throw new Error("the run is over");
+    const job = new Child(
+      `${basename(launch.command[launch.command[0] === process.execPath ? 1 : 0]!)}, for ${id},`,
+      this.marked(launch),
+      (news) => {
+        if (news.kind === "log") this.tell({ ...news, node: id });
+      },
+    );
+    this.jobs.add(job);
+    const timer = setTimeout(() => void job.kill(), 60_000);
+    await job.start();
+    clearTimeout(timer);
+    if (job.code !== 0)
+      throw this.failureOf(job, job.code === undefined ? "did not end within 60 s" : `exited with code ${job.code}`);
+  }
+
+  failureOf({ id, printed }: Child, what: string): Error {
+    const last = printed.map((line) => line.trim().slice(0, 300)).filter((line) => line !== "");
+    return new Error(`${id} ${what}${last.length === 0 ? "" : `; it printed last: ${last.join(" | ")}`}`);
+  }
+
+  started(): void {
+    this.hasStarted = true;
+    const dead = [...this.children.values()].find(({ code }) => code !== undefined && code !== 0);
+    if (dead === undefined) this.tell({ kind: "started" });
+    else this.fail(this.failureOf(dead, `exited with code ${dead.code} before the first operation`));
+  }
+
+  fail(error: unknown): void {
+    const sentence = error instanceof Error ? error.message : String(error);
+    this.tell({ kind: "failed", sentence });
+  }
+
+  /** Does `work` after all earlier work, so that no process starts before the one in its place has died. */
+  inTurn(work: () => unknown): Promise<unknown> {
+    this.turn = this.turn.then(() => this.isOver || work()).catch((error: unknown) => this.fail(error));
+    return this.turn;
+  }
+
+  async obey(order: Order): Promise<void> {
+    if (order.kind === "link") return this.links.set(order.from, order.to, order);
+    if (order.kind === "reset") return this.links.reset(order.node, order.peer, order.heard, order.by);
+    const child = this.child(order.node);
+    switch (order.kind) {
+      case "write":
+        return child.write(order.line);
+      case "pause":
+        return child.signal("SIGSTOP");
+      case "resume":
+        return child.signal("SIGCONT");
+      case "terminate":
+        return child.signal("SIGTERM");
+      case "kill":
+        this.hooks?.stopped(child.id);
+        return child.kill();
+      case "start":
+        await child.kill();
+        return this.hooks === undefined ? void child.start() : this.hooks.start(child.id);
+    }
+  }
+
+  /** Synchronous, so that it also works when the process exits. The ports go with this process. */
+  cleanUp(): void {
+    this.isOver = true;
+    for (const child of [...this.children.values(), ...this.jobs]) void child.kill();
+    for (const pid of heirsOf(`${marker}=${this.folder}`)) signal(pid, "SIGKILL");
+    // A process that is dying may still create a file.
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 });
+  }
+
+  /** Like `cleanUp`, and waits until the processes are gone. */
+  async end(): Promise<void> {
+    this.isOver = true;
+    await Promise.all([...this.children.values(), ...this.jobs].map((child) => child.kill()));
+    this.cleanUp();
+  }
+
+  private marked(launch: Launch): Launch {
+    return { ...launch, env: { ...launch.env, [marker]: this.folder } };
+  }
+
+  private effect(by: string): void {
+    if (!this.news.some((news) => news.kind === "effect" && news.by === by)) this.news.push({ kind: "effect", by });
+  }
+
+  private tell(news: News): void {
+    this.news.push(news);
+    this.onNews();
+  }
+}

@@ -1,0 +1,66 @@
+/** Maelstrom's workloads under its names, where seedquake has none of the same name. Broadcast, g-counter and kafka are in eventual.ts. */
+
+import { Anomalies, show } from "../check/anomaly.ts";
+import { fingerprint } from "../check/search/fingerprint.ts";
+import { resultOf } from "../check/weak/shared.ts";
+import { anomalyChecker } from "../checkers/consistency.ts";
+import { converges } from "../checkers/weak.ts";
+import { judgedBy, setFull } from "./eventual.ts";
+import { keyValue } from "./key-value.ts";
+import { listAppend, rwRegister } from "./transactions.ts";
+import type { Workload } from "./workload.ts";
+
+export const echo = judgedBy(
+  "echo",
+  "Clients `echo` a `value`, and must get it back.",
+  { echo: (n) => ({ f: "echo", value: `echo ${n}` }) },
+  (describe) =>
+    anomalyChecker({ name: "echoes", demands: "Each answer is what was sent." }, describe, ({ history }) => {
+      const found = new Anomalies();
+      for (const [i, { input, output, outcome }] of history.entries()) {
+        if (outcome === "ok" && output !== input["value"]) found.add("changed", [i], () => `T1 got ${show(output)} back.`);
+      }
+      return resultOf("echoes", found);
+    }),
+);
+
+export const uniqueIds = judgedBy(
+  "unique-ids",
+  "Clients `generate` ids, which may be any values but must all differ.",
+  { generate: () => ({ f: "generate" }) },
+  (describe) =>
+    anomalyChecker({ name: "unique", demands: "No id is handed out twice." }, describe, ({ history }) => {
+      const found = new Anomalies();
+      const first = new Map<unknown, number>();
+      for (const [i, { output, outcome }] of history.entries()) {
+        if (outcome !== "ok") continue;
+        const before = first.get(fingerprint(output));
+        if (before === undefined) first.set(fingerprint(output), i);
+        else found.add("duplicate", [before, i], () => `T1 and T2 both got ${show(output)}.`);
+      }
+      return resultOf("unique", found);
+    }),
+);
+
+export const pnCounter = judgedBy(
+  "pn-counter",
+  "As `g-counter`, with values below 0 too.",
+  { add: (n) => ({ f: "add", value: [3, -5, 1, -2, 4, -1, 2][n % 7]! }), read: () => ({ f: "read" }) },
+  (describe) => converges("counter", describe),
+);
+
+export const gSet = { ...setFull, name: "g-set", doc: "Maelstrom's name for `set-full`." };
+export const txnListAppend = { ...listAppend, name: "txn-list-append", doc: "Maelstrom's name for `list-append`." };
+export const txnRwRegister = { ...rwRegister, name: "txn-rw-register", doc: "Maelstrom's name for `rw-register`." };
+
+export const linKv: typeof keyValue = {
+  ...keyValue,
+  name: "lin-kv",
+  doc: "As `key-value`, but no compare-and-set expects null, since Maelstrom's does not create a key.",
+  draw: (settings, clients) =>
+    keyValue
+      .draw(settings, clients)
+      .map((all) => all.map((one) => (one.op["from"] === null ? { ...one, op: { ...one.op, from: 0 } } : one))),
+};
+
+export const maelstromWorkloads: readonly Workload[] = [echo, gSet, linKv, pnCounter, txnListAppend, txnRwRegister, uniqueIds];

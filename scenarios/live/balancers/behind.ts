@@ -1,0 +1,27 @@
+/** What is the same behind every balancer: two back ends with one counter, and how clients use it. */
+
+import type { App, CommandRole } from "seedquake/app";
+
+export function behind(description: string, command: CommandRole["command"]): App {
+  return {
+    description,
+    roles: {
+      balancer: { command, ports: { http: 80 } },
+      backend: { entry: "./backend.js", nodes: 2 },
+      store: { entry: "./store.js" },
+    },
+    facts: { counted: /^counted (?<value>\d+)/ },
+    timeoutMs: 5000,
+    async ready({ nodes, signal }) {
+      await fetch("http://store:4000/", { signal });
+      await Promise.all(nodes("backend").map((backend) => fetch(`http://${backend}:3000/`, { signal })));
+    },
+    async operate(op, { servers, signal }) {
+      const isRead = op.f !== "add";
+      const response = await fetch(`http://${servers[0]}/${isRead ? "" : op["value"]}`, { method: isRead ? "GET" : "POST", signal });
+      const text = await response.text();
+      if (!response.ok) throw new Error(`status ${response.status}`);
+      return isRead ? Number(text) : null;
+    },
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * Three Consul servers as a register, read in the mode that READS names. Consul gossips over UDP, and its servers dial the ports on which
+ * they really listen. So no proxy stands between them, and they get kills and pauses, but no partitions.
+ */
+
+import { writeFileSync } from "node:fs";
+import { type Asked, type CommandNode, defineApp } from "seedquake/app";
+
+function command(node: CommandNode): string[] {
+  const off = { dns: -1, https: -1, grpc: -1, serf_wan: -1 };
+  const settings = {
+    server: true,
+    node_name: node.id,
+    data_dir: `${node.folder}/data`,
+    bind_addr: "127.0.0.1",
+    client_addr: "127.0.0.1",
+    ports: { http: node.port("http"), server: node.port("server"), serf_lan: node.port("gossip"), ...off },
+    bootstrap_expect: node.peers.length,
+    retry_join: node.peers.map((peer) => node.address(peer, "gossip")),
+    retry_interval: "500ms",
+    performance: { raft_multiplier: 1 },
+    // A server that is down for a moment stays a member.
+    autopilot: { cleanup_dead_servers: false },
+    disable_update_check: true,
+    disable_anonymous_signature: true,
+    disable_host_node_id: true,
+  };
+  writeFileSync(`${node.folder}/consul.json`, JSON.stringify(settings));
+  return ["consul", "agent", `-config-file=${node.folder}/consul.json`];
+}
+
+/** Each client has a server of its own. A key that was never written gives null. */
+async function ask(query: string, { servers, client, signal }: Omit<Asked, "session">, body?: string): Promise<unknown> {
+  const server = servers[(Number(client.slice(1)) - 1) % servers.length];
+  const response = await fetch(`http://${server}:8500/v1/kv/register?${query}`, { signal, ...(body && { method: "PUT", body }) });
+  const text = await response.text();
+  if (response.status === 404) return null;
+  if (!response.ok) throw new Error(text);
+  return JSON.parse(text);
+}
+
+export default defineApp({
+  description: "Consul as a register",
+  roles: { consul: { nodes: 3, ports: { http: 8500, server: 8300, gossip: 8301 }, command } },
+  facts: { leader: /cluster leadership acquired/ },
+  ready: (asked) => ask("consistent", asked),
+  async operate(op, asked) {
+    if (op.f === "read") return ask(`raw&${process.env["READS"] ?? "consistent"}`, asked);
+    if (op.f !== "write" || (await ask("", asked, JSON.stringify(op["value"]))) !== true) throw new Error(`${op.f} was not done`);
+    return null;
+  },
+});
