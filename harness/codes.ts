@@ -48,6 +48,8 @@ export const codes = [
   "handler-returned",
   "handler-threw",
   "error-exit",
+  "not-a-message",
+  "silent-node",
   "frozen-data",
   "not-plain-data",
   "too-many-effects",

@@ -306,6 +306,7 @@ describe("the source tree", () => {
         path in doors ||
         path.startsWith("harness/app/") ||
         path.startsWith("harness/live/") ||
+        path.startsWith("harness/maelstrom/") ||
         path.startsWith("harness/bench/") ||
         path.startsWith("harness/build/") ||
         path.startsWith("harness/cli/")

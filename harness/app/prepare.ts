@@ -97,7 +97,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
 }
 
 /** `path`: that of the app's file. @throws BundleError */
-async function bundleRole(
+export async function bundleRole(
   name: string,
   path: string,
   role: string,

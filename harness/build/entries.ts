@@ -31,6 +31,7 @@ export const entries: readonly Entry[] = [
   ours("harness/protocol"),
   ours("harness/app/host"),
   ours("harness/live/host"),
+  ours("harness/maelstrom/host"),
   ours("harness/sim/contract/guards"),
   ours("protocols/index"),
   // The bundle is a script, which cannot require an ES module such as vitest.

@@ -7,7 +7,9 @@ import type { Settled } from "./recording.ts";
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
   const describe = ({ unanswered }: Settled, healAtUs: number): string => {
-    const who = unanswered.map(({ client, asking }) => `${client} (asking: ${asking})`).join(", ");
+    const who = unanswered
+      .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
+      .join(", ");
     const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
     // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
     const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - healAtUs > settleUs / 2);
@@ -22,10 +24,18 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     judge({ settled, exceeded, healAtUs, endUs }) {
       if (settled === undefined || settled.unanswered.length === 0) return valid;
       const sentence = describe(settled, healAtUs);
+      const node = settled.unanswered[0]!.server;
       if (exceeded === undefined)
         return {
           verdict: "invalid",
-          violation: { family: "liveness", check: "liveness", sentence, code: "liveness", atUs: endUs },
+          violation: {
+            family: "liveness",
+            check: "liveness",
+            sentence,
+            code: "liveness",
+            atUs: endUs,
+            ...(node && { data: { node } }),
+          },
         };
       return {
         verdict: "unknown",

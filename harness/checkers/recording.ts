@@ -48,6 +48,8 @@ export interface Settled {
   readonly unanswered: readonly {
     readonly client: NodeId;
     readonly asking: string;
+    /** The server that it asks, where that is known. */
+    readonly server?: NodeId | undefined;
     /** When it sent its first operation after the heal; undefined when it still waited for an older one. */
     readonly sinceUs: number | undefined;
   }[];

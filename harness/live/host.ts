@@ -5,7 +5,7 @@ import { selectorOf } from "../app/facts.ts";
 import { masked, maskOf, readEnvFile } from "../app/starting/env-files.ts";
 import { programsIn, type System, type World } from "../worlds/world.ts";
 import { ProxiedCluster } from "./cluster.ts";
-import { ClientNode, ProcessNode } from "./nodes.ts";
+import { ClientNode, ProcessNode, starts } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
 import { runLive } from "./run.ts";
 
@@ -61,6 +61,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     runs: "app",
     repeats: false,
     isLive: true,
+    settleUs: 10_000_000,
     refuses,
     moments: ["fact"],
     run(setup, plan, seed, options) {
@@ -83,6 +84,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     client: { target: "any", tryMs: timeoutMs, timeoutMs, retry: false },
     // Each run brings its own. This one tells scenarios that there are such.
     createClient: () => ({ onMessage() {} }),
+    invariants: [starts],
     goals,
     selectors: Object.fromEntries(
       goals.filter((fact) => !roles.some((role) => role.name === fact)).map((fact) => [fact, selectorOf(fact)]),

@@ -2,13 +2,43 @@
 
 import type { Facts } from "../app/define.ts";
 import { findFacts } from "../app/facts.ts";
-import type { ClientContext, ClientPolicy, Context, NodeId, Request } from "../protocol.ts";
+import type { ClientContext, ClientPolicy, Context, Invariant, NodeId, Request } from "../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../sim/contract/machine.ts";
 import type { Answer, Question } from "./orders.ts";
 import type { Remote } from "./remote.ts";
 
 /** A process that ends by itself is started again after this long, as in the simulation. */
 const restartMs = { min: 500, max: 1_000 };
+
+/** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
+const mostDeaths = 5;
+
+export const starts: Invariant = {
+  name: "starts",
+  never: true,
+  states: "A process that was stopped by a fault can be started again.",
+  monitor({ nodes }, fail) {
+    let deaths: Map<NodeId, number> | undefined;
+    return {
+      onHeal() {
+        deaths = new Map();
+      },
+      onFact(name, data, { node }) {
+        const { code } = data as { readonly code?: number };
+        if (deaths === undefined || !nodes.includes(node) || !code || name !== exitFact(code)) return;
+        deaths.set(node, (deaths.get(node) ?? 0) + 1);
+        if (deaths.get(node) === mostDeaths)
+          fail(
+            `${node} cannot start any more: it exited ${mostDeaths} times after the heal, last with code ${code}`,
+            "cannot-start",
+            { node },
+          );
+      },
+    };
+  },
+};
+
+const exitFact = (code: number): string => `exits with code ${code}`;
 
 export class ProcessNode implements MachineNode {
   isFinished = false;
@@ -87,7 +117,7 @@ export class ProcessNode implements MachineNode {
     const { state } = this;
     if (state === "down") return;
     this.stopped();
-    this.ctx.fact(`exits with code ${code}`);
+    this.ctx.fact(exitFact(code), { code });
     if (state === "terminating") this.terminated();
     else this.quit(code, isDone);
   }

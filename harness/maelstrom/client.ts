@@ -57,7 +57,8 @@ export class MaelstromClient implements Node<Body> {
     }
     const { type } = call.body;
     const [issue] = call.shape.safeParse(answer).error?.issues ?? [];
-    const wrong = answer.type === `${type}_ok` ? issue && `at ${issue.path.join(".")}: ${issue.message}` : `expected the type ${type}_ok`;
+    const wrong =
+      answer.type === `${type}_ok` ? issue && `at ${issue.path.join(".")}: ${issue.message}` : `expected the type ${type}_ok`;
     if (wrong === undefined) this.goOn(answer);
     else {
       const sentence = `${from} answered ${type} with ${shortened(JSON.stringify(answer), 200)}; ${wrong}`;
@@ -86,7 +87,10 @@ export class MaelstromClient implements Node<Body> {
   private goOn(answer: Body | undefined): void {
     const open = this.open!;
     const step = open.talk.next(answer);
-    if (step.done === true) return this.succeed(step.value);
+    if (step.done === true) {
+      this.succeed(step.value);
+      return;
+    }
     open.call = step.value;
     this.ctx.send(open.server, { ...step.value.body, msg_id: ++this.messages });
     this.ctx.setTimer("give up", this.policy.timeoutMs);

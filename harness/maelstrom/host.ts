@@ -48,11 +48,15 @@ function sharedOf({ scenario, workload }: Setup) {
   const { clients: names } = scenario;
   const shared: Shared = { services: makeServices(), clients: names, hasTopology: workload.name === "broadcast" };
   const all: Clients = { workload: workload.name, names, asked: new Map(), committed: new Map() };
-  const createClient: NonNullable<Protocol["createClient"]> = (ctx, _options, _settings, policy) => new MaelstromClient(ctx, policy, all);
+  const createClient: NonNullable<Protocol["createClient"]> = (ctx, _options, _settings, policy) =>
+    new MaelstromClient(ctx, policy, all);
   /** Names the server that each client waits for in vain. */
   const named = ({ settled, ...recording }: Recording): Recording => ({
     ...recording,
-    settled: settled && { ...settled, unanswered: settled.unanswered.map((one) => ({ ...one, server: all.asked.get(one.client) })) },
+    settled: settled && {
+      ...settled,
+      unanswered: settled.unanswered.map((one) => ({ ...one, server: all.asked.get(one.client) })),
+    },
   });
   return { shared, createClient, named };
 }
@@ -91,7 +95,10 @@ function realWorld(name: string): Omit<World, "runs"> {
   };
 }
 
-function simulatedWorld({ program: file, files, entry }: NonNullable<HostedProgram["bundled"]>, folder: string): Omit<World, "runs"> {
+function simulatedWorld(
+  { program: file, files, entry }: NonNullable<HostedProgram["bundled"]>,
+  folder: string,
+): Omit<World, "runs"> {
   const program = loadProgram(fileURLToPath(new URL(file, folder)));
   const image = makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles);
   const surround = (): (() => void) => {
@@ -117,10 +124,10 @@ function simulatedWorld({ program: file, files, entry }: NonNullable<HostedProgr
 
 /** `folder`: the URL of the folder that contains its bundle. */
 export function hostProgram({ name, bundled }: HostedProgram, folder: string): System {
-  const { refuses, ...world } = bundled === undefined ? realWorld(name) : simulatedWorld(bundled, folder);
+  const world = bundled === undefined ? realWorld(name) : simulatedWorld(bundled, folder);
   return programsIn(
     // As long as Maelstrom lets nodes recover.
-    { ...world, refuses, runs: "program", settleUs: 10_000_000 },
+    { ...world, runs: "program", settleUs: 10_000_000 },
     {
       name,
       description: "A node that speaks Maelstrom's protocol.",

@@ -34,7 +34,9 @@ const textOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 /** Ids of 64 bits would lose their last digits as numbers, so they travel as texts. */
 function keepingDigits(line: string): string {
   if (!/\d{16}/.test(line)) return line;
-  return line.replace(textOrNumber, (one) => (/^-?\d+$/.test(one) && !Number.isSafeInteger(Number(one)) ? `"int64:${one}"` : one));
+  return line.replace(textOrNumber, (one) =>
+    /^-?\d+$/.test(one) && !Number.isSafeInteger(Number(one)) ? `"int64:${one}"` : one,
+  );
 }
 
 /** The message in a line, or what is wrong with it. */
@@ -48,7 +50,9 @@ export function readMessage(line: string): Envelope | string {
   if (!isMap(data)) return "is no object with src, dest and body";
   const missing = ["src", "dest"].find((field) => typeof data[field] !== "string");
   if (missing !== undefined) return `has no text as "${missing}"`;
-  return isMap(data["body"]) && typeof data["body"]["type"] === "string" ? (data as unknown as Envelope) : 'has no "body" with a "type"';
+  return isMap(data["body"]) && typeof data["body"]["type"] === "string"
+    ? (data as unknown as Envelope)
+    : 'has no "body" with a "type"';
 }
 
 export function writeMessage(envelope: Envelope & { readonly id: number }): string {

@@ -15,7 +15,11 @@ export interface Call {
 /** The requests of one operation. It returns the operation's result. */
 export type Talk = Generator<Call, unknown, unknown>;
 
-function* call<Shape extends z.ZodRawShape>(body: Body, fields: Shape, more?: Pick<Call, "ifMissing">): Generator<Call, z.infer<z.ZodObject<Shape>>, unknown> {
+function* call<Shape extends z.ZodRawShape>(
+  body: Body,
+  fields: Shape,
+  more?: Pick<Call, "ifMissing">,
+): Generator<Call, z.infer<z.ZodObject<Shape>>, unknown> {
   return (yield { body, shape: z.object(fields), ...more }) as z.infer<z.ZodObject<Shape>>;
 }
 
@@ -45,7 +49,9 @@ function* counter({ f, value }: Op): Talk {
 function* transaction({ value }: Op): Talk {
   const steps = value as readonly (readonly [f: string, key: string, value: unknown])[];
   const txn = steps.map(([f, key, written]) => [f, numberOf(key), written] as const);
-  const same = txn.map(([f, key, written]) => z.tuple([z.literal(f), z.literal(key), f === "r" ? z.unknown() : z.literal(written as number)]));
+  const same = txn.map(([f, key, written]) =>
+    z.tuple([z.literal(f), z.literal(key), f === "r" ? z.unknown() : z.literal(written as number)]),
+  );
   const answer = yield* call({ type: "txn", txn }, { txn: z.tuple(same as [(typeof same)[number]]) });
   return steps.map(([f, key], i) => [f, key, (answer.txn as unknown[][])[i]![2]]);
 }
@@ -66,7 +72,8 @@ function* kafka({ f, key, value, offsets, replica }: Op, memory: Memory): Talk {
     if (Object.keys(uncommitted).length > 0) yield* call({ type: "commit_offsets", offsets: uncommitted }, {});
     memory.uncommitted = {};
     // Some nodes list the offset after the committed one.
-    const known = (log: string) => z.int().refine((offset) => offset <= (committed.get(log) ?? 0) + 1, "nobody has committed so high an offset");
+    const known = (log: string) =>
+      z.int().refine((offset) => offset <= (committed.get(log) ?? 0) + 1, "nobody has committed so high an offset");
     const shape = z.object(Object.fromEntries(Object.keys(next).map((log) => [log, known(log).nullish()])));
     const listed = yield* call({ type: "list_committed_offsets", keys: Object.keys(next) }, { offsets: shape.nullable() });
     for (const log of Object.keys(next)) next[log] = Math.max(0, Math.min(listed.offsets?.[log] ?? 0, committed.get(log) ?? 0));
@@ -100,7 +107,9 @@ export const talks: Readonly<Record<string, (op: Op, memory: Memory) => Talk>> =
     return (yield* call({ type: "read" }, { messages: list })).messages ?? [];
   },
   *"g-set"({ f, value }) {
-    return f === "add" ? yield* added({ type: "add", element: value }) : ((yield* call({ type: "read" }, { value: list })).value ?? []);
+    return f === "add"
+      ? yield* added({ type: "add", element: value })
+      : ((yield* call({ type: "read" }, { value: list })).value ?? []);
   },
   "g-counter": counter,
   "pn-counter": counter,

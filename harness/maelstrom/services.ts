@@ -50,7 +50,10 @@ function sequential(): Service {
   return (request, from, random) => {
     const all = versions.get(keyOf(request)) ?? [];
     const then = random.integer(Math.max(seen.get(from) ?? 0, now - longestLag), now);
-    const past = apply(request, all.findLast(({ at }) => at <= then));
+    const past = apply(
+      request,
+      all.findLast(({ at }) => at <= then),
+    );
     const { answer, written } = past.written === undefined ? past : apply(request, all.at(-1));
     if (written !== undefined) {
       all.push({ at: ++now, value: written.value });

@@ -77,7 +77,8 @@ export class SimulatedNode extends Machine {
       print(String(chunk));
       done();
     };
-    for (const name of ["log", "info", "debug"]) Reflect.set(console, name, (...args: unknown[]) => print(`${format(...args)}\n`));
+    for (const name of ["log", "info", "debug"])
+      Reflect.set(console, name, (...args: unknown[]) => print(`${format(...args)}\n`));
     // A program that iterates over its input waits for it, although the stream does not flow.
     proc!.handles.add(() => stdin.listenerCount("readable") + stdin.listenerCount("data") > 0);
     this.input = stdin;

@@ -25,7 +25,12 @@ const serviceMs = { min: 1, max: 3 };
 /** Each node's neighbours in a square grid, as Maelstrom gives them by default. */
 export function gridOf(nodes: readonly NodeId[]): Record<NodeId, NodeId[]> {
   const side = Math.ceil(Math.sqrt(nodes.length));
-  const near = (i: number): number[] => [i - side, i + side, ...(i % side > 0 ? [i - 1] : []), ...(i % side < side - 1 ? [i + 1] : [])];
+  const near = (i: number): number[] => [
+    i - side,
+    i + side,
+    ...(i % side > 0 ? [i - 1] : []),
+    ...(i % side < side - 1 ? [i + 1] : []),
+  ];
   return Object.fromEntries(nodes.map((node, i) => [node, near(i).flatMap((other) => nodes[other] ?? [])]));
 }
 
@@ -83,11 +88,15 @@ export class Wire {
     if (line.trim() === "" || this.greetings === undefined) return;
     const { ctx, shared } = this;
     const message = readMessage(line);
-    if (typeof message === "string") return this.breach("not-a-message", `printed \`${shortened(line, 200)}\`, which ${message}`);
+    if (typeof message === "string") {
+      this.breach("not-a-message", `printed \`${shortened(line, 200)}\`, which ${message}`);
+      return;
+    }
     const { src, dest, body } = message;
     if (dest === operator) this.greeted(body);
     else if (shared.services.has(dest)) this.later("request", dest, body);
-    else if (ctx.nodes().includes(dest) || shared.clients.includes(dest)) ctx.send(dest, src === ctx.id ? body : { ...body, [origin]: src });
+    else if (ctx.nodes().includes(dest) || shared.clients.includes(dest))
+      ctx.send(dest, src === ctx.id ? body : { ...body, [origin]: src });
     else {
       const known = [...ctx.nodes(), ...shared.clients, ...shared.services.keys()].join(", ");
       this.breach("not-a-message", `sent ${body.type} to "${shortened(dest, 40)}", which is none of ${known}`);
@@ -99,7 +108,11 @@ export class Wire {
     if (name === "greeting") {
       // The process gets another moment, as the timer may have waited for the end of a pause.
       if (data === undefined) this.ctx.setTimer("greeting", initMs / 2, "again");
-      else this.breach("silent-node", `hangs: it did not answer ${this.greetings![0]!.type} within ${initMs / 1000} s; flush stdout after each message`);
+      else
+        this.breach(
+          "silent-node",
+          `hangs: it did not answer ${this.greetings![0]!.type} within ${initMs / 1000} s; flush stdout after each message`,
+        );
       return true;
     }
     const [kind, service] = name.split(" ") as [string, string];
@@ -149,9 +162,13 @@ export class Wire {
   private greeted(answer: Body): void {
     const asked = this.greetings![0]?.type;
     if (asked === undefined || answer["in_reply_to"] !== (asked === "init" ? 1 : 2)) {
-      if (asked !== undefined && answer.type === `${asked}_ok`) this.breach("not-a-message", `answered ${asked} without its msg_id as "in_reply_to"`);
+      if (asked !== undefined && answer.type === `${asked}_ok`)
+        this.breach("not-a-message", `answered ${asked} without its msg_id as "in_reply_to"`);
     } else if (answer.type !== `${asked}_ok`) {
-      this.breach("not-a-message", `answered ${asked} with ${shortened(JSON.stringify(answer), 200)}; expected the type ${asked}_ok`);
+      this.breach(
+        "not-a-message",
+        `answered ${asked} with ${shortened(JSON.stringify(answer), 200)}; expected the type ${asked}_ok`,
+      );
     } else {
       this.greetings!.shift();
       this.greet();

@@ -12,6 +12,7 @@ import { CodedError } from "../codes.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Protocol, Selector } from "../protocol.ts";
 import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../scenario/index.ts";
+import { programPaths } from "../scenario/user-files.ts";
 import { importing } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
@@ -41,10 +42,18 @@ export async function bundleUserModules(files: readonly string[], isLive = false
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
     notByPath(file, texts);
-    for (const written of texts.filter((one) => ownPath.test(one))) {
+    const own = programPaths(text);
+    const bare = own.find((one) => !/^\.{0,2}\//.test(one));
+    if (bare !== undefined)
+      throw new UserModuleError(
+        `${file}: expected the path of a program from this scenario, found ${bare}; write ./${bare}`,
+        "own-file",
+      );
+    for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one))) {
       // A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory.
       const places = [resolve(dirname(file), written), resolve(written)];
-      const path = places.find((candidate) => existsSync(candidate));
+      // A program that is not built yet is missed only when it is to run.
+      const path = places.find((candidate) => existsSync(candidate)) ?? (ownPath.test(written) ? undefined : places[0]);
       if (path === undefined) {
         const line = text.slice(0, text.indexOf(written)).split("\n").length;
         const looked = [...new Set(places.map(canonical))].join(" and at ");
@@ -56,7 +65,7 @@ export async function bundleUserModules(files: readonly string[], isLive = false
         );
       }
       const name = canonical(path);
-      found.set(name, path);
+      found.set(name, own.includes(written) ? `${asProgram}${path}` : path);
       names[file] = { ...names[file], [written]: name };
     }
   }
@@ -81,6 +90,9 @@ function notByPath(file: string, texts: readonly string[]): void {
     "own-file",
   );
 }
+
+/** Before the path of a program, which is no module itself. */
+const asProgram = "seedquake:program ";
 
 const kept: string[] = [];
 
@@ -121,9 +133,15 @@ async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean):
   const { BundleError } = await import("../app/bundling/bundle.ts");
   const apps = new Map<string, PreparedApp>();
   for (const [name, path] of files) {
-    if (!definesApp(path)) continue;
+    const isProgram = path.startsWith(asProgram);
+    if (!isProgram && !definesApp(path)) continue;
     const live = async (app?: App) => (await import("../live/prepare.ts")).prepareLive(name, path, app);
     try {
+      if (isProgram) {
+        const { prepareProgram } = await import("../maelstrom/prepare.ts");
+        apps.set(path, await prepareProgram(name, path.slice(asProgram.length), isLive));
+        continue;
+      }
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
       apps.set(realpathSync(path), await (isLive ? live() : prepareApp(name, path, live)));
     } catch (error) {
@@ -201,7 +219,14 @@ async function importBundle<Exports>(url: string): Promise<Readonly<Record<strin
 function makeAppPlugin(apps: Apps): Plugin {
   return {
     name: "seedquake-apps",
-    setup({ onLoad }) {
+    setup({ onResolve, onLoad }) {
+      const nameOf = (path: string): string => canonical(path.slice(asProgram.length));
+      onResolve({ filter: new RegExp(`^${asProgram}`) }, ({ path }) => ({
+        path: nameOf(path),
+        namespace: "program",
+        pluginData: path,
+      }));
+      onLoad({ filter: /./, namespace: "program" }, ({ pluginData }) => ({ contents: apps.get(pluginData)!.module }));
       onLoad({ filter: /./, namespace: "file" }, ({ path }) => {
         const app = apps.get(path);
         return app && { contents: app.module, loader: "js" };
@@ -223,6 +248,7 @@ const ourselves: Plugin = {
     onResolve({ filter: /^seedquake\/protocol$/ }, () => ours("protocol"));
     onResolve({ filter: /^seedquake:app$/ }, () => ours("app/host"));
     onResolve({ filter: /^seedquake:live$/ }, () => ours("live/host"));
+    onResolve({ filter: /^seedquake:program$/ }, () => ours("maelstrom/host"));
     // The first module of a bundle: all the others are evaluated behind it, and none of them may be another one in another process.
     onResolve({ filter: /^seedquake:guards$/ }, () => ours("sim/contract/guards"));
     onResolve({ filter: /^seedquake:begin$/ }, () => ({ path: "begin", namespace: "seedquake" }));

@@ -107,11 +107,13 @@ function verdictOf(
   return last;
 }
 
-/** The checks that rest on a deadline. */
-const timed = ["liveness", "converges", "bounded-staleness"];
+/** The checks and codes that rest on a deadline. */
+const timed = ["liveness", "converges", "bounded-staleness", "starts", "silent-node"];
 
 function excused(finding: Finding, { overloaded }: Recording): Finding {
-  if (overloaded === undefined || finding.verdict !== "invalid" || !timed.includes(finding.violation.check)) return finding;
+  if (overloaded === undefined || finding.verdict !== "invalid") return finding;
+  const { check, code = "" } = finding.violation;
+  if (!timed.includes(check) && !timed.includes(code)) return finding;
   return {
     verdict: "unknown",
     sentence: `${finding.violation.sentence.replace(/\.$/, "")}; but ${overloaded}`,

@@ -11,6 +11,7 @@ const keys = {
   claim: "file",
   protocol: "file",
   app: "case",
+  program: "case",
   mutant: "case",
   mutation: "file",
   options: "case",

@@ -114,22 +114,25 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   return scenarios;
 }
 
-/** An app is a protocol that is named by its path: from here on it goes by that name. */
+/** An app or a program is a protocol that is named by its path: from here on it goes by that name. */
 function withProtocol(variant: Variant, report: Report): Variant {
-  const { app, ...data } = variant.data;
-  if (app === undefined) return variant;
-  if (data["protocol"] !== undefined) {
+  const { app, program, ...data } = variant.data;
+  if (app === undefined && program === undefined) return variant;
+  const key = program === undefined ? "app" : "program";
+  const [first, second] = Object.entries({ "a protocol": data["protocol"], "an app": app, "a program": program }).flatMap(
+    ([what, value]) => (value === undefined ? [] : what),
+  );
+  if (second !== undefined)
     report(
-      variant.origin(["app"]),
+      variant.origin([key]),
       "either-or",
-      "a scenario has either a protocol or an app, found both; remove one of the two",
+      `a scenario has either ${first} or ${second}, found both; remove one of the two`,
       "key",
     );
-  }
   return {
     ...variant,
-    data: { ...data, protocol: app },
-    origin: (path) => variant.origin(path[0] === "protocol" ? ["app", ...path.slice(1)] : path),
+    data: { ...data, protocol: program ?? app },
+    origin: (path) => variant.origin(path[0] === "protocol" ? [key, ...path.slice(1)] : path),
   };
 }
 
@@ -205,17 +208,16 @@ function compile(
   const protocol = catalogue.protocols.find(({ name }) => name === file.protocol)!;
   const [serving, settings] = Object.entries(file.workload)[0]!;
   const workload = catalogue.workloads.find((candidate) => candidate.name === serving)!;
-  const isWrittenAsApp = variant.origin(["protocol"]).includes("app");
-  if (isWrittenAsApp !== (worldOf(protocol).runs === "app")) {
+  const { runs, settleUs: usualSettleUs = defaultSettleUs } = worldOf(protocol);
+  const writtenAs = ["app", "program"].find((key) => variant.origin(["protocol"]).includes(key)) ?? "protocol";
+  const isWrittenAsApp = writtenAs === "app";
+  if (writtenAs !== runs)
     report(
       ["protocol"],
       "unknown-name",
-      isWrittenAsApp
-        ? `${protocol.name} is a protocol; write protocol: ${protocol.name}`
-        : `${protocol.name} is an app; write app: ${protocol.name}`,
+      `${protocol.name} is ${runs === "app" ? "an" : "a"} ${runs}; write ${runs}: ${protocol.name}`,
       "key",
     );
-  }
   const lineOf = (at: Path): number => yaml.position(variant.origin(at), "key").line;
 
   if (!protocol.workloads.includes(serving)) {
@@ -240,7 +242,7 @@ function compile(
   const taken = [...protocol.roles.map((role) => role.name), ...Object.keys(protocol.selectors ?? {}), ...targetNames, ...shapes];
   const zoned = compileZones(file, everybody, taken, report);
   const placed = zoned === undefined ? cluster : { ...cluster, zones: zoned };
-  const settleUs = file.settle === undefined ? defaultSettleUs : parseDuration(file.settle)!;
+  const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
   const promises = compilePromises(file.promises ?? [], protocol, isWrittenAsApp, check, report);

@@ -110,6 +110,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "The app under test, instead of a protocol: the path of the file that defines it, relative to this file.",
       "./counter.app.ts",
     ).optional(),
+    program: doc(
+      z.string(),
+      "A node that speaks Maelstrom's protocol, instead of a protocol: the path of the program, relative to this file. JavaScript runs in the simulation, all else as real processes.",
+      "./target/release/my-raft",
+    ).optional(),
     mutant: doc(
       z.string(),
       "A mutant: a deliberately wrong variant of the protocol, by its name or id. none: the correct protocol.",

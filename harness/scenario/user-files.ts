@@ -35,3 +35,12 @@ export function textsOf(text: string): readonly string[] {
   if ("data" in yaml) walk(yaml.data);
   return [...found];
 }
+
+/** What a scenario's text writes under `program`: in the file, its cases and its matrix. */
+export function programPaths(text: string): readonly string[] {
+  const yaml = readYaml(text);
+  const valuesOf = (value: unknown): unknown[] => (typeof value === "object" && value !== null ? Object.values(value) : [value]);
+  const file = Object("data" in yaml ? yaml.data : {}) as Readonly<Record<string, unknown>>;
+  const places = [file, file["matrix"], ...valuesOf(file["cases"])];
+  return places.flatMap((place) => valuesOf(Object(place).program)).filter((path) => typeof path === "string");
+}

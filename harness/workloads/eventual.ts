@@ -9,7 +9,7 @@ import { simpleWorkload } from "./simple.ts";
 import type { Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
-function judgedBy(
+export function judgedBy(
   name: string,
   doc: string,
   operations: Readonly<Record<string, (n: number) => Op>>,

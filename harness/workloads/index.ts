@@ -7,6 +7,7 @@ import { files } from "./files.ts";
 import { keyValue } from "./key-value.ts";
 import { lease } from "./lease.ts";
 import { lock } from "./lock.ts";
+import { maelstromWorkloads } from "./maelstrom.ts";
 import { members } from "./members.ts";
 import { propose } from "./propose.ts";
 import { register } from "./register.ts";
@@ -38,4 +39,5 @@ export const workloads: readonly Workload[] = [
   totalQueue,
   wordCount,
   znodes,
+  ...maelstromWorkloads,
 ];

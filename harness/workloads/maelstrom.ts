@@ -10,7 +10,7 @@ import { keyValue } from "./key-value.ts";
 import { listAppend, rwRegister } from "./transactions.ts";
 import type { Workload } from "./workload.ts";
 
-export const echo = judgedBy(
+const echo = judgedBy(
   "echo",
   "Clients `echo` a `value`, and must get it back.",
   { echo: (n) => ({ f: "echo", value: `echo ${n}` }) },
@@ -24,7 +24,7 @@ export const echo = judgedBy(
     }),
 );
 
-export const uniqueIds = judgedBy(
+const uniqueIds = judgedBy(
   "unique-ids",
   "Clients `generate` ids, which may be any values but must all differ.",
   { generate: () => ({ f: "generate" }) },
@@ -42,18 +42,18 @@ export const uniqueIds = judgedBy(
     }),
 );
 
-export const pnCounter = judgedBy(
+const pnCounter = judgedBy(
   "pn-counter",
   "As `g-counter`, with values below 0 too.",
   { add: (n) => ({ f: "add", value: [3, -5, 1, -2, 4, -1, 2][n % 7]! }), read: () => ({ f: "read" }) },
   (describe) => converges("counter", describe),
 );
 
-export const gSet = { ...setFull, name: "g-set", doc: "Maelstrom's name for `set-full`." };
-export const txnListAppend = { ...listAppend, name: "txn-list-append", doc: "Maelstrom's name for `list-append`." };
-export const txnRwRegister = { ...rwRegister, name: "txn-rw-register", doc: "Maelstrom's name for `rw-register`." };
+const gSet: Workload = { ...setFull, name: "g-set", doc: "Maelstrom's name for `set-full`." };
+const txnListAppend: Workload = { ...listAppend, name: "txn-list-append", doc: "Maelstrom's name for `list-append`." };
+const txnRwRegister: Workload = { ...rwRegister, name: "txn-rw-register", doc: "Maelstrom's name for `rw-register`." };
 
-export const linKv: typeof keyValue = {
+const linKv: typeof keyValue = {
   ...keyValue,
   name: "lin-kv",
   doc: "As `key-value`, but no compare-and-set expects null, since Maelstrom's does not create a key.",

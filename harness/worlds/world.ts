@@ -9,8 +9,13 @@ import type { Stop } from "../sim/model/budgets.ts";
 import type { Workload } from "../workloads/workload.ts";
 
 export interface World {
-  /** "protocol": nodes are handlers that exchange messages. "app": they are programs on machines, with connections and an environment. */
-  readonly runs: "protocol" | "app";
+  /**
+   * The key by which scenarios name its systems. "protocol": nodes are handlers that exchange messages. "app": they are programs on
+   * machines, with connections and an environment. "program": they exchange messages on their standard input and output.
+   */
+  readonly runs: "protocol" | "app" | "program";
+  /** The time to settle, unless a scenario states one. */
+  readonly settleUs?: number;
   /**
    * Whether a plan and a seed always give the same recording. If not, no digest is compared, no run is made only to plan or explain
    * another, and a failure is reported with the trace of the very run that failed.

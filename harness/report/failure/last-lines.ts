@@ -21,12 +21,13 @@ export function lastLinesOf(run: TracedRun): string[] {
 }
 
 function failedNodes({ violation, states }: TracedRun): readonly string[] {
+  const node = violation?.data?.["node"];
   if (violation?.family === "liveness") {
+    if (typeof node === "string") return [node];
     const last = new Map(
       states.filter(({ changed }) => "process" in changed).map(({ node, changed }) => [node, changed["process"]]),
     );
     return [...last.keys()].filter((node) => last.get(node) === "down").slice(0, mostNodes);
   }
-  const node = violation?.data?.["node"];
   return typeof node === "string" && (violation?.family === "contract" || violation?.code === "cannot-start") ? [node] : [];
 }

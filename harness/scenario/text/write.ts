@@ -29,7 +29,7 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)
-    add(runs === "app" ? "env" : "options", explicitOptions(scenario.options, protocol));
+    add(runs === "protocol" ? "options" : "env", explicitOptions(scenario.options, protocol));
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));

@@ -2,6 +2,7 @@
 
 import type { Context, Disk, Node, NodeId } from "../../protocol.ts";
 import type { ConnectionBreak, Statement } from "../model/trace.ts";
+import type { Breach } from "./breach.ts";
 
 /** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
 export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | ConnectionBreak;
@@ -49,6 +50,8 @@ export interface MachineContext extends Context {
   answered(request: string, status: number, body?: object): void;
   /** The process has exited with a code other than 0. Unless a fault has begun, that ends the run with a violation. */
   exitedWithError(code: number): void;
+  /** Ends the run with a breach of the contract, after what the handler has done so far. */
+  breach(breach: Breach): void;
   /** Says that the process which got SIGTERM has ended. */
   terminated(): void;
   /** States what a database did. */

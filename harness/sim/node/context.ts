@@ -154,11 +154,14 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   exitedWithError(code: number): void {
     if (!this.deps.isCalm()) return;
     const node = this.node.id;
-    const breach = {
+    this.breach({
       sentence: `${node} exited with code ${code}, although there was no fault`,
       code: "error-exit",
       data: { node, code },
-    };
+    });
+  }
+
+  breach(breach: Parameters<MachineContext["breach"]>[0]): void {
     // An effect, so that the trace has what the process printed before.
     this.handler.effects.add(effectKind.breach, breach, undefined, 0, 0);
   }

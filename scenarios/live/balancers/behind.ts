@@ -17,11 +17,16 @@ export function behind(description: string, command: CommandRole["command"]): Ap
       await Promise.all(nodes("backend").map((backend) => fetch(`http://${backend}:3000/`, { signal })));
     },
     async operate(op, { servers, signal }) {
-      const isRead = op.f !== "add";
-      const response = await fetch(`http://${servers[0]}/${isRead ? "" : op["value"]}`, { method: isRead ? "GET" : "POST", signal });
+      const isRead = op.f === "read";
+      const response = await fetch(`http://${servers[0]}/${isRead ? "" : op["value"]}`, {
+        method: isRead ? "GET" : "POST",
+        signal,
+      });
       const text = await response.text();
+      // Reads must go on, so an error is a wrong answer. A POST that fails may or may not have been done.
+      if (isRead) return response.ok ? Number(text) : `status ${response.status}`;
       if (!response.ok) throw new Error(`status ${response.status}`);
-      return isRead ? Number(text) : null;
+      return null;
     },
   };
 }

@@ -6,8 +6,7 @@ settle: 20s
 runs: 1
 cases:
   reads-go-on:
-    workload: { requests: { operations: 60, within: 2s } }
-    require: { answered: 100% }
+    workload: { counter: { operations: 30, within: 3s } }
     faults: [{ kill: backend1, at: 500ms, for: 2s }]
   posts-once: {}
   posts-twice: { env: { RETRY: posts }, runs: 3, expect: { violation: linearizable, within: 3 runs } }

@@ -40,7 +40,8 @@ export default defineApp({
       return kvs === undefined ? null : JSON.parse(Buffer.from(kvs[0]!.value, "base64").toString());
     }
     if (op.f === "write") return void (await ask("put", { key, value: encode(op["value"]) }, asked));
-    const compare = op["from"] === null ? { key, target: "CREATE", create_revision: 0 } : { key, target: "VALUE", value: encode(op["from"]) };
+    const compare =
+      op["from"] === null ? { key, target: "CREATE", create_revision: 0 } : { key, target: "VALUE", value: encode(op["from"]) };
     const success = [{ request_put: { key, value: encode(op["to"]) } }];
     return (await ask("txn", { compare: [compare], success }, asked)).succeeded === true;
   },

@@ -2,7 +2,7 @@ description: etcd's reads are linearizable while its leader is cut off, and its 
 app: ./etcd.app.ts
 workload: { register: { operations: 120, within: 6s, mix: { read: 8, write: 1, cas: 1 } } }
 faults:
-  - { partition: leader, at: 500ms..1s, for: 5s }
+  - { partition: leader, clients: keep, at: 500ms..1s, for: 5s }
 settle: 20s
 runs: 2
 cases:

@@ -51,7 +51,9 @@ export default defineApp({
   facts: { "fail-over": /\+switch-master main/ },
   async ready({ servers, nodes, signal }) {
     const roles = await Promise.all(nodes("redis").map((redis) => send(redis, 6379, "ROLE", signal) as Promise<unknown[]>));
-    const known = await Promise.all(servers.map((one) => send(one, 26379, "SENTINEL SENTINELS main", signal) as Promise<unknown[]>));
+    const known = await Promise.all(
+      servers.map((one) => send(one, 26379, "SENTINEL SENTINELS main", signal) as Promise<unknown[]>),
+    );
     return roles.slice(1).every((role) => role[3] === "connected") && known.every(({ length }) => length === servers.length - 1);
   },
   async operate(op, { servers, client, signal }) {

@@ -11,7 +11,8 @@ const jars = ["/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar
 const path = "/register";
 
 function command(node: CommandNode): string[] {
-  if (!jars.every(existsSync)) throw new Error("ZooKeeper is not installed; run: sudo apt-get install libzookeeper-java default-jre-headless");
+  if (!jars.every(existsSync))
+    throw new Error("ZooKeeper is not installed; run: sudo apt-get install libzookeeper-java default-jre-headless");
   // A server listens on the ports of its own line. Votes may get past the proxies, as it also tells its peers that port; data does not.
   const ports = (peer: string): string =>
     peer === node.id

@@ -11,6 +11,6 @@ cases:
   local-reads:
     env: { READS: local }
     workload: { register: { operations: 60, within: 3s, mix: { read: 4, write: 1 } } }
-    faults: [{ partition: zk1, at: 500ms, for: 2s }]
+    faults: [{ partition: zk1, clients: keep, at: 500ms, for: 2s }]
     runs: 3
     expect: { violation: linearizable, within: 3 runs }
