@@ -1,0 +1,80 @@
+/** A proxy between two real sockets on loopback. */
+
+import { once } from "node:events";
+import { connect, createServer, type Server, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { serve } from "../inside/guard.ts";
+import { Links } from "./links.ts";
+
+const opened: (Server | Socket)[] = [];
+afterEach(() => {
+  for (const one of opened.splice(0)) "destroy" in one ? one.destroy() : one.close();
+});
+
+const [cut, whole] = [["cut"], []].map((blockedBy) => ({ blockedBy, delays: [] }));
+const soon = (check: () => void) => vi.waitFor(check, { timeout: 20_000, interval: 5 });
+
+/** "a" dials "b". */
+async function pair(before?: (links: Links) => void) {
+  const effects = new Set<string>();
+  const links = new Links((by) => effects.add(by));
+  before?.(links);
+  const got = { a: "", b: "" };
+  const watch = (socket: Socket, end: "a" | "b"): Socket => {
+    opened.push(socket);
+    const add = (text: unknown): void => {
+      got[end] += text;
+    };
+    return socket.on("data", add).on("error", (error: NodeJS.ErrnoException) => add(`(${error.code})`));
+  };
+  const server = createServer((socket) => watch(socket, "b"));
+  const b = once(server, "connection").then(([socket]) => socket as Socket);
+  const real = await serve(server, 0);
+  const proxy = createServer({ allowHalfOpen: true }, (socket) => links.carry(socket, "a", "b", real));
+  opened.push(server, proxy);
+  return { links, effects, got, b, a: watch(connect(await serve(proxy, 0), "127.0.0.1"), "a") };
+}
+
+describe("a link", () => {
+  it("that is cut one way keeps those bytes until the cut ends, and lets the others pass", async () => {
+    const { links, effects, got, a, b } = await pair();
+    const server = await b;
+    links.set("a", "b", cut!);
+    a.write("up");
+    await soon(() => expect([...effects]).toEqual(["cut"]));
+    server.write("down");
+    await soon(() => expect(got).toEqual({ a: "down", b: "" }));
+    links.set("a", "b", whole!);
+    await soon(() => expect(got.b).toBe("up"));
+  });
+
+  it("lets no handshake through while its way back is cut, and forgets a client that has given up", async () => {
+    const { links, effects, got, a } = await pair((own) => own.set("b", "a", cut!));
+    a.end("late");
+    await once(a, "close").catch(() => {});
+    links.set("b", "a", whole!);
+    await sleep(50);
+    expect([got.b, [...effects]]).toEqual(["", ["cut"]]);
+  });
+
+  it("keeps the order and every byte under random delays, also of more than its buffers hold", async () => {
+    const latency = { kind: "uniform", minUs: 0, maxUs: 5_000 } as const;
+    const { got, a, b } = await pair((own) => own.set("a", "b", { blockedBy: [], delays: [{ latency }] }));
+    const text = Array.from({ length: 1_000_000 }, (_, i) => i).join();
+    a.end(text);
+    await once(await b, "end");
+    expect(got.b === text).toBe(true);
+  });
+
+  it("that is reset at one end tells the other when that sends again", async () => {
+    const { links, got, a, b } = await pair();
+    const server = await b;
+    a.write("x");
+    await soon(() => expect(got.b).toBe("x"));
+    links.reset("a", "b", false, "reset");
+    await soon(() => expect(got).toEqual({ a: "(ECONNRESET)", b: "x" }));
+    server.write("anybody there?");
+    await soon(() => expect(got.b).toBe("x(ECONNRESET)"));
+  });
+});
