@@ -57,7 +57,9 @@ export async function scenarios(paths: string | URL | readonly (string | URL)[],
   for (const file of files) {
     describe(file.replaceAll("\\", "/"), () => {
       for (const scenario of readCases(file, catalogue)) {
-        test(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
+        // As on the command line, a live scenario runs only where its very file is named.
+        const isLeftOut = scenario.live === true && !asked.some((path) => relative(path, file) === "");
+        test.skipIf(isLeftOut)(fullName(scenario), { timeout: options.timeoutMs ?? 300_000 }, async ({ annotate, signal }) => {
           executor ??= openExecutor({ workers: options.workers ?? 1, registry, own: catalogue.own });
           const own = executor;
           // A test that has timed out interrupts its executor, so the next one needs another.

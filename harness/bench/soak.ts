@@ -28,11 +28,11 @@ const appCost = 20;
 
 const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios", "harness/app/testing/controls"]);
 const catalogue = await catalogueFor(registry, files);
-const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).runs === "app";
+const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).runs !== "protocol";
 const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)
-  .filter((scenario) => !enumerates(scenario));
+  .filter((scenario) => !enumerates(scenario) && scenario.live !== true);
 const pool = openExecutor({ workers: Number(values.workers), registry, own: catalogue.own });
 let failed = 0;
 console.log(`${seeds} seeds of each of ${scenarios.length} correct scenarios, from seed ${values.base}`);

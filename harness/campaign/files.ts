@@ -1,5 +1,6 @@
 /** Runs scenario files for tests that use the library: like `seedquake run`, but in the calling thread and without reports. */
 
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../project/load.ts";
 import type { Campaign } from "./campaign.ts";
@@ -9,7 +10,7 @@ import { runCampaign } from "./run-campaign.ts";
 
 /**
  * Runs all scenarios of a file, a folder or a glob, with what they name by path: one campaign for each case, in order.
- * `registry` is the module that exports `protocols`.
+ * Live scenarios run only where `path` is their very file. `registry` is the module that exports `protocols`.
  * @throws ScenarioError, LoadError or UserModuleError, with a sentence about the file
  */
 export async function runFiles(
@@ -17,11 +18,13 @@ export async function runFiles(
   path: string | URL,
   options: InProcessOptions = {},
 ): Promise<readonly Campaign[]> {
-  const files = findScenarioFiles([typeof path === "string" ? path : fileURLToPath(path)]);
+  const given = typeof path === "string" ? path : fileURLToPath(path);
+  const files = findScenarioFiles([given]);
   const catalogue = await catalogueFor(registry, files);
   const executor = new ThisThread(catalogue);
   const campaigns: Campaign[] = [];
   for (const scenario of inOrder(files).flatMap((file) => readAny(file, catalogue))) {
+    if (scenario.live === true && resolve(scenario.file) !== resolve(given)) continue;
     campaigns.push(await runCampaign(executor, scenario, catalogue, campaignOptions(options)));
   }
   return campaigns;

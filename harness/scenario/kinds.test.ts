@@ -19,7 +19,12 @@ const all: Protocol = { ...paxos!, name: "all", survivesWithout: () => ({ server
 /** As paxos, on streams. */
 const piped: Protocol = { ...all, name: "piped", transport: "stream" };
 const hosted = { ...all, name: "hosted", world: hostedWorld };
-const catalogue: Catalogue = { protocols: [all, piped, small.protocols[1]!, hosted], workloads: small.workloads, faults };
+const talking = { ...all, name: "talking", world: { ...hostedWorld, runs: "program" as const } };
+const catalogue: Catalogue = {
+  protocols: [all, piped, small.protocols[1]!, hosted, talking],
+  workloads: small.workloads,
+  faults,
+};
 
 const work = "workload: { key-value: { operations: 9, within: 8s } }";
 /** A scenario of the protocol with these lines. */
@@ -72,6 +77,7 @@ const keys: Readonly<Record<string, Kind>> = {
   ],
   protocol: [lines(), of("alll"), `${work}\n`, of("[all]")],
   app: [`app: hosted\n${work}\n`, lines("app: hosted"), `app: all\n${work}\n`, of("hosted"), `app: ./none.ts\n${work}\n`],
+  program: [`program: talking\n${work}\n`, lines("program: talking"), `program: hosted\n${work}\n`, ofApp("program: talking")],
   mutant: [lines("mutant: R02"), lines("mutant: R2"), lines("mutant: never-votes"), lines("mutant: 2")],
   mutation: [
     lines("mutation: no-sync@mine/queue.ts:88"),
@@ -220,13 +226,17 @@ test("every key of a file", () => {
       3:62: claim.only-if: every case expects valid, so the claim has no condition; remove the key, or add a case for the other outcome.
     protocol
       1:11: protocol: unknown value "alll"; did you mean "all"?
-      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted.
-      1:11: protocol: expected one of all, piped, commit, hosted, found a list.
+      1:1: protocol: missing; write "app" with the path of your app's file, or "protocol" with one of all, piped, commit, hosted, talking.
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, found a list.
     app
       3:1: app: a scenario has either a protocol or an app, found both; remove one of the two.
       1:1: app: all is a protocol; write protocol: all.
       1:1: protocol: hosted is an app; write app: hosted.
-      1:6: app: expected one of all, piped, commit, hosted, found the text "./none.ts".
+      1:6: app: expected one of all, piped, commit, hosted, talking, found the text "./none.ts".
+    program
+      3:1: program: a scenario has either a protocol or a program, found both; remove one of the two.
+      1:1: program: hosted is an app; write app: hosted.
+      3:1: program: a scenario has either an app or a program, found both; remove one of the two.
     mutant
       3:9: mutant: all has no mutant "R2"; expected one of vote-not-persisted, local-reads.
       3:9: mutant: all has no mutant "never-votes"; expected one of vote-not-persisted, local-reads.
@@ -322,7 +332,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.
@@ -854,7 +864,7 @@ test("every kind of user module", () => {
     "
     protocol
       1:11: protocol: unknown value "../my/protocl.ts"; did you mean "./my/protocol.ts"?
-      1:11: protocol: expected one of all, piped, commit, hosted, ./my/protocol.ts, found the text "./my/workload.ts".
+      1:11: protocol: expected one of all, piped, commit, hosted, talking, ./my/protocol.ts, found the text "./my/workload.ts".
       3:8: nodes: ./my/protocol.ts needs at least 3 nodes, found 2.
     workload
       2:13: workload[../my/workload.ts]: all does not support the workload ./my/workload.ts; expected one of key-value, log.
