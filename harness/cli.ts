@@ -25,6 +25,7 @@ const groups: Readonly<Record<string, Commands>> = {
   },
   "To find bugs:": {
     run: () => import("./cli/run/run.ts"),
+    worker: () => import("./cli/commands/worker.ts"),
     merge: () => import("./cli/run/merge.ts"),
   },
   "To examine a failure:": {

@@ -108,6 +108,7 @@ export const codes = [
   "shards",
   "merge",
   "resume",
+  "queue",
   "git",
   "nothing-to-save",
   "until",

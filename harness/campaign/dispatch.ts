@@ -5,6 +5,7 @@
 
 import type { FailureTask, FoundFailure } from "../analysis/failure.ts";
 import type { Run } from "../run/run.ts";
+import type { Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";
 
 /** Gives a task's result when the loop needs it: at once under the synchronous driver, else as a promise. */
@@ -17,6 +18,8 @@ export interface Dispatch {
   readonly workers: number;
   /** The result is undefined when the batch was dropped. */
   batch(task: BatchTask): Pending<Run[] | undefined>;
+  /** Where runs are made on other machines. */
+  readonly tally?: ((task: BatchTask) => Pending<Tally | undefined>) | undefined;
   failure(task: FailureTask): Pending<FoundFailure>;
   /** The batches that are still pending are no longer needed. The result comes when the workers are free of them. */
   dropBatches?(): Pending<unknown>;

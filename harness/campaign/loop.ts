@@ -5,14 +5,15 @@ import type { Run } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
-import type { ShrinkProgress } from "./executors/executor.ts";
-import { fruitlessEnd } from "./fruitless.ts";
-import { type Entry, lastOf, owns, type Shard, selectCountedEntries, stretches } from "./journal/slices.ts";
+import type { ShrinkProgress, Tally } from "./executors/executor.ts";
+import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
+import { type Entry, lastOf, owns, type Shard, type Stretch, selectCountedEntries, stretches } from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";
+import { batchSize, paceOfQueue, paceOfThreads, type Standing } from "./pace.ts";
 import { type ShrinkOptions, shrinkFailures } from "./shrink-failures.ts";
+import { isLastRun } from "./tally.ts";
 import { type CampaignTotals, emptyTotals } from "./totals.ts";
-import { isUnfinished } from "./unfinished-runs.ts";
-import { endsEnumeration, extent, judgeCampaign } from "./verdict.ts";
+import { extent, judgeCampaign } from "./verdict.ts";
 
 export interface CampaignOptions extends ShrinkOptions {
   readonly baseSeed: number;
@@ -54,9 +55,6 @@ interface Seeds {
 }
 
 const unlimited = Number.MAX_SAFE_INTEGER;
-const largestBatch = 50;
-/** Where a time ends the campaign, a batch is to take about this long, or one run. */
-const timedBatchMs = 200;
 /** With a time, shrinking may take as long again as the runs, and at least this long. */
 const leastShrinkMs = 30_000;
 /** Each try on real processes takes seconds, so time ends their shrinking, and sooner where the violation is known. */
@@ -82,7 +80,8 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const shrinkMs = timeMs === undefined ? live && liveShrinkMs[expect.kind] : Math.max(timeMs, leastShrinkMs);
   const untilMs = shrinkMs === undefined ? undefined : performance.timeOrigin + performance.now() + shrinkMs;
   const failures = yield* shrinkFailures(dispatch, prepared.scenario, totals, options, untilMs);
-  const endedEarly = end !== undefined || Number.isFinite(lastOf(recorded));
+  // After an interrupt, runs before the one that ended the campaign may be missing.
+  const endedEarly = end === undefined ? Number.isFinite(lastOf(recorded)) : totals.runs >= end;
   const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);
   const asked = seeds.count === unlimited ? undefined : seeds.count;
   const { workers } = dispatch;
@@ -119,50 +118,58 @@ function* runBatches(
   // A shard or a resumed campaign does not see the first runs, so it cannot tell that they were fruitless.
   const seesAllRuns = shard === undefined && recorded.length === 0;
   const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
-  // A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out.
-  const endsCampaign = (run: Run): boolean =>
-    isFruitlessEnd(run) || (bail && run.verdict === "invalid") || isUnfinished(run) || endsEnumeration(scenario, run);
-
-  // Each worker gets at least four batches, so that all finish together, and has its next one waiting.
-  const { workers } = dispatch;
-  const size = workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
-  const mostPending = Math.max(1, workers * 2);
-  const timedSize = (): number =>
-    Math.max(1, Math.min(size, Math.floor((timedBatchMs * totals.runs) / Math.max(1, workers * elapsed()))));
-  const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
+  const { tally } = dispatch;
+  const pace = tally === undefined ? paceOfThreads(count, timeMs) : paceOfQueue(count, timeMs);
   let submitted = 0;
+  const standing = (): Standing => ({ workers: dispatch.workers, submitted, done: totals.runs, elapsedMs: elapsed() });
+  // Totals do not tell which runs were fruitless, so with a queue the first ones are made here.
+  const opening = tally !== undefined && seesAllRuns ? fruitlessRuns : 0;
   const todo = stretches(
     count,
-    timeMs === undefined ? size : timedSize,
-    (slice) => shard === undefined || owns(shard, slice, turn),
+    () => (submitted < opening ? opening : pace.size(standing())),
+    tally === undefined ? (slice) => shard === undefined || owns(shard, slice, turn) : undefined,
     recorded,
   );
-  const pending: { readonly from: number; readonly runs: Pending<Run[] | undefined> }[] = [];
+  const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
+  const size = batchSize(count, dispatch.workers);
+  const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
+    const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
+    // Short batches repeat no more seeds than those of the full size would.
+    const once = timeMs !== undefined && Math.ceil(submitted / size) * size >= submitted + seeds.count;
+    const time = { once, untilMs: submitted <= opening ? undefined : untilMs };
+    const task = { kind: "batch", scenario, ...seeds, ...time, bail, twice } as const;
+    submitted += seeds.count;
+    return tally === undefined || from < opening ? dispatch.batch(task) : tally(task);
+  };
+  const pending: { readonly from: number; readonly result: ReturnType<typeof submit> }[] = [];
   // However short the time is, one batch is run.
-  const hasTime = (): boolean => timeMs === undefined || elapsed() < timeMs || totals.runs + pending.length === 0;
+  const hasTime = (): boolean => timeMs === undefined || elapsed() < timeMs || submitted <= opening;
 
   let end: number | undefined;
   while (end === undefined) {
-    while (pending.length < mostPending && interrupted?.() !== true && hasTime()) {
+    while (pending.length < pace.ahead(standing()) && interrupted?.() !== true && hasTime()) {
       const stretch = todo.next().value;
       if (stretch === undefined) break;
-      const { from, to } = stretch;
-      const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
-      // Short batches repeat no more seeds than those of the full size would.
-      const once = timeMs !== undefined && Math.ceil(submitted / size) * size >= submitted + seeds.count;
-      const time = { once, untilMs: submitted === 0 ? undefined : untilMs };
-      submitted += seeds.count;
-      pending.push({ from, runs: dispatch.batch({ kind: "batch", scenario, ...seeds, ...time, bail, twice }) });
+      pending.push({ from: stretch.from, result: submit(stretch) });
     }
     const batch = pending.shift();
     if (batch === undefined) break;
-    const runs = (yield* wait(batch.runs)) ?? [];
-    for (const [i, run] of runs.entries()) {
-      totals.add(run);
-      onRun?.(run);
-      if (endsCampaign(run)) end = batch.from + i + 1;
-      writer?.add(batch.from + i, run, end !== undefined);
-      if (end !== undefined) break;
+    const { from } = batch;
+    const result = (yield* wait(batch.result)) ?? [];
+    if (Array.isArray(result)) {
+      for (const [i, run] of result.entries()) {
+        totals.add(run);
+        onRun?.(run);
+        if (isFruitlessEnd(run) || isLastRun(scenario, run, bail)) end = from + i + 1;
+        writer?.add(from + i, run, end !== undefined);
+        if (end !== undefined) break;
+      }
+    } else {
+      const { ends, digest, part } = result;
+      writer?.addEntry({ from, to: from + part.runs, ends, digest, part });
+      totals.merge(part);
+      pace.learn?.(result);
+      if (ends) end = from + part.runs;
     }
     writer?.flushIfDue(performance.now());
     const time = timeMs === undefined ? {} : { time: { elapsed: elapsed(), of: timeMs } };

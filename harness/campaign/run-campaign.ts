@@ -29,7 +29,10 @@ export async function runCampaign(
   };
   let failures = 0;
   const dispatch: Dispatch = {
-    workers: executor.workers,
+    get workers() {
+      return executor.workers;
+    },
+    tally: executor.tally && ((task) => track(executor.tally!(task))),
     batch: (task) => track(runBatch(executor, task)),
     failure: (task) => {
       failures++;

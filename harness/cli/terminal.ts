@@ -25,11 +25,16 @@ export function out(text: string): void {
   write(`${text}\n`);
 }
 
+/** A complaint may quote the command line, with the address of a queue in any place. */
+function withoutPasswords(text: string): string {
+  return text.replace(/\b((?:redis|valkey)s?:\/+)\S*@/gi, "$1***@");
+}
+
 /** The problems that were reported since the command started. */
 let problems: Code[] = [];
 
 export function complain(text: string, ...codes: readonly Code[]): void {
-  process.stderr.write(forLog(`${text}\n`));
+  process.stderr.write(forLog(`${withoutPasswords(text)}\n`));
   problems.push(...codes);
 }
 

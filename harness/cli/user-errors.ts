@@ -1,6 +1,7 @@
 /** Errors that are the user's mistakes. Their message is printed as it is; any other error is a bug in seedquake. */
 
 import { UnfinishedRunError } from "../campaign/executors/executor.ts";
+import { QueueError } from "../campaign/queue/address.ts";
 import { CodedError } from "../codes.ts";
 import { HistoryFileError } from "../project/histories.ts";
 import { LoadError } from "../project/load.ts";
@@ -24,6 +25,7 @@ const userErrors = [
   SummaryError,
   TrendError,
   UnfinishedRunError,
+  QueueError,
 ];
 
 export function isUserError(error: unknown): error is Error {

@@ -75,7 +75,9 @@ export async function bundleUserModules(files: readonly string[], isLive = false
     [...found].sort(([a], [b]) => (a < b ? -1 : 1)),
     apps,
   );
-  return { url: keep(bundled, apps), sha256: createHash("sha256").update(bundled.code).digest("hex"), names };
+  // The bundle imports seedquake by its address, which differs from one checkout to the next.
+  const code = bundled.code.replaceAll(new URL("../../", import.meta.url).href, "");
+  return { url: keep(bundled, apps), sha256: createHash("sha256").update(code).digest("hex"), names };
 }
 
 /** A file of code that is there, and is named in another way: by itself, or from the root. @throws UserModuleError */

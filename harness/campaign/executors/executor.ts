@@ -3,13 +3,16 @@
 import { CodedError } from "../../codes.ts";
 import type { Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
-import type { ResultOf, Task } from "./task-runner.ts";
+import type { TotalsData } from "../totals.ts";
+import type { BatchTask, ResultOf, Task } from "./task-runner.ts";
 
 export interface Executor {
   /** How many tasks it works at side by side, away from the calling thread; 0 when the calling thread does them. */
   readonly workers: number;
   /** Tasks start in the order in which they were submitted. Rejects with UnfinishedRunError, TaskDroppedError, or the task's own error. */
   submit<T extends Task>(task: T): Promise<ResultOf<T>>;
+  /** Where runs are made on other machines: the totals of a batch of any length. Undefined when it was dropped. */
+  tally?(task: BatchTask): Promise<Tally | undefined>;
   /** The results of this scenario's batches are no longer needed, so they may be dropped. */
   dropBatches?(scenario: Scenario): void;
   /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for handlers that do not return. This lasts until it is closed. */
@@ -17,6 +20,16 @@ export interface Executor {
   /** The violations that are being shrunk at this moment. */
   shrinking?(): readonly ShrinkProgress[];
   close(): Promise<void>;
+}
+
+/** The runs of a batch, added up. */
+export interface Tally {
+  /** The campaign ends with the last of them. Otherwise they are as many as were asked for. */
+  readonly ends: boolean;
+  /** The digest of the first. */
+  readonly digest: string;
+  readonly part: TotalsData;
+  readonly tookMs: number;
 }
 
 export interface ShrinkProgress {

@@ -9,7 +9,7 @@ export interface Shard {
   readonly of: number;
 }
 
-/** What came of some runs of a campaign, all of one slice. Indexes count from the campaign's first run. */
+/** What came of some runs of a campaign, all of one slice or one job of a queue. Indexes count from the campaign's first run. */
 export interface Entry {
   readonly from: number;
   /** Not included. */
@@ -31,11 +31,11 @@ export function owns({ index, of }: Shard, slice: number, turn: number): boolean
   return (slice + turn) % of === index - 1;
 }
 
-/** The stretches of runs below `most` that are still to be done, in order, none longer than `size`, each within one slice. */
+/** The stretches of runs below `most` that are still to be done, in order, none longer than `size`. With `mine`, each is within one of those slices. */
 export function* stretches(
   most: number,
   size: number | (() => number),
-  mine: (slice: number) => boolean,
+  mine: ((slice: number) => boolean) | undefined,
   done: readonly Entry[],
 ): Generator<Stretch, undefined> {
   const end = Math.min(most, lastOf(done));
@@ -43,8 +43,8 @@ export function* stretches(
   let next = 0;
   let at = 0;
   while (at < end) {
-    const { number, to } = sliceOf(at);
-    if (!mine(number)) {
+    const { number, to } = mine === undefined ? { number: 0, to: end } : sliceOf(at);
+    if (mine?.(number) === false) {
       at = to;
       continue;
     }

@@ -28,6 +28,12 @@ export class JournalWriter {
     this.pending.ends = ends;
   }
 
+  /** Runs that were added up elsewhere. */
+  addEntry(entry: Entry): void {
+    this.flush();
+    this.append(entry);
+  }
+
   flushIfDue(nowMs: number): void {
     if (nowMs - this.writtenMs < flushEveryMs && !this.isSliceComplete()) return;
     this.flush();

@@ -3,7 +3,7 @@
 import { dirname, join } from "node:path";
 import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { withExecutor } from "../../campaign/executors/open.ts";
+import { openExecutor } from "../../campaign/executors/open.ts";
 import { type Asked, edition } from "../../campaign/journal/journal.ts";
 import type { MergeResult } from "../../campaign/journal/merge.ts";
 import type { Shrinking } from "../../campaign/shrink-failures.ts";
@@ -46,6 +46,7 @@ import { destinations, reporterDoc } from "./destinations.ts";
 import { catchInterrupts } from "./interrupts.ts";
 import { lostFailures, openJournals } from "./journals.ts";
 import { freshSeed, ledgerOf, recordSeeds } from "./ledger.ts";
+import { joinQueue, queueOf } from "./queue.ts";
 import { saveFailures } from "./save.ts";
 import { select } from "./select.ts";
 import { readShard } from "./shard.ts";
@@ -77,6 +78,8 @@ export interface RunFlags {
   readonly watch?: boolean;
   readonly retries?: string | true;
   readonly shard?: string;
+  readonly queue?: string;
+  readonly queueTimeout?: number;
   readonly ledger?: string;
   readonly save?: boolean;
   readonly suggest?: boolean;
@@ -123,6 +126,13 @@ export const add: Add = (cli, end) => {
       "--shard <i/n>",
       "run only this machine's part of the seeds, e.g. 2/8; auto reads the part from the CI server. See merge",
     )
+    .option("--queue <url>", "let the workers of this Redis or Valkey make the runs, e.g. redis://host:6379. See worker")
+    .addOption(
+      new Option(
+        "--queue-timeout <duration>",
+        "end as incomplete after this long without the queue or a worker (default: 10m)",
+      ).argParser(duration),
+    )
     .option("--suggest", "after a scenario has passed, print promises that held in all its runs and in fresh ones")
     .option("--save", "save failures in scenarios/regressions/, which are run first from then on")
     .option("--ledger <file>", "the file that records which seeds were run (default: ledger.jsonl in the reports folder)")
@@ -138,7 +148,8 @@ Examples:
   seedquake run scenarios --time 10m --bail --reporter dots junit:out/junit.xml
   seedquake run --changed origin/main --baseline scenarios/baseline.json
   seedquake run --watch --grep raft
-  seedquake run scenarios --runs 100000 --shard 2/8 --out part2`,
+  seedquake run scenarios --runs 100000 --shard 2/8 --out part2
+  seedquake run --queue redis://host:6379 --time 8h`,
     )
     .action(async (paths: string[], flags: RunFlags) => end(await begin(paths, flags)));
 };
@@ -159,6 +170,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const { terminal, beside, files: into } = destinations(flags.reporter, process.env);
   const gate = new Gate(flags);
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
+  const address = queueOf(flags);
   const { files, includes, names } = openScenarios(paths);
   const catalogue = await catalogueFor(registry, files, flags.live);
   const { scenarios: all, errors } = readScenarios(files, catalogue);
@@ -179,11 +191,23 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     flags = { ...flags, seed: freshSeed(ledger, scenarios) };
   }
   const asked = askedOf(paths, flags, catalogue.own?.sha256, scenarios);
+  const status = new Status();
+  const say = (line: string): void => {
+    status.clear();
+    complain(line);
+  };
+  const onViolation = terminal.live === undefined || flags.shrink === "none" ? undefined : announcer(say);
+  const threads = { workers: flags.workers, registry, own: catalogue.own, onViolation };
+  const queue = address && (await joinQueue(address, { files, scenarios, flags, threads, say }));
   const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
 
   const interrupts = catchInterrupts();
+  const stopped = (): boolean => interrupts.came() || queue?.lost !== undefined;
   const look = lookAt(scenarios);
-  if (terminal.live !== undefined && scenarios.length > 0) out(`base seed ${flags.seed}, ${countOf(flags.workers, "worker")}`);
+  if (terminal.live !== undefined && scenarios.length > 0)
+    out(
+      `base seed ${flags.seed}, ${address === undefined ? countOf(flags.workers, "worker") : `on the queue at ${address.shown}`}`,
+    );
   const fixedSetting = {
     prefix: ciPrefix(process.env),
     ...(flags.logLevel === undefined ? {} : { logLevel: flags.logLevel }),
@@ -197,7 +221,6 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     scored,
     ...gate.setting(campaigns),
   });
-  const status = new Status();
   const { shrink, futures, runs } = flags;
   const common = { shrink, futures, runs, shard, twice: flags.checkDeterminism === true };
   // No seed brings a live run back, so each one is written at once, whatever its verdict.
@@ -219,24 +242,28 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     }),
     // A shard runs everything, as `merge` needs the results of all shards.
     endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
-    interrupted: interrupts.came,
+    interrupted: stopped,
     onProgress: (turn, sinceMs, progress) =>
-      status.campaign(`[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`, sinceMs, progress),
+      status.campaign(
+        `[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`,
+        sinceMs,
+        progress,
+        queue && `, ${queue.crew}`,
+      ),
     onCampaign: (done) => {
       // Several workers that were interrupted leave gaps between their seeds.
-      if (shard === undefined && !(interrupts.came() && flags.workers > 1)) recordSeeds(ledger, done.at(-1)!);
+      if (shard === undefined && !(stopped() && (flags.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
       status.clear();
       if (terminal.live !== undefined) write(terminal.live.each(done, reportedFailures(done), settle(done), look));
     },
   };
-  const announce = announcer((line) => {
-    status.clear();
-    complain(line);
-  });
-  const onViolation = terminal.live === undefined || shrink === "none" ? undefined : announce;
-  const suite = await withExecutor({ workers: flags.workers, registry, own: catalogue.own, onViolation }, (executor) =>
-    runSuite(executor, scenarios, catalogue, options),
-  ).finally(() => {
+  const executor = queue ?? openExecutor(threads);
+  const work = async (): ReturnType<typeof runSuite> => {
+    await queue?.open(interrupts.came);
+    return runSuite(executor, scenarios, catalogue, options);
+  };
+  const suite = await work().finally(async () => {
+    await executor.close();
     status.clear();
     interrupts.release();
   });
@@ -245,10 +272,10 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     return exit.undecided;
   }
   const { campaigns } = suite;
-  const known = flags.updateBaseline === true && !interrupts.came() ? gate.update(campaigns) : [];
+  const known = flags.updateBaseline === true && !stopped() ? gate.update(campaigns) : [];
   const how = settle(campaigns);
   writeReports(flags.out, suite, how);
-  if (!interrupts.came()) journals.done();
+  if (!stopped()) journals.done();
   if (flags.save === true) for (const line of saveFailures(campaigns, catalogue)) note(line);
   for (const { reporter, file } of into) writePage(file, reporter.render(suite, { ...how, paint: noPaint }));
   const text = terminal.live?.end(suite, how) ?? terminal.render(suite, how);
@@ -257,11 +284,15 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   for (const reporter of beside) process.stdout.write(reporter.render(suite, how));
   if (beside.length > 0) summarize(process.env, suite, { ...how, paint: noPaint });
   for (const line of known) note(line);
-  if (flags.updateBaseline === true && interrupts.came())
+  if (flags.updateBaseline === true && stopped())
     complain("the baseline was not updated, because the run was interrupted", "interrupted");
   const counted = campaigns.filter((campaign) => how.baseline?.known.has(campaign) !== true);
   for (const { verdict, code, moreCodes = [] } of counted) if (verdict !== "as expected") noteProblem(code, ...moreCodes);
   if (interrupts.came()) return exit.interrupted;
+  if (queue?.lost !== undefined) {
+    complain(`${queue.lost}, so the campaign is incomplete; the same command with --resume continues it`, "queue");
+    return exitStatus(counted) === exit.violation ? exit.violation : exit.undecided;
+  }
   if (flags.suggest === true) await (await import("./suggest.ts")).printSuggestions(campaigns, catalogue, note);
   const lost = lostFailures(journals, campaigns);
   for (const sentence of lost) complain(sentence, "other-digest");

@@ -1,8 +1,11 @@
-/** The progress bar: runs per second, violations, time left. Only on a terminal. */
+/** The progress bar: runs per second, violations, time left. Only on a terminal, except for a queue. */
 
 import { SingleBar } from "cli-progress";
 import type { Progress } from "../../campaign/loop.ts";
 import { count } from "../../report/words/text.ts";
+import { complain } from "../terminal.ts";
+
+const logEveryMs = 30_000;
 
 export class Status {
   private readonly bar =
@@ -10,11 +13,17 @@ export class Status {
       ? new SingleBar({ format: "{title}{bar} {what}", clearOnComplete: true, hideCursor: true, barsize: 20 })
       : undefined;
   private shown = false;
+  private loggedMs = Number.NEGATIVE_INFINITY;
 
-  /** `sinceMs`: the start of the campaign, from `performance.now()`. */
-  campaign(name: string, sinceMs: number, { phase, runs, of, violations, time, smaller }: Progress): void {
+  /** `sinceMs`: the start of the campaign, from `performance.now()`. `workers`: who makes the runs, where that changes. */
+  campaign(name: string, sinceMs: number, { phase, runs, of, violations, time, smaller }: Progress, workers = ""): void {
     const speed = (runs * 1000) / Math.max(1, performance.now() - sinceMs);
-    const rate = `runs, ${Math.round(speed)} per second, ${violations} violations`;
+    const rate = `runs, ${Math.round(speed)} per second, ${violations} violations${workers}`;
+    // Nobody watches a campaign on many machines, so its log gets a line now and then.
+    if (this.bar === undefined && workers !== "" && phase === "run" && performance.now() - this.loggedMs >= logEveryMs) {
+      this.loggedMs = performance.now();
+      complain(`${name}: ${runs} ${rate}`);
+    }
     if (phase === "shrink") this.show(`${name} `, runs, of, undefined, () => shrinkingText(runs, of, smaller));
     else if (time === undefined)
       this.show(`${name} `, runs, of, ((of - runs) * 1000) / Math.max(1, speed), () => `${runs}/${of} ${rate}`);

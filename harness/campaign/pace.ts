@@ -1,0 +1,67 @@
+/** How many runs a campaign hands out at once, and how far ahead of its results. Neither changes a result. */
+
+import type { Tally } from "./executors/executor.ts";
+import { largestBatch } from "./tally.ts";
+
+/** Where a campaign stands. */
+export interface Standing {
+  readonly workers: number;
+  /** The runs that were handed out, and those of them that have come back. */
+  readonly submitted: number;
+  readonly done: number;
+  readonly elapsedMs: number;
+}
+
+export interface Pace {
+  /** The number of runs in the next task. */
+  size(now: Standing): number;
+  /** How many tasks may be pending. */
+  ahead(now: Standing): number;
+  learn?(tally: Tally): void;
+}
+
+/** Where a time ends the campaign, a batch is to take about this long, or one run. No job of a queue is meant to be shorter. */
+const briefMs = 200;
+
+/** Each worker gets at least four batches, so that all finish together. */
+export function batchSize(count: number, workers: number): number {
+  return workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
+}
+
+/** For this machine's threads, each of which has its next batch waiting. */
+export function paceOfThreads(count: number, timeMs: number | undefined): Pace {
+  return {
+    size({ workers, done, elapsedMs }) {
+      const size = batchSize(count, workers);
+      if (timeMs === undefined) return size;
+      return Math.max(1, Math.min(size, Math.floor((briefMs * done) / Math.max(1, workers * elapsedMs))));
+    },
+    ahead: ({ workers }) => Math.max(1, workers * 2),
+  };
+}
+
+/** A job of a queue is to take about this long. It is what a killed worker loses, and how long a stopping one takes. */
+const jobMs = 5_000;
+/** The runs of a job while their speed is not known. */
+const firstJob = 10;
+/** Results count in the order of their seeds. With so many jobs for each thread, the others go on while that of a lost worker returns. */
+const mostAhead = 16;
+
+/** For workers that come and go. Jobs get shorter towards the end, so that all finish together. */
+export function paceOfQueue(count: number, timeMs: number | undefined): Pace {
+  let runMs: number | undefined;
+  let jobs = 0;
+  return {
+    size({ workers, submitted, elapsedMs }) {
+      const share = Math.ceil((count - submitted) / (workers * 3));
+      if (runMs === undefined) return Math.min(share, firstJob);
+      const leftMs = (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
+      return Math.ceil(Math.max(briefMs, Math.min(jobMs, share * runMs, leftMs / mostAhead)) / runMs);
+    },
+    ahead: ({ workers }) => Math.min(workers * mostAhead, workers * 2 + (jobs >> 2)),
+    learn({ tookMs, part }) {
+      jobs++;
+      runMs = Math.max(0.01, tookMs / part.runs);
+    },
+  };
+}

@@ -1,0 +1,275 @@
+/**
+ * The executor of a queue. It hands a campaign's runs to workers on other machines, and leaves shrinking and all else to this machine's
+ * threads. It alone knows which jobs are open, so Redis may lose everything: what is missing there is added again, and a result counts once.
+ */
+
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Queue } from "bullmq";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { countOf } from "../../text/count.ts";
+import { visible } from "../../text/data.ts";
+import { formatUs } from "../../text/units.ts";
+import type { Executor, ShrinkProgress, Tally } from "../executors/executor.ts";
+import { type ExecutorOptions, openExecutor } from "../executors/open.ts";
+import type { BatchTask, ResultOf, Task } from "../executors/task-runner.ts";
+import { campaignKey } from "../journal/journal.ts";
+import type { Address } from "./address.ts";
+import { Connection, ignore, type Libraries, loadLibraries } from "./connection.ts";
+import { type Announcement, expirySeconds, type Job, keys, type Presence, prefix, type Result, tickMs } from "./messages.ts";
+
+export interface CoordinatorOptions {
+  readonly address: Address;
+  readonly announcement: Announcement;
+  /** After this long without a sign of a worker, the campaign is lost. */
+  readonly timeoutMs: number;
+  readonly threads: ExecutorOptions;
+  readonly say: (line: string) => void;
+}
+
+interface OpenJob {
+  readonly id: string;
+  readonly task: BatchTask;
+  readonly data: Job;
+  resolve(tally: Tally | undefined): void;
+}
+
+/** A worker that has been silent for this long does not count. */
+const goneMs = 5 * tickMs;
+/** Redis holds so many jobs for each thread: the one that it works at, and its next. */
+const jobsOfThread = 2;
+const jobOptions = { attempts: 3, removeOnComplete: true } as const;
+
+export class Coordinator implements Executor {
+  /** Why the campaign cannot be finished, as the first half of a sentence. */
+  lost: string | undefined;
+  private readonly options: CoordinatorOptions;
+  private readonly libraries: Libraries;
+  private readonly id = randomUUID();
+  private link: { readonly connection: Connection; readonly queue: Queue<Job> } | undefined;
+  private local: Executor | undefined;
+  /** Jobs that Redis has not been given yet, in order. */
+  private backlog: OpenJob[] = [];
+  private readonly sent = new Map<string, OpenJob>();
+  private readonly present = new Map<string, { readonly threads: number; readonly seenMs: number }>();
+  private threads = 0;
+  private readonly refusals = new Set<string>();
+  /** What the server answered to the last command that failed. */
+  private failure: string | undefined;
+  private heardMs = 0;
+  private wasShort = false;
+  private jobs = 0;
+  private isCut = false;
+  private isClosed = false;
+
+  /** @throws QueueError when BullMQ is not installed */
+  constructor(options: CoordinatorOptions) {
+    this.options = options;
+    this.libraries = loadLibraries();
+  }
+
+  get workers(): number {
+    return Math.max(1, this.threads);
+  }
+
+  /** "3 workers with 24 threads" */
+  get crew(): string {
+    return `${countOf(this.present.size, "worker")} with ${countOf(this.threads, "thread")}`;
+  }
+
+  /** Announces the campaign, and waits for its first worker, unless it is lost or interrupted before. @throws QueueError */
+  async open(interrupted: () => boolean): Promise<void> {
+    const { address, say } = this.options;
+    const connection = new Connection(this.libraries, address, say);
+    const queue = this.queueOf(this.id, connection);
+    this.link = { connection, queue };
+    this.heardMs = performance.now();
+    void this.repeat(() => this.tick(connection, queue), tickMs / 4);
+    void this.repeat(async () => this.checkPatience(), tickMs / 4);
+    const listener = connection.duplicate();
+    void this.repeat(async () => this.take((await listener.blpop(keys.results(this.id), 5))?.[1]), 0);
+    this.removeAbandoned(connection).catch(ignore);
+    for (let waitedMs = 0; this.threads === 0 && this.lost === undefined && !interrupted(); waitedMs += 50) {
+      if (connection.refusal !== undefined) throw connection.refusal;
+      if (waitedMs === goneMs) say(`waiting for a worker: start \`seedquake worker --queue ${address.shown}\` in a checkout`);
+      await sleep(50);
+    }
+  }
+
+  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
+    this.local ??= openExecutor(this.options.threads);
+    if (this.isCut) this.local.cutShort?.();
+    return this.local.submit(task);
+  }
+
+  tally(task: BatchTask): Promise<Tally | undefined> {
+    if (this.isCut) return Promise.resolve(undefined);
+    const { scenario, firstSeed, count, bail = false, twice = false } = task;
+    return new Promise((resolve) => {
+      const data = { scenario: campaignKey(scenario), firstSeed, count, bail, twice };
+      this.backlog.push({ id: `job-${this.jobs++}`, task, data, resolve });
+      this.feed();
+    });
+  }
+
+  dropBatches(scenario: Scenario): void {
+    this.drop(({ task }) => task.scenario === scenario);
+    this.local?.dropBatches?.(scenario);
+  }
+
+  cutShort(): void {
+    this.isCut = true;
+    this.drop(() => true);
+    this.local?.cutShort?.();
+  }
+
+  shrinking(): readonly ShrinkProgress[] {
+    return this.local?.shrinking?.() ?? [];
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await Promise.all([this.local?.close(), this.link?.connection.close(this.remove(this.id, this.link.connection))]);
+  }
+
+  private queueOf(id: string, { redis }: Connection): Queue<Job> {
+    // The connection reports its own errors. Nobody reads the events.
+    const options = { connection: redis, prefix, streams: { events: { maxLen: 100 } } };
+    return new this.libraries.bullmq.Queue<Job>(id, options).on("error", ignore);
+  }
+
+  /** A step that fails is simply made again: the server may be full, read-only or starting. */
+  private async repeat(step: () => Promise<void>, pauseMs: number): Promise<void> {
+    while (!this.isClosed) {
+      try {
+        await step();
+        if (pauseMs > 0) await sleep(pauseMs);
+      } catch (error) {
+        this.failure = (error as Error).message;
+        if (!this.isClosed) await sleep(tickMs);
+      }
+    }
+  }
+
+  /** Sends the next jobs. One whose time is over is dropped, and so are all behind it, so the seeds that count have no gap. */
+  private feed(): void {
+    const jobs: OpenJob[] = [];
+    while (this.backlog.length > 0 && this.sent.size < this.workers * jobsOfThread) {
+      const job = this.backlog.shift()!;
+      if (performance.timeOrigin + performance.now() >= (job.task.untilMs ?? Number.POSITIVE_INFINITY)) job.resolve(undefined);
+      else {
+        this.sent.set(job.id, job);
+        jobs.push(job);
+      }
+    }
+    this.send(jobs);
+  }
+
+  /** BullMQ ignores a job whose id it has. One that does not arrive is missed by `findMissing`. */
+  private send(jobs: readonly OpenJob[]): void {
+    if (jobs.length === 0) return;
+    const all = jobs.map(({ id, data }) => ({ name: "runs", data, opts: { ...jobOptions, jobId: id } }));
+    this.link!.queue.addBulk(all).catch(ignore);
+  }
+
+  private drop(isOne: (job: OpenJob) => boolean): void {
+    for (const job of this.backlog.filter(isOne)) job.resolve(undefined);
+    this.backlog = this.backlog.filter((job) => !isOne(job));
+    for (const job of [...this.sent.values()].filter(isOne)) {
+      this.sent.delete(job.id);
+      job.resolve(undefined);
+      this.link!.queue.remove(job.id).catch(ignore);
+    }
+  }
+
+  private take(text: string | undefined): void {
+    if (text === undefined) return;
+    const { id, tally } = JSON.parse(text) as Result;
+    const job = this.sent.get(id);
+    // A job that was done twice has its result already.
+    if (job === undefined) return;
+    for (const [, { first }] of tally.part.kinds) this.options.threads.onViolation?.(job.task.scenario, first);
+    this.sent.delete(id);
+    job.resolve(tally);
+    this.feed();
+  }
+
+  private async tick({ redis }: Connection, queue: Queue<Job>): Promise<void> {
+    const announcement = keys.announcement(this.id);
+    if ((await redis.expire(announcement, expirySeconds)) === 0 && !this.isClosed)
+      await redis.set(announcement, JSON.stringify(this.options.announcement), "EX", expirySeconds);
+    if (this.isClosed) return;
+    await redis.sadd(keys.campaigns, this.id);
+    const presence = keys.presence(this.id);
+    const [[error, found]] = (await redis.multi().hgetall(presence).del(presence).exec()) as [[Error | null, object]];
+    if (error !== null) throw error;
+    for (const [name, text] of Object.entries(found)) this.hear(name, JSON.parse(text as string) as Presence);
+    this.countWorkers();
+    this.feed();
+    if (this.sent.size > 0) await this.findMissing(redis, queue);
+    this.failure = undefined;
+  }
+
+  private hear(name: string, presence: Presence): void {
+    if ("threads" in presence) {
+      this.present.set(name, { threads: presence.threads, seenMs: performance.now() });
+      this.heardMs = performance.now();
+    } else if (!this.refusals.has(presence.refuses)) {
+      this.refusals.add(presence.refuses);
+      this.options.say(visible(`the worker ${name} refuses this campaign: ${presence.refuses}`));
+    }
+  }
+
+  private countWorkers(): void {
+    for (const [name, { seenMs }] of this.present) if (performance.now() - seenMs > goneMs) this.present.delete(name);
+    this.threads = [...this.present.values()].reduce((sum, { threads }) => sum + threads, 0);
+  }
+
+  /** Adds the open jobs again if Redis has too few, twice in a row: once may be a result that is on its way. */
+  private async findMissing(redis: Connection["redis"], queue: Queue<Job>): Promise<void> {
+    const open = this.sent.size;
+    const [counts, results] = await Promise.all([
+      queue.getJobCounts("waiting", "active", "failed"),
+      redis.llen(keys.results(this.id)),
+    ]);
+    const { waiting = 0, active = 0, failed = 0 } = counts;
+    const isShort = waiting + active + results < Math.min(open, this.sent.size);
+    if (isShort && this.wasShort) this.send([...this.sent.values()]);
+    this.wasShort = isShort && !this.wasShort;
+    for (const job of failed === 0 ? [] : await queue.getFailed()) {
+      if (!this.sent.has(job.id!)) continue;
+      const { firstSeed, count } = job.data;
+      this.lose(`no worker could finish the seeds ${firstSeed} to ${firstSeed + count - 1} (${visible(job.failedReason)})`);
+    }
+  }
+
+  private checkPatience(): void {
+    const { address, timeoutMs } = this.options;
+    this.countWorkers();
+    // Shrinking needs no worker.
+    if (this.jobs > 0 && this.sent.size + this.backlog.length === 0) this.heardMs = performance.now();
+    if (performance.now() - this.heardMs < timeoutMs) return;
+    const trouble = this.link!.connection.trouble ?? this.failure;
+    const time = formatUs(timeoutMs * 1_000);
+    if (trouble !== undefined) this.lose(`${address.shown} could not be used for ${time} (${trouble})`);
+    else this.lose(`no worker has served this campaign for ${time}`);
+  }
+
+  private lose(why: string): void {
+    this.lost ??= why;
+    this.cutShort();
+  }
+
+  /** A coordinator that was killed has left its jobs behind. */
+  private async removeAbandoned(connection: Connection): Promise<void> {
+    const { redis } = connection;
+    for (const id of await redis.smembers(keys.campaigns))
+      if (id !== this.id && (await redis.exists(keys.announcement(id))) === 0) await this.remove(id, connection);
+  }
+
+  private async remove(id: string, connection: Connection): Promise<void> {
+    await connection.redis.del(keys.announcement(id), keys.presence(id), keys.results(id));
+    await this.queueOf(id, connection).obliterate({ force: true });
+    await connection.redis.srem(keys.campaigns, id);
+  }
+}

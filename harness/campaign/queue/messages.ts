@@ -1,0 +1,63 @@
+/**
+ * All that a coordinator and its workers tell each other, and the keys of Redis that hold it. It is JSON: names, hashes, seeds and totals.
+ * A worker reads scenarios and code from its own checkout.
+ */
+
+import type { StrategyName } from "../../scenario/index.ts";
+import type { Tally } from "../executors/executor.ts";
+
+/** BullMQ's keys begin with it too. Each campaign has a queue of its own, named by its id. */
+export const prefix = "seedquake";
+
+export const keys = {
+  /** A set of ids. */
+  campaigns: `${prefix}:campaigns`,
+  /** An `Announcement`. It expires when its coordinator is gone. */
+  announcement: (id: string): string => `${prefix}:${id}:announcement`,
+  /** A hash with a `Presence` for each worker's name. The coordinator takes it away, and living workers write it again. */
+  presence: (id: string): string => `${prefix}:${id}:presence`,
+  /** A list of `Result`. */
+  results: (id: string): string => `${prefix}:${id}:results`,
+} as const;
+
+/** How often both sides renew what they have written. */
+export const tickMs = 1_000;
+/** What nobody renews expires after this long. */
+export const expirySeconds = 30;
+
+/** What must be equal on two machines, so that a seed gives the same run. */
+export interface Installation {
+  readonly node: string;
+  /** Its version, and the hash of its code. */
+  readonly seedquake: string;
+  /** The name and hash of the lock file. */
+  readonly packages: string;
+}
+
+export interface Announcement extends Installation {
+  /** The scenario files, from the folder in which both sides were started. */
+  readonly files: readonly string[];
+  readonly strategy?: StrategyName | undefined;
+  /** The hash of the code that they name. */
+  readonly own?: string | undefined;
+  /** By `campaignKey`, which holds the hash of each. */
+  readonly scenarios: readonly string[];
+}
+
+/** A worker serves the campaign with so many threads, or says why it does not. */
+export type Presence = { readonly threads: number } | { readonly refuses: string };
+
+export interface Job {
+  /** By `campaignKey`. */
+  readonly scenario: string;
+  readonly firstSeed: number;
+  readonly count: number;
+  readonly bail: boolean;
+  readonly twice: boolean;
+}
+
+export interface Result {
+  /** The job's id. */
+  readonly id: string;
+  readonly tally: Tally;
+}

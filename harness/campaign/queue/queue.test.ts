@@ -1,0 +1,77 @@
+/** What the queue does without a server: its address, what a worker refuses, and the size of its jobs. */
+
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { type } from "../../testing/command.ts";
+import type { Tally } from "../executors/executor.ts";
+import { paceOfQueue } from "../pace.ts";
+import { projectOf } from "../testing/toys.ts";
+import { readAddress } from "./address.ts";
+import { installation, loadAnnounced } from "./checkout.ts";
+import { testedPackages } from "./connection.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const folder = projectOf({});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+describe("the address of a queue", () => {
+  it("is shown without its user and password", () => {
+    expect(readAddress("rediss://ann:p%40ss@[::1]:6380/2")).toEqual({
+      ...{ shown: "rediss://[::1]:6380/2", host: "::1", port: 6380, db: 2 },
+      ...{ isSecure: true, username: "ann", password: "p@ss" },
+    });
+    expect(readAddress("redis://host/", "given")).toMatchObject({
+      shown: "redis://host:6379",
+      isSecure: false,
+      password: "given",
+    });
+  });
+
+  it.each([
+    "worker --queue redis://:s3cr3t#1@host",
+    "worker --queue redis://ann:1/s3cr3t@host",
+    "worker --queue redis://host?password=s3cr3t",
+    "worker --queue :s3cr3t@host:6379",
+    "worker redis://:s3cr3t@host",
+    "run --queu=redis://:s3cr3t@host",
+    "run redis://:s3cr3t@host",
+    "run --queue redis://:s3cr3t@host --shard 1/2",
+  ])("keeps its password out of the complaint about %s", async (line) => {
+    const { status, out, err } = await type(folder, ...line.split(" "));
+    expect(status).toBe(2);
+    expect(out + err).not.toContain("s3cr3t");
+  });
+});
+
+describe("a worker", () => {
+  const here = installation("0.2.0");
+  const registry = new URL("../../../dist/protocols/index.js", import.meta.url).href;
+  const calm = { ...here, files: ["scenarios/raft-calm.yaml"], scenarios: [] };
+
+  it.each([
+    [{ node: "v18.0.0" }, "it is for other Node.js: the coordinator has v18.0.0"],
+    [{ seedquake: "0.1.0" }, "it is for other seedquake"],
+    [{ packages: "no lock file" }, "it is for other packages"],
+    [{ own: "abc" }, "it is for other code"],
+    [{ scenarios: ["scenarios/raft-calm.yaml 0123"] }, "it is for another version of scenarios/raft-calm.yaml"],
+    [{ files: [join(root, "scenarios/raft-calm.yaml")] }, "the worker's folder has no file"],
+    [{ files: ["harness/../scenarios/raft-calm.yaml"] }, "the worker's folder has no file"],
+  ])("refuses a campaign with %j", async (other, why) => {
+    await expect(loadAnnounced({ ...calm, ...other }, here, registry)).rejects.toThrow(why);
+  });
+
+  it("asks for the packages that the tests run", () => {
+    expect(JSON.parse(readFileSync(join(root, "package.json"), "utf8"))).toMatchObject({ devDependencies: testedPackages });
+  });
+});
+
+it("makes jobs of five seconds, and shorter ones towards the end of the runs or of the time", () => {
+  const sizeOf = (count: number, timeMs: number | undefined, submitted: number, elapsedMs: number): number => {
+    const pace = paceOfQueue(count, timeMs);
+    pace.learn!({ tookMs: 100, part: { runs: 10 } } as Tally);
+    return pace.size({ workers: 10, submitted, done: submitted, elapsedMs });
+  };
+  expect([sizeOf(1e6, undefined, 0, 0), sizeOf(1e6, undefined, 1e6 - 3_000, 0)]).toEqual([500, 100]);
+  expect([sizeOf(1e15, 3.6e6, 0, 0), sizeOf(1e15, 3.6e6, 0, 3.6e6 - 100)]).toEqual([500, 20]);
+});

@@ -1,0 +1,38 @@
+/** Runs that are added up where they are made. Only their totals travel, so one coordinator keeps up with many machines. */
+
+import type { Prepared } from "../run/prepared.ts";
+import type { Run } from "../run/run.ts";
+import type { Scenario } from "../scenario/scenario.ts";
+import type { Executor, Tally } from "./executors/executor.ts";
+import type { BatchTask } from "./executors/task-runner.ts";
+import { emptyTotals } from "./totals.ts";
+import { isUnfinished, runBatch } from "./unfinished-runs.ts";
+import { endsEnumeration } from "./verdict.ts";
+
+/** A batch repeats its first seed, so this is also how often determinism is checked. */
+export const largestBatch = 50;
+
+/** Whether no later run counts. A protocol with one endless handler has more of them, and each costs the watchdog's whole time-out. */
+export function isLastRun(scenario: Scenario, run: Run, bail: boolean): boolean {
+  return (bail && run.verdict === "invalid") || isUnfinished(run) || endsEnumeration(scenario, run);
+}
+
+/** Makes the runs of a task of any length, batch by batch. Undefined when the executor was cut short. */
+export async function tallyRuns(executor: Executor, prepared: Prepared, task: BatchTask): Promise<Tally | undefined> {
+  const startedAt = performance.now();
+  const totals = emptyTotals(prepared);
+  let digest: string | undefined;
+  let ends = false;
+  while (!ends && totals.runs < task.count) {
+    const count = Math.min(largestBatch, task.count - totals.runs);
+    const runs = (await runBatch(executor, { ...task, firstSeed: task.firstSeed + totals.runs, count })) ?? [];
+    for (const run of runs) {
+      digest ??= run.digest;
+      totals.add(run);
+      ends = isLastRun(task.scenario, run, task.bail === true);
+      if (ends) break;
+    }
+    if (!ends && runs.length < count) return undefined;
+  }
+  return { ends, digest: digest!, part: totals.data(), tookMs: performance.now() - startedAt };
+}

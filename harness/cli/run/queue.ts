@@ -1,0 +1,60 @@
+/** `run --queue`: reads its options, and describes the campaign for the workers. */
+
+import type { ExecutorOptions } from "../../campaign/executors/open.ts";
+import { campaignKey } from "../../campaign/journal/journal.ts";
+import { type Address, QueueError, readAddress } from "../../campaign/queue/address.ts";
+import type { Coordinator } from "../../campaign/queue/coordinator.ts";
+import type { Scenario, StrategyName } from "../../scenario/index.ts";
+import { ourPackage } from "../package.ts";
+
+interface QueueFlags {
+  readonly queue?: string;
+  readonly queueTimeout?: number;
+  readonly shard?: string;
+  readonly strategy?: StrategyName;
+}
+
+const usualTimeoutMs = 600_000;
+
+/** The address behind --queue, if there is one. @throws QueueError */
+export function queueOf({ queue, queueTimeout, shard }: QueueFlags): Address | undefined {
+  if (queue === undefined) {
+    if (queueTimeout !== undefined)
+      throw new QueueError("--queue-timeout has no effect without --queue; add that, or remove this");
+    return undefined;
+  }
+  if (shard !== undefined) throw new QueueError("--queue and --shard are two ways to divide the seeds; remove one of them");
+  return readAddress(queue, process.env["SEEDQUAKE_QUEUE_PASSWORD"]);
+}
+
+interface Campaign {
+  readonly files: readonly string[];
+  readonly scenarios: readonly Scenario[];
+  readonly flags: QueueFlags;
+  readonly threads: ExecutorOptions;
+  readonly say: (line: string) => void;
+}
+
+/** The executor of this campaign, which has yet to be opened. @throws QueueError */
+export async function joinQueue(address: Address, { files, scenarios, flags, threads, say }: Campaign): Promise<Coordinator> {
+  const { installation, isInCheckout } = await import("../../campaign/queue/checkout.ts");
+  const { Coordinator } = await import("../../campaign/queue/coordinator.ts");
+  const outside = files.find((file) => !isInCheckout(file));
+  if (outside !== undefined)
+    throw new QueueError(
+      `${outside}: workers read only scenarios below the folder that they run in; start the command above this file`,
+    );
+  const live = scenarios.find((scenario) => scenario.live !== undefined);
+  if (live !== undefined)
+    throw new QueueError(
+      `${live.file}: a queue takes only simulated runs, which any machine can repeat; run real processes without --queue`,
+    );
+  const announcement = {
+    ...installation(ourPackage.version),
+    files,
+    strategy: flags.strategy,
+    own: threads.own?.sha256,
+    scenarios: scenarios.map(campaignKey),
+  };
+  return new Coordinator({ address, announcement, timeoutMs: flags.queueTimeout ?? usualTimeoutMs, threads, say });
+}
