@@ -79,6 +79,7 @@ function checkout(waitMs: number): string {
   const wait = `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${waitMs})`;
   const forget = 'if (request.op.f === "write" && ctx.random.real() < 0.002) return ctx.reply(request, null)';
   const folder = projectOf({
+    "package.json": "{}",
     "package-lock.json": "{}",
     "toy.js": `import "seedquake/protocol";\n${protocolThat(`${wait}; ${forget}`)}`,
     "toy.yaml": scenarioOf("toy.js", "strategy: random\nruns: 2000"),
@@ -200,7 +201,7 @@ describe.runIf(isThere).concurrent("a campaign on a queue", () => {
     expect(resultIn(here).summary.campaigns).toMatchObject([{ runs: 8 }, { invalid: 1 }]);
     expect(others.map(({ said }) => said).join()).not.toContain("serving");
     expect(await worker.ended).toBe(0);
-    expect(ask(plain, "smembers", "seedquake:campaigns").trim()).toBe("");
+    expect(ask(plain, "keys", "*").trim()).toBe("");
   });
 
   it("is incomplete, and never green, when Redis stays away, and is green when its time ends with a worker", async () => {

@@ -59,6 +59,7 @@ export async function serveQueue(options: WorkerOptions): Promise<void> {
       } else if (!(await known.goesOn())) {
         campaigns.delete(id);
         await known.close();
+        await redis.del(...keys.leftovers(id));
       }
     }
   };

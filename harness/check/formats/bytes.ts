@@ -21,6 +21,9 @@ export function isGzip(bytes: Uint8Array): boolean {
 /** Decodes one file, in pieces of any size but the first, which has at least four bytes if the file has. */
 export class TextDecoding {
   #decoder: InstanceType<typeof TextDecoder> | undefined;
+  /** Node decodes UTF-8 much faster where it need not keep the beginning of a character for the next piece. */
+  readonly #whole = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+  #isBetweenCharacters = false;
   #line = 1;
 
   /** @throws FormatError when the bytes are no text in UTF-8 or UTF-16 */
@@ -36,9 +39,12 @@ export class TextDecoding {
 
   #checked(bytes: Uint8Array, stream: boolean): string {
     const decoder = this.#decoder!;
+    const endsWhole = decoder.encoding === "utf-8" && (bytes.at(-1) ?? 0x80) < 0x80;
+    const isWhole = endsWhole && this.#isBetweenCharacters;
+    this.#isBetweenCharacters = endsWhole;
     let text: string;
     try {
-      text = decoder.decode(bytes, { stream });
+      text = isWhole ? this.#whole.decode(bytes) : decoder.decode(bytes, { stream });
     } catch {
       const before = new TextDecoder(decoder.encoding).decode(bytes).split("\ufffd", 1)[0]!;
       const line = this.#line + countLineEnds(before);

@@ -7,7 +7,7 @@ export interface HistoryEvent {
   /** The process as the file names it: a number or a word. */
   readonly process: number | string;
   /** What the file calls the client, when it names both a process and a client. */
-  readonly client?: string;
+  readonly client?: string | undefined;
   readonly type: EventType;
   readonly f: string;
   /** `undefined` when the event names none. */

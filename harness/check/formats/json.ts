@@ -2,7 +2,8 @@
 
 import type { EventReader, Sink } from "./event.ts";
 import { type ObjectMatch, Objects, parseRow } from "./json-text.ts";
-import { lineReader } from "./lines.ts";
+import { type InPlace, lineReader } from "./lines.ts";
+import { PlainEvents } from "./plain-events.ts";
 import { type RecordOptions, Records } from "./records.ts";
 
 /** Names that the list of events may have in an object around everything. */
@@ -12,14 +13,21 @@ const lists = ["history", "events", "operations", "ops"] as const;
 export function jsonLinesReader(sink: Sink, options?: RecordOptions): EventReader {
   const records = new Records(sink, options);
   let isLog: boolean | undefined;
-  const lines = lineReader((text, line) => {
+  const plain = new PlainEvents();
+  const inPlace: InPlace = (text, from, to, line) => {
+    const event = isLog === false ? plain.read(text, from, to) : undefined;
+    if (event !== undefined) records.takeOurs(event, line);
+    return event !== undefined;
+  };
+  const take = (text: string, line: number): void => {
     if (text.trim() === "") return;
     const start = text.indexOf('{"');
     isLog ??= start > 0 && text.slice(0, start).trim() !== "";
     if (!isLog) records.take(parseRow(text, line), line);
     else if (start === -1) sink.unreadLine();
     else records.take(parseRow(text.slice(start), line), line);
-  });
+  };
+  const lines = lineReader(take, options?.columns === undefined ? inPlace : undefined);
   return {
     feed: lines.feed,
     end() {

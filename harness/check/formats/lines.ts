@@ -2,8 +2,11 @@
 
 import type { EventReader } from "./event.ts";
 
+/** Reads a line where it stands in a longer text, and returns true, or leaves it to `take`. */
+export type InPlace = (text: string, from: number, to: number, number: number) => boolean;
+
 /** Calls `take` with each line and its number, without the line end ("\n", "\r\n", or the "\r" of old files). */
-export function lineReader(take: (line: string, number: number) => void): EventReader {
+export function lineReader(take: (line: string, number: number) => void, inPlace?: InPlace): EventReader {
   let rest = "";
   let number = 0;
   const hand = (line: string): void => {
@@ -15,7 +18,8 @@ export function lineReader(take: (line: string, number: number) => void): EventR
     feed(chunk) {
       let from = 0;
       for (let to = chunk.indexOf("\n"); to !== -1; to = chunk.indexOf("\n", from)) {
-        hand(rest === "" ? chunk.slice(from, to) : rest + chunk.slice(from, to));
+        if (rest === "" && inPlace?.(chunk, from, chunk[to - 1] === "\r" ? to - 1 : to, number + 1) === true) number++;
+        else hand(rest === "" ? chunk.slice(from, to) : rest + chunk.slice(from, to));
         rest = "";
         from = to + 1;
       }

@@ -61,21 +61,22 @@ export function callsOf(events: readonly HistoryEvent[], wanted?: OrderedBy): Ca
   const order = realTimeOrder(placed, wanted);
   const calls: { -readonly [Name in keyof Call]: Call[Name] }[] = [];
   const last = new Map<number, (typeof calls)[number]>();
-  for (const [position, { event, process }] of order.events.entries()) {
+  for (let position = 0; position < order.events.length; position++) {
+    const { event, process } = order.events[position]!;
     const open = last.get(process);
     const isOpen = open !== undefined && open.completion === undefined;
     const loose = order.loose?.[position];
     if (event.type === "invoke") {
       if (isOpen) throw overlapError(open.invocation, event);
       if (open?.completion?.type === "info") open.isAbandoned = true;
-      const call = {
+      const call: (typeof calls)[number] = {
         process,
         invocation: event,
         completion: undefined,
         invoked: position,
         returned: Infinity,
-        ...(loose !== undefined && { loose: [loose, Infinity] as const }),
       };
+      if (loose !== undefined) call.loose = [loose, Infinity];
       last.set(process, call);
       calls.push(call);
       continue;

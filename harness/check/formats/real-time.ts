@@ -92,22 +92,31 @@ function orderByTime(events: readonly ProcessEvent[]): RealTimeOrder {
   if (isStrict) return { by, differs: false, events };
   const sorted = ascends ? events : [...events].sort((a, b) => a.event.at! - b.event.at!);
   if (!ascends && !events[0]!.together) refuseStepsBack(events);
-  const ordered: ProcessEvent[] = [];
-  const loose: number[] = [];
+  const ordered = sorted.slice();
+  /** Where events of one time begin and end. */
+  const ties: (readonly [from: number, to: number])[] = [];
   let isCoarse = false;
-  for (let from = 0; from < sorted.length; ) {
+  for (let from = 0, to = 1; from < sorted.length; from = to++) {
     const { at } = sorted[from]!.event;
-    let to = from + 1;
     while (to < sorted.length && sorted[to]!.event.at === at) to++;
-    if (to === from + 1) ordered.push(sorted[from]!);
-    else if (arrangeTiedEvents(sorted.slice(from, to), ordered)) isCoarse = true;
-    const invocations = ordered.slice(from, to).filter(({ event }) => event.type === "invoke").length;
-    let nextInvocation = from;
-    let nextReturn = from + invocations;
-    for (let i = from; i < to; i++) loose.push(ordered[i]!.event.type === "invoke" ? nextInvocation++ : nextReturn++);
-    from = to;
+    if (to === from + 1) continue;
+    const arranged: ProcessEvent[] = [];
+    if (arrangeTiedEvents(sorted.slice(from, to), arranged)) isCoarse = true;
+    for (let i = from; i < to; i++) ordered[i] = arranged[i - from]!;
+    ties.push([from, to]);
   }
-  return { by, differs: !ascends, events: ordered, ...(isCoarse && { loose }) };
+  return { by, differs: !ascends, events: ordered, ...(isCoarse && { loose: loosePositions(ordered, ties) }) };
+}
+
+/** Among events of one time, all invocations come before all returns. */
+function loosePositions(ordered: readonly ProcessEvent[], ties: readonly (readonly [number, number])[]): number[] {
+  const loose = ordered.map((_, position) => position);
+  for (const [from, to] of ties) {
+    let nextInvocation = from;
+    let nextReturn = from + ordered.slice(from, to).filter(({ event }) => event.type === "invoke").length;
+    for (let i = from; i < to; i++) loose[i] = ordered[i]!.event.type === "invoke" ? nextInvocation++ : nextReturn++;
+  }
+  return loose;
 }
 
 /**
@@ -115,6 +124,12 @@ function orderByTime(events: readonly ProcessEvent[]): RealTimeOrder {
  * several processes returned and went on at that time, so that some operations do not overlap here although they may have.
  */
 function arrangeTiedEvents(together: readonly ProcessEvent[], ordered: ProcessEvent[]): boolean {
+  // The usual tie needs no queues.
+  if (together.length === 2 && together[0]!.process !== together[1]!.process) {
+    const first = together[0]!.event.type !== "invoke" && together[1]!.event.type === "invoke" ? 1 : 0;
+    ordered.push(together[first]!, together[1 - first]!);
+    return false;
+  }
   const queues = new Map<number, ProcessEvent[]>();
   for (const placed of together) {
     const queue = queues.get(placed.process);

@@ -126,18 +126,24 @@ class Interpreter {
     const client = invocation.client ?? (typeof invocation.process === "string" ? invocation.process : undefined);
     // An operation with one time only is better shown without.
     const isTimed = this.#timeIsNs && at !== undefined && (completion === undefined || completion.at !== undefined);
-    return {
-      process,
-      ...(client !== undefined && client !== "" && { client }),
-      ...(this.#meaning.shape !== undefined && (input as { readonly f: string }).f !== f && { name: f }),
-      input,
-      output: undefined,
-      outcome: "info",
-      invoked,
-      returned: Infinity,
-      line: this.#meaning.isFile ? line : 0,
-      ...(isTimed && { invokedAtUs: at / 1000, returnedAtUs: Infinity }),
-    };
+    const written = this.#meaning.isFile ? line : 0;
+    // A literal with a spread in it takes several times as long to make.
+    const operation: Draft = isTimed
+      ? {
+          process,
+          input,
+          output: undefined,
+          outcome: "info",
+          invoked,
+          returned: Infinity,
+          line: written,
+          invokedAtUs: at / 1000,
+          returnedAtUs: Infinity,
+        }
+      : { process, input, output: undefined, outcome: "info", invoked, returned: Infinity, line: written };
+    if (client !== undefined && client !== "") operation.client = client;
+    if (this.#meaning.shape !== undefined && (input as { readonly f: string }).f !== f) operation.name = f;
+    return operation;
   }
 
   /** Enters what the completion says. "failed", "nil" and "refused" are operations that are not to be judged. */
@@ -195,7 +201,8 @@ class Interpreter {
   #findNoAnswers(): ReadonlyMap<string, NegativeAnswer> {
     const answers = new Map<string, unknown[]>();
     const others = new Set<string>();
-    for (const { invocation, completion } of this.#meaning.shape === undefined ? [] : this.#calls) {
+    const mayHaveAny = [...(this.#meaning.shape?.values() ?? [])].some(({ digitsMeanNo }) => digitsMeanNo !== undefined);
+    for (const { invocation, completion } of mayHaveAny ? this.#calls : []) {
       if (completion?.type !== "ok" || this.#shapeOf(invocation).digitsMeanNo === undefined) continue;
       const { f } = invocation;
       const { value } = this.#contentOf(completion);

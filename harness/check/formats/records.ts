@@ -56,7 +56,7 @@ export class Records {
   /** @param fields of a table, whose header says them once. @throws FormatError */
   take(record: Row, line: number, fields?: Fields): void {
     if (fields === undefined && this.#columns === undefined && isNativeRecord(record)) {
-      this.#ourEvent(record, line);
+      this.takeOurs(record, line);
       return;
     }
     if (fields !== undefined) this.#missing.clear();
@@ -93,8 +93,8 @@ export class Records {
     return fields;
   }
 
-  /** An event in the words of our own files. */
-  #ourEvent(record: Row, line: number): void {
+  /** An event in the words of our own files. The record is not kept. @throws FormatError */
+  takeOurs(record: Row, line: number): void {
     const { type, f, key, value, time, index, client, error } = record;
     const process = clientProcess(record["process"], line);
     if (process === undefined) {
@@ -104,7 +104,7 @@ export class Records {
     this.#sink.event({
       line,
       process,
-      ...(typeof client === "string" && { client }),
+      client: typeof client === "string" ? client : undefined,
       type: eventType(type, line),
       f: operationName(f, line, this.#onlyOperation),
       key: key ?? undefined,
@@ -134,7 +134,7 @@ export class Records {
     this.#sink.event({
       line,
       process,
-      ...(typeof client === "string" && chosen.process !== "client" && { client }),
+      client: typeof client === "string" && chosen.process !== "client" ? client : undefined,
       type,
       f: operationName(get(chosen.f), line, this.#onlyOperation),
       key: get(chosen.key) ?? undefined,
