@@ -519,6 +519,8 @@ export interface Protocol {
   readonly paper: string;
   /** The fault model of its proof in one sentence: what may go wrong with messages, clocks, disks and nodes, and on how many of them. */
   readonly assumes?: string;
+  /** What the real system or the paper has and this model has not, in a sentence or two. */
+  readonly leavesOut?: string;
   /** The lies of servers that it tolerates; default: none. A scenario with others is refused, unless the fault says `beyond: true`. */
   readonly bears?: readonly Byzantine[];
   readonly transport: "datagram" | "stream";

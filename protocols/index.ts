@@ -3,6 +3,7 @@
 import type { Protocol } from "../harness/protocol.ts";
 import { abdRegister } from "./abd-register/index.ts";
 import { benOr } from "./ben-or/index.ts";
+import { chainReplication } from "./chain-replication/index.ts";
 import { chubby } from "./chubby/index.ts";
 import { failureDetector, swim } from "./failure-detector/index.ts";
 import { floodSet } from "./floodset/index.ts";
@@ -18,12 +19,14 @@ import { paxos } from "./paxos/index.ts";
 import { primaryBackup } from "./primary-backup/index.ts";
 import { raft } from "./raft/index.ts";
 import { serviceRegistry } from "./service-registry/index.ts";
+import { shardedStore } from "./sharded-store/index.ts";
 import { twoPhaseCommit } from "./two-phase-commit/index.ts";
 import { zookeeper } from "./zookeeper/index.ts";
 
 export const protocols: readonly Protocol[] = [
   abdRegister,
   benOr,
+  chainReplication,
   chubby,
   failureDetector,
   floodSet,
@@ -42,6 +45,7 @@ export const protocols: readonly Protocol[] = [
   raft,
   redlock,
   serviceRegistry,
+  shardedStore,
   swim,
   twoPhaseCommit,
   zookeeper,

@@ -7,6 +7,7 @@ import { node } from "./nodes.ts";
 import { policyNames } from "./policies.ts";
 
 export { type Alive, assignmentOf, type Check, type Done, type ToBalancer, type ToWorker, type Work } from "./messages.ts";
+export { hash, Ring } from "./ring.ts";
 export { Worker } from "./worker.ts";
 
 export const loadBalancer: Protocol = {

@@ -14,10 +14,12 @@ import { batchOption, raftOptions, snapshotOption } from "./settings.ts";
 import type { StateMachine } from "./state-machine.ts";
 
 export type { Host, HostedRaft } from "./hosted.ts";
-export { invariants as raftInvariants } from "./invariants.ts";
+export { invariants as raftInvariants, leader as raftLeader } from "./invariants.ts";
+export { type KeyValueOp, keyValue, type Store, type Value } from "./key-value.ts";
 export { invariantOf, Part, selectorOf } from "./part.ts";
 export { orders as raftOrders, Raft } from "./raft.ts";
-export { raftOptions } from "./settings.ts";
+export { Sessions } from "./sessions.ts";
+export { leaseLength, raftOptions } from "./settings.ts";
 export type { StateMachine } from "./state-machine.ts";
 
 /** For protocols built on Raft: creates servers that replicate this state machine. */

@@ -29,7 +29,7 @@ import {
   type Txn,
   type Vote,
 } from "./messages.ts";
-import { WriteAheadLog } from "./write-ahead-log.ts";
+import { WriteAheadLog } from "../storage/index.ts";
 
 export interface Started {
   readonly kind: "started";

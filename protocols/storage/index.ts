@@ -1,8 +1,6 @@
-/** The write-ahead log of both roles: a forced record is on disk before any later message is sent. */
+/** A write-ahead log: a forced entry is on disk before any later message is sent. Several protocols use it; it is not one itself. */
 
 import type { Disk, Torn } from "../../harness/protocol.ts";
-
-const LOG = "log";
 
 interface Numbered<Entry> {
   readonly number: number;
@@ -11,10 +9,12 @@ interface Numbered<Entry> {
 
 export class WriteAheadLog<Entry> {
   private readonly disk: Disk;
+  private readonly name: string;
   private length = 0;
 
-  constructor(disk: Disk) {
+  constructor(disk: Disk, name = "log") {
     this.disk = disk;
+    this.name = name;
   }
 
   /**
@@ -22,7 +22,7 @@ export class WriteAheadLog<Entry> {
    * never mentioned in a message, and is removed.
    */
   recover(): readonly Entry[] {
-    const log = this.disk.log<Numbered<Entry>>(LOG);
+    const log = this.disk.log<Numbered<Entry>>(this.name);
     const found = log.entries();
     const entries: Entry[] = [];
     for (const one of found) {
@@ -40,12 +40,19 @@ export class WriteAheadLog<Entry> {
   /** The entry can be lost in a crash until something is forced after it. */
   append(entry: Entry): void {
     this.length += 1;
-    this.disk.log<Numbered<Entry>>(LOG).append({ number: this.length, entry });
+    this.disk.log<Numbered<Entry>>(this.name).append({ number: this.length, entry });
   }
 
   /** Makes all appended entries durable before the node's next effect. `entry` is appended first, if given. */
   force(entry?: Entry): void {
     if (entry !== undefined) this.append(entry);
+    this.disk.sync();
+  }
+
+  /** Keeps the first `length` entries. It syncs, as a crash could otherwise undo this and keep a later append. */
+  truncate(length: number): void {
+    this.length = length;
+    this.disk.log(this.name).truncate(length);
     this.disk.sync();
   }
 }
