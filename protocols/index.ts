@@ -4,6 +4,10 @@ import type { Protocol } from "../harness/protocol.ts";
 import { abdRegister } from "./abd-register/index.ts";
 import { benOr } from "./ben-or/index.ts";
 import { chainReplication } from "./chain-replication/index.ts";
+import { cassandra } from "./cassandra/index.ts";
+import { fileSystem } from "./file-system/index.ts";
+import { streamProcessor } from "./stream-processor/index.ts";
+import { cache } from "./cache/index.ts";
 import { chubby } from "./chubby/index.ts";
 import { failureDetector, swim } from "./failure-detector/index.ts";
 import { floodSet } from "./floodset/index.ts";
@@ -26,9 +30,12 @@ import { zookeeper } from "./zookeeper/index.ts";
 export const protocols: readonly Protocol[] = [
   abdRegister,
   benOr,
+  cache,
+  cassandra,
   chainReplication,
   chubby,
   failureDetector,
+  fileSystem,
   floodSet,
   kafka,
   loadBalancer,
@@ -46,6 +53,7 @@ export const protocols: readonly Protocol[] = [
   redlock,
   serviceRegistry,
   shardedStore,
+  streamProcessor,
   swim,
   twoPhaseCommit,
   zookeeper,

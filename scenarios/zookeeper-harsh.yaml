@@ -25,5 +25,8 @@ faults:
   - { clock-drift: any, every: 3s..6s, for: 1s..3s }
 settle: 10s
 check: [linearizable, invariants]
+out-of-reach:
+  snapshot taken: snapshots are turned off; see zookeeper-snapshots
+  follower got a snapshot: snapshots are turned off; see zookeeper-snapshots
 require: { answered: 70% }
 runs: 150

@@ -1,12 +1,13 @@
 /** The workloads of Jepsen and Maelstrom for systems that promise only that nothing is lost in the end. */
 
+import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
 import type { Checker } from "../checkers/checker.ts";
 import { anomalyChecker, type Describe } from "../checkers/consistency.ts";
 import type { RecordedOperation } from "../checkers/recording.ts";
 import { converges } from "../checkers/weak.ts";
 import { simpleWorkload } from "./simple.ts";
-import type { Timed } from "./timed.ts";
+import { probeNumber, type Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 export function judgedBy(
@@ -84,3 +85,36 @@ export const kafka = judgedBy(
       ({ history }) => checkKafka(history.map((one) => ({ ...one, ...asSteps(one.input, one.output) }))),
     ),
 );
+
+export const records = judgedBy(
+  "records",
+  "Clients `append` a `value` to a file, and `read` all its records in any order. An append of unknown outcome may show in some reads only.",
+  { append: (value) => ({ f: "append", value }), read },
+  (describe) =>
+    anomalyChecker(
+      { name: "records-kept", demands: "Each read has every record that was acknowledged before it, none twice, and none that nobody appended." },
+      describe,
+      ({ history }) => checkRecords(history),
+    ),
+);
+
+const emit = (value: number): Op => ({ f: "emit", key: `k${1 + (value % 5)}`, value });
+
+const emitted = judgedBy(
+  "events",
+  "Clients `emit` a `value` under a `key`, and `read` the output of a job that adds up each key: a row `[key, value, sum]` for each event. Reads may lag.",
+  // Operations are drawn equally often, so three in four are events.
+  { first: emit, second: emit, third: emit, read },
+  (describe) =>
+    anomalyChecker(
+      {
+        name: "sequential-output",
+        demands: "The output is that of a run which handles one event after the other, and in the end it has every acknowledged event.",
+        lastReads: () => [read()],
+      },
+      (op, result) => (Array.isArray(result) ? `read -> ${result.length} rows` : describe(op, result)),
+      ({ history }) => checkRunningSums(history),
+    ),
+);
+
+export const events: Workload<Timed> = { ...emitted, probes: (_settings, client, round) => [emit(probeNumber(client, round)), read()] };

@@ -2,9 +2,9 @@
 
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
-import { broadcast, gCounter, kafka, setFull, totalQueue } from "./eventual.ts";
+import { broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
 import { files } from "./files.ts";
-import { keyValue } from "./key-value.ts";
+import { cells, keyValue } from "./key-value.ts";
 import { lease } from "./lease.ts";
 import { lock } from "./lock.ts";
 import { maelstromWorkloads } from "./maelstrom.ts";
@@ -21,7 +21,9 @@ import { znodes } from "./znodes.ts";
 export const workloads: readonly Workload[] = [
   bank,
   broadcast,
+  cells,
   counter,
+  events,
   files,
   gCounter,
   kafka,
@@ -31,6 +33,7 @@ export const workloads: readonly Workload[] = [
   lock,
   members,
   propose,
+  records,
   register,
   requests,
   rwRegister,

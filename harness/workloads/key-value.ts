@@ -1,29 +1,32 @@
-/** key-value: clients read, write and compare-and-set the values of a few keys. */
+/** key-value and cells: clients read and write the values of a few keys, and compare-and-set or delete them. */
 
+import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
 import { keyValue as model } from "../check/models.ts";
-import { registerCheckers } from "../checkers/weak.ts";
+import { converges, onRequest, registerCheckers, staleness } from "../checkers/weak.ts";
 import { common, drawPlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
-import type { Workload } from "./workload.ts";
+import { checkTimed, drawTimed, type Timed, timed, withinUs } from "./timed.ts";
+import type { Op, Workload } from "./workload.ts";
 
 interface Settings extends Shared {
   readonly keys: number;
 }
 
+const keys = z
+  .int({ error: "expected a count of keys such as 3" })
+  .min(1)
+  .max(1_000)
+  .default(3)
+  .describe("how many keys: x, y, z, k4 and so on (default 3)");
+
+const readAll = (settings: unknown): readonly Op[] => keyNames((settings as Settings).keys).map((key) => ({ f: "read", key }));
+
 export const keyValue: Workload<Settings> = {
   ...common,
   name: "key-value",
   doc: "Clients read, write and compare-and-set the values of a few keys, each of which holds null at first.",
-  schema: z.strictObject({
-    ...settings,
-    keys: z
-      .int({ error: "expected a count of keys such as 3" })
-      .min(1)
-      .max(1_000)
-      .default(3)
-      .describe("how many keys: x, y, z, k4 and so on (default 3)"),
-  }),
+  schema: z.strictObject({ ...settings, keys }),
   draw: (settings, clients) => drawPlan(settings, clients, keyNames(settings.keys)),
   probes: (settings, client, round) => probeOps(client, round, keyNames(settings.keys)),
   finalReads({ keys }, nth) {
@@ -33,9 +36,33 @@ export const keyValue: Workload<Settings> = {
     return Array.from({ length: count }, (_, i) => ({ f: "read", key: names[(nth * count + i) % keys]! }));
   },
   model,
-  checkers: registerCheckers(model as Model, common.describe, (settings) =>
-    keyNames((settings as Settings).keys).map((key) => ({ f: "read", key })),
-  ),
+  checkers: registerCheckers(model as Model, common.describe, readAll),
+};
+
+const describeCell = (op: Op, result: unknown): string =>
+  op.f === "write" && op["value"] === null
+    ? `delete ${String(op["key"])}${result === undefined ? "" : " -> ok"}`
+    : common.describe(op, result);
+
+/** For stores without compare-and-set. A delete is a write of null, so the checkers of registers notice a value that comes back. */
+export const cells: Workload<Timed & Pick<Settings, "keys">> = {
+  name: "cells",
+  doc: "Clients read, write and delete the values of a few keys. A delete is a write of null, which each key holds at first.",
+  schema: z.strictObject({ ...timed, keys }),
+  withinUs,
+  check: checkTimed,
+  draw(settings, clients) {
+    const drawn = fc.record({ kind: fc.nat({ max: 9 }), key: fc.constantFrom(...keyNames(settings.keys)) });
+    return drawTimed(settings, clients, drawn, (number, { kind, key }) =>
+      kind < 5 ? { f: "read", key } : { f: "write", key, value: kind < 8 ? number : null },
+    );
+  },
+  probes: (settings, client, round) => probeOps(client, round, keyNames(settings.keys)),
+  model,
+  checkers: [converges("register", describeCell, readAll), staleness(model as Model, describeCell)].map(onRequest),
+  simpler: () => [],
+  history: common.history,
+  describe: describeCell,
 };
 
 function keyNames(count: number): readonly string[] {

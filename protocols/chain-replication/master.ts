@@ -7,22 +7,20 @@ import type { Configuration, Heartbeat, Stamp } from "./messages.ts";
 type Command = { readonly f: "configure"; readonly next: Configuration } | { readonly f: "renew"; readonly since: Stamp };
 
 /** A change counts only if it was made from the latest configuration. */
-function machineFor(chain: readonly NodeId[]): StateMachine<Configuration, Command> {
-  return {
-    init: { epoch: 1, chain, isExtending: false },
-    apply(current, command) {
-      const next = command.f === "configure" && command.next.epoch === current.epoch + 1 ? command.next : current;
-      return [next, next];
-    },
-    isRead: ({ f }) => f === "renew",
-  };
-}
+const machine: StateMachine<Configuration, Command> = {
+  init: { epoch: 0, chain: [], isExtending: false },
+  apply(current, command) {
+    const next = command.f === "configure" && command.next.epoch === current.epoch + 1 ? command.next : current;
+    return [next, next];
+  },
+  isRead: ({ f }) => f === "renew",
+};
 
 export class Master implements Node {
   protected readonly ctx: Context;
   private readonly leaseMs: Ms;
   private readonly raft: HostedRaft<Configuration, Command>;
-  private configuration: Configuration;
+  private configuration = machine.init;
 
   // While this master leads.
   private term: number | undefined;
@@ -34,8 +32,6 @@ export class Master implements Node {
   constructor(ctx: Context, options: Options) {
     this.ctx = ctx;
     this.leaseMs = options["lease"] as Ms;
-    const machine = machineFor([...ctx.nodes("server")]);
-    this.configuration = machine.init;
     // Leases are renewed by Raft's read index, whatever the chain's own option of that name says.
     this.raft = hostRaft(
       ctx,
@@ -66,7 +62,6 @@ export class Master implements Node {
 
   onStart(): void {
     this.raft.onStart();
-    this.ctx.fact("configured", this.configuration);
   }
 
   onTimer(name: string): void {
@@ -95,6 +90,7 @@ export class Master implements Node {
   private change(from: NodeId, caughtUpIn: number): Configuration | undefined {
     const { chain, isExtending } = this.configuration;
     const epoch = this.configuration.epoch + 1;
+    if (chain.length === 0) return { epoch, chain: [...this.ctx.nodes("server")], isExtending };
     const newTail = isExtending ? chain.at(-1) : undefined;
     const failed = chain.find((server) => this.hasFailed(server) && this.mayRemove(server, newTail));
     if (failed !== undefined) {

@@ -117,9 +117,12 @@ export const mutants: readonly Mutant[] = [
     { master: RemovesTheLastCopy },
     "The master removes the last server with the whole history while the new tail is still catching up (typical).",
   ),
-  mutant(
+  {
+    ...mutant(
     "forgets-old-leases",
     { master: ForgetsOldLeases },
     "A new master removes servers that it has not heard yet, although leases of its predecessor still run (typical).",
   ),
+    needs: { scenario: "chain-replication-new-master.yaml", why: "the default lease is over before an election and a change are done" },
+  },
 ];

@@ -40,10 +40,11 @@ export class Broker implements Node<Message> {
     }
     this.heartbeat();
     this.tick();
+    if (this.settings.flushMs > 0) this.flush();
   }
 
   protected newReplica(partition: Partition): Replica {
-    return new Replica(this.ctx, partition);
+    return new Replica(this.ctx, partition, this.settings.flushMs > 0);
   }
 
   protected newLeader(replica: Replica, state: PartitionState): Leader {
@@ -162,7 +163,13 @@ export class Broker implements Node<Message> {
 
   onTimer(name: string): void {
     if (name === "heartbeat") this.heartbeat();
+    else if (name === "flush") this.flush();
     else this.tick();
+  }
+
+  private flush(): void {
+    this.ctx.disk.sync();
+    this.ctx.setTimer("flush", this.settings.flushMs);
   }
 
   private heartbeat(): void {

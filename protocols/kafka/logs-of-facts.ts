@@ -21,7 +21,7 @@ export interface Committed extends Leads {
   readonly end: number;
 }
 
-/** Replicas flush before they state a fact, so a crash leaves their logs as they are known here, or longer. */
+/** Unless `log-flush-interval` is set, replicas flush before they state a fact, so a crash leaves their logs as they are known here, or longer. */
 export class Logs {
   private readonly logs = new Map<string, LogRecord[]>();
   private readonly committed = new Map<Partition, LogRecord[]>();

@@ -205,7 +205,7 @@ class KeepsItsEpoch extends Producer {
 const withReplica = (MutantClass: typeof Replica): Parts => ({
   broker: class extends Broker {
     protected override newReplica(partition: Partition): Replica {
-      return new MutantClass(this.ctx, partition);
+      return new MutantClass(this.ctx, partition, this.settings.flushMs > 0);
     }
   },
 });

@@ -12,9 +12,12 @@ export class Replica {
   readonly producers = new ProducerStates();
   /** All records before this offset are committed, as far as this replica knows. Consumers see only these. */
   highWatermark = 0;
+  private readonly flushesLater: boolean;
 
-  constructor(ctx: Context, partition: Partition) {
+  /** `flushesLater`: the broker syncs from time to time, and only replication protects a record until then. */
+  constructor(ctx: Context, partition: Partition, flushesLater = false) {
     this.ctx = ctx;
+    this.flushesLater = flushesLater;
     this.partition = partition;
     this.log = new PartitionLog(ctx.disk, partition);
   }
@@ -37,7 +40,7 @@ export class Replica {
   }
 
   protected flush(): void {
-    this.ctx.disk.sync();
+    if (!this.flushesLater) this.ctx.disk.sync();
   }
 
   /** Flushed as well, so that no record that is appended later can be taken for the continuation of a removed one. */

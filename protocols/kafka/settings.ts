@@ -22,6 +22,10 @@ export const options: Readonly<Record<string, OptionSpec>> = {
     default: false,
     doc: "If no in-sync replica is up, another one may lead, although it may lack committed records.",
   },
+  "log-flush-interval": {
+    default: "0ms",
+    doc: "0: a replica syncs records before it acknowledges them. Otherwise it acknowledges from the page cache, as Kafka does, and syncs this often; the lemmas about disks then do not hold.",
+  },
   "replica-lag-time-max": {
     default: "300ms",
     doc: "A follower that has not caught up for this long leaves the in-sync replicas.",
@@ -55,6 +59,7 @@ export interface Settings {
   readonly idempotent: boolean;
   readonly minInsyncReplicas: number;
   readonly unclean: boolean;
+  readonly flushMs: Ms;
   readonly lagMs: Ms;
   readonly fetchWaitMs: Ms;
   readonly heartbeatMs: Ms;
@@ -72,6 +77,7 @@ export function settingsOf(options: Options): Settings {
     idempotent: options["enable-idempotence"] === true,
     minInsyncReplicas: Number(options["min-insync-replicas"]),
     unclean: options["unclean-leader-election"] === true,
+    flushMs: Number(options["log-flush-interval"]),
     lagMs: Number(options["replica-lag-time-max"]),
     fetchWaitMs: Number(options["replica-fetch-wait-max"]),
     heartbeatMs: Number(options["broker-heartbeat-interval"]),

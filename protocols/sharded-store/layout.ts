@@ -19,7 +19,8 @@ export class Layout {
   /** Where the shards are at the start. */
   readonly directory: Directory;
 
-  constructor(servers: readonly NodeId[], options: Options) {
+  constructor(all: readonly NodeId[], options: Options) {
+    const servers = all.toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1));
     const count = Math.min(options["groups"] as number, servers.length);
     this.groups = Array.from({ length: count }, (_, group) => servers.filter((_id, i) => i % count === group));
     this.directory = Array.from({ length: options["shards"] as number }, (_, shard) => ({ group: shard % count, version: 0 }));

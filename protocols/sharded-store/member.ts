@@ -23,7 +23,7 @@ export abstract class Member {
 
   constructor(ctx: Context, options: Options, Machine = Group) {
     this.ctx = ctx;
-    this.layout = new Layout(ctx.nodes(), options);
+    this.layout = new Layout([ctx.id, ...ctx.peers], options);
     this.group = this.layout.groups.findIndex((members) => members.includes(ctx.id));
     this.moveEvery = options["move-every"] as typeof this.moveEvery;
     const machine = new Machine(this.group, this.layout);
@@ -94,7 +94,10 @@ export abstract class Member {
     else if (command.type === "Handover")
       this.tell(command.from, { type: "Installed", shard: command.shard, version: command.to.version });
     else if (command.type === "Prepare" && result !== null) this.tell(command.coordinator, result as Vote);
-    else if (command.type === "Move" && result !== null) this.tell(command.group, result as Handover);
+    else if (command.type === "Move" && result !== null) {
+      this.ctx.fact("released", { shard: command.shard, version: (result as Handover).to.version });
+      this.tell(command.group, result as Handover);
+    }
   }
 
   protected abstract onDecided(proposed: Decide, decided: Decide): void;
@@ -103,9 +106,8 @@ export abstract class Member {
     const { ctx, group } = this;
     if (command.type === "Prepare" && "lists" in (result as Vote)) ctx.fact("prepared", { txn: command.txn, group });
     else if (command.type === "Decision") ctx.fact("resolved", { txn: command.txn, group, outcome: command.outcome });
-    else if (command.type === "Move" || command.type === "Handover") {
-      const { shard, to } = result as Handover;
-      ctx.fact(command.type === "Move" ? "released" : "installed", { shard, version: to.version });
+    else if (command.type === "Handover") {
+      ctx.fact("installed", { shard: command.shard, version: command.to.version });
       ctx.sometimes("shard moved");
     }
   }

@@ -12,7 +12,10 @@ export const caughtUp: Invariant = {
   monitor: (cluster, fail) =>
     catchingUp(
       cluster.nodes.filter((node) => cluster.role(node) === "server"),
-      (reach) => ({ delivered: ({ index }: DeliveredFact, { node }: FactSource) => reach(node, index) }),
+      (reach) => {
+        const delivered = ({ index }: DeliveredFact, { node }: FactSource): void => reach(node, index);
+        return { delivered, restored: delivered };
+      },
       (node, index, committed) =>
         fail(
           `${node} has delivered ${index} transactions by the end, but ${committed} were committed before the heal.`,

@@ -10,6 +10,7 @@ export abstract class Ensemble extends Broadcast {
 
   onStart(): void {
     this.recover();
+    if (this.history.snapshot.index > 0) this.restore(this.history.snapshot);
     this.lookForLeader();
   }
 
@@ -51,6 +52,7 @@ export abstract class Ensemble extends Broadcast {
     else if (message.type === "PING") this.ctx.send(from, { type: "PING", sessions: this.takeTouched() });
     else if (this.phase === "synchronisation") {
       if (message.type === "TRUNC") this.onTrunc(message);
+      else if (message.type === "SNAP") this.onSnap(message);
       else if (message.type === "DIFF") this.onDiff(message);
       else if (message.type === "NEWLEADER") this.onNewLeader(from, message);
     } else if (this.phase === "broadcast") {

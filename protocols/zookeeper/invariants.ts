@@ -37,8 +37,8 @@ const completeLeaders: Invariant = {
         delivered(fact: DeliveredFact): void {
           committed[fact.index - 1] ??= fact;
         },
-        leads({ epoch, zxids }: LeadsFact, { node }: FactSource): void {
-          const missing = committed.find((fact, i) => fact.epoch < epoch && zxids[i] !== fact.zxid)?.zxid;
+        leads({ epoch, zxids, skipped = 0 }: LeadsFact, { node }: FactSource): void {
+          const missing = committed.slice(skipped).find((fact, i) => fact.epoch < epoch && zxids[i] !== fact.zxid)?.zxid;
           if (missing !== undefined)
             fail(`${node} leads epoch ${epoch} without the transaction ${missing}, which was committed.`, "committed-missing", {
               node,

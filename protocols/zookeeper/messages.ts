@@ -5,7 +5,7 @@
 
 import type { Ms, NodeId } from "../../harness/protocol.ts";
 import type { ConnectionId } from "./client-messages.ts";
-import type { Change, Path, SessionId, Txn } from "./tree.ts";
+import type { Change, Path, SessionId, Tree, Txn } from "./tree.ts";
 import type { Zxid } from "./zxid.ts";
 
 /** A client's request, on its way through the leader. Not present where the leader itself closes a session. */
@@ -21,6 +21,13 @@ export interface Entry {
   readonly zxid: Zxid;
   readonly txn: Txn;
   readonly origin: Origin | null;
+}
+
+/** The tree after the first `index` transactions, of which `zxid` is the last. Also the fact "restored", without the tree. */
+export interface Snapshot {
+  readonly index: number;
+  readonly zxid: Zxid;
+  readonly tree: Tree;
 }
 
 // ---- Election -----------------------------------------------------------------------------------------------------
@@ -77,6 +84,12 @@ export interface AckEpoch extends Recency {
 export interface Trunc {
   readonly type: "TRUNC";
   readonly zxid: Zxid;
+}
+
+/** Replaces the follower's history: the leader's log no longer reaches back to where that ends. */
+export interface Snap {
+  readonly type: "SNAP";
+  readonly snapshot: Snapshot;
 }
 
 /** The transactions that the follower lacks. */
@@ -154,6 +167,7 @@ export type Message =
   | LeaderInfo
   | AckEpoch
   | Trunc
+  | Snap
   | Diff
   | NewLeader
   | UpToDate
@@ -176,9 +190,11 @@ export interface RecoveredFact extends Recency {
 export interface LeadsFact {
   readonly epoch: number;
   readonly zxids: readonly Zxid[];
+  /** How many transactions come before `zxids`. They are in its snapshot, whose last one is the first of `zxids`. */
+  readonly skipped?: number;
 }
 
-/** "delivered": the transaction at this place of the history was applied. A restarted server delivers from the first one again. */
+/** "delivered": the transaction at this place of the history was applied. A restarted server delivers from its snapshot on again. */
 export interface DeliveredFact {
   readonly index: number;
   readonly zxid: Zxid;

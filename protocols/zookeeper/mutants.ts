@@ -3,6 +3,7 @@
 import type { Mutant } from "../../harness/protocol.ts";
 import { recipeMutants } from "./mutants/recipes.ts";
 import { sessionMutants } from "./mutants/sessions.ts";
+import { snapshotMutants } from "./mutants/snapshots.ts";
 import { zabMutants } from "./mutants/zab.ts";
 
-export const mutants: readonly Mutant[] = [...zabMutants, ...sessionMutants, ...recipeMutants];
+export const mutants: readonly Mutant[] = [...zabMutants, ...sessionMutants, ...recipeMutants, ...snapshotMutants];

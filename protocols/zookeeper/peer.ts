@@ -20,6 +20,9 @@ export abstract class Peer {
   /** How long a session lives on without a word from its client. */
   protected readonly sessionTimeoutMs: Ms;
 
+  /** After how many transactions it takes a snapshot; 0: never. */
+  protected readonly snapCount: number;
+
   protected state: PeerState = "LOOKING";
   protected leader: NodeId | undefined;
   protected readonly history: History;
@@ -34,6 +37,7 @@ export abstract class Peer {
     this.initLimitMs = Number(options["init-limit"]);
     this.syncLimitMs = Number(options["sync-limit"]);
     this.sessionTimeoutMs = Number(options["session-timeout"]);
+    this.snapCount = Number(options["snap-count"] ?? 0);
     this.history = new History(ctx.disk);
   }
 

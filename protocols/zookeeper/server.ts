@@ -22,7 +22,7 @@
 
 import type { Node, NodeId } from "../../harness/protocol.ts";
 import type { Answer, Call, Connect, ConnectionId, FromClient, Read, Result, Watch, WatchedEvent } from "./client-messages.ts";
-import type { ClosedFact, Entry, Message, Revalidate, Validated } from "./messages.ts";
+import type { ClosedFact, Entry, Message, Revalidate, Snapshot, Validated } from "./messages.ts";
 import { Sessions } from "./sessions.ts";
 import { apply, childrenOf, ephemeralsOf, type Path, type SessionId, type Tree, type Txn } from "./tree.ts";
 import { Watches } from "./watches.ts";
@@ -234,6 +234,26 @@ export class Server extends Sessions implements Node<Message | FromClient> {
     if (origin === null || connection?.id !== origin.connection || connection.cxid !== origin.cxid) return;
     if (txn.f === "createSession") this.open(origin.client, connection, zxid);
     else this.answer(origin.client, connection, resultOf(txn));
+  }
+
+  /** A server takes a snapshot only of what it has delivered, which is committed. */
+  protected override deliverUpTo(zxid: Zxid): void {
+    super.deliverUpTo(zxid);
+    const { history, delivered, snapCount } = this;
+    if (snapCount === 0 || delivered < history.snapshot.index + snapCount) return;
+    const snapshot = this.snapshot();
+    history.replace(snapshot, history.after(snapshot.index));
+    this.ctx.sometimes("snapshot taken");
+  }
+
+  protected snapshot(): Snapshot {
+    return { index: this.delivered, zxid: this.lastApplied, tree: this.tree };
+  }
+
+  protected override restore(snapshot: Snapshot): void {
+    super.restore(snapshot);
+    this.tree = snapshot.tree;
+    this.lastApplied = snapshot.zxid;
   }
 
   protected applyTxn(zxid: Zxid, txn: Txn): Tree {

@@ -2,7 +2,7 @@
 
 import type { FactSource, Monitor, NodeId } from "../../harness/protocol.ts";
 import { sharedAmongMonitors } from "../monitoring/index.ts";
-import type { DeliveredFact } from "./messages.ts";
+import type { DeliveredFact, Snapshot } from "./messages.ts";
 import { apply, emptyTree, type Tree } from "./tree.ts";
 import { noZxid, type Zxid } from "./zxid.ts";
 
@@ -31,6 +31,7 @@ export class States {
   follow(): Monitor {
     return {
       facts: {
+        restored: ({ zxid }: Snapshot, { node }: FactSource) => void this.delivered.set(node, zxid),
         delivered: ({ index, zxid, txn }: DeliveredFact, { node }: FactSource) => {
           this.delivered.set(node, zxid);
           this.previous = index === this.length + 1 ? this.latest : undefined;

@@ -6,8 +6,8 @@
 
 import type { NodeId } from "../../harness/protocol.ts";
 import { Discovery, type Learner } from "./discovery.ts";
-import type { Diff, Entry, LeadsFact, NewLeader, Trunc } from "./messages.ts";
-import { noZxid, type Zxid } from "./zxid.ts";
+import type { Diff, Entry, LeadsFact, NewLeader, Snap, Snapshot, Trunc } from "./messages.ts";
+import type { Zxid } from "./zxid.ts";
 
 export abstract class Synchronisation extends Discovery {
   /** How many transactions of the history this server has delivered. */
@@ -18,7 +18,9 @@ export abstract class Synchronisation extends Discovery {
   protected override beginSynchronisation(): void {
     const epoch = this.epoch!;
     this.enterEpoch(epoch);
-    const fact: LeadsFact = { epoch, zxids: this.history.after(0).map(({ zxid }) => zxid) };
+    const { index, zxid } = this.history.snapshot;
+    const zxids = this.history.after(0).map((entry) => entry.zxid);
+    const fact: LeadsFact = index === 0 ? { epoch, zxids } : { epoch, zxids: [zxid, ...zxids], skipped: index - 1 };
     this.ctx.fact("leads", fact);
     for (const [id, learner] of this.learners) if (learner.recency !== undefined) this.synchronise(id, learner);
     this.countAcks();
@@ -34,8 +36,9 @@ export abstract class Synchronisation extends Discovery {
     const { history } = this;
     const { lastZxid } = learner.recency!;
     const common = history.lengthUpTo(lastZxid);
-    const zxid = history.at(common - 1)?.zxid ?? noZxid;
-    if (zxid !== lastZxid) this.sendTrunc(id, zxid);
+    const zxid = history.at(common - 1)?.zxid ?? history.snapshot.zxid;
+    if (lastZxid < history.snapshot.zxid) this.ctx.send(id, { type: "SNAP", snapshot: history.snapshot });
+    else if (zxid !== lastZxid) this.sendTrunc(id, zxid);
     if (common < history.length) this.ctx.send(id, { type: "DIFF", entries: history.after(common) });
     this.ctx.send(id, { type: "NEWLEADER", epoch: this.epoch! });
     learner.synchronised = true;
@@ -50,6 +53,19 @@ export abstract class Synchronisation extends Discovery {
 
   protected onTrunc({ zxid }: Trunc): void {
     this.history.truncate(this.history.lengthUpTo(zxid));
+  }
+
+  /** On disk at once: the follower reports this history from now on, also if the synchronisation breaks off. */
+  protected onSnap({ snapshot }: Snap): void {
+    this.ctx.sometimes("follower got a snapshot");
+    this.history.replace(snapshot, []);
+    this.restore(snapshot);
+  }
+
+  /** Takes the state of a snapshot, from the leader or from its own disk. */
+  protected restore({ index, zxid }: Snapshot): void {
+    this.delivered = index;
+    this.ctx.fact("restored", { index, zxid });
   }
 
   protected onDiff({ entries }: Diff): void {

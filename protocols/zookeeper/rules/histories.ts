@@ -16,6 +16,8 @@ import type {
   Proposal,
   Recency,
   RecoveredFact,
+  Snap,
+  Snapshot,
   Trunc,
   UpToDate,
 } from "../messages.ts";
@@ -115,6 +117,7 @@ export const reportsAreTrue: Invariant = {
       },
       receives: {
         TRUNC: ({ zxid }: Trunc, receiving: Receiving) => receive(receiving, zxid),
+        SNAP: ({ snapshot }: Snap, receiving: Receiving) => receive(receiving, snapshot.zxid),
         DIFF: ({ entries }: Diff, receiving: Receiving) => receive(receiving, entries.at(-1)?.zxid),
         NEWLEADER: (_: object, receiving: Receiving) => receive(receiving),
         PROPOSAL: ({ entry }: Proposal, receiving: Receiving) => receive(receiving, entry.zxid),
@@ -154,7 +157,7 @@ export const followersGetTheHistory: Invariant = {
   name: "followers get the history",
   lemma: true,
   states:
-    "TRUNC and DIFF turn the history that a follower has reported into the leader's. Proposals continue it without a gap, and no commit goes beyond it.",
+    "TRUNC, SNAP and DIFF turn the history that a follower has reported into the leader's. Proposals continue it without a gap, and no commit goes beyond it.",
   monitor(_cluster, fail) {
     /** By epoch: the end of the history with which it began. */
     const starts = new Map<number, Zxid>();
@@ -190,6 +193,9 @@ export const followersGetTheHistory: Invariant = {
         TRUNC({ zxid }: Trunc, sending: Sending) {
           const link = linkOf(sending);
           link.joining = Math.min(link.joining, zxid);
+        },
+        SNAP({ snapshot }: Snap, sending: Sending) {
+          linkOf(sending).joining = snapshot.zxid;
         },
         DIFF({ entries }: Diff, sending: Sending) {
           const link = linkOf(sending);
@@ -243,6 +249,7 @@ export const commitsAreDelivered: Invariant = {
       return {
         facts: {
           leads: (_: object, { node }: FactSource) => void acknowledged.delete(node),
+          restored: ({ index }: Snapshot, { node }: FactSource) => void counts.set(node, index),
           delivered({ index, zxid }: DeliveredFact, { node }: FactSource) {
             const last = counts.get(node) ?? 0;
             counts.set(node, index);
