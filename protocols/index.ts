@@ -3,13 +3,12 @@
 import type { Protocol } from "../harness/protocol.ts";
 import { abdRegister } from "./abd-register/index.ts";
 import { benOr } from "./ben-or/index.ts";
-import { chainReplication } from "./chain-replication/index.ts";
-import { cassandra } from "./cassandra/index.ts";
-import { fileSystem } from "./file-system/index.ts";
-import { streamProcessor } from "./stream-processor/index.ts";
 import { cache } from "./cache/index.ts";
+import { cassandra } from "./cassandra/index.ts";
+import { chainReplication } from "./chain-replication/index.ts";
 import { chubby } from "./chubby/index.ts";
 import { failureDetector, swim } from "./failure-detector/index.ts";
+import { fileSystem } from "./file-system/index.ts";
 import { floodSet } from "./floodset/index.ts";
 import { kafka } from "./kafka/index.ts";
 import { loadBalancer, loadBalancerOnStreams } from "./load-balancer/index.ts";
@@ -24,6 +23,7 @@ import { primaryBackup } from "./primary-backup/index.ts";
 import { raft } from "./raft/index.ts";
 import { serviceRegistry } from "./service-registry/index.ts";
 import { shardedStore } from "./sharded-store/index.ts";
+import { streamProcessor } from "./stream-processor/index.ts";
 import { twoPhaseCommit } from "./two-phase-commit/index.ts";
 import { zookeeper } from "./zookeeper/index.ts";
 

@@ -12,5 +12,5 @@ check: [bounded-staleness]
 limits: { staleness: 120ms }
 runs: 30
 cases:
-  web-alone: { mutant: leaves-deletes-to-the-web, expect: { violation: bounded-staleness, within: 100 runs } }
+  web-alone: { mutant: leaves-deletes-to-the-web, expect: { violation: bounded-staleness, within: 30 runs } }
   from-the-log: { expect: valid }

@@ -11,5 +11,5 @@ faults:
 check: [no resurrection]
 runs: 30
 cases:
-  kept-for-ever: { mutant: hints-never-expire, expect: { violation: no resurrection, within: 100 runs } }
+  kept-for-ever: { mutant: hints-never-expire, expect: { violation: no resurrection, within: 30 runs } }
   expiring: { expect: valid, reach: [tombstone purged, hint delivered] }

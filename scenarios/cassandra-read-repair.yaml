@@ -8,7 +8,7 @@ network: { latency: { heavy-tail: { min: 1ms, median: 3ms, max: 300ms } } }
 faults:
   - { name: lossy, loss: all, clients: keep, share: 40% }
 check: [linearizable]
-runs: 30
+runs: 60
 cases:
-  in-the-background: { mutant: repairs-in-the-background, expect: { violation: linearizable, within: 100 runs } }
+  in-the-background: { mutant: repairs-in-the-background, expect: { violation: linearizable, within: 60 runs } }
   blocking: { expect: valid, reach: [read repair] }

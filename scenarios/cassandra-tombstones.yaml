@@ -13,6 +13,6 @@ runs: 30
 cases:
   collected-too-early:
     options: { only-purge-repaired-tombstones: false }
-    expect: { violation: no resurrection, within: 50 runs }
+    expect: { violation: no resurrection, within: 30 runs }
   grace-longer-than-the-outage: { options: { only-purge-repaired-tombstones: false, gc-grace: 10s } }
   only-after-repair: { expect: valid }

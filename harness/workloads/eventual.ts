@@ -92,7 +92,10 @@ export const records = judgedBy(
   { append: (value) => ({ f: "append", value }), read },
   (describe) =>
     anomalyChecker(
-      { name: "records-kept", demands: "Each read has every record that was acknowledged before it, none twice, and none that nobody appended." },
+      {
+        name: "records-kept",
+        demands: "Each read has every record that was acknowledged before it, none twice, and none that nobody appended.",
+      },
       describe,
       ({ history }) => checkRecords(history),
     ),
@@ -109,7 +112,8 @@ const emitted = judgedBy(
     anomalyChecker(
       {
         name: "sequential-output",
-        demands: "The output is that of a run which handles one event after the other, and in the end it has every acknowledged event.",
+        demands:
+          "The output is that of a run which handles one event after the other, and in the end it has every acknowledged event.",
         lastReads: () => [read()],
       },
       (op, result) => (Array.isArray(result) ? `read -> ${result.length} rows` : describe(op, result)),
@@ -117,4 +121,7 @@ const emitted = judgedBy(
     ),
 );
 
-export const events: Workload<Timed> = { ...emitted, probes: (_settings, client, round) => [emit(probeNumber(client, round)), read()] };
+export const events: Workload<Timed> = {
+  ...emitted,
+  probes: (_settings, client, round) => [emit(probeNumber(client, round)), read()],
+};

@@ -13,6 +13,7 @@ export const abdRegister: Protocol = {
     "Attiya, Bar-Noy, Dolev, Sharing Memory Robustly in Message-Passing Systems (JACM 1995); several writers: Lynch, Shvartsman, Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts (FTCS 1997)",
   assumes:
     "Asynchronous datagrams, which may be lost, duplicated, delayed and reordered. Servers crash and recover from disk. Fewer than half stay down.",
+  leavesOut: "The paper's bounded timestamps, as these grow without limit, and changes of the set of servers.",
   transport: "datagram",
   roles: [{ name: "replica", default: 5, min: 1 }],
   workloads: ["register", "key-value"],

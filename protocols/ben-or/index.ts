@@ -13,6 +13,8 @@ export const benOr: Protocol = {
     "Ben-Or, Another Advantage of Free Choice: Completely Asynchronous Agreement Protocols (PODC 1983), protocol A; Aguilera, Toueg, The Correctness Proof of Ben-Or's Randomized Consensus Algorithm (Distributed Computing 2012)",
   assumes:
     "Fewer than half of the servers are down at a time. Messages may be lost, duplicated and delayed without bound. No clocks. Synced data survives a crash. Agreement always holds; termination has probability 1.",
+  leavesOut:
+    "The paper's protocol B for Byzantine servers, and shared coins, so the expected number of rounds grows quickly with the number of servers.",
   transport: "datagram",
   roles: [{ name: "server", default: 5, min: 1 }],
   workloads: ["propose"],

@@ -20,7 +20,10 @@ const noStaleSet: Invariant = {
         filled({ key, version }: Versioned, { node }: FactSource) {
           const known = invalidated.get(key) ?? 0;
           if (version < known)
-            fail(`${node} was filled with version ${version} of ${key} after the delete for version ${known}.`, "stale-set", { node, key });
+            fail(`${node} was filled with version ${version} of ${key} after the delete for version ${known}.`, "stale-set", {
+              node,
+              key,
+            });
         },
       },
     };

@@ -103,11 +103,12 @@ export const mutants: readonly Mutant[] = [
     { web: ComparesWithTheCache },
     "A web server checks a cached value and then writes to the database, which loses a concurrent update (typical).",
   ),
-  { ...mutant(
-    "leaves-deletes-to-the-web",
-    { database: LeavesDeletesToTheWeb },
-    "Only the web server deletes. If it dies after the commit, or its message is lost, nobody does (the paper's reason for mcsqueal, §4.1).",
-  ),
+  {
+    ...mutant(
+      "leaves-deletes-to-the-web",
+      { database: LeavesDeletesToTheWeb },
+      "Only the web server deletes. If it dies after the commit, or its message is lost, nobody does (the paper's reason for mcsqueal, §4.1).",
+    ),
     needs: { scenario: "cache-lost-delete.yaml", why: "the general scenario allows reads as old as the time to live" },
   },
   mutant(

@@ -8,7 +8,10 @@ export const options = {
     default: true,
     doc: "A miss gives one web server the right to fill the key, and a delete takes it away (§3.2.1). Without leases, all who miss load and set.",
   },
-  ttl: { default: "1s", doc: "How long a value is served, counted from the miss that led to it. It bounds the staleness of reads." },
+  ttl: {
+    default: "1s",
+    doc: "How long a value is served, counted from the miss that led to it. It bounds the staleness of reads.",
+  },
   writes: {
     default: "around",
     choices: ["around", "behind"],

@@ -105,7 +105,16 @@ export class Coordinator extends Replica implements Node<Message, Op> {
     const replicas = op.f === "read" && op.replica !== undefined ? [all[(Number(op.replica.slice(1)) - 1) % all.length]!] : all;
     const needs = blockFor(readLevel, replicas.length);
     const startedMs = this.ctx.now();
-    const operation: Operation = { request, key, replicas, startedMs, rows: new Map(), written: new Set(), needs, isAnswered: false };
+    const operation: Operation = {
+      request,
+      key,
+      replicas,
+      startedMs,
+      rows: new Map(),
+      written: new Set(),
+      needs,
+      isAnswered: false,
+    };
     this.operations.set(request.id, operation);
     if (op.f === "write" && !hasVectorClocks) this.write(operation, op.value, []);
     else this.ask(operation);

@@ -76,7 +76,9 @@ export const mutants: readonly Mutant[] = [
     "repairs-in-the-background",
     RepairsInTheBackground,
     "A read is answered before its repair, so a later quorum read can show an older value (CASSANDRA-2494).",
-    { needs: { scenario: "cassandra-read-repair.yaml", why: "two reads must follow each other while a write is at one replica" } },
+    {
+      needs: { scenario: "cassandra-read-repair.yaml", why: "two reads must follow each other while a write is at one replica" },
+    },
   ),
   mutant(
     "counts-hints",

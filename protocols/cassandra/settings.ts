@@ -14,7 +14,11 @@ export const options = {
     choices: ["last-write-wins", "vector-clocks"],
     doc: "Which version stays: the one with the greatest timestamp, or all that no write has seen, as siblings (Dynamo §4.4).",
   },
-  "hinted-handoff": { default: true, vary: [false], doc: "A coordinator keeps the writes that a replica missed, and sends them later." },
+  "hinted-handoff": {
+    default: true,
+    vary: [false],
+    doc: "A coordinator keeps the writes that a replica missed, and sends them later.",
+  },
   "repair-every": { default: "500ms", doc: "How often a node sends its Merkle trees to the others." },
   "gc-grace": { default: "1500ms", doc: "How long a tombstone is kept, and how long a hint is valid (gc_grace_seconds)." },
   "only-purge-repaired-tombstones": {

@@ -37,7 +37,9 @@ export function clockOf(row: Row): VectorClock {
 /** What an application makes of siblings: the union of sets, as in Dynamo's shopping cart, and otherwise the newest. */
 export function resolve(row: Row): Value {
   const values = row.map(({ value }) => value);
-  return values.some(Array.isArray) ? [...new Set(values.flatMap((value) => value ?? []))].sort((a, b) => a - b) : (values[0] ?? null);
+  return values.some(Array.isArray)
+    ? [...new Set(values.flatMap((value) => value ?? []))].sort((a, b) => a - b)
+    : (values[0] ?? null);
 }
 
 export const isTombstone = (row: Row): boolean => row.length === 1 && row[0]!.value === null;

@@ -119,10 +119,13 @@ export const mutants: readonly Mutant[] = [
   ),
   {
     ...mutant(
-    "forgets-old-leases",
-    { master: ForgetsOldLeases },
-    "A new master removes servers that it has not heard yet, although leases of its predecessor still run (typical).",
-  ),
-    needs: { scenario: "chain-replication-new-master.yaml", why: "the default lease is over before an election and a change are done" },
+      "forgets-old-leases",
+      { master: ForgetsOldLeases },
+      "A new master removes servers that it has not heard yet, although leases of its predecessor still run (typical).",
+    ),
+    needs: {
+      scenario: "chain-replication-new-master.yaml",
+      why: "the default lease is over before an election and a change are done",
+    },
   },
 ];

@@ -16,6 +16,8 @@ export const chubby: Protocol = {
   paper: "Burrows, The Chubby lock service for loosely-coupled distributed systems, OSDI 2006",
   assumes:
     "Two clocks differ by at most 1 % over a lease. The resource needs no timing assumption if it checks sequencers; otherwise no message may take longer than the lock-delay.",
+  leavesOut:
+    "Directories, access control, ephemeral files, shared locks, proxies, partitioning, mirrors and backups. The log is Raft's, where Chubby has Paxos.",
   transport: "datagram",
   roles: [
     { name: "server", default: 5, min: 1 },

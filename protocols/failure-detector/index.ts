@@ -15,6 +15,7 @@ export const failureDetector: Protocol = {
     "Chandra, Toueg, Unreliable Failure Detectors for Reliable Distributed Systems (JACM 1996); Hayashibara, Défago, Yared, Katayama, The φ Accrual Failure Detector (SRDS 2004)",
   assumes:
     "Messages may be lost, delayed and duplicated, and servers may crash and restart. Suspicions are accurate once messages arrive in time; until then there are false alarms. A server's stopwatch is at most a quarter too fast or too slow.",
+  leavesOut: "Changes of the set of servers, gossip of heartbeats, and the consensus that Chandra and Toueg build on a detector.",
   transport: "datagram",
   roles: [{ name: "server", default: 5, min: 1 }],
   workloads: ["members"],

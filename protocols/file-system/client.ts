@@ -1,6 +1,14 @@
 /** The client library. It appends by trying until one try succeeds, so a record is in the file at least once (§3.3). */
 
-import { type ClientContext, type ClientPolicy, type Node, type NodeId, never, type Options, type Request } from "../../harness/protocol.ts";
+import {
+  type ClientContext,
+  type ClientPolicy,
+  type Node,
+  type NodeId,
+  never,
+  type Options,
+  type Request,
+} from "../../harness/protocol.ts";
 import type { FileRecord, Location, Message, Records, ToClient } from "./messages.ts";
 
 type Op = { readonly f: "append"; readonly value: unknown } | { readonly f: "read" };
@@ -76,7 +84,8 @@ export class Client implements Node<ToClient, Op> {
       case "Chunks":
         this.locations = message.locations;
         for (const { chunk, version, replicas } of message.locations)
-          if (!this.data.has(chunk)) this.ctx.send(this.ctx.random.pick(replicas), { type: "Read", call: this.call, chunk, version });
+          if (!this.data.has(chunk))
+            this.ctx.send(this.ctx.random.pick(replicas), { type: "Read", call: this.call, chunk, version });
         this.answerIfRead();
         break;
       case "Data":
@@ -95,7 +104,10 @@ export class Client implements Node<ToClient, Op> {
     const distinct = [...new Map(found.map((record) => [record.id, record])).values()];
     if (distinct.length < found.length) this.ctx.sometimes("record appended twice");
     const records = this.options["readers"] === "filter" ? distinct : found;
-    this.ctx.reply(this.end(), records.map(({ value }) => value));
+    this.ctx.reply(
+      this.end(),
+      records.map(({ value }) => value),
+    );
   }
 
   private end(): Request<Op> {

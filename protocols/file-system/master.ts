@@ -71,7 +71,8 @@ export class Master implements Node<ToMaster> {
       }
       case "FindChunks": {
         const locations = this.chunks.filter(({ version }) => version > 0).map((chunk) => this.locate(chunk));
-        if (locations.every(({ replicas }) => replicas.length > 0)) this.ctx.send(from, { type: "Chunks", call: message.call, locations });
+        if (locations.every(({ replicas }) => replicas.length > 0))
+          this.ctx.send(from, { type: "Chunks", call: message.call, locations });
         break;
       }
       default:
@@ -87,7 +88,11 @@ export class Master implements Node<ToMaster> {
   }
 
   protected locate(chunk: Chunk): Location {
-    return { chunk: chunk.chunk, version: chunk.version, replicas: this.alive().filter((server) => this.isCurrent(server, chunk)) };
+    return {
+      chunk: chunk.chunk,
+      version: chunk.version,
+      replicas: this.alive().filter((server) => this.isCurrent(server, chunk)),
+    };
   }
 
   private onHeartBeat(from: NodeId, sentMs: Ms, reported: Server["versions"]): void {
@@ -95,7 +100,8 @@ export class Master implements Node<ToMaster> {
     const versions = { ...this.servers.get(from)?.versions };
     for (const { chunk } of this.chunks) versions[chunk] = Math.max(versions[chunk] ?? 0, reported[chunk] ?? 0);
     this.servers.set(from, { heardMs: this.ctx.elapsed(), sentMs, versions });
-    for (const chunk of this.chunks) if (chunk.round !== undefined && this.isRaised(chunk, chunk.round.replicas)) this.grant(chunk);
+    for (const chunk of this.chunks)
+      if (chunk.round !== undefined && this.isRaised(chunk, chunk.round.replicas)) this.grant(chunk);
     this.sendLeases(from);
   }
 
@@ -132,7 +138,10 @@ export class Master implements Node<ToMaster> {
     if (chunk.version > 0) this.count(chunk, current.length);
     if (chunk.version > 0 && isLeased && has >= Math.min(goal, alive.length)) return;
     // A primary that is alive stays, and the new version ends its lease. That of a dead one is over.
-    const kept = new Set([...(lease?.replicas.filter((server) => current.includes(server)) ?? []), ...this.ctx.random.shuffle(current)]);
+    const kept = new Set([
+      ...(lease?.replicas.filter((server) => current.includes(server)) ?? []),
+      ...this.ctx.random.shuffle(current),
+    ]);
     const replicas = [...kept, ...this.copiesFor(alive.filter((server) => !kept.has(server)))].slice(0, goal);
     // No record is acknowledged with a single copy.
     if (current.length === 0 || replicas.length < Math.min(2, goal)) return;

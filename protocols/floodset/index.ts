@@ -13,6 +13,7 @@ export const floodSet: Protocol = {
     "Lynch, Distributed Algorithms (1996), section 6.2.1; the bound of f + 1 rounds: Fischer, Lynch, A Lower Bound for the Time to Assure Interactive Consistency (IPL 1982)",
   assumes:
     "No message is lost or takes longer than a known bound, and a round is longer than two such delays. No pauses, and little clock drift. At most f servers are faulty during a decision: those that crash while it is made, even while sending, and those that restarted less than f + 2 rounds before. If servers restart, n > 2f.",
+  leavesOut: "Stopping early, the variant that sends fewer values, and Byzantine servers.",
   transport: "datagram",
   roles: [{ name: "server", default: 5, min: 1 }],
   workloads: ["propose"],

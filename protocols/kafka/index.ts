@@ -16,6 +16,8 @@ export const kafka: Protocol = {
     "Kreps, Narkhede, Rao, Kafka: a Distributed Messaging System for Log Processing (NetDB 2011); Wang et al., Building a Replicated Logging System with Apache Kafka (VLDB 2015); KIP-98, KIP-101, KIP-279, KIP-497, KIP-595",
   assumes:
     "Messages may be lost, duplicated, delayed and reordered, although Kafka runs on TCP. Brokers and the controller crash and restart with everything that they had flushed to disk. With acks=all no acknowledged record is lost while one in-sync replica keeps its disk; a partition without an in-sync replica waits for one.",
+  leavesOut:
+    "Transactions, compaction and retention, reassignment of partitions, and eligible leader replicas (KIP-966). There is one topic, one consumer group and one controller, and every broker has every partition.",
   transport: "datagram",
   roles: [
     { name: "broker", default: 3, min: 2 },

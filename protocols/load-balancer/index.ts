@@ -18,6 +18,7 @@ export const loadBalancer: Protocol = {
     "Least connections as in HAProxy and Linux Virtual Server (Zhang 2000); Mitzenmacher, The Power of Two Choices in Randomized Load Balancing (2001); Karger et al., Consistent Hashing and Random Trees (STOC 1997); Mirrokni, Thorup, Zadimoghaddam, Consistent Hashing with Bounded Loads (SODA 2018); smooth weighted round-robin of nginx (2012)",
   assumes:
     "Asynchronous datagrams, which may be lost, duplicated and late. Workers crash, pause and return. The balancer may crash and forgets its open requests. A late worker cannot be told from a dead one, so work may be executed twice, but it is answered once.",
+  leavesOut: "HTTP and TLS, slow start, rate limits, and state shared between balancers.",
   transport: "datagram",
   roles: [
     { name: "balancer", default: 1, min: 1, max: 1 },
@@ -68,6 +69,7 @@ export const loadBalancerOnStreams: Protocol = {
     "The load balancer over connections, as in HAProxy and nginx. A worker whose connection breaks is lost at once; one that fails silently is found by health checks.",
   assumes:
     "Ordered connections that may break at any time, noticed by both ends, one, or none. Workers crash, pause and return. The balancer may crash and forgets its open requests.",
+  leavesOut: "HTTP and TLS, pools of connections, slow start, rate limits, and state shared between balancers.",
   transport: "stream",
   goals: [...(loadBalancer.goals ?? []), "connection lost with open requests"],
   mutants: mutantsOnStreams,

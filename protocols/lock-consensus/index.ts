@@ -15,6 +15,7 @@ export const lockConsensus: Protocol = {
     "Ongaro, Consensus: Bridging Theory and Practice (thesis), 2014, §6.3; Gray, Cheriton, Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency, SOSP 1989; Kleppmann, How to do distributed locking, 2016",
   assumes:
     "As for Raft, with arbitrary server clocks. Over a lease, the clocks of a client and a server differ by at most 1 %. The resource needs no timing assumption, because it checks tokens.",
+  leavesOut: "Shared locks, watches, and the key-value store that etcd and Consul have around their locks.",
   transport: "datagram",
   roles: [
     { name: "server", default: 5, min: 1 },

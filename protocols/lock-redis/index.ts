@@ -55,6 +55,8 @@ export const lockRedis: Protocol = {
     "Redis documentation, Distributed Locks with Redis (the single-instance lock); Kleppmann, How to do distributed locking, and Sanfilippo, Is Redlock safe? (both 2016)",
   assumes:
     "Clocks that differ by less than 1 % over a lease, and a server that syncs its grants. The resource additionally needs clients that are never paused beyond a lease, or fencing.",
+  leavesOut:
+    "All of Redis but the commands of the lock, and what libraries add: re-entrant and fair locks, and waiting by publish and subscribe.",
   roles: [{ name: "redis", default: 1, min: 1, max: 1 }, resource],
   options,
   ...nodesOf(single),
@@ -72,6 +74,8 @@ export const lockRedisReplicated: Protocol = {
     "Redis documentation, Distributed Locks with Redis (Why failover-based implementations are not enough), High availability with Redis Sentinel, and WAIT",
   assumes:
     "The assumptions of lock-redis. Mutual exclusion also requires that the primary waits for the replica that would be promoted, and that this one syncs before it acknowledges. Without waiting, only fencing protects the resource.",
+  leavesOut:
+    "A quorum of sentinels and their election of a leader, Redis Cluster, and all of Redis but the commands of the lock.",
   roles: [{ name: "redis", default: 2, min: 2 }, { name: "sentinel", default: 1, min: 1, max: 1 }, resource],
   options: {
     ...options,
@@ -102,6 +106,7 @@ export const redlock: Protocol = {
     "Sanfilippo, Distributed Locks with Redis (the Redlock algorithm); Kleppmann, How to do distributed locking, and Sanfilippo, Is Redlock safe? (both 2016)",
   assumes:
     "Clocks that differ by less than 1 % over a lease, and servers that sync their grants or stay silent for a lease after a restart. A minority may stay down if `back-off` varies by at least twice `try`. Otherwise rivals can starve each other, as each keeps its partial grants while it waits for the dead servers. The resource additionally needs clients that are never paused beyond a lease, or fencing.",
+  leavesOut: "All of Redis but the commands of the lock, replicas of the servers, and changes of their set.",
   roles: [{ name: "redis", default: 5, min: 1 }, resource],
   options: {
     ...options,

@@ -14,6 +14,7 @@ export const lockTicket: Protocol = {
     "Lamport, A New Solution of Dijkstra's Concurrent Programming Problem (CACM 1974: the bakery); Mellor-Crummey and Scott, Algorithms for Scalable Synchronization (TOCS 1991: the ticket lock); Gray and Cheriton, Leases (SOSP 1989)",
   assumes:
     "Clocks that differ by less than 1 % over a lease. Synced data survives a crash. Messages may be lost, duplicated, late and reordered. The lock is unavailable while the server is down. The resource additionally needs clients that are never paused beyond a lease, or fencing (the default).",
+  leavesOut: "The bakery's agreement without a server, and any replication of the server.",
   transport: "datagram",
   roles: [
     { name: "server", default: 1, min: 1, max: 1 },

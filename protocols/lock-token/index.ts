@@ -15,6 +15,7 @@ export const lockToken: Protocol = {
     "Tanenbaum and van Steen, Distributed Systems (the centralised algorithm); Garcia-Molina, Elections in a Distributed Computing System (1982); Gray and Cheriton, Leases (SOSP 1989)",
   assumes:
     "Clocks that differ by less than 1 % over a lease. Synced data survives a crash. Messages may be lost, duplicated, late and reordered. A minority of the servers may be down or cut off. The resource additionally needs clients that are never paused beyond a lease, or fencing (the default).",
+  leavesOut: "The ring and bully elections of the textbooks, as a majority elects here, and changes of the set of servers.",
   transport: "datagram",
   roles: [
     { name: "server", default: 3, min: 1 },

@@ -13,6 +13,8 @@ export const mapReduce: Protocol = {
   paper: "Dean, Ghemawat, MapReduce: Simplified Data Processing on Large Clusters (OSDI 2004)",
   assumes:
     "Map and reduce functions are deterministic. Workers and masters may crash, pause and be cut off; a worker that crashes loses its intermediate files. The global file system keeps what it has acknowledged, and renames files atomically.",
+  leavesOut:
+    "Locality, sorted output, skipping bad records, counters, and jobs other than counting words. The global file system is one node; file-system models that.",
   transport: "datagram",
   roles: [
     { name: "master", default: 2, min: 1 },

@@ -13,6 +13,7 @@ export const multiPaxos: Protocol = {
     "Lamport, Paxos Made Simple (2001), §3; van Renesse, Altinbuken, Paxos Made Moderately Complex (ACM Computing Surveys 2015), https://www.cs.cornell.edu/courses/cs7412/2011sp/paxos.pdf; Chandra, Griesemer, Redstone, Paxos Made Live (PODC 2007)",
   assumes:
     "Messages may be lost, duplicated, delayed and reordered. Servers crash and restart with their disks. The service answers while a majority is up and connected. Clocks affect only progress, except for reads under a lease, where the clocks of two servers may differ in speed by at most the option drift.",
+  leavesOut: "Changes of membership, and the recovery from a damaged disk that Paxos Made Live describes.",
   transport: "datagram",
   roles: [{ name: "server", default: 3, min: 1 }],
   workloads: ["key-value", "register"],

@@ -13,6 +13,7 @@ export const paxos: Protocol = {
     "Lamport, The Part-Time Parliament (TOCS 1998); Lamport, Paxos Made Simple (2001), https://lamport.azurewebsites.net/pubs/paxos-simple.pdf",
   assumes:
     "Messages may be lost, duplicated, delayed and reordered. Nodes crash and restart with their disks. A value is chosen once a majority of the acceptors, one proposer and one learner are up and connected for a while. Clocks affect only progress.",
+  leavesOut: "The log of decrees with a stable leader, which is multi-paxos, and changes of the set of acceptors.",
   transport: "datagram",
   roles: [
     { name: "proposer", default: 2, min: 1 },

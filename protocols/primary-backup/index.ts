@@ -29,6 +29,7 @@ export const primaryBackup: Protocol = {
     "None. Correct designs: Budhiraja, Marzullo, Schneider, Toueg, The Primary-Backup Approach (Distributed Systems, 1993), and lab 2 of MIT 6.824 and of DSLabs",
   assumes:
     "A silent server is dead, no message is lost, and no primary fails before its backups have received its writes. None of this holds.",
+  leavesOut: "On purpose, what makes the real designs safe: agreement on views, and waiting for the backups.",
   transport: "datagram",
   roles: [{ name: "server", default: 3, min: 1 }],
   workloads: ["key-value", "register"],

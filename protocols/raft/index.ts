@@ -62,6 +62,7 @@ export const raft: Protocol = {
     "Ongaro, Ousterhout, In Search of an Understandable Consensus Algorithm (Extended Version), 2014, https://raft.github.io/raft.pdf; Ongaro, Consensus: Bridging Theory and Practice (thesis), 2014; Ongaro, Bug in single-server membership changes (raft-dev), 2015",
   assumes:
     "Messages may be lost, duplicated, delayed and reordered. Servers crash and restart with what they synced. Clocks may be arbitrarily wrong, except for leases, where their drift is bounded by an option.",
+  leavesOut: "Learners that stay without a vote, snapshots in several chunks, and the expiry of client sessions.",
   transport: "datagram",
   roles: [{ name: "server", default: 5, min: 1, spares: true }],
   workloads: ["key-value", "register"],

@@ -14,6 +14,7 @@ export const serviceRegistry: Protocol = {
     "Gray, Cheriton, Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency (SOSP 1989); the documentation of Consul (health checks, blocking queries), Eureka (self-preservation), Envoy (panic threshold) and nsqlookupd (independent registries)",
   assumes:
     "Asynchronous datagrams, which may be lost, duplicated and late. Registries, instances and clients crash, pause and return. Two stopwatches differ by less than a tenth over a lease. A request may be executed more than once.",
+  leavesOut: "Replication between registries, DNS, data centres, and tags or other metadata of instances.",
   transport: "datagram",
   roles: [
     { name: "registry", default: 2, min: 1 },

@@ -52,7 +52,9 @@ export class Broker implements Node<ToBroker, Op> {
     switch (message.type) {
       case "Fetch": {
         // Producers partition differently from the job, so that events have to cross between subtasks.
-        const events = this.input.state.filter(({ key }) => hash(`partition ${key}`) % this.partitions === subtask).slice(message.offset);
+        const events = this.input.state
+          .filter(({ key }) => hash(`partition ${key}`) % this.partitions === subtask)
+          .slice(message.offset);
         if (events.length > 0) this.ctx.send(from, { type: "Fetched", attempt, subtask, offset: message.offset, events });
         break;
       }

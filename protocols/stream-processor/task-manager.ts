@@ -55,7 +55,10 @@ export class TaskManager implements Node<Job | ToTask> {
     this.tasks.clear();
     for (const [subtask, { node, boot }] of job.slots.entries())
       if (node === ctx.id && boot === this.boot)
-        this.tasks.set(subtask, new task(ctx, job, subtask, new sink(ctx, job, subtask, this.options["sink"] === "transactional")));
+        this.tasks.set(
+          subtask,
+          new task(ctx, job, subtask, new sink(ctx, job, subtask, this.options["sink"] === "transactional")),
+        );
   }
 
   inspect(): unknown {

@@ -110,7 +110,14 @@ export class Task {
     const { attempt, slots } = this.job;
     for (const [subtask, { first, elements }] of this.outputs.entries())
       if (elements.length > 0)
-        this.ctx.send(slots[subtask]!.node, { type: "Buffer", attempt, subtask, from: this.subtask, first, elements: [...elements] });
+        this.ctx.send(slots[subtask]!.node, {
+          type: "Buffer",
+          attempt,
+          subtask,
+          from: this.subtask,
+          first,
+          elements: [...elements],
+        });
   }
 
   private onBuffer(from: number, first: number, elements: readonly Element[]): void {
@@ -164,6 +171,12 @@ export class Task {
   private acknowledge(): void {
     const { ctx, job, subtask, checkpoint, snapshot } = this;
     if (snapshot !== undefined && this.sink.isFlushed)
-      ctx.send(ctx.nodes("jobmanager")[0]!, { type: "AcknowledgeCheckpoint", attempt: job.attempt, subtask, checkpoint, snapshot });
+      ctx.send(ctx.nodes("jobmanager")[0]!, {
+        type: "AcknowledgeCheckpoint",
+        attempt: job.attempt,
+        subtask,
+        checkpoint,
+        snapshot,
+      });
   }
 }

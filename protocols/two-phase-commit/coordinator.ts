@@ -18,6 +18,7 @@
 
 import { type Context, type Node, type NodeId, never, type Options, type Request } from "../../harness/protocol.ts";
 import type { Balances } from "../../harness/workloads/bank.ts";
+import { WriteAheadLog } from "../storage/index.ts";
 import {
   type Ack,
   type Inquire,
@@ -29,7 +30,6 @@ import {
   type Txn,
   type Vote,
 } from "./messages.ts";
-import { WriteAheadLog } from "../storage/index.ts";
 
 export interface Started {
   readonly kind: "started";

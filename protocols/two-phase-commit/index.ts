@@ -14,6 +14,7 @@ export const twoPhaseCommit: Protocol = {
     "Gray, Notes on Data Base Operating Systems (1978); Bernstein, Hadzilacos, Goodman, Concurrency Control and Recovery in Database Systems (1987), chapter 7; Mohan, Lindsay, Obermarck, Transaction Management in the R* Distributed Database Management System (TODS 1986)",
   assumes:
     "Messages may be lost, duplicated and delayed without bound. Nodes crash and restart with everything that they had forced to disk. Transactions are always atomic, but a participant in doubt is blocked until it reaches the coordinator or a participant that can determine the outcome.",
+  leavesOut: "Trees of coordinators, presumed commit, and a replicated coordinator, which sharded-store has.",
   transport: "datagram",
   roles: [
     { name: "coordinator", default: 1, min: 1, max: 1 },

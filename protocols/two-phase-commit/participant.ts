@@ -8,8 +8,8 @@
 
 import { type Context, type Node, type NodeId, never, type Options } from "../../harness/protocol.ts";
 import type { Balances } from "../../harness/workloads/bank.ts";
-import type { Decision, Inquire, Message, Outcome, Prepare, Txn, Work } from "./messages.ts";
 import { WriteAheadLog } from "../storage/index.ts";
+import type { Decision, Inquire, Message, Outcome, Prepare, Txn, Work } from "./messages.ts";
 
 /** The initial balance of every account, as the workload assumes. */
 const initialBalance = 100;

@@ -18,6 +18,8 @@ export const zookeeper: Protocol = {
     "Hunt, Konar, Junqueira, Reed, ZooKeeper: Wait-free coordination for Internet-scale systems (USENIX ATC 2010); Junqueira, Reed, Serafini, Zab: High-performance broadcast for primary-backup systems (DSN 2011)",
   assumes:
     "Servers are connected by streams, which may break at any time. Servers crash and restart with what they synced. The service answers while a majority is up and connected. Clocks affect only progress. What a lock protects is safe only with fencing, because a session can expire while its client is paused.",
+  leavesOut:
+    "Observers, dynamic reconfiguration, access control, multi, and watches on children. Snapshots are off by default, and are taken in one step, so they are not fuzzy.",
   transport: "stream",
   roles: [
     { name: "server", default: 3, min: 1 },

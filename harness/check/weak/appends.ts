@@ -9,7 +9,9 @@ const listOf = (read: Placed): readonly unknown[] =>
 
 /** The operations that may have added a value, by that value. */
 const byValue = (operations: readonly Placed[]): ReadonlyMap<unknown, Placed> =>
-  new Map(operations.filter(({ input, outcome }) => input.f !== "read" && outcome !== "fail").map((one) => [one.input.value, one]));
+  new Map(
+    operations.filter(({ input, outcome }) => input.f !== "read" && outcome !== "fail").map((one) => [one.input.value, one]),
+  );
 
 /** Reports values that nobody added or that are there twice, and missing ones that were `due`. */
 function compare(
@@ -24,7 +26,8 @@ function compare(
     const add = adds.get(value);
     if (add === undefined || add.invoked > read.returned)
       found.add("unexpected", [read.place], () => `T1 read ${show(value)}, which nobody had added.`);
-    else if (seen.has(value)) found.add("duplicated", [add.place, read.place], () => `T1 added ${show(value)} once, but T2 has it twice.`);
+    else if (seen.has(value))
+      found.add("duplicated", [add.place, read.place], () => `T1 added ${show(value)} once, but T2 has it twice.`);
     seen.add(value);
   }
   for (const [value, add] of adds)
@@ -38,7 +41,8 @@ export function checkRecords(history: History): ConsistencyResult {
   expectNames(operations, ["append", "read"]);
   const found = new Anomalies();
   const appends = byValue(operations);
-  for (const read of operations.filter(isRead)) compare(read, listOf(read), appends, ({ returned }) => returned < read.invoked, found);
+  for (const read of operations.filter(isRead))
+    compare(read, listOf(read), appends, ({ returned }) => returned < read.invoked, found);
   return resultOf("records-kept", found);
 }
 
@@ -74,13 +78,23 @@ export function checkRunningSums(history: History): ConsistencyResult {
       else if (emit.outcome === "ok" && emit.returned < before.latest.invoked)
         report("reordered", [emit, before.latest], "T1 has the event of T2 after that of T3, which began when T2 had ended.");
       else if (first.value !== value)
-        report("diverged", [first.by], `T1 has ${value} in row ${before.count + 1} of ${show(key)}, where T2 has ${first.value}.`);
+        report(
+          "diverged",
+          [first.by],
+          `T1 has ${value} in row ${before.count + 1} of ${show(key)}, where T2 has ${first.value}.`,
+        );
       keys.set(key, { count: before.count + 1, sum, latest: emit.invoked > before.latest.invoked ? emit : before.latest });
     }
     const due = ({ input, returned }: Placed): boolean =>
       returned < (read.input["replica"] === undefined ? (keys.get(input.key)?.latest.invoked ?? -1) : read.invoked);
     // A row that is missing or there twice also spoils the sums after it, and is the better explanation.
-    compare(read, rows.map(([, value]) => value), emits, due, found);
+    compare(
+      read,
+      rows.map(([, value]) => value),
+      emits,
+      due,
+      found,
+    );
     for (const report of wrong) report();
   }
   return resultOf("sequential-output", found);

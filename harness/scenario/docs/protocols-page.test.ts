@@ -1,14 +1,16 @@
-/** protocols/README.md says what the declarations say: rewritten with SEEDQUAKE_UPDATE=1, else compared. */
+/** The pages under protocols/ say what the declarations say: rewritten with SEEDQUAKE_UPDATE=1, else compared. */
 
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
 import { faults } from "../../faults/index.ts";
+import type { Protocol } from "../../protocol.ts";
 import { workloads } from "../../workloads/index.ts";
 import { loadScenarios } from "../load.ts";
-import { protocolsPage } from "./protocols-page.ts";
+import { protocolPages } from "./protocols-page.ts";
 
-const place = new URL("../../../protocols/README.md", import.meta.url);
+const place = new URL("../../../protocols/", import.meta.url);
 const root = new URL("../../../", import.meta.url);
 
 const scenarios = readdirSync(new URL("scenarios", root), { recursive: true, encoding: "utf8" })
@@ -19,21 +21,30 @@ const scenarios = readdirSync(new URL("scenarios", root), { recursive: true, enc
     return loadScenarios(readFileSync(new URL(file, root), "utf8"), file, { protocols, workloads, faults });
   });
 
-test("protocols/README.md is current (SEEDQUAKE_UPDATE=1 rewrites it)", () => {
-  const text = protocolsPage(protocols, scenarios);
-  if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(place, text);
-  expect(readFileSync(place, "utf8")).toBe(text);
+const folders = new Map<string, readonly Protocol[]>();
+for (const entry of readdirSync(place, { withFileTypes: true })) {
+  const index = new URL(`${entry.name}/index.ts`, place);
+  if (!entry.isDirectory() || !existsSync(index)) continue;
+  const exported = Object.values((await import(fileURLToPath(index))) as object);
+  const own = protocols.filter((protocol) => exported.includes(protocol));
+  if (own.length > 0) folders.set(entry.name, own);
+}
+const pages = protocolPages(folders, scenarios);
+
+test.each([...pages])("protocols/%s is current (SEEDQUAKE_UPDATE=1 rewrites it)", (path, text) => {
+  if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(new URL(path, place), text);
+  expect(readFileSync(new URL(path, place), "utf8")).toBe(text);
 });
 
-test("the catalogue names every protocol, guarantee and mutant, and every scenario that a mutant needs", () => {
-  const text = protocolsPage(protocols, scenarios);
+test("the pages name every protocol, what it leaves out, each guarantee and mutant, and every scenario that a mutant needs", () => {
   for (const { name, invariants, mutants } of protocols) {
-    expect(text).toContain(`\n## ${name}\n`);
+    expect(pages.get("README.md")).toContain(`| [${name}](`);
+    const text = [...pages.values()].find((page) => page.includes(`\n# ${name}\n`));
+    expect(text).not.toMatch(/undefined|Leaves out: not stated/);
     for (const part of [...invariants, ...mutants]) expect(text).toContain(`| \`${part.name}\` |`);
     for (const { needs } of mutants) {
       if (needs !== undefined)
         expect(scenarios.map(({ file }) => file)).toContain(`scenarios/${needs.scenario.replace(/\.yaml$/, "")}.yaml`);
     }
   }
-  expect(text).not.toContain("undefined");
 });

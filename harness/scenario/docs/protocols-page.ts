@@ -1,43 +1,63 @@
-/** Generates protocols/README.md from the declarations of the protocols. */
+/** Generates protocols/README.md and the page in each folder from the declarations of the protocols. */
 
 import type { Protocol } from "../../protocol.ts";
 import { flow } from "../../text/flow.ts";
 import type { Scenario } from "../scenario.ts";
 
-/** `scenarios`: every case of every file. */
-export function protocolsPage(protocols: readonly Protocol[], scenarios: readonly Scenario[]): string {
-  const sorted = protocols.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const mutants = sorted.reduce((sum, protocol) => sum + protocol.mutants.length, 0);
-  return `${[
+const generated =
+  "<!-- Generated from the declarations: SEEDQUAKE_UPDATE=1 npx vitest run harness/scenario/docs/protocols-page.test.ts -->";
+
+/**
+ * The pages by their paths from protocols/: the catalogue, and one for each folder.
+ * @param folders the protocols that each folder exports
+ * @param scenarios every case of every file
+ */
+export function protocolPages(
+  folders: ReadonlyMap<string, readonly Protocol[]>,
+  scenarios: readonly Scenario[],
+): Map<string, string> {
+  const all = [...folders]
+    .flatMap(([folder, protocols]) => protocols.map((protocol) => ({ ...protocol, folder })))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  const mutants = all.reduce((sum, protocol) => sum + protocol.mutants.length, 0);
+  const catalogue = [
     "# Protocols",
-    "<!-- Generated from the declarations: SEEDQUAKE_UPDATE=1 npx vitest run harness/scenario/docs/protocols-page.test.ts -->",
-    `${sorted.length} protocols with ${mutants} mutants: deliberately wrong variants, most of them bugs that real systems had. \`npx seedquake mutants\` finds every one of them.`,
+    generated,
     table(
-      ["protocol", "what it is", "paper", "mutants"],
-      sorted.map(({ name, description, paper, mutants: all }) => [
-        `[${name}](#${name})`,
-        description,
-        linkUrls(paper),
-        `${all.length}`,
+      ["protocol", "what it is", "mutants"],
+      all.map(({ name, folder, description, mutants: own }) => [
+        `[${name}](${folder}/README.md#${name})`,
+        description.split(/[.:;](?: |$)/)[0]!,
+        `${own.length}`,
       ]),
     ),
-    ...sorted.flatMap((protocol) => part(protocol, scenarios)),
-  ].join("\n\n")}\n`;
+    `Each page has the paper, the fault model, what is left out of the real system, and the options, invariants, scenarios and mutants.`,
+    `The ${all.length} protocols have ${mutants} mutants: variants with one deliberate mistake. A mutant names the real system that had it, where a source is known. \`npx seedquake mutants\` finds every one of them.`,
+  ];
+  const page = (parts: readonly string[]): string => `${parts.join("\n\n")}\n`;
+  return new Map([
+    ["README.md", page(catalogue)],
+    ...[...folders].map(
+      ([folder, protocols]) =>
+        [`${folder}/README.md`, page([generated, ...protocols.flatMap((one) => part(one, scenarios))])] as const,
+    ),
+  ]);
 }
 
 function part(protocol: Protocol, all: readonly Scenario[]): string[] {
-  const { name, description, paper, assumes, transport, roles, workloads, invariants, goals = [], mutants } = protocol;
+  const { name, description, paper, assumes, leavesOut, transport, roles, workloads, invariants, goals = [], mutants } = protocol;
   const own = all.filter((scenario) => scenario.protocol === name);
   const files = [...new Set(own.map(({ file }) => file))].toSorted();
   const about = [
     `- Paper: ${linkUrls(paper)}`,
     `- Fault model: ${assumes ?? "not stated."}`,
-    `- Transport: ${transport}s. Roles:  ${roles.map(roleText).join(", ")}. Workloads: ${workloads.map(code).join(", ")}.`,
+    `- Leaves out: ${leavesOut ?? "not stated."}`,
+    `- Transport: ${transport}s. Roles: ${roles.map(roleText).join(", ")}. Workloads: ${workloads.map(code).join(", ")}.`,
     ...(goals.length === 0 ? [] : [`- Goals: ${goals.join("; ")}.`]),
     `- Scenarios: ${files.length === 0 ? "none" : files.map((file) => scenarioLink(file)).join(", ")}.`,
   ];
   return [
-    `## ${name}`,
+    `# ${name}`,
     description,
     about.join("\n"),
     ...details(protocol),
@@ -78,7 +98,7 @@ function roleText({ name, min, max }: Protocol["roles"][number]): string {
 
 function scenarioLink(file: string): string {
   const path = file.endsWith(".yaml") ? file : `${file}.yaml`;
-  return `[${path.replace(/^scenarios\//, "").replace(/\.yaml$/, "")}](../${path})`;
+  return `[${path.replace(/^scenarios\//, "").replace(/\.yaml$/, "")}](../../${path})`;
 }
 
 /** Turns addresses into links. */

@@ -193,7 +193,7 @@ ${Object.entries(momentWords)
   .join("\n")}`;
 
 const protocolsIntro = `
-[protocols/README.md](../protocols/README.md) describes each protocol, and lists its options, selectors, goals, invariants and mutants. \`seedquake list\` prints the mutants.`;
+[protocols/README.md](../protocols/README.md) leads to the page of each protocol, which lists its options, selectors, goals, invariants and mutants. \`seedquake list\` prints the mutants.`;
 
 const searching = `
 A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
@@ -258,7 +258,7 @@ function cell(text: string): string {
 function protocolTable(protocols: readonly Protocol[]): string {
   const rows = protocols.map(({ name, roles, workloads }) => {
     const nodes = roles.map((role) => (roles.length === 1 ? `${role.min} or more` : `${role.name}: ${role.min} or more`));
-    return `| [\`${name}\`](../protocols/README.md#${name}) | ${nodes.join(", ")} | ${workloads.map((one) => `\`${one}\``).join(", ")} |`;
+    return `| \`${name}\` | ${nodes.join(", ")} | ${workloads.map((one) => `\`${one}\``).join(", ")} |`;
   });
   return ["| protocol | nodes | workloads |", "|---|---|---|", ...rows].join("\n");
 }

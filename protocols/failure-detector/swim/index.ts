@@ -12,6 +12,7 @@ export const swim: Protocol = {
   paper: "Das, Gupta, Motivala, SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol (DSN 2002)",
   assumes:
     "Messages may be lost, delayed and duplicated, and members may crash and restart. Nothing is kept on disk. A member's stopwatch is at most a quarter too fast or too slow.",
+  leavesOut: "Lifeguard's adaptive time-outs, and the periodic exchange of the whole state that memberlist adds.",
   transport: "datagram",
   roles: [{ name: "server", default: 5, min: 1 }],
   workloads: ["members"],
