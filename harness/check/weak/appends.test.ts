@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import type { History } from "../history.ts";
 import { checkRecords, checkRunningSums } from "./appends.ts";
 
-type Step = readonly [input: object, output?: unknown, outcome?: "info" | "fail"];
+type Step = readonly [input: object, output?: unknown, outcome?: "info" | "fail" | undefined];
 
 /** One operation after the other. */
 const history = (...steps: readonly Step[]): History =>
