@@ -115,7 +115,11 @@ function simulatedWorld(
     run(setup, plan, seed, options) {
       const { shared, createClient, named } = sharedOf(setup);
       const create: Protocol["create"] = (ctx, env) =>
-        new SimulatedNode(ctx, { program, image, entry, env: () => env as Record<string, string> }, shared);
+        new SimulatedNode(
+          ctx,
+          { program, image, entry, env: () => ({ NODE_ENV: undefined, ...(env as Record<string, string>) }) },
+          shared,
+        );
       const protocol = { ...setup.protocol, surround, create, createClient };
       return named(simulate({ ...setup, protocol }, plan, seed, options, { finalReads: true }));
     },

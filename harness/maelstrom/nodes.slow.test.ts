@@ -30,7 +30,7 @@ const bugs = {
   form: `n2 answered echo with .*at echo: `,
   nobody: 'n2 sent echo_ok to "n9", which is none of n1, n2, n3, c1',
   wrong: 'got "boo" back',
-  hang: `c2 \\(asking n2: echo .*(${lastWords}|but the machine)`,
+  hang: `(sent echo to n2|asking n2: echo).*(${lastWords}|but the machine)`,
   mute: `n\\d hangs: it did not answer init within 10 s.*(${lastWords}|but the machine)`,
 };
 const cases = Object.keys(bugs).map((bug) => `  ${bug}: { env: { BUG: ${bug} }${bug === "hang" ? ", settle: 4s" : ""} }`);
@@ -62,7 +62,7 @@ describe("a program", () => {
     );
     expect([said, read("reports/ids-1/counterexample.yaml")]).toEqual([
       expect.stringContaining("both got 7"),
-      expect.stringContaining("program: ./node.js"),
+      expect.stringContaining('program: "./node.js"'),
     ]);
     expect(JSON.parse(read("reports/ids-1/failure.json")).after.operations).toBeLessThanOrEqual(2);
     expect((await start("replay", "reports/ids-1").ended).said).toContain("the digest matches");

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
+import { catalogueFor } from "../../project/load.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { story } from "../../report/failure/story.ts";
 import { inFolder, reportedRun } from "../../report/index.ts";
@@ -10,12 +11,14 @@ import { doesNotRepeat } from "../../report/reported-run.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { TracedRun } from "../../run/run.ts";
-import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { type Catalogue, loadScenario, type Scenario, ScenarioError, writeExplicit } from "../../scenario/index.ts";
 import { registry } from "../command.ts";
+import { loadNamed } from "../open-scenario.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
 import { setting } from "../setting.ts";
 import { exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import { atTheirTimes, scenarioOfTry } from "./live-plan.ts";
 
 export const usualTries = 5;
 
@@ -38,6 +41,31 @@ function checkFlags({ live, protocol }: Scenario, flags: LiveFlags): void {
   if (other !== undefined) refuse(`--${other} needs a run that repeats, and those of --live do not; remove one of the two`);
 }
 
+/** Loads a scenario for real processes. A counterexample whose faults wait for moments is simulated first, which tells their times. */
+export async function loadLive(what: string, chosen: string | undefined): ReturnType<typeof loadNamed> {
+  try {
+    return await loadNamed(what, chosen, true);
+  } catch (error) {
+    if (!(error instanceof ScenarioError)) throw error;
+    const { file, catalogue, scenario } = await loadNamed(what, chosen);
+    if (scenario.explicit === undefined) throw error;
+    const { seed, plan } = scenario.explicit;
+    const { trace } = await withExecutor({ workers: 1, registry, own: catalogue.own }, (executor) =>
+      executor.submit({ kind: "trace", scenario, seed }),
+    );
+    const text = writeExplicit({ ...scenario, explicit: { seed, plan: atTheirTimes(plan, trace, catalogue.faults) } }, catalogue);
+    const live = await catalogueFor(registry, [file], true);
+    try {
+      return { file, catalogue: live, scenario: loadScenario(text, file, live) };
+    } catch (left) {
+      if (!(left instanceof ScenarioError)) throw left;
+      // Its lines are not those of the file.
+      const reasons = left.problems.map(({ message }) => message.replace(/^\S+: /, ""));
+      throw new UsageError(`${file}: ${[...new Set(reasons)].join(" ")}`, "does-not-go-together");
+    }
+  }
+}
+
 export async function replayLive(scenario: Scenario, seed: number, catalogue: Catalogue, flags: LiveFlags): Promise<number> {
   checkFlags(scenario, flags);
   ensureWritable(flags.out);
@@ -46,13 +74,14 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
   const interrupts = catchInterrupts("finishing the current try");
   await withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
     while (tries.length < (flags.runs ?? usualTries) && !interrupts.came()) {
-      const run = await executor.submit({ kind: "trace", scenario, seed });
-      const reported = reportedRun(scenario, run);
+      const { scenario: own, times } = scenarioOfTry(scenario, tries.length + 1);
+      const run = await executor.submit({ kind: "trace", scenario: own, seed });
+      const reported = reportedRun(own, run);
       const folder = `${reported.folder}.try-${tries.length + 1}`;
       writeRun(how.out, { ...reported, folder }, how);
       tries.push({ run, page: inFolder(how.out, folder, "report.html") });
       const said = run.violation === undefined ? (run.unknown ?? "nothing was violated") : `${run.violation.check} is violated`;
-      out(`try ${tries.length}: ${visible(said)}`);
+      out(`try ${tries.length}${times === 1 ? "" : `, ${times} times slower`}: ${visible(said)}`);
       // A program that is missing now is missing the next time too.
       if (run.unknownCode === "cannot-host") break;
     }

@@ -31,7 +31,7 @@ import { saveRegression } from "../run/save.ts";
 import { setting } from "../setting.ts";
 import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { replayLive, usualTries } from "./live.ts";
+import { loadLive, replayLive, usualTries } from "./live.ts";
 import { replayUntil } from "./until.ts";
 
 interface ReplayFlags {
@@ -114,7 +114,7 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 }
 
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
-  const { file, catalogue, scenario: written } = await loadNamed(what, flags.case, flags.live);
+  const { file, catalogue, scenario: written } = await (flags.live === true ? loadLive : loadNamed)(what, flags.case);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   const seed = scenario.explicit?.seed ?? flags.seed;
   if (seed === undefined)
