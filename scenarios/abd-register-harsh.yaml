@@ -1,7 +1,7 @@
-description: a register on five servers stays linearizable under all faults that it claims to tolerate
+description: a register on three to five servers stays linearizable under all faults that it claims to tolerate
 protocol: abd-register
-nodes: 5
-clients: { count: 6, timeout: 600ms }
+nodes: 3..5
+clients: { count: 6, timeout: 600ms, impatient: 5% }
 workload:
   register: { operations: 80, within: 5s, mix: { read: 1, write: 1 } }
 network:
@@ -18,6 +18,7 @@ faults:
   - { loss: all, clients: keep, at: 0s..1s, share: 10%..40% }
   - { duplicate: all, clients: keep, at: 0s..1s, share: 5%..40% }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 4s
 check: [linearizable, invariants]
 require: { answered: 75% }

@@ -1,7 +1,7 @@
-description: five servers never decide two values, and they still decide after two of them have died for good
+description: four or five servers never decide two values, and they still decide after a minority has died for good
 protocol: ben-or
-nodes: 5                              # the paper assumes that fewer than half stop; restarted servers keep their data
-clients: 5
+nodes: 4..5                           # the paper assumes that fewer than half stop; restarted servers keep their data
+clients: { count: 5, impatient: 5% }
 workload:
   propose: { operations: 60, decisions: 12, within: 8s, spread: 30ms }
 network:
@@ -21,6 +21,7 @@ faults:
   - { loss: all, clients: keep, at: 0s..4s, for: 1s..4s, share: 10%..30% }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
   - { resubmit: any, every: 200ms..800ms }
+longest-outage: 30s
 settle: 4s
 check: [linearizable, invariants]
 reach:

@@ -1,7 +1,7 @@
 description: sessions, locks and caches keep their guarantees under all faults that the paper allows
 protocol: chubby
 options: { snapshot-every: 40 }
-nodes: { server: 5, resource: 1 }
+nodes: { server: 3..5, resource: 1 }
 clients: 4
 workload:
   files: { operations: 70, within: 30s, hold: 20ms..300ms, write: resource, mix: { read: 6, write: 2, use: 2 } }
@@ -24,7 +24,8 @@ faults:
   - { name: resource-down, crash: resource, every: 6s..12s, back-after: 5ms..500ms }
   - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
   - { operate: leader, order: transfer-leadership, every: 6s..12s }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% } # leases tolerate clocks that differ by 1%
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% } # leases tolerate clocks that differ by 1%
+longest-outage: 30s
 settle: 15s
 check: [linearizable, invariants]
 out-of-reach:

@@ -1,7 +1,7 @@
 description: dead servers are suspected within a bound, and live ones are trusted again, whatever the network does
 protocol: failure-detector
-nodes: 5
-clients: 3
+nodes: 4..5
+clients: { count: 3, impatient: 5% }
 workload:
   members: { operations: 80, within: 10s }
 network:
@@ -16,6 +16,7 @@ faults:
   - { name: doubled, duplicate: all, every: 2s..4s, for: 300ms..1s, share: 10%..50% }
   - { pause: any, every: 2s..4s, for: 200ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 6s
 check: [invariants]
 reach: [a live server was suspected, a restarted server was trusted again, an old heartbeat was ignored]

@@ -1,8 +1,8 @@
-description: five servers agree while two of them crash at any point, as long as the network keeps its time limits
+description: five or six servers agree while two of them crash at any point, as long as the network keeps its time limits
 protocol: floodset
 options: { f: 2, round: 16ms }        # two delays of 5ms, and the clock drift of two rounds
-nodes: 5
-clients: 5
+nodes: 5..6
+clients: { count: 5, impatient: 5% }
 workload:
   propose: { operations: 200, decisions: 40, within: 8s, values: unique, spread: 5ms }
 network: { latency: 1ms..5ms, duplicate: 10% }

@@ -1,6 +1,6 @@
 description: no acknowledged record is lost, doubled, moved or skipped under all faults that Kafka tolerates
 protocol: kafka
-nodes: { broker: 3, controller: 1 }
+nodes: { broker: 3..4, controller: 1 }
 clients: 4
 workload:
   topic: { operations: 100, within: 10s }
@@ -22,6 +22,7 @@ faults:
   - { name: consumer-down, crash: one client, every: 4s..8s, back-after: 5ms..500ms }
   - { name: consumer-asleep, pause: one client, every: 3s..6s, for: 300ms..1500ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 6s
 check: [invariants]
 reach:

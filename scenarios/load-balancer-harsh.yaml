@@ -1,7 +1,7 @@
 description: a load balancer counts load correctly and answers each request once while workers crash, pause, drain and return
 protocol: load-balancer
-nodes: { balancer: 1, worker: 4 }
-clients: 8
+nodes: { balancer: 1, worker: 3..4 }
+clients: { count: 8, impatient: 5% }
 workload:
   requests: { operations: 120, within: 10s, cost: 5ms..120ms, keys: 12 }
 network:
@@ -22,6 +22,7 @@ faults:
   - { name: back, operate: worker, order: serve, every: 500ms..2s }
   - { slow: worker, every: 2s..5s, for: 300ms..1s, extra: 5ms..40ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 6s
 check: [invariants]
 require: { answered: 70% }

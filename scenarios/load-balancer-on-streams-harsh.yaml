@@ -1,7 +1,7 @@
 description: a load balancer that uses connections counts load correctly while connections break and workers crash, pause, drain and return
 protocol: load-balancer-on-streams
-nodes: { balancer: 1, worker: 4 }
-clients: 8
+nodes: { balancer: 1, worker: 3..4 }
+clients: { count: 8, impatient: 5% }
 workload:
   requests: { operations: 120, within: 10s, cost: 5ms..120ms, keys: 12 }
 network:
@@ -19,6 +19,7 @@ faults:
   - { operate: worker, order: drain, every: 1s..3s }
   - { name: back, operate: worker, order: serve, every: 500ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 12s # each false suspicion of the last worker costs its clients a timeout of 3s
 check: [invariants]
 reach: [connection lost with open requests]

@@ -1,7 +1,7 @@
 description: a fenced lock in a replicated log has one holder at a time and loses no write under all faults that it claims to tolerate
 protocol: lock-consensus
 options: { snapshot-every: 25 }
-nodes: { server: 5, resource: 1 }
+nodes: { server: 3..5, resource: 1 }
 clients: 4
 workload:
   lock: { operations: 24, within: 28s, lease: 700ms, hold: 10ms..800ms, extend: true, write: resource }
@@ -23,7 +23,8 @@ faults:
   - { name: resource-down, crash: resource, every: 4s..8s, back-after: 5ms..500ms }
   - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
   - { operate: leader, order: transfer-leadership, every: 6s..12s }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% } # leases tolerate clocks that differ by 1%
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% } # leases tolerate clocks that differ by 1%
+longest-outage: 30s
 settle: 12s
 check: [invariants]
 out-of-reach:

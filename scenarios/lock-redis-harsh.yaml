@@ -19,7 +19,8 @@ faults:
   - { name: mid-write, crash: resource, between: persists, every: 8s..15s, back-after: 5ms..100ms }
   - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
   - { name: cut-off, partition: [[redis], [resource]], clients: split, every: 5s..10s, for: 200ms..1s }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% }
+longest-outage: 30s
 settle: 12s
 check: [invariants]
 require: { answered: 70% }

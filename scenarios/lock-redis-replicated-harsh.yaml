@@ -22,7 +22,8 @@ faults:
   - { name: sentinel-down, crash: sentinel, every: 3s..6s, back-after: 5ms..500ms }
   - { name: resource-down, crash: resource, every: 3s..6s, back-after: 5ms..500ms }
   - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% }
+longest-outage: 30s
 settle: 12s
 check: [invariants]
 require: { answered: 75% }

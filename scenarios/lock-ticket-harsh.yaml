@@ -20,7 +20,8 @@ faults:
   - { name: resource-down, crash: resource, every: 2s..5s, back-after: 5ms..500ms }
   - { name: client-down, crash: one client, every: 4s..8s, back-after: 5ms..2s }
   - { name: cut-off, partition: [[server], [resource]], clients: split, every: 5s..10s, for: 200ms..1s }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% }
+longest-outage: 30s
 settle: 12s
 check: [invariants]
 require: { answered: 70% }

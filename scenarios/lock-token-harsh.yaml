@@ -1,7 +1,7 @@
 description: there is one token, and every client gets it, under all faults except clocks that differ by more than the safety margin of a lease
 protocol: lock-token
 options: { longest-lease: 600ms }
-nodes: { server: 5, resource: 1 }
+nodes: { server: 3..5, resource: 1 }
 clients: 4
 workload:
   lock: { operations: 22, within: 24s, lease: 600ms, hold: 10ms..900ms, extend: true, write: resource }
@@ -24,7 +24,8 @@ faults:
   - { name: late-client, hold: one client, direction: out, every: 4s..8s, for: 300ms..1500ms }
   - { name: resource-down, crash: resource, every: 2s..5s, back-after: 5ms..500ms }
   - { name: client-down, crash: one client, every: 5s..10s, back-after: 5ms..1s }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% }
+longest-outage: 30s
 settle: 12s
 check: [invariants]
 require: { answered: 70% }

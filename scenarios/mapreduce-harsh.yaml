@@ -1,7 +1,7 @@
 description: every job has the output of a sequential run, whichever workers and masters fail
 protocol: mapreduce
-nodes: { master: 2, worker: 6, storage: 1 }
-clients: 4
+nodes: { master: 2, worker: 4..6, storage: 1 }
+clients: { count: 4, impatient: 5% }
 workload:
   word-count: { operations: 30, within: 10s }
 network:
@@ -20,6 +20,7 @@ faults:
   - { name: late, hold: worker, direction: out, every: 2s..4s, for: 200ms..1s }
   - { name: doubled, duplicate: all, every: 2s..4s, for: 300ms..1s, share: 10%..50% }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 6s
 check: [invariants]
 reach:

@@ -1,8 +1,8 @@
 description: the replicated log stays consistent, and reads under a lease stay fresh, under all faults that Multi-Paxos claims to tolerate
 protocol: multi-paxos
 options: { reads: lease, checkpoint: 12 } # clocks drift by at most 5%, so two of them differ by less than the option `drift`
-nodes: 3
-clients: 4
+nodes: 3..5
+clients: { count: 4, impatient: 5% }
 workload:
   key-value: { operations: 80, within: 8s, keys: 2, mix: { read: 4, write: 3, cas: 3 } }
 network:
@@ -22,6 +22,7 @@ faults:
   - { pause: any, every: 2s..4s, for: 200ms..1s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
   - { resubmit: any, every: 200ms..800ms }
+longest-outage: 30s
 settle: 5s
 check: [linearizable, invariants]
 reach: [dueling prepares, recovered proposal, second leader elected, hole filled, caught up by decisions, caught up by a checkpoint]

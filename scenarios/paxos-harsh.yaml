@@ -1,7 +1,7 @@
 description: Paxos never chooses two values under all faults that it claims to tolerate, and decides every request afterwards
 protocol: paxos
-nodes: { proposer: 3, acceptor: 3, learner: 2 }
-clients: { count: 4, target: any }
+nodes: { proposer: 3, acceptor: 3..4, learner: 2 }
+clients: { count: 4, target: any, impatient: 5% }
 workload:
   propose: { operations: 60, within: 6s, decisions: 12, values: unique, spread: 500ms }
 network:
@@ -24,6 +24,7 @@ faults:
   - { pause: any, every: 2s..4s, for: 200ms..600ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
   - { resubmit: any, every: 200ms..800ms }
+longest-outage: 30s
 settle: 6s
 check: [linearizable, invariants]
 reach: [dueling prepares, proposal refused, recovered proposal, presidency changed]

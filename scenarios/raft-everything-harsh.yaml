@@ -3,7 +3,7 @@ protocol: raft
 options: { sticky-leader: true, pre-vote: true, snapshot-every: 5, reads: lease }
 nodes: 4
 spare: 3
-clients: 4
+clients: { count: 4, impatient: 5% }
 workload:
   key-value: { operations: 80, within: 10s, keys: 2, mix: { read: 5, write: 3, cas: 2 } }
 network:
@@ -23,6 +23,7 @@ faults:
   - { name: late-out, hold: any, direction: out, clients: keep, every: 2s..4s, for: 200ms..1s }
   - { pause: any, every: 3s..6s, for: 100ms..800ms }
   - { clock-drift: any, by: -10%..10%, every: 3s..5s, for: 1s..2s }
+longest-outage: 30s
 settle: 6s
 check: [linearizable, invariants]
 reach: [snapshot installed, members changed, leadership handed over, read under a lease]

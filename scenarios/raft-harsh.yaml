@@ -1,8 +1,8 @@
-description: a replicated log on five servers stays safe under all faults that it claims to tolerate, and answers again afterwards
+description: a replicated log on five or six servers stays safe under all faults that it claims to tolerate, and answers again afterwards
 protocol: raft
-nodes: 5
+nodes: 5..6
 spare: 1
-clients: 4
+clients: { count: 4, impatient: 5% }
 workload:
   key-value: { operations: 60, within: 10s, keys: 3, mix: { read: 4, write: 4, cas: 2 } }
 network:
@@ -21,6 +21,7 @@ faults:
   - { resubmit: any, every: 100ms..1s }
   - { pause: any, every: 2s..4s, for: 200ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 4s
 check: [linearizable, invariants]
 out-of-reach:

@@ -3,7 +3,7 @@ protocol: raft
 options: { sticky-leader: true, pre-vote: true, snapshot-every: 20 }
 nodes: 4
 spare: 3
-clients: 4
+clients: { count: 4, impatient: 5% }
 workload:
   key-value: { operations: 60, within: 10s, keys: 3, mix: { read: 4, write: 4, cas: 2 } }
 strategy: random # other strategies add so many faults that members rarely change
@@ -24,6 +24,7 @@ faults:
   - { name: late-out, hold: any, direction: out, clients: keep, every: 2s..5s, for: 500ms..4s }
   - { pause: any, every: 2s..4s, for: 200ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 5s
 check: [linearizable, invariants]
 reach: [members changed, joint consensus, leader removed itself, log overwritten]

@@ -2,7 +2,7 @@ description: servers that replace their logs by snapshots after every few entrie
 protocol: raft
 options: { snapshot-every: 3, heartbeat: 50ms, election-timeout: 150ms..300ms }
 nodes: 3
-clients: { count: 4, try: 200ms }
+clients: { count: 4, try: 200ms, impatient: 5% }
 workload:
   key-value: { operations: 100, within: 10s, keys: 2, mix: { read: 2, write: 4, cas: 4 } }
 network:
@@ -20,6 +20,7 @@ faults:
   - { pause: any, every: 3s..6s, for: 200ms..600ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
   - { resubmit: any, every: 200ms..1s }
+longest-outage: 30s
 settle: 4s
 check: [linearizable, invariants]
 reach: [snapshot taken, snapshot installed, snapshot installed below the end of the log]

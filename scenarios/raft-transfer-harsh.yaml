@@ -2,7 +2,7 @@ description: leadership is transferred while servers crash and are cut off, with
 protocol: raft
 options: { pre-vote: true, reads: lease, heartbeat: 50ms, election-timeout: 150ms..300ms, snapshot-every: 20 }
 nodes: 3
-clients: 4
+clients: { count: 4, impatient: 5% }
 workload:
   key-value: { operations: 80, within: 10s, keys: 2, mix: { read: 5, write: 3, cas: 2 } }
 network:
@@ -20,6 +20,7 @@ faults:
   - { name: late-leader, hold: leader, clients: keep, every: 2s..4s, for: 200ms..500ms }
   - { pause: any, every: 3s..6s, for: 100ms..500ms }
   - { clock-drift: any, by: -10%..10%, every: 3s..5s, for: 1s..2s }
+longest-outage: 30s
 settle: 5s
 check: [linearizable, invariants]
 reach: [leadership handed over, transfer given up, read under a lease, pre-vote refused]

@@ -1,7 +1,7 @@
 description: Redlock with fencing has one holder at a time under all faults except clock jumps and servers that lose their data
 protocol: redlock
 options: { fencing: true, try: 250ms, back-off: 20ms..600ms }
-nodes: { redis: 5, resource: 1 }
+nodes: { redis: 5..6, resource: 1 }
 clients: 4
 workload:
   lock: { operations: 40, within: 24s, lease: 600ms, hold: 10ms..700ms, extend: true, write: resource }
@@ -19,7 +19,8 @@ faults:
   - { name: resource-down, crash: resource, every: 3s..6s, back-after: 5ms..500ms }
   - { name: client-down, crash: one client, every: 10s..20s, back-after: 5ms..500ms }
   - { name: torn, partition: random-halves, clients: split, every: 5s..10s, for: 200ms..1s }
-  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.3%..0.3% }
+  - { clock-drift: all, every: 3s..6s, for: 1s..3s, by: -0.5%..0.5% }
+longest-outage: 30s
 settle: 12s
 check: [invariants]
 out-of-reach:

@@ -1,6 +1,6 @@
 description: nobody asks the dead for longer than a lease, no health flaps, and everybody learns, under all faults that the registry claims to tolerate
 protocol: service-registry
-nodes: { registry: 3, instance: 4 }
+nodes: { registry: 3..4, instance: 4 }
 clients: 6
 workload:
   requests: { operations: 120, within: 12s, cost: 5ms..100ms }
@@ -25,6 +25,7 @@ faults:
   - { name: back, operate: instance, order: serve, every: 1s..3s }
   - { name: all-back, operate: [instance1, instance2, instance3, instance4], order: serve, at: 11999ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 8s
 check: [invariants]
 require: { answered: 70% }

@@ -1,7 +1,7 @@
 description: crashed members are declared dead within a bound, and live ones are back in the end, whatever the network does
 protocol: swim
-nodes: 5
-clients: 3
+nodes: 4..6
+clients: { count: 3, impatient: 5% }
 workload:
   members: { operations: 80, within: 10s }
 network:
@@ -15,6 +15,7 @@ faults:
   - { name: doubled, duplicate: all, every: 2s..4s, for: 300ms..1s, share: 10%..50% }
   - { pause: any, every: 2s..4s, for: 200ms..2s }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
+longest-outage: 30s
 settle: 8s
 check: [invariants]
 reach: [a live member refuted its suspicion, a member answered through another one, a member returned from the dead]

@@ -1,7 +1,7 @@
-description: transfers between three participants stay atomic under all faults that two-phase commit claims to tolerate
+description: transfers between two or three participants stay atomic under all faults that two-phase commit claims to tolerate
 protocol: two-phase-commit
-nodes: { coordinator: 1, participant: 3 }
-clients: 4
+nodes: { coordinator: 1, participant: 2..3 }
+clients: { count: 4, impatient: 5% }
 workload:
   bank: { accounts: 6, transfers: 40, reads: 20, within: 10s }
 network:
@@ -23,6 +23,7 @@ faults:
   - { name: late-vote, hold: participant2 -> coordinator, every: 300ms..900ms, for: 50ms..140ms }
   - { clock-drift: any, every: 2s..4s, for: 1s..3s }
   - { resubmit: any, every: 200ms..800ms }
+longest-outage: 30s
 settle: 4s
 check: [linearizable, invariants]
 require: { answered: 80% }

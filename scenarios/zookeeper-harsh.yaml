@@ -1,6 +1,6 @@
 description: transactions, sessions, watches and locks keep their guarantees under all faults that ZooKeeper claims to tolerate
 protocol: zookeeper
-nodes: { server: 5, resource: 1 }
+nodes: { server: 5..6, resource: 1 }
 clients: 4
 workload:
   znodes: { operations: 36, within: 15s, hold: 10ms..500ms, write: resource, mix: { read: 2, peek: 2, swap: 3, use: 4, close: 2, pass: 1 } }
@@ -23,6 +23,7 @@ faults:
   - { name: lonely-client, partition: one client, every: 5s..10s, for: 500ms..4s }
   - { name: client-down, crash: one client, every: 3s..8s, back-after: 5ms..500ms }
   - { clock-drift: any, every: 3s..6s, for: 1s..3s }
+longest-outage: 30s
 settle: 10s
 check: [linearizable, invariants]
 out-of-reach:

@@ -3,6 +3,7 @@
 import type { FailureTask, FoundFailure } from "../analysis/failure.ts";
 import { untracedFailure } from "../analysis/unfinished.ts";
 import type { Run } from "../run/run.ts";
+import { scenarioOfSeed } from "../run/seeds.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";
 import { formatUs } from "../text/units.ts";
 import { type Executor, TaskDroppedError, UnfinishedRunError } from "./executors/executor.ts";
@@ -41,7 +42,7 @@ export async function runBatch(executor: Executor, task: BatchTask, isRetry = fa
 function unfinishedRun({ scenario, firstSeed }: BatchTask, { code, how, at }: UnfinishedRunError): Run {
   const { event, atUs, printed } = at;
   const seed = firstSeed + at.run;
-  const node = [...scenario.servers.map(({ id }) => id), ...scenario.clients][at.node] ?? "a node";
+  const node = [...scenarioOfSeed(scenario, seed).servers.map(({ id }) => id), ...scenario.clients][at.node] ?? "a node";
   const where = `event ${event} of seed ${seed}, at ${formatUs(atUs)},`;
   const advice = { endless: "; look for a loop without an exit", "out-of-memory": "; look for data that grows without a bound" };
   const what =

@@ -37,6 +37,11 @@ export function drawPpm(text: string): fc.Arbitrary<number> {
   return fc.integer({ min, max });
 }
 
+export function nearerEndPpm(text: string, ppm: number): number {
+  const [min, max] = parseBoundsPpm(text);
+  return ppm - min < max - ppm ? min : max;
+}
+
 export function checkUs(text: string | undefined, field: string): readonly Problem[] {
   if (text === undefined) return [];
   const [minUs, maxUs] = parseBoundsUs(text);

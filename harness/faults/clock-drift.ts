@@ -2,7 +2,7 @@
 
 import { formatShare } from "../text/units.ts";
 import { rates } from "../text/units-schema.ts";
-import { checkPpm, drawPpm } from "./amount.ts";
+import { checkPpm, drawPpm, nearerEndPpm } from "./amount.ts";
 import { type Skew, skewFault } from "./skew.ts";
 
 export const clockDrift = skewFault({
@@ -24,6 +24,7 @@ export const clockDrift = skewFault({
   // The bounds exclude a clock that stops or runs backwards, which is not drift.
   check: (text, field) => checkPpm(text, field, [-900_000, 9_000_000]),
   draw: drawPpm,
+  nearerEnd: nearerEndPpm,
   format: formatShare,
   // Zero drift must not count as an effect.
   act: (world, id, node, ppm) => {

@@ -139,6 +139,8 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   exact?(item: Item): Item;
   /** Everything that can be drawn before the run, as plain JSON in the plan. Shapes become explicit names here. */
   draw(item: Item, cluster: Cluster): fc.Arbitrary<P>;
+  /** Drawn parameters with each amount at the nearer end of the range that the item states. */
+  extreme?(item: Item, params: P): P;
   /** The plan's parameters written back in the scenario's language, so that a counterexample is a scenario. draw(explicit(p)) gives p again. */
   explicit(params: P): Item;
   /** Simpler variants to try when shrinking, simplest first: fewer targets, smaller numbers, a hold instead. May be empty. */

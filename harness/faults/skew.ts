@@ -40,6 +40,8 @@ export interface Amounts {
   drawUsual?(): fc.Arbitrary<number>;
   check(text: string | undefined, field: string): readonly Problem[];
   draw(text: string): fc.Arbitrary<number>;
+  /** The end of a range that is nearer to an amount. */
+  nearerEnd?(text: string, amount: number): number;
   format(amount: number): string;
   /** Smaller ones are not tried when shrinking. */
   readonly least: number;
@@ -81,6 +83,7 @@ export function skewFault<const W extends string>(kind: SkewKind<W>): Fault<Skew
     }) as unknown as z.ZodType<SkewItem<W>>,
     check: (item, cluster) => checkSkew(kind, item[word], item.by, cluster),
     draw: (item, cluster) => drawSkew(kind, item[word], item.by, cluster).map((skew) => ({ ...skew, ...betweenOf(item) })),
+    extreme: (item, skew) => extremeSkew(kind, item[word], item.by, skew),
     explicit(skew) {
       const { value, options } = explicitSkew(kind, skew);
       return { [word]: value, ...options, ...betweenOf(skew) } as unknown as SkewItem<W>;
@@ -145,6 +148,14 @@ function drawSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, c
     if ("select" in chosen) return { select: chosen.select, by: list[0]! };
     return { each: Object.fromEntries(chosen.nodes.map((node, i) => [node, list[i]!])) };
   });
+}
+
+function extremeSkew({ nearerEnd, usual }: Amounts, value: SkewTarget, by: string | undefined, skew: Skew): Skew {
+  if (nearerEnd === undefined) return skew;
+  if ("select" in skew) return { ...skew, by: nearerEnd(by ?? usual, skew.by) };
+  const rangeOf = (node: NodeId): string => (isByNode(value) ? value[node]! : (by ?? usual));
+  const each = Object.entries(skew.each).map(([node, amount]) => [node, nearerEnd(rangeOf(node), amount)]);
+  return { ...skew, each: Object.fromEntries(each) };
 }
 
 function explicitSkew(

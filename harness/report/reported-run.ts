@@ -2,6 +2,7 @@
 
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import type { TracedRun } from "../run/run.ts";
+import { scenarioOfSeed } from "../run/seeds.ts";
 import { fullName, type Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { argument, folderName, inFolder, replayCommand } from "./words/names.ts";
@@ -28,7 +29,7 @@ export interface ReportedRun {
 
 /** A run that was asked for by its seed, whatever its verdict. */
 export function reportedRun(scenario: Scenario, run: TracedRun): ReportedRun {
-  return { origin: scenario, scenario, run, folder: folderName(scenario, run.seed) };
+  return { origin: scenario, scenario: scenarioOfSeed(scenario, run.seed), run, folder: folderName(scenario, run.seed) };
 }
 
 /**

@@ -125,7 +125,11 @@ function hasExtras({ scenario, faults }: Prepared, plan: Plan): boolean {
   const isExtra = (word: string): boolean =>
     (givesOrders(word) || faults.get(word)?.traits?.removesNodes === true) &&
     !scenario.faults.some(({ fault }) => fault === word);
-  return scenario.explicit === undefined && (plan.options !== undefined || plan.faults.some(({ fault }) => isExtra(fault)));
+  const longUs = (scenario.longestOutageUs ?? Infinity) / 2;
+  return (
+    scenario.explicit === undefined &&
+    (plan.options !== undefined || plan.faults.some(({ fault, forUs = 0 }) => isExtra(fault) || forUs > longUs))
+  );
 }
 
 /** When each fault first had an effect; faults that the ordinary network could have made do not count. */

@@ -10,7 +10,7 @@ import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { measureLead, postponed } from "./lead.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
-import { enumeratedEffect, rootSeed, strategyOf } from "./seeds.ts";
+import { enumeratedEffect, rootSeed, scenarioOfSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
 import { type Planner, planner } from "./strategies/index.ts";
 import { Census, type Profile } from "./strategies/profile.ts";
@@ -21,8 +21,14 @@ export function prepare(scenario: Scenario, catalogue: Catalogue): Prepared {
   return prepareSharing(scenario, catalogue, {});
 }
 
+/** What dry runs have shown: of the scenario, or of each cluster that it draws. */
+export interface DryRuns {
+  profile?: Profile;
+  bySize?: Map<string, DryRuns>;
+}
+
 /** Like `prepare`. Scenarios that differ only in their mutant may pass the same `shared`, and then make their dry runs once. */
-export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared: { profile?: Profile }): Prepared {
+export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared {
   const protocol = protocolOf(scenario, catalogue);
   const workload = workloadOf(scenario, catalogue);
   const mutant =
@@ -59,6 +65,8 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     plan: (seed) => scenario.explicit?.plan ?? postponed(plans.plan(seed), leadUs()),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
+  if (scenario.fewest !== undefined)
+    return { ...prepared, plan: plansBySize(scenario, catalogue, shared), covered: () => undefined };
   const site: Site = {
     scenario,
     source: planSource(scenario, catalogue),
@@ -86,6 +94,20 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   // The other strategies plan by dry runs, which say nothing about a run that will go differently.
   const plans: Planner = planner(world.repeats ? strategyOf(scenario) : "random", site, drawn);
   return prepared;
+}
+
+/** Faults are drawn for a cluster, so each size has plans of its own. */
+function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared["plan"] {
+  shared.bySize ??= new Map();
+  const { bySize } = shared;
+  const prepared = new Map<string, Prepared>();
+  return (seed) => {
+    const drawn = scenarioOfSeed(scenario, seed);
+    const size = drawn.servers.map(({ id }) => id).join();
+    if (!bySize.has(size)) bySize.set(size, {});
+    if (!prepared.has(size)) prepared.set(size, prepareSharing(drawn, catalogue, bySize.get(size)!));
+    return prepared.get(size)!.plan(seed);
+  };
 }
 
 /**

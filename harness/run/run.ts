@@ -22,7 +22,7 @@ export interface Run {
   readonly unknownCode?: Code;
   /** That more durable state was destroyed than the protocol bears, in a sentence without a stop. */
   readonly exceeded?: string;
-  /** The strategy drew options, gave orders or removed servers, although the scenario does not ask for that. */
+  /** The strategy drew options, gave orders or removed servers, although the scenario does not ask for that, or it made an outage very long. */
   readonly hasExtras?: true;
   readonly events: number;
   readonly messages: number;

@@ -1,6 +1,6 @@
 /** What a seed decides: the strategy that searches its schedule, and the seed for its random choices. */
 
-import { isBound, type StrategyName, usualStrategy } from "../scenario/index.ts";
+import { isBound, type StrategyName, sized, usualStrategy } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { strategyRoot } from "./strategies/index.ts";
 
@@ -25,6 +25,11 @@ export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
   const hasLimits = !scenario.limits.every(isBound) && scenario.expect.kind === "valid";
   return scenario.strategy ?? (hasLimits ? "random" : usualStrategy);
+}
+
+/** The scenario with the cluster that this seed draws. */
+export function scenarioOfSeed(scenario: Scenario, seed: number): Scenario {
+  return scenario.fewest === undefined ? scenario : sized(scenario, rootSeed(scenario, seed));
 }
 
 /** The seed that chance is rooted in. */

@@ -7,7 +7,7 @@ import type { Heartbeat, WorldOptions } from "../worlds/world.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
-import { rootSeed } from "./seeds.ts";
+import { rootSeed, scenarioOfSeed } from "./seeds.ts";
 
 export type { Heartbeat } from "../worlds/world.ts";
 
@@ -51,7 +51,9 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
   const { plan = prepared.plan(seed), observer = options.scout } = options;
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
   const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);
-  const recording = prepared.world.run(prepared, plan, rootSeed(prepared.scenario, seed), {
+  const scenario = scenarioOfSeed(prepared.scenario, seed);
+  const setup = scenario === prepared.scenario ? prepared : { ...prepared, scenario };
+  const recording = prepared.world.run(setup, plan, rootSeed(prepared.scenario, seed), {
     ...options,
     observer,
     ...(beat && { beat }),

@@ -22,7 +22,7 @@ export function compileServers(file: ScenarioFile, protocol: Protocol, report: R
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
   const numbered = only !== undefined && worldOf(protocol).runs !== "app";
-  if (typeof asked === "number" || Array.isArray(asked)) {
+  if (asked !== undefined && (typeof asked !== "object" || Array.isArray(asked))) {
     if (only !== undefined) return serversOfRole(only, asked, ["nodes"], numbered, file, report);
     const example = roles.map((role) => `${role.name}: ${role.default}`).join(", ");
     report(
@@ -45,21 +45,35 @@ export function compileServers(file: ScenarioFile, protocol: Protocol, report: R
 
 function serversOfRole(
   role: Role,
-  size: number | readonly string[],
+  asked: number | string | readonly string[],
   path: Path,
   alone: boolean,
   file: ScenarioFile,
   report: Report,
 ): Servers {
+  const size = typeof asked === "string" ? endsOf(asked)[1] : asked;
   const length = typeof size === "number" ? size : size.length;
+  const fewest = typeof asked === "string" ? endsOf(asked)[0] : length;
+  if (fewest > length) report(path, "wrong-range", `the range ${asked} is reversed; did you mean ${length}..${fewest}?`);
+  else if (fewest < length && file.format !== undefined)
+    report(path, "explicit", `an explicit scenario draws nothing, found the range ${asked}; write one number`);
   const max = Math.min(role.max ?? most, most);
   const what = (number: number): string => (alone ? countOf(number, "node") : countOf(number, role.name));
-  if (length < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${length}`);
+  if (fewest < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${fewest}`);
   if (length > max) report(path, "cluster", `${file.protocol} takes at most ${what(max)}, found ${length}`);
   if (typeof size !== "number") return readNameList(size, path, file, report).map((id) => ({ id, role: role.name }));
   const numbers = Array.from({ length: Math.min(size, most) }, (_, i) => i + 1);
   const id = (number: number): NodeId => (alone ? `n${number}` : size === 1 ? role.name : `${role.name}${number}`);
   return numbers.map((number) => ({ id: id(number), role: role.name }));
+}
+
+const endsOf = (range: string): [number, number] => range.split("..").map(Number) as [number, number];
+
+/** The lower ends of the ranges under `nodes`. */
+export function compileFewest({ nodes }: ScenarioFile, { roles }: Protocol): Pick<Scenario, "fewest"> {
+  const asked = typeof nodes === "string" ? { [roles[0]!.name]: nodes } : Array.isArray(nodes) ? {} : (nodes ?? {});
+  const ranges = Object.entries(asked).flatMap(([role, size]) => (typeof size === "string" ? [[role, endsOf(size)[0]]] : []));
+  return ranges.length === 0 ? {} : { fewest: Object.fromEntries(ranges) };
 }
 
 export function compileClients(file: ScenarioFile, report: Report): readonly NodeId[] {

@@ -8,6 +8,7 @@ import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "./catalogue.ts";
 import { healAt } from "./plan/plan.ts";
 import { randomFrom } from "./plan/random.ts";
+import { sized } from "./plan/sizes.ts";
 import { describeValue, type Path, type Report } from "./problems/problems.ts";
 import type { FaultItem, Plan, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
@@ -158,8 +159,9 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     outOfReach: _outOfReach,
     openOptions: _open,
     openWithSteadyTimers: _steady,
+    longestOutageUs: _longest,
     ...own
-  } = scenario;
+  } = sized(scenario, seed);
   const { options = scenario.options, ...planned } = plan;
   return {
     ...own,

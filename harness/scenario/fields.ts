@@ -15,12 +15,17 @@ const name = z
   .regex(/^[A-Za-z][\w-]*$/, { error: "expected a name of letters, digits and dashes that starts with a letter" });
 const names = z.array(name).min(1);
 
+const someServers =
+  "expected a number of servers such as 5, a range such as 3..5, or one for each role such as { coordinator: 1, participant: 3 }";
+const sizes = z.string().regex(/^\d{1,9}\.\.\d{1,9}$/, { error: someServers });
+
 export const nodes = doc(
-  z.union([count, names, z.record(z.string(), z.union([z.int().min(0), names]))], {
-    error: "expected a number of servers such as 5, or a number for each role such as { coordinator: 1, participant: 3 }",
+  z.union([count, sizes, names, z.record(z.string(), z.union([z.int().min(0), sizes, names], { error: someServers }))], {
+    error: someServers,
   }),
-  "The number of servers, or for a protocol with several roles the number of each. An explicit scenario may list names instead.",
+  "The number of servers, or for a protocol with several roles the number of each. From a range, each run draws its own. An explicit scenario may list names instead.",
   5,
+  "3..5",
   { coordinator: 1, participant: 3 },
 );
 

@@ -23,6 +23,7 @@ const keys = {
   workload: "case",
   network: "case",
   faults: "case",
+  "longest-outage": "case",
   settle: "case",
   check: "case",
   promises: "case",

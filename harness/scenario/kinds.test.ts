@@ -142,6 +142,12 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("expect: { violation: linearisable }"),
     lines("expect: { violation: any, within: 10 }"),
   ],
+  "longest-outage": [
+    lines("longest-outage: 30s\nfaults: [{ crash: any, every: 1s }]"),
+    lines("longest-outage: 30"),
+    lines("longest-outage: 0s"),
+    lines("longest-outage: 30s"),
+  ],
   promises: [
     lines("promises: [{ never: data-corrupt }]"),
     lines("promises: never"),
@@ -255,7 +261,7 @@ test("every key of a file", () => {
       3:6: env: expected a map such as { FSYNC: "off" }, found the text "FSYNC=off".
     nodes
       3:8: nodes: all needs at least 3 nodes, found 2.
-      3:8: nodes: expected a number of servers such as 5, or a number for each role such as { coordinator: 1, participant: 3 }, found the text "many".
+      3:8: nodes: expected a number of servers such as 5, a range such as 3..5, or one for each role such as { coordinator: 1, participant: 3 }, found the text "many".
       3:10: nodes.sever: all has no such role; did you mean "server"?
     spare
       3:8: spare: expected a whole number of at least 1, found the number 0.
@@ -298,6 +304,9 @@ test("every key of a file", () => {
       3:9: expect: "invalid" does not say which check must fail; write { violation: any }, or name the check, as in { violation: linearizable }.
       3:22: expect.violation: there is no check "linearisable"; did you mean "linearizable"?
       3:35: expect.within: expected a number of runs such as 100 runs, found the number 10; write 10 runs.
+    longest-outage
+      3:17: longest-outage: expected a duration such as 500ms or 2s, found the number 30; write 30s or 30ms.
+      3:1: longest-outage: there is no outage to stretch; add a crash or a partition with "every".
     promises
       3:11: promises: expected a list of promises such as [{ at-most-one: leader, per: term }], found the text "never".
       3:14: promises[0].nevr: unknown key; did you mean "never"?
@@ -332,7 +341,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, longest-outage, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

@@ -9,13 +9,22 @@ import { closest } from "../text/suggest.ts";
 import { parseDuration, parseShare } from "../text/units.ts";
 import { type Variant, variants } from "./cases.ts";
 import { type Catalogue, clusterOf, protocolOf, worldOf } from "./catalogue.ts";
-import { checkNames, compileClients, compilePolicy, compileServers, compileSpares, compileZones } from "./cluster.ts";
+import {
+  checkNames,
+  compileClients,
+  compileFewest,
+  compilePolicy,
+  compileServers,
+  compileSpares,
+  compileZones,
+} from "./cluster.ts";
 import { checkClaim } from "./docs/claims.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
 import { compileItems, type ReadItem, readItem } from "./items.ts";
 import { compileChecks, compileExpectation, compileGoals } from "./judge.ts";
 import { topLevelKeys } from "./keys.ts";
 import { findMutant, suggestMutant } from "./mutant-names.ts";
+import { withMembers } from "./plan/sizes.ts";
 import { keyLocations, otherFileKeys } from "./problems/hints.ts";
 import { matchSchema } from "./problems/match-schema.ts";
 import {
@@ -34,6 +43,7 @@ import { compileEnvironment } from "./values/environment.ts";
 import { compileLimits } from "./values/limits.ts";
 import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
+import { longestOutage } from "./values/outage.ts";
 import { compilePromises } from "./values/promises.ts";
 
 /** For a text that is not the id of a mutation. */
@@ -238,7 +248,10 @@ function compile(
     policy: compilePolicy(file, protocol, members, report),
   };
   checkNames(cluster.servers, cluster.clients, report);
-  const everybody = [...cluster.servers.map(({ id }) => id), ...cluster.clients];
+  const { fewest } = compileFewest(file, protocol);
+  // What names a node must fit every run, so it is checked against the smallest cluster.
+  const { servers: always } = withMembers(cluster, fewest ?? {});
+  const everybody = [...always.map(({ id }) => id), ...cluster.clients];
   const taken = [...protocol.roles.map((role) => role.name), ...Object.keys(protocol.selectors ?? {}), ...targetNames, ...shapes];
   const zoned = compileZones(file, everybody, taken, report);
   const placed = zoned === undefined ? cluster : { ...cluster, zones: zoned };
@@ -251,11 +264,11 @@ function compile(
   const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
 
   // Without servers there is nothing to target. That has been reported already.
-  const aimed = cluster.servers.length === 0 ? [] : items;
+  const aimed = always.length === 0 ? [] : items;
   const faults = compileItems(
     aimed,
     worldOf(protocol),
-    clusterOf({ ...placed, options }, catalogue),
+    clusterOf({ ...placed, servers: always, options }, catalogue),
     workload.withinUs(settings),
     explicit,
     report,
@@ -271,6 +284,7 @@ function compile(
     ...(file.claim === undefined ? {} : { claim: file.claim }),
     ...placed,
     ...(worldOf(protocol).isLive && { live: true }),
+    ...(fewest === undefined ? {} : { fewest }),
     ...(mutant === undefined ? {} : { mutant }),
     ...mutationOf(file, report),
     options,
@@ -279,6 +293,7 @@ function compile(
     weather: compileNetwork(file.network, cluster, protocol.transport, report),
     ...streamTimeout(file.network, protocol.transport, report),
     faults,
+    ...longestOutage(file, faults, catalogue, report),
     settleUs,
     check,
     ...(promises.length === 0 ? {} : { promises }),

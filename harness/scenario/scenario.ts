@@ -99,6 +99,8 @@ export interface Scenario {
   readonly openWithSteadyTimers?: Readonly<Record<string, readonly OptionValue[]>>;
   /** The members, followed by the spares. */
   readonly servers: readonly { readonly id: NodeId; readonly role: string; readonly spare?: true }[];
+  /** For the roles whose size is drawn: the fewest members. `servers` has the most. */
+  readonly fewest?: Readonly<Record<string, number>>;
   readonly clients: readonly NodeId[];
   /** Groups of nodes that can fail together, as targets of faults. */
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
@@ -109,6 +111,8 @@ export interface Scenario {
   /** For protocols on streams: after how long without traffic a connection breaks. */
   readonly streamTimeoutUs?: number;
   readonly faults: readonly FaultItem[];
+  /** The search may stretch one outage of a run to this length. Absent: outages last as long as their faults say. */
+  readonly longestOutageUs?: number;
   /** Within this time after the heal, new operations of every client must be answered. */
   readonly settleUs: number;
   /** "linearizable", "invariants" (all of them), invariants by name. Liveness and the contract are always judged. */

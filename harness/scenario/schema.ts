@@ -141,6 +141,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     }),
     network: network.optional(),
     faults: doc(z.array(faultItem, { error: "expected a list of faults" }), "The faults that happen.").optional(),
+    "longest-outage": doc(
+      duration,
+      "In some runs, the default strategy stretches one crash, partition or hold up to this long, to outlast time-outs and retention times (default: no outage is longer than its fault says).",
+      "30s",
+    ).optional(),
     settle: doc(
       duration,
       "After all faults have ended, every client must be answered within this time (default: 3s).",

@@ -11,7 +11,7 @@
 import { prepare } from "../../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
-import { rootSeed } from "../../run/seeds.ts";
+import { rootSeed, scenarioOfSeed } from "../../run/seeds.ts";
 import { runOnce, watchingRuns } from "../../run/simulate.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
@@ -70,7 +70,7 @@ export function shrink(
   watch: Watch = {},
 ): Shrunk {
   const networkSeed = rootSeed(prepared.scenario, seed);
-  const original = { scenario: prepared.scenario, plan: prepared.plan(seed), networkSeed };
+  const original = { scenario: scenarioOfSeed(prepared.scenario, seed), plan: prepared.plan(seed), networkSeed };
   const search = new Search(prepared, catalogue, original, first, budget, watch);
   const watched = <T>(work: () => T): T => watchingRuns({ beat: watch.beat }, work);
   if (!watched(() => search.accepts(original)))

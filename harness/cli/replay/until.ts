@@ -4,6 +4,7 @@ import inspector from "node:inspector";
 import { ThisThread } from "../../campaign/executors/this-thread.ts";
 import { timeline } from "../../report/index.ts";
 import type { TracedRun } from "../../run/run.ts";
+import { scenarioOfSeed } from "../../run/seeds.ts";
 import type { Heartbeat } from "../../run/simulate.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
@@ -60,7 +61,8 @@ export async function replayUntil(
   for (const line of timeline({ ...before, trace }, scenario, words)) out(line);
   out("");
   out(`states at ${formatUs(moment.atUs)}, after record ${moment.last} of ${whole.trace.length}`);
-  for (const { id } of scenario.servers) out(`  ${id}  ${JSON.stringify(stateOf(whole, id, moment.last))}`);
+  for (const { id } of scenarioOfSeed(scenario, whole.seed).servers)
+    out(`  ${id}  ${JSON.stringify(stateOf(whole, id, moment.last))}`);
   return exit.asExpected;
 }
 

@@ -1,9 +1,10 @@
 /** The default strategy: combines some of the others in each run, with measured weights (`seedquake mutants --compare`). */
 
+import { driftAtBounds } from "./bounds.ts";
 import { fates } from "./fates.ts";
 import { varyOptions } from "./options.ts";
 import { addOrders } from "./orders.ts";
-import { extendOutage, keepServersAway } from "./outages.ts";
+import { extendOutage, keepServersAway, outageAlone } from "./outages.ts";
 import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
 import type { Strategy } from "./strategy.ts";
@@ -33,6 +34,8 @@ export const mixture: Strategy = (site) => {
     // Most runs vary the options. They still test the features that are always on, and some bugs need two features
     // together.
     if (!chance.odds(25)) made = varyOptions(site, made, chance);
-    return chance.odds(40) ? addClockJumps(site, made, chance) : made;
+    if (chance.odds(40)) made = addClockJumps(site, made, chance);
+    if (chance.odds(30)) made = driftAtBounds(site, made);
+    return chance.odds(10) ? outageAlone(site, made, chance) : made;
   };
 };

@@ -74,7 +74,7 @@ describe("the default strategy", () => {
     expect(drawn.length).toBeGreaterThan(15);
     expect(new Set(drawn.map((options) => options["snapshot-every"])).size).toBe(4);
     expect(new Set(drawn.map((options) => options["reads"]))).toEqual(new Set(["index", "lease"]));
-    const set = readFileSync(path, "utf8").replace("nodes: 5", "nodes: 5\noptions: { snapshot-every: 7 }");
+    const set = readFileSync(path, "utf8").replace("spare:", "options: { snapshot-every: 7 }\nspare:");
     const other = prepare(loadScenarios(set, "set.yaml", catalogue)[0]!, catalogue);
     for (let seed = 1; seed <= 10; seed++) expect(other.plan(seed).options?.["snapshot-every"] ?? 7).toBe(7);
   });

@@ -3,7 +3,8 @@
  * show what a server forgets or gives up after a longer time, nor whether a majority can go on alone.
  */
 
-import type { PlannedFault, Traits } from "../../faults/fault.ts";
+import type { PlannedFault } from "../../faults/fault.ts";
+import { isOutage } from "../../scenario/index.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { findRepeatingItems, isCrash } from "./deviations.ts";
@@ -11,30 +12,49 @@ import { groupFaults, withFaults } from "./groups.ts";
 import { givesOrders } from "./orders.ts";
 import type { Site } from "./strategy.ts";
 
-/**
- * Bounds for a long outage. The minimum applies if the servers' timers are shorter; the maximum limits the cost of a
- * run.
- */
+/** A long outage lasts at least this long, however short the servers' timers are. */
 const leastUs = 1_000_000;
-const mostUs = 30_000_000;
 
-/** Whether a node is out of reach meanwhile. */
-const isOutage = (traits: Traits): boolean => isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
-
-/** Extends one outage to outlast every timer of the servers, and delays the heal until it ends. An app has only the outages that its scenario draws. */
-export function extendOutage(site: Site, plan: Plan, chance: Chance): Plan {
-  const { groups } = groupFaults(site, plan);
-  const outages = groups
-    .filter(({ item }) => isOutage(site.traits(item.fault)))
+/** The outages that may be stretched: none unless the scenario has `longest-outage`. */
+function outagesOf(site: Site, plan: Plan): readonly PlannedFault[] {
+  if (site.scenario.longestOutageUs === undefined) return [];
+  return groupFaults(site, plan)
+    .groups.filter(({ item }) => isOutage(site.traits(item.fault)))
     .flatMap(({ faults }) => faults.filter(({ forUs }) => forUs !== undefined));
-  if (outages.length === 0 || site.hasMachines === true) return plan;
+}
+
+/** Extends one outage to outlast every timer of the servers, amid the other faults, and delays the heal until it ends. */
+export function extendOutage(site: Site, plan: Plan, chance: Chance): Plan {
+  const outages = outagesOf(site, plan);
+  if (outages.length === 0) return plan;
   const { moment: _, ...outage } = chance.pick(outages);
-  const timerUs = Math.min(mostUs / 2, Math.max(leastUs, site.profile().longestTimerUs));
+  const timerUs = Math.min(Math.floor(site.scenario.longestOutageUs! / 2), Math.max(leastUs, site.profile().longestTimerUs));
   const forUs = chance.between(timerUs, 2 * timerUs);
   const atUs = chance.between(0, plan.healAtUs - 1);
   const longer: PlannedFault = { ...outage, atUs, forUs };
   const others = plan.faults.filter(({ id }) => id !== longer.id);
   return { ...withFaults(plan, [...others, longer]), healAtUs: Math.max(plan.healAtUs, atUs + forUs) };
+}
+
+/**
+ * Stretches one outage to nearly the longest that the scenario allows, and lets all later faults wait for its end. A retention time need not
+ * be a timer, and runs out only at nodes that stay up. The later operations are spread, so that some come during the outage and some after it.
+ */
+export function outageAlone(site: Site, plan: Plan, chance: Chance): Plan {
+  const outages = outagesOf(site, plan).filter(({ atUs, moment }) => moment === undefined && atUs < plan.healAtUs);
+  if (outages.length === 0) return plan;
+  const outage = chance.pick(outages);
+  const longestUs = site.scenario.longestOutageUs!;
+  const forUs = chance.between(Math.floor((3 * longestUs) / 4), longestUs);
+  const faults = plan.faults.map((fault) => {
+    if (fault === outage) return { ...fault, forUs };
+    return fault.atUs < outage.atUs ? fault : { ...fault, atUs: fault.atUs + forUs };
+  });
+  const restUs = plan.healAtUs - outage.atUs;
+  // Half of the rest is spread over the outage, and the other half keeps its pace.
+  const later = (us: number): number => us + Math.min(forUs, Math.floor((2 * forUs * Math.max(0, us - outage.atUs)) / restUs));
+  const operations = plan.operations.map((operation) => ({ ...operation, atUs: later(operation.atUs) }));
+  return { ...withFaults(plan, faults), operations, healAtUs: plan.healAtUs + forUs };
 }
 
 /** The id prefix of the fault that removes servers permanently. */

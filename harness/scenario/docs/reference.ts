@@ -198,10 +198,18 @@ const protocolsIntro = `
 const searching = `
 A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
 Faults with a fixed time or moment keep it, faults with \`every\` keep their targets and durations, and delays stay within the network's range.
+In some runs, \`mixture\` puts the drift of clocks at the ends of its range.
 
-Only \`mixture\` goes further. In some runs it makes one outage longer than its \`for\`, up to 30 seconds, so that it outlasts the servers' timers.
-It also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
-The first three can cost answers. So \`require: { answered }\` is also met if the runs without them answer enough, provided that there are at least ten.
+What goes beyond the faults is asked for by a key, and the general scenarios (\`*-harsh.yaml\`) ask for it:
+
+| key | what some runs get | finds |
+|---|---|---|
+| \`longest-outage: 30s\` | one outage that outlasts the servers' timers, or one of nearly this length during which no other fault begins | what is forgotten or given up after a time |
+| \`clients: { impatient: 5% }\` | clients that give up, and begin their next operation while the first is still under way | requests that overtake each other |
+| \`nodes: 3..5\` | a size of their own; faults and zones may name only the nodes of the smallest | quorums that are wrong for even sizes |
+
+\`mixture\` also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
+The first three can cost answers, as a long outage can. So \`require: { answered }\` is also met if the runs without them answer enough, provided that there are at least ten.
 
 Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
 

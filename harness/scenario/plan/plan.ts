@@ -39,6 +39,8 @@ export interface PlanSource {
   operations(next: () => number, clients: readonly NodeId[], settings?: unknown): readonly PlannedOperation[];
   /** Draws other parameters (target, size, shape) for an occurrence of the fault item with this id. */
   params(next: () => number, item: string): Params;
+  /** These parameters of an occurrence, with each amount at the nearer end of the item's range. */
+  extreme(item: string, params: Params): Params;
   /** Draws another duration for it. Undefined for a fault without a duration. */
   lasting(next: () => number, item: string): number | undefined;
 }
@@ -51,6 +53,10 @@ export function planSource(scenario: Scenario, catalogue: Catalogue): PlanSource
     operations: (next, clients, settings = scenario.workload.settings) =>
       workload.draw(settings, clients).generate(randomFrom(next), undefined).value,
     params: (next, item) => items.get(item)!.params.generate(randomFrom(next), undefined).value,
+    extreme(id, params) {
+      const { fault, item } = items.get(id)!.item;
+      return faultOf(fault, catalogue).extreme?.(item, params) ?? params;
+    },
     lasting: (next, item) => items.get(item)!.lasting?.(randomFrom(next)),
   };
 }

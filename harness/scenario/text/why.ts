@@ -30,8 +30,9 @@ function describeCluster(scenario: Scenario, catalogue: Catalogue): string {
   const roles = [...new Set(servers.map(({ role }) => role))];
   const counted = (role: string): number => servers.filter((server) => server.role === role).length;
   const { roles: all, mutants } = protocolOf(scenario, catalogue);
-  const members =
-    all.length === 1 ? countOf(servers.length, "node") : joinWithAnd(roles.map((role) => countOf(counted(role), role)));
+  const some = (role: string, noun: string): string =>
+    `${scenario.fewest?.[role] === undefined ? "" : `${scenario.fewest[role]} to `}${countOf(counted(role), noun)}`;
+  const members = all.length === 1 ? some(all[0]!.name, "node") : joinWithAnd(roles.map((role) => some(role, role)));
   const nodes = spare === 0 ? members : `${members}, with ${countOf(spare, "spare")} beside them,`;
   const run = servers.length === 1 ? "runs" : "run";
   if (mutant === undefined) return `${capitalize(nodes)} ${run} ${protocol}.`;

@@ -21,14 +21,19 @@ const mostFacts = 40;
 export class Vocabulary {
   private readonly facts = new Map<string, Fields>();
   private readonly state: Fields = new Map();
+  /** The facts that more than one node could state. That at most one node states any other is no promise. */
+  private readonly shared = new Set<string>();
 
   /** An invariant that only listens. */
   listener(readsState: boolean): Invariant {
     return {
       name: "vocabulary",
       states: "",
-      monitor: () => ({
-        onFact: (name, data) => note(this.facts.get(name) ?? this.facts.set(name, new Map()).get(name)!, data),
+      monitor: ({ nodes, role }) => ({
+        onFact: (name, data, { node }) => {
+          note(this.facts.get(name) ?? this.facts.set(name, new Map()).get(name)!, data);
+          if (nodes.filter((other) => role(other) === role(node)).length !== 1) this.shared.add(name);
+        },
         ...(readsState && { onState: (state: unknown) => note(this.state, state) }),
       }),
     };
@@ -37,7 +42,7 @@ export class Vocabulary {
   candidates(): readonly PromiseShape[] {
     const facts = [...this.facts].slice(0, mostFacts);
     const ofFacts = facts.flatMap(([fact, fields]) => [
-      ...aboutFact(fact, fields),
+      ...aboutFact(fact, fields, this.shared.has(fact)),
       ...facts.flatMap(([next, others]) => (next === fact ? [] : aboutPair(fact, fields, next, others))),
     ]);
     return [...ofFacts, ...aboutState(this.state)];
@@ -68,11 +73,11 @@ const upToTwo = (keys: readonly string[]): string[][] => [
   ...keys.flatMap((key, i) => [[key], ...keys.slice(i + 1).map((other) => [key, other])]),
 ];
 
-function aboutFact(fact: string, fields: Fields): PromiseShape[] {
+function aboutFact(fact: string, fields: Fields, isShared: boolean): PromiseShape[] {
   const keys = namesOf(fields, ({ isKey }) => isKey);
   const withNode = [...new Set(["node", ...keys])];
   return [
-    ...upToTwo(keys).map((some) => ({ "at-most-one": fact, ...per(some) })),
+    ...(isShared ? upToTwo(keys).map((some) => ({ "at-most-one": fact, ...per(some) })) : []),
     ...upToTwo(withNode).map((some) => ({ "at-most-one": fact, ...per(some), once: true })),
     ...namesOf(fields, () => true).flatMap((field) =>
       upToTwo(withNode.filter((key) => key !== field)).map((some) => ({ agree: `${fact}.${field}`, ...per(some) })),

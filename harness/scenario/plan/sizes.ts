@@ -1,0 +1,30 @@
+/** The cluster of one run, where a scenario gives a range of sizes such as `nodes: 3..5`. */
+
+import { stream } from "../../sim/index.ts";
+import type { Scenario } from "../scenario.ts";
+
+/** The scenario with this many members of each role, which are the first ones. Spares stay. */
+export function withMembers<Some extends Pick<Scenario, "servers">>(
+  scenario: Some,
+  counts: Readonly<Record<string, number>>,
+): Some {
+  const left = new Map(Object.entries(counts));
+  const servers = scenario.servers.filter(({ role, spare }) => {
+    const places = left.get(role);
+    if (places === undefined || spare === true) return true;
+    left.set(role, places - 1);
+    return places > 0;
+  });
+  return { ...scenario, servers };
+}
+
+/** The scenario with the sizes that this root seed draws. A scenario without a range is returned as it is. */
+export function sized(scenario: Scenario, rootSeed: number): Scenario {
+  if (scenario.fewest === undefined) return scenario;
+  const { fewest, ...fixed } = scenario;
+  const counts = Object.entries(fewest).map(([role, least]) => {
+    const most = scenario.servers.filter((server) => server.role === role && server.spare !== true).length;
+    return [role, least + (stream("size", role, rootSeed)() % (most - least + 1))];
+  });
+  return withMembers(fixed, Object.fromEntries(counts));
+}

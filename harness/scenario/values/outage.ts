@@ -1,0 +1,29 @@
+/** The key `longest-outage`, which lets the search go beyond the durations of a scenario's faults. */
+
+import type { Traits } from "../../faults/fault.ts";
+import { parseDuration } from "../../text/units.ts";
+import { type Catalogue, faultOf } from "../catalogue.ts";
+import type { Report } from "../problems/problems.ts";
+import type { FaultItem, Scenario } from "../scenario.ts";
+import type { ScenarioFile } from "../schema.ts";
+
+/** Whether a fault with these traits keeps a node out of reach for a time, and may be moved by the search. */
+export function isOutage({ stopsNode, isolatesNode, delaysMessages, keepsSchedule, destroysState }: Traits = {}): boolean {
+  const isCrash = stopsNode === "once" && destroysState !== true;
+  return keepsSchedule !== true && (isCrash || isolatesNode === true || delaysMessages === true);
+}
+
+export function longestOutage(
+  file: ScenarioFile,
+  faults: readonly FaultItem[],
+  catalogue: Catalogue,
+  report: Report,
+): Pick<Scenario, "longestOutageUs"> {
+  const key = "longest-outage";
+  if (file[key] === undefined) return {};
+  const longestOutageUs = parseDuration(file[key])!;
+  if (longestOutageUs === 0) report([key], "wrong-range", `expected a duration above 0, found ${file[key]}`);
+  if (!faults.some(({ fault, when }) => "every" in when && isOutage(faultOf(fault, catalogue).traits)))
+    report([key], "does-not-go-together", 'there is no outage to stretch; add a crash or a partition with "every"', "key");
+  return { longestOutageUs };
+}
