@@ -307,6 +307,8 @@ test("every key of a file", () => {
     longest-outage
       3:17: longest-outage: expected a duration such as 500ms or 2s, found the number 30; write 30s or 30ms.
       3:1: longest-outage: there is no outage to stretch; add a crash or a partition with "every".
+      3:17: longest-outage: expected a duration above 0, found 0s.
+      3:1: longest-outage: there is no outage to stretch; add a crash or a partition with "every".
     promises
       3:11: promises: expected a list of promises such as [{ at-most-one: leader, per: term }], found the text "never".
       3:14: promises[0].nevr: unknown key; did you mean "never"?
