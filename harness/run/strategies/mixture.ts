@@ -1,6 +1,6 @@
 /** The default strategy: combines some of the others in each run, with measured weights (`seedquake mutants --compare`). */
 
-import { driftAtBounds } from "./bounds.ts";
+import { addClockJumps, driftAtBounds } from "./clocks.ts";
 import { fates } from "./fates.ts";
 import { varyOptions } from "./options.ts";
 import { addOrders } from "./orders.ts";
@@ -9,7 +9,6 @@ import { places } from "./places.ts";
 import { pct, pos } from "./priorities.ts";
 import type { Strategy } from "./strategy.ts";
 import { briefly, type Crowd, crowds } from "./swarm.ts";
-import { addClockJumps } from "./wall-clocks.ts";
 
 /**
  * Keeps the scenario's fault durations. Long faults find bugs that short ones miss, but let less work complete, so only

@@ -1,20 +1,20 @@
-/**
- * Adds jumps of wall clocks, where the protocol states that it does not depend on them. A scenario cannot ask for these: on correct code they have
- * no effect, and a fault without an effect makes its campaign inconclusive.
- */
+/** What the search does to clocks beyond the drawn plan: wall clocks that jump, and drift at its bounds. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
 import { findRepeatingItems, isCrash } from "./deviations.ts";
-import { withFaults } from "./groups.ts";
+import { itemOf, withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 
 const everyUs = { min: 200_000, max: 2_000_000 };
 /** A wide range of sizes, so that some jumps matter for any lease length. */
 const jumpsUs = [100_000, 1_000_000, 10_000_000, 3_600_000_000];
 
-/** The plan with jumps; none unless the scenario has both repeated crashes and clocks that drift. */
+/**
+ * Adds jumps of wall clocks, where the protocol states that it does not depend on them, and the scenario has both repeated crashes and clocks that
+ * drift. A scenario cannot ask for these: on correct code they have no effect, and a fault without an effect makes its campaign inconclusive.
+ */
 export function addClockJumps(site: Site, plan: Plan, chance: Chance): Plan {
   const { scenario, traits, ignoresWallClock } = site;
   const drifts = scenario.faults.some(({ fault }) => traits(fault).timerErrorPpm !== undefined);
@@ -27,4 +27,16 @@ export function addClockJumps(site: Site, plan: Plan, chance: Chance): Plan {
     jumps.push({ id: `wall-clock.${jumps.length + 1}`, fault: "clock-jump", atUs, params: { each: Object.fromEntries(each) } });
   }
   return withFaults(plan, [...plan.faults, ...jumps]);
+}
+
+/** Moves the drift of clocks to the ends of its range. A uniform draw hardly ever has two clocks at opposite bounds, where leases are tightest. */
+export function driftAtBounds(site: Site, plan: Plan): Plan {
+  const items = new Set(site.scenario.faults.map(({ id }) => id));
+  const drifts = ({ id, fault }: Plan["faults"][number]): boolean =>
+    site.traits(fault).timerErrorPpm !== undefined && items.has(itemOf(id));
+  if (!plan.faults.some(drifts)) return plan;
+  const faults = plan.faults.map((planned) =>
+    drifts(planned) ? { ...planned, params: site.source.extreme(itemOf(planned.id), planned.params) } : planned,
+  );
+  return { ...plan, faults };
 }
