@@ -18,7 +18,7 @@ const drawn = "clients: 2\nworkload: { counter: { operations: 4, within: 100ms }
 
 async function run(fields: string, files: Readonly<Record<string, string>>, scenario = drawn) {
   const own = join(folder, String(++made));
-  const app = `import { defineApp } from "seedquake/app";\nexport default defineApp({ ${fields} });`;
+  const app = `import { defineApp, redis } from "seedquake/app";\nexport default defineApp({ ${fields} });`;
   writeFiles(own, { ...files, "package.json": "{}", "a.app.js": app, "a.yaml": `app: ./a.app.js\n${scenario}` });
   const prepared = await prepareFile(join(own, "a.yaml"));
   const traced = await inMacrotask(() => runTraced(prepared, 1, { sites: false }));
@@ -80,6 +80,20 @@ describe("ready and setup", () => {
     const { verdict, text } = await run(`${api}, ${field}, ${operate}`, server(afterMs));
     expect(verdict).toBe("unknown");
     expect(text).toContain(sentence);
+  });
+});
+
+describe("an app with its Redis at localhost", () => {
+  it("is not killed for a command that it sends while it starts", async () => {
+    const files = {
+      "server.js": `const cache = require("net").connect(6379).on("error", () => {});
+        const count = (then) => cache.once("data", then).write("*2\\r\\n$4\\r\\nINCR\\r\\n$1\\r\\nn\\r\\n");
+        count(() => require("http").createServer((_, r) => count(() => r.end("1"))).listen(3000));`,
+    };
+    const roles = 'roles: { api: { entry: "./server.js" }, cache: redis({ hosts: ["localhost:6379"] }) }';
+    const { timesOf } = await run(`${roles}, ${operate}`, files, `${drawn}faults: [{ kill: api, after: { command: INCR } }]`);
+    expect(timesOf("statement")[0]).toBeLessThan(timesOf("invoke")[0]!);
+    expect(timesOf("crash")[0]).toBeGreaterThan(timesOf("invoke")[0]!);
   });
 });
 

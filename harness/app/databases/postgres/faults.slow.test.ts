@@ -33,7 +33,10 @@ writeFiles(project, {
   "seed.js":
     'import pg from "pg"; const db = new pg.Pool(); await db.query("insert into counter values (1, 0)"); await db.end();',
   "on.app.js": app(options).replace("COMMITS", "on"),
-  "off.app.js": app(options).replace("COMMITS", "off"),
+  // As a hosted database is reached: by its public name, and with TLS.
+  "off.app.js": app(options.replace("replicas", 'hosts: ["db.shop.example"], replicas'))
+    .replace("COMMITS", "off")
+    .replace("@db/any", "@db.shop.example/any?sslmode=verify-full"),
   "replicated.app.js": app(options.replace("replicas", 'settings: { synchronous_standby_names: "*" }, replicas')).replace(
     "COMMITS",
     "on",
