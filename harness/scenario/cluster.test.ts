@@ -87,7 +87,7 @@ test("invalid spares", () => {
     x.yaml:3:1: spare: commit has a fixed membership and takes no spares; remove the key.
     x.yaml:3:8: spare: expected a whole number of at least 1, found the number 0.
     x.yaml:3:8: spare: expected a number of spares such as 2, or a number for each role such as { acceptor: 2 }, found the text "many".
-    x.yaml:3:8: spare: expected a number, found a list of names, which only an explicit scenario (format: 1) can have.
+    x.yaml:3:8: spare: expected a number, found a list of names, which only an explicit scenario can have.
     x.yaml:3:8: spare: expected at most 100 spares, found 101.
     x.yaml:3:10: spare.acceptr: group has no such role; did you mean "acceptor"?
     x.yaml:3:10: spare.proposer: group takes no spares in this role; expected acceptor.

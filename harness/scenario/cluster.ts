@@ -163,11 +163,7 @@ export function compileSpares(file: ScenarioFile, { name, roles }: Protocol, mem
 
 function readNameList(names: readonly string[], path: Path, file: ScenarioFile, report: Report): readonly NodeId[] {
   if (file.format === undefined) {
-    report(
-      path,
-      "explicit",
-      `expected a number, found a list of names, which only an explicit scenario (format: ${file.app === undefined ? 1 : 2}) can have`,
-    );
+    report(path, "explicit", "expected a number, found a list of names, which only an explicit scenario can have");
   }
   return names;
 }

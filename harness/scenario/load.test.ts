@@ -481,7 +481,7 @@ test("what only an explicit scenario has", () => {
     4:9: format: expected one of 1, 2, found the number 3.
     4:1: format: an explicit scenario (format: 1) needs the key "seed"; add it, or remove "format".
     4:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
-    4:8: nodes: expected a number, found a list of names, which only an explicit scenario (format: 1) can have.
+    4:8: nodes: expected a number, found a list of names, which only an explicit scenario can have.
     8:7: runs: an explicit scenario (format: 1) is a single run, found 5; remove the key.
     8:24: faults[0].every: an explicit scenario draws nothing; write one item for each occurrence, with its own "at".
     8:28: faults[0].at: an explicit scenario draws nothing; write one duration such as 1s.

@@ -107,7 +107,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   stop();
   const scenarios = forms.map(({ variant, here, form }) => {
     const { file: written, items } = form!;
-    const explicit = isExplicit(written, here);
+    const explicit = isExplicit(written, variant.origin(["protocol"]).at(-1) === "app", here);
     const scenario = compile(written, items, explicit, path, variant, catalogue, yaml, here);
     stop();
     if (!explicit) return scenario;

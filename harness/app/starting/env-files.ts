@@ -19,7 +19,8 @@ export function readEnvFile(path: string): Variables {
   // Windows PowerShell writes UTF-16. The decoder drops the byte order mark.
   const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
   const lines = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
-  return parseEnv(lines) as Variables;
+  // Node 20 takes a line of spaces, or an indented comment, for the beginning of the next name.
+  return parseEnv(lines.replace(/^[ \t]+(?=#|$)/gm, "")) as Variables;
 }
 
 /** Shorter values, such as "true" or "3000", would be found in every text. */

@@ -46,6 +46,10 @@ describe("an app that listens only after two seconds", () => {
     expect(timesOf("pause")).toEqual([2_510]);
   });
 
+  it("is told the format of a counterexample of an app", async () => {
+    await expect(run(`${api}, ${operate}`, server(0), `${drawn}heal: 1s`)).rejects.toThrow('add "format: 2"');
+  });
+
   it("keeps the times of a counterexample", async () => {
     const explicit =
       "format: 2\nseed: 1\nclients: 1\nworkload: { counter: { operations: 1, within: 1s } }\ncheck: invariants\nplan: [{ id: o1, at: 5ms, client: c1, f: read }]\nheal: 3s\n";
@@ -123,7 +127,7 @@ describe("hosts", () => {
 describe("a .env file", () => {
   const secret = "sk_test_0123456789abcdef";
   const files = {
-    ".env": `\uFEFFPORT=1\r\n# The key\r\nexport KEY="${secret}"\r\n`,
+    ".env": `\uFEFFPORT=1\r\n  \r\n  # The key\r\nexport KEY="${secret}"\r\n`,
     "server.js": `const { KEY = "none", PORT } = process.env, fs = require("fs");
       const found = fs.existsSync(".env") ? fs.readFileSync(".env", "utf8") : "no file";
       console.log("key", KEY, KEY.length, found);

@@ -118,7 +118,7 @@ async function runCommand(args: readonly string[]): Promise<number> {
   return status;
 }
 
-/** What a full run adds. The apps are not counted, as some of them cannot be loaded without optional packages. */
+/** What a full run adds. Apps and programs are not counted, as some cannot be loaded without optional packages. */
 async function describeFullSuite(folder: string): Promise<string> {
   const files = findScenarioFiles([folder]).filter((file) => !/scenarios[\\/](?:apps|live|maelstrom)[\\/]/.test(file));
   const { scenarios } = readScenarios(files, await catalogueFor(registry, files));
