@@ -1,13 +1,33 @@
-/** seedquake init --app: writes an app and a scenario for a server that is there, and changes nothing else. */
+/** Writes an app file and a scenario that fit a project's server, tries them, and says what works and what is still needed. */
 
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { count, visible } from "../../report/words/text.ts";
+import { wrapped } from "../../report/words/wrap.ts";
+import type { TracedRun } from "../../run/run.ts";
+import { ourPackage } from "../package.ts";
 import { UsageError } from "../usage.ts";
+import { finalAppText, helperTexts, type Start, scenarioText } from "./app-text.ts";
+import { type Codebase, readCodebase } from "./survey/codebase.ts";
+import { adviceOnTables } from "./survey/migrations.ts";
+import { type Survey, surveyProject } from "./survey/survey.ts";
+import { probeStart, problemOf, type Started, tryScenario } from "./trial.ts";
 
 const folder = "scenarios";
+const width = 120;
+const mostStarts = 4;
 
-/** `entry`: the server's first file. Returns the lines to print. @throws UsageError */
-export function initApp(entry: string, project = "."): string[] {
+/** A server for which files can be written. */
+export interface Server {
+  readonly project: string;
+  /** What its files are called. */
+  readonly name: string;
+  readonly base: Codebase;
+  readonly survey: Survey;
+}
+
+/** The server with this first file. @throws UsageError if there is no such file, or if its files are there already */
+export function namedServer(entry: string, project = "."): Server {
   const path = resolve(project, entry);
   const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isFile() !== true) {
@@ -15,7 +35,7 @@ export function initApp(entry: string, project = "."): string[] {
     throw new UsageError(`--app ${entry}: expected the first file of a server, such as src/server.ts, found ${what}`, "init");
   }
   const name = nameOf(path);
-  const [app, scenario] = [`${folder}/${name}.app.ts`, `${folder}/${name}.yaml`];
+  const [app, scenario] = filesOf(name);
   const there = [app, scenario].filter((file) => existsSync(join(project, file)));
   if (there.length > 0) {
     throw new UsageError(
@@ -23,18 +43,19 @@ export function initApp(entry: string, project = "."): string[] {
       "init",
     );
   }
-  const seen = relative(join(resolve(project), folder), path).replaceAll("\\", "/");
-  mkdirSync(join(project, folder), { recursive: true });
-  writeFileSync(join(project, app), appText(seen, portOf(readFileSync(path, "utf8"))), { flag: "wx" });
-  writeFileSync(join(project, scenario), scenarioText(name), { flag: "wx" });
-  return [
-    `wrote ${app}`,
-    `wrote ${scenario}`,
-    "",
-    `first: change the two requests in ${app} to those that your server answers; as written they are only an example`,
-    `next: npx seedquake run ${scenario}`,
-  ];
+  const base = readCodebase(project);
+  return { project, name, base, survey: surveyProject(base, relative(project, path).replaceAll("\\", "/"))! };
 }
+
+/** The project's own server. Undefined if it has none, or if scenarios/ has an app or a scenario of that name already. */
+export function findServer(project: string, base: Codebase): Server | undefined {
+  const name = String(base.manifest.name ?? "").replace(/^@.*\//, "").replace(/[^\w-]+/g, "-").replace(/^-+/, "") || "server";
+  if (base.hasApp || filesOf(name).some((file) => existsSync(join(project, file)))) return undefined;
+  const survey = surveyProject(base);
+  return survey && { project, name, base, survey };
+}
+
+const filesOf = (name: string) => [`${folder}/${name}.app.ts`, `${folder}/${name}.yaml`] as const;
 
 /** What the server is called: its file, or the folder of an index, server, main or app. */
 function nameOf(path: string): string {
@@ -44,45 +65,123 @@ function nameOf(path: string): string {
   return /^(?:index|main|app)$/.test(own) && !/^(?:src|lib|dist|)$/.test(above) ? plain(above) : own;
 }
 
-/** The port that appears in the text, if any. */
-function portOf(text: string): number {
-  return Number(
-    /\blisten\(\s*(?:\{\s*port:\s*)?(\d{2,5})\b/.exec(text)?.[1] ?? /\bPORT\b\D{0,20}(\d{2,5})\b/i.exec(text)?.[1] ?? 3000,
-  );
+/** The packages of the database engines that a server needs and its project lacks, with their versions. */
+export function enginesOf({ base, survey: { stores } }: Server): Record<string, string> {
+  const names = [...(stores.postgres ? ["@electric-sql/pglite"] : []), ...(stores.sqlite ? ["@sqlite.org/sqlite-wasm"] : [])];
+  return Object.fromEntries(names.filter((name) => base.uses(name).length === 0).map((name) => [name, ourPackage.devDependencies[name]!]));
 }
 
-const appText = (entry: string, port: number): string => `import { defineApp } from "seedquake/app";
+export interface Written {
+  /** From the project's folder. */
+  readonly files: readonly string[];
+  /** What was found, what works, and what is still needed. */
+  readonly lines: readonly string[];
+  readonly scenario: string;
+}
 
-export default defineApp({
-  // Your server as it is. It starts on an empty disk; \`env\` is its whole environment.
-  roles: { api: { entry: ${JSON.stringify(entry)}, env: { PORT: "${port}" } } },
+/** Overwrites nothing. The server runs only inside the simulation. */
+export async function initApp(server: Server): Promise<Written> {
+  const { project, name, survey } = server;
+  const files: string[] = [];
+  const write = (file: string, text: string): void => {
+    if (existsSync(join(project, file))) return;
+    writeFileSync(join(project, file), text, { flag: "wx" });
+    files.push(file);
+  };
+  mkdirSync(join(project, folder), { recursive: true });
+  for (const [file, text] of helperTexts(name, survey)) write(`${folder}/${file}`, text);
+  const { start, outcome } = await findStart(server);
+  const started = typeof outcome === "string" ? undefined : outcome;
+  const schema = survey.schemaFile === undefined ? started?.schema : `../${survey.schemaFile}`;
+  const [app, scenario] = filesOf(name);
+  write(app, finalAppText(name, survey, start, schema));
+  write(scenario, scenarioText(name, survey, schema));
 
-  // How a client performs one operation. Change the two requests to those of your server.
-  async operate(op, { servers, signal }) {
-    const url = \`http://\${servers[0]}:${port}\`;
-    if (op.f === "read") {
-      const response = await fetch(\`\${url}/counter\`, { signal });
-      return (await response.json()).count;
-    }
-    const response = await fetch(\`\${url}/counter/add\`, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify({ by: op.value }),
-      signal,
-    });
-    // An error means that the outcome is unknown; \`throw new NotDone()\` means that the operation did not happen.
-    if (!response.ok) throw new Error(\`status \${response.status}\`);
-  },
-});
-`;
+  const tried = typeof outcome === "string" ? { problem: outcome } : await tryScenario(join(project, scenario), "races");
+  const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [tried.problem] };
+  const works = [...(started === undefined ? [] : ["the server starts"]), ...trial.works];
+  const lines = [
+    ...section("found", findings(server, start, started, schema)),
+    ...section("works", works),
+    ...section("still needed", [...trial.needed, ...advice(server, schema, trial.needed.length > 0)]),
+  ];
+  return { files, lines, scenario };
+}
 
-const scenarioText = (name: string): string => `# yaml-language-server: $schema=../node_modules/seedquake/schema.json
-description: what ${name} has acknowledged survives power cuts
-app: ./${name}.app.ts
-clients: 2
-# Clients read a counter and add to it. Other workloads: register, key-value, or one of your own.
-workload: { counter: { operations: 25, within: 3s } }
-faults:
-  - { power-cut: api, every: 500ms..2s, back-after: 100ms..400ms }
-runs: 50
-`;
+/** The first way to start the server that works; otherwise the likeliest, with its problem. */
+async function findStart({ project, name, base, survey }: Server): Promise<{ readonly start: Start; readonly outcome: Started | string }> {
+  const { values } = survey.environment;
+  const modes = values["NODE_ENV"] === undefined ? [values] : [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
+  const starts = survey.entries.flatMap((entry) => modes.map((env) => ({ entry, env }))).slice(0, mostStarts);
+  const missing = Object.keys(base.manifest.dependencies ?? {}).filter((one) => !isInstalled(one, resolve(project)));
+  if (missing.length > 0 && missing.length === Object.keys(base.manifest.dependencies!).length)
+    return { start: starts[0]!, outcome: "install the project's packages; without them no trial run was made" };
+  let first: string | undefined;
+  for (const start of starts) {
+    const outcome = await probeStart(join(project, folder), name, survey, start);
+    if (typeof outcome !== "string") return { start, outcome };
+    first ??= outcome;
+  }
+  return { start: starts[0]!, outcome: first! };
+}
+
+function isInstalled(name: string, from: string): boolean {
+  return existsSync(join(from, "node_modules", name)) || (dirname(from) !== from && isInstalled(name, dirname(from)));
+}
+
+function findings({ survey }: Server, { entry }: Start, started: Started | undefined, schema: string | undefined): string[] {
+  const { stores, migrations, environment, worker, routes, schemaFile } = survey;
+  const databases = [...(stores.postgres ? ["PostgreSQL"] : []), ...(stores.sqlite ? ["SQLite"] : []), ...(stores.redis ? ["Redis"] : [])];
+  const served = schema === undefined ? `none; flows are begun from ${count(routes.length, "route")} in the code` : `served at ${schema}`;
+  return [
+    `server: ${entry.file}${started?.hasPort === false ? "" : `, on port ${survey.port}`}`,
+    ...(worker === undefined ? [] : [`worker: ${worker.file}`]),
+    ...(databases.length === 0 ? [] : [`databases: ${databases.join(", ")}`]),
+    ...(migrations === undefined ? [] : [`tables: ${migrations.says}`]),
+    ...(environment.example === undefined ? [] : [`environment: ${environment.example}`]),
+    ...(environment.invented.length === 0 ? [] : [`made-up values: ${environment.invented.join(", ")}`]),
+    `schema: ${schemaFile ?? served}`,
+  ];
+}
+
+/** What one run without faults shows. */
+function judgeTrial(run: TracedRun): { readonly works: readonly string[]; readonly needed: readonly string[] } {
+  const answers = new Map<string, { readonly status?: number; readonly body?: unknown }[]>();
+  for (const { input, output } of run.history) answers.set(input.f, [...(answers.get(input.f) ?? []), Object(output)]);
+  const succeeds = (name: string): boolean => answers.get(name)!.some(({ status = 500 }) => status < 400);
+  const [good, bad] = [[...answers.keys()].filter(succeeds), [...answers.keys()].filter((name) => !succeeds(name))];
+  const isFinding = run.violation?.family === "checker" && good.length > 0;
+  return {
+    works: [
+      ...(good.length === 0 ? [] : [`in one trial run these were answered with success: ${good.sort().join(", ")}`]),
+      ...(isFinding ? [`that run has found something already: ${run.violation!.sentence}`] : []),
+    ],
+    needed: [
+      ...(isFinding || (run.verdict === "valid" && answers.size > 0) ? [] : [problemOf(run)]),
+      ...bad.sort().map((name) => {
+        const { status, body } = answers.get(name)!.at(-1)!;
+        const said = body === undefined ? "" : ` ${(typeof body === "string" ? body : JSON.stringify(body)).slice(0, 120)}`;
+        const hint = status === 401 || status === 403 ? "; write `login` in the app file" : "";
+        return `${name} had no success in that run: ${status === undefined ? "no answer" : `${status}${said}`}${hint}`;
+      }),
+    ],
+  };
+}
+
+function advice({ name, base, survey }: Server, schema: string | undefined, hasFailed: boolean): string[] {
+  const { stores, migrations, routes } = survey;
+  const [app] = filesOf(name);
+  const where = stores.postgres ? "under `sql` or `setup` of postgres()" : "as the `setup` of the role api";
+  return [
+    ...(stores.other === undefined ? [] : [`${stores.other} is not simulated: point the app at PostgreSQL or SQLite, or \`replace\` the module that stores its data`]),
+    ...((stores.postgres || stores.sqlite) && migrations === undefined && hasFailed
+      ? [`no migrations were found: ${adviceOnTables(base)} ${where} in ${app}`]
+      : []),
+    ...(schema !== undefined ? [] : [routes.length === 0 ? `change the flow in ${app} to requests that your server answers; as written it is only an example` : `read the flows in ${app}: their values are guesses`]),
+  ];
+}
+
+function section(title: string, items: readonly string[]): string[] {
+  const linesOf = (item: string): string[] => item.split("\n").flatMap((line, i) => wrapped(visible(line), i === 0 ? "  " : "    ", "    ", width));
+  return items.length === 0 ? [] : ["", title, ...items.flatMap(linesOf)];
+}

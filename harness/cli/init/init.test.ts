@@ -29,8 +29,8 @@ function project(name: string, files: Readonly<Record<string, string>>): string 
 }
 
 describe("seedquake init", () => {
-  it("writes a project with its own copy of the package, and says what to type next", () => {
-    const printed = init(at("My First"), tarball);
+  it("writes a project with its own copy of the package, and says what to type next", async () => {
+    const printed = await init(at("My First"), tarball);
     expect(readdirSync(at("My First"), { recursive: true }).map(String).sort()).toEqual(
       [
         ...[
@@ -61,36 +61,36 @@ describe("seedquake init", () => {
     expect(printed).toContain("  npm install");
   });
 
-  it("keeps files that are there already", () => {
+  it("keeps files that are there already", async () => {
     mkdirSync(at("there/scenarios"), { recursive: true });
     writeFileSync(at("there/README.md"), "mine");
     writeFileSync(at("there/scenarios/mirror.yaml"), "mine");
-    init(at("there"), tarball);
+    await init(at("there"), tarball);
     expect([text("there/README.md"), text("there/scenarios/mirror.yaml")]).toEqual(["mine", "mine"]);
     expect(existsSync(at("there/tsconfig.json"))).toBe(true);
   });
 
-  it("rejects a file as the folder, and a package that is not seedquake", () => {
-    const refused = (name: string, from = tarball): unknown => {
+  it("rejects a file as the folder, and a package that is not seedquake", async () => {
+    const refused = async (name: string, from = tarball): Promise<unknown> => {
       try {
-        return init(at(name), from);
+        return await init(at(name), from);
       } catch (error) {
         return error;
       }
     };
     const refusal = (what: string): unknown => expect.objectContaining({ code: "init", message: expect.stringContaining(what) });
-    expect(refused("seedquake-9.9.9.tgz")).toEqual(refusal("found a file"));
-    expect(refused("a", at("nowhere.tgz"))).toEqual(refusal("found nothing"));
+    expect(await refused("seedquake-9.9.9.tgz")).toEqual(refusal("found a file"));
+    expect(await refused("a", at("nowhere.tgz"))).toEqual(refusal("found nothing"));
     writeFileSync(at("other.tgz"), gzipSync('"name": "other"'));
-    expect(refused("a", at("other.tgz"))).toEqual(refusal("another file"));
+    expect(await refused("a", at("other.tgz"))).toEqual(refusal("another file"));
     writeFileSync(at("no.tgz"), "no archive at all");
-    expect(refused("a", at("no.tgz"))).toEqual(refusal("another file"));
+    expect(await refused("a", at("no.tgz"))).toEqual(refusal("another file"));
     mkdirSync(at("empty"));
-    expect(refused("a", at("empty"))).toEqual(refusal("no package in it"));
+    expect(await refused("a", at("empty"))).toEqual(refusal("no package in it"));
     writeFileSync(at("empty/package.json"), '{ "name": "left-pad" }');
-    expect(refused("a", at("empty"))).toEqual(refusal("the package left-pad"));
+    expect(await refused("a", at("empty"))).toEqual(refusal("the package left-pad"));
     writeFileSync(at("empty/package.json"), '{ "name": "seedquake" }');
-    expect(refused("a", at("empty"))).toEqual(refusal("npm run build"));
+    expect(await refused("a", at("empty"))).toEqual(refusal("npm run build"));
     expect(existsSync(at("a"))).toBe(false);
   });
 
@@ -105,7 +105,7 @@ describe("seedquake init", () => {
     expect(projectName(name)).toBe(expected);
   });
 
-  it("writes code that its own tsconfig accepts", () => {
+  it("writes code that its own tsconfig accepts", async () => {
     const tsc = join(root, "node_modules/typescript/bin/tsc");
     const printed = execFileSync(process.execPath, [tsc, "-p", join(import.meta.dirname, "template")], { encoding: "utf8" });
     expect(printed).toBe("");
@@ -116,9 +116,9 @@ describe("seedquake init in a project that exists", () => {
   const manifest =
     '{\n\t"name": "shop",\n\t"files": ["a", "b"],\n\t"scripts": { "test": "jest" },\n\t"devDependencies": {\n\t\t"jest": "^30"\n\t}\n}\n';
 
-  it("adds what is missing, and changes nothing else", () => {
+  it("adds what is missing, and changes nothing else", async () => {
     const files = { "package.json": manifest, "README.md": "# shop\n", ".gitignore": "node_modules", "src/index.js": "" };
-    const said = init(at(project("shop", files)), tarball);
+    const said = await init(at(project("shop", files)), tarball);
     expect(text("shop/package.json")).toBe(
       manifest
         .replace('"test": "jest"', '"test": "jest", "scenarios": "seedquake run"')
@@ -139,8 +139,8 @@ describe("seedquake init in a project that exists", () => {
     expect(said.join("\n")).toContain("package.json: devDependencies.seedquake");
   });
 
-  it("gives scenarios/ its own settings of TypeScript, which suit a CommonJS package", () => {
-    init(at(project("typed", { "package.json": "{}", "tsconfig.json": "{}" })), tarball);
+  it("gives scenarios/ its own settings of TypeScript, which suit a CommonJS package", async () => {
+    await init(at(project("typed", { "package.json": "{}", "tsconfig.json": "{}" })), tarball);
     expect(text("typed/tsconfig.json")).toBe("{}");
     expect(JSON.parse(text("typed/scenarios/tsconfig.json"))).toMatchObject({
       compilerOptions: { module: "preserve", strict: true },
@@ -148,29 +148,29 @@ describe("seedquake init in a project that exists", () => {
     });
   });
 
-  it("finds nothing to add the second time", () => {
+  it("finds nothing to add the second time", async () => {
     const before = text("shop/package.json");
-    expect(init(at("shop"), tarball)[0]).toContain("nothing to add");
+    expect((await init(at("shop"), tarball))[0]).toContain("nothing to add");
     expect(text("shop/package.json")).toBe(before);
   });
 
-  it("leaves its own scenarios, its reports, its dependency and the CI of its repository alone", () => {
+  it("leaves its own scenarios, its reports, its dependency and the CI of its repository alone", async () => {
     const files = {
       "package.json": '{"dependencies":{"seedquake":"^0.1.0"},"scripts":{"scenarios":"mine"}}',
       "scenarios/mine.yaml": "protocol: raft\n",
       "reports/2026.md": "sales",
       ".gitlab-ci.yml": "mine",
     };
-    const said = init(at(project("own", files)), tarball).join("\n");
+    const said = (await init(at(project("own", files)), tarball)).join("\n");
     expect(said).toContain("npx seedquake run        # runs your scenarios");
     expect(said).not.toContain("npm install");
     for (const [path, content] of Object.entries(files)) expect(text(`own/${path}`)).toBe(content);
     expect(readdirSync(at("own")).sort()).toEqual([".gitlab-ci.yml", "package.json", "reports", "scenarios"]);
   });
 
-  it("writes CI files only where a server reads them", () => {
+  it("writes CI files only where a server reads them", async () => {
     project("mono", { ".git/HEAD": "", "packages/app/package.json": "{}" });
-    const said = init(at("mono/packages/app"), tarball);
+    const said = await init(at("mono/packages/app"), tarball);
     expect(existsSync(at("mono/packages/app/.github"))).toBe(false);
     expect(said.join("\n")).toContain("docs/ci.md");
     expect(JSON.parse(text("mono/packages/app/package.json"))).toEqual({
@@ -179,24 +179,24 @@ describe("seedquake init in a project that exists", () => {
     });
   });
 
-  it.each(["mine", "[]", '{ "name": }'])("says so when its package.json is %s", (content) => {
+  it.each(["mine", "[]", '{ "name": }'])("says so when its package.json is %s", async (content) => {
     const name = project("broken", { "package.json": content });
-    expect(() => init(at(name), tarball)).toThrow(
+    await expect(init(at(name), tarball)).rejects.toThrow(
       expect.objectContaining({ code: "init", message: expect.stringContaining("package.json: expected") }),
     );
     expect(readdirSync(at(name))).toEqual(["package.json"]);
   });
 
-  it("keeps the line ends, the indentation and the byte order mark of package.json", () => {
-    const written = (content: string): string => {
+  it("keeps the line ends, the indentation and the byte order mark of package.json", async () => {
+    const written = async (content: string): Promise<string> => {
       const name = project(`form-${content.length}`, { "package.json": content });
-      init(at(name), tarball);
+      await init(at(name), tarball);
       return text(`${name}/package.json`);
     };
-    expect(written('\uFEFF{\r\n    "private": true\r\n}\r\n')).toBe(
+    expect(await written('\uFEFF{\r\n    "private": true\r\n}\r\n')).toBe(
       '\uFEFF{\r\n    "private": true,\r\n    "scripts": {\r\n        "scenarios": "seedquake run"\r\n    },\r\n    "devDependencies": {\r\n        "seedquake": "file:vendor/seedquake-9.9.9.tgz"\r\n    }\r\n}\r\n',
     );
-    expect(JSON.parse(written('{ "scripts": {}, "devDependencies": {} }'))).toEqual({
+    expect(JSON.parse(await written('{ "scripts": {}, "devDependencies": {} }'))).toEqual({
       scripts: { scenarios: "seedquake run" },
       devDependencies: { seedquake: "file:vendor/seedquake-9.9.9.tgz" },
     });

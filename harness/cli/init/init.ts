@@ -16,12 +16,15 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import { argument } from "../../report/words/names.ts";
+import { findEntries } from "./survey/programs.ts";
 import type { Add } from "../command.ts";
 import { ourPackage, packageFolder } from "../package.ts";
 import { out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { initApp } from "./init-app.ts";
+import { enginesOf, findServer, initApp, namedServer } from "./init-app.ts";
 import { type Folder, planProject, projectName } from "./project.ts";
+import { readCodebase } from "./survey/codebase.ts";
 
 export const add: Add = (cli) => {
   cli
@@ -34,19 +37,33 @@ export const add: Add = (cli) => {
       "after",
       `
 Examples:
-  seedquake init --app src/server.ts    an app and a scenario for your server
-  seedquake init                        in your project: adds a scenario, a script, and a CI job
+  seedquake init                        in your project: an app and a scenario that fit its server, a script, and a CI job
+  seedquake init --app src/server.ts    only the app and the scenario, for the server that you name
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.2.0.tgz`,
     )
-    .action((folder: string, flags: { package?: string; app?: string }) => {
-      const lines = flags.app === undefined ? init(folder, flags.package) : initApp(flags.app, folder);
+    .action(async (folder: string, flags: { package?: string; app?: string }) => {
+      const lines = await (flags.app === undefined ? init(folder, flags.package) : initNamed(flags.app, folder));
       for (const line of lines) out(line);
     });
 };
 
+/** Adds the files for the server with this entry, and changes nothing else. Returns the lines to print. @throws UsageError */
+export async function initNamed(entry: string, folder = "."): Promise<string[]> {
+  const server = namedServer(entry, folder);
+  const { files, lines, scenario } = await initApp(server);
+  const engines = Object.entries(enginesOf(server)).map(([name, version]) => `${name}@${version}`);
+  return [
+    ...files.map((file) => `wrote ${file}`),
+    ...lines,
+    "",
+    ...(engines.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${engines.join(" ")}`]),
+    `next: npx seedquake run ${scenario}`,
+  ];
+}
+
 /** Writes the project into `folder`; returns the lines to print. `from`: a tarball, or a folder, with this package. */
-export function init(folder: string, from: string = fileURLToPath(packageFolder)): string[] {
+export async function init(folder: string, from: string = fileURLToPath(packageFolder)): Promise<string[]> {
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
@@ -56,7 +73,10 @@ export function init(folder: string, from: string = fileURLToPath(packageFolder)
     // It lies in the project, so that the project can be installed wherever it goes.
     const tarball = `vendor/${packed}`;
     const isNew = !existsSync(join(target, "package.json"));
-    const { texts, needsPackage, added, notes } = planProject(folderAt(target), projectName(basename(target)), tarball);
+    const base = isNew ? undefined : readCodebase(target);
+    const server = base && findServer(folder, base);
+    const engines = server && enginesOf(server);
+    const { texts, needsPackage, added, notes } = planProject(folderAt(target), projectName(basename(target)), tarball, engines);
     const written = [...texts.keys()].filter((path) => !existsSync(join(target, path)));
     for (const [path, text] of texts) {
       mkdirSync(dirname(join(target, path)), { recursive: true });
@@ -67,13 +87,19 @@ export function init(folder: string, from: string = fileURLToPath(packageFolder)
       mkdirSync(join(target, "vendor"), { recursive: true });
       copyFileSync(join(staging, packed), join(target, tarball));
     }
+    const app = server && (await initApp(server));
+    written.push(...(app?.files ?? []));
+    const inner = server === undefined && base?.hasApp === false ? base.packages.filter((one) => hasServer(join(target, one))) : [];
+    const installs = needsPackage || Object.keys(engines ?? {}).length > 0;
     return [
       ...written.map((path) => `wrote ${join(folder, path)}`),
       ...added.map((what) => `added to ${join(folder, what)}`),
       ...(written.length + added.length === 0 ? [`${folder}: nothing to add, the project has everything`] : []),
       ...notes.map((note) => `note: ${note}`),
+      ...inner.map((one) => `note: ${join(folder, one)} has a server; to test it: npx seedquake init ${argument(join(folder, one))}`),
+      ...(app?.lines ?? []),
       "",
-      ...nextSteps(target, { isNew, installs: needsPackage, hasExample: texts.has("scenarios/mirror.yaml") }),
+      ...nextSteps(target, { isNew, installs, hasExample: texts.has("scenarios/mirror.yaml") }),
     ];
   } catch (error) {
     if (error instanceof SyntaxError)
@@ -87,6 +113,8 @@ export function init(folder: string, from: string = fileURLToPath(packageFolder)
     rmSync(staging, { recursive: true, force: true });
   }
 }
+
+const hasServer = (folder: string): boolean => findEntries(readCodebase(folder)).length > 0;
 
 function folderAt(target: string): Folder {
   return {
@@ -149,7 +177,7 @@ function nameOf(file: string): string | undefined {
   }
 }
 
-/** `installs`: the project got the package just now. `hasExample`: the scenario that `init` writes where there is none. */
+/** `installs`: the project got a package just now. `hasExample`: the scenario that `init` writes where there is none. */
 function nextSteps(
   target: string,
   { isNew, installs, hasExample }: { readonly isNew: boolean; readonly installs: boolean; readonly hasExample: boolean },

@@ -40,9 +40,12 @@ export interface Project {
   readonly notes: readonly string[];
 }
 
-/** `tarball`: the path of the seedquake package in the project. @throws SyntaxError when package.json is no JSON object */
-export function planProject(folder: Folder, name: string, tarball: string): Project {
-  return folder.has("package.json") ? planAdditions(folder, tarball) : planNewProject(folder, name, tarball);
+/**
+ * `tarball`: the path of the seedquake package in the project. `engines`: for a project with a server, the packages that hosting it needs.
+ * @throws SyntaxError when package.json is no JSON object
+ */
+export function planProject(folder: Folder, name: string, tarball: string, engines?: Readonly<Record<string, string>>): Project {
+  return folder.has("package.json") ? planAdditions(folder, tarball, engines) : planNewProject(folder, name, tarball);
 }
 
 function textOf(from: string, name = ""): string {
@@ -81,7 +84,7 @@ interface Manifest {
 }
 
 /** Neither tests nor tools: the project has its own. */
-function planAdditions(folder: Folder, tarball: string): Project {
+function planAdditions(folder: Folder, tarball: string, engines: Readonly<Record<string, string>> | undefined): Project {
   const before = folder.read("package.json");
   const text = before.replace(/^\uFEFF/, "");
   const manifest = JSON.parse(text) as Manifest | null;
@@ -92,9 +95,10 @@ function planAdditions(folder: Folder, tarball: string): Project {
   const notes: string[] = [];
 
   const isInstalled = { ...manifest.dependencies, ...manifest.devDependencies }[ourPackage.name] !== undefined;
+  const devDependencies = { ...engines, ...(isInstalled ? {} : { [ourPackage.name]: `file:${tarball}` }) };
   const additions: Additions = {
     ...(manifest.scripts?.["scenarios"] === undefined ? { scripts: { scenarios: "seedquake run" } } : {}),
-    ...(isInstalled ? {} : { devDependencies: { [ourPackage.name]: `file:${tarball}` } }),
+    ...(Object.keys(devDependencies).length === 0 ? {} : { devDependencies }),
   };
   for (const [where, entries] of Object.entries(additions))
     for (const key of Object.keys(entries)) added.push(`package.json: ${where}.${key}`);
@@ -102,7 +106,8 @@ function planAdditions(folder: Folder, tarball: string): Project {
     texts.set("package.json", `${before.slice(0, before.length - text.length)}${withEntries(text, additions)}`);
 
   if (!folder.has("scenarios")) {
-    for (const path of ["scenarios/mirror.yaml", "scenarios/mirror.ts"]) texts.set(path, textOf(path));
+    // A server gets a scenario of its own instead.
+    for (const path of engines === undefined ? ["scenarios/mirror.yaml", "scenarios/mirror.ts"] : []) texts.set(path, textOf(path));
     if (folder.has("tsconfig.json")) {
       texts.set("scenarios/tsconfig.json", scenariosTsconfig());
       notes.push("scenarios/ has its own tsconfig.json; if yours covers that folder too, add it to its `exclude`");

@@ -1,0 +1,136 @@
+/** The files of an existing project, as far as `init` looks at them. It reads text and runs nothing, and never opens a `.env`. */
+
+import { readFileSync, statSync } from "node:fs";
+import { join, posix } from "node:path";
+import { globSync } from "tinyglobby";
+
+export interface Manifest {
+  readonly name?: string;
+  readonly main?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+}
+
+/** Paths count from the project's folder, with forward slashes. */
+export interface Codebase {
+  readonly manifest: Manifest;
+  /** All files but packages, builds, tests and hidden ones. The shallowest come first. */
+  readonly files: readonly string[];
+  /** Those of them that are JavaScript or TypeScript. */
+  readonly code: readonly string[];
+  /** Folders that are packages of their own. Their files are left out. */
+  readonly packages: readonly string[];
+  /** Whether scenarios/ holds the file of an app. */
+  readonly hasApp: boolean;
+  kindOf(path: string): "file" | "folder" | undefined;
+  /** Empty if there is no such file, or if it is too large. Code comes without its comments. */
+  text(path: string): string;
+  /** Those of these packages that the project depends on. */
+  uses(...packages: readonly string[]): string[];
+}
+
+const skipped = [
+  "**/{node_modules,coverage,test,tests,__tests__,__mocks__,e2e,fixtures,examples}/**",
+  "{dist,build,out,tmp,vendor,reports,scenarios}/**",
+  "**/*.{test,spec,e2e-spec,d,min}.{js,ts,mjs,cjs,mts,cts}",
+];
+const [mostFiles, deepest, largestBytes] = [5_000, 8, 4_000_000];
+const endings = ["ts", "js", "mts", "mjs", "cts", "cjs", "tsx"];
+export const isCode = (path: string): boolean => /\.(?:[cm]?[jt]s|tsx)$/.test(path);
+/** The files in which projects keep real values, as opposed to examples. */
+export const isSecret = (path: string): boolean =>
+  /(?:^|\/)\.env(?:\.|$)|\.env$/.test(path) && !/example|sample|template|\.dist$|defaults/.test(posix.basename(path));
+
+export function readCodebase(root: string): Codebase {
+  const depth = (path: string): number => path.split("/").length;
+  const all = globSync("**", { cwd: root, ignore: skipped, deep: deepest, followSymbolicLinks: false });
+  const texts = new Map<string, string>();
+  const stat = (path: string) => {
+    try {
+      return statSync(join(root, path));
+    } catch {
+      return undefined;
+    }
+  };
+  const text = (path: string): string => {
+    if (!texts.has(path)) {
+      const found = stat(path);
+      const isRead = found?.isFile() === true && found.size <= largestBytes && !isSecret(path);
+      const whole = isRead ? readFileSync(join(root, path), "utf8").replace(/^\uFEFF/, "") : "";
+      texts.set(path, isCode(path) ? whole.replace(/^[ \t]*(?:\/\/.*|\/\*[\s\S]*?\*\/)/gm, "") : whole);
+    }
+    return texts.get(path)!;
+  };
+  const packages = all
+    .filter((path) => path.endsWith("/package.json") && /"(?:scripts|dependencies)"/.test(text(path)))
+    .map((path) => posix.dirname(path))
+    .sort();
+  const files = all
+    .filter((path) => !packages.some((folder) => path.startsWith(`${folder}/`)))
+    .sort((a, b) => depth(a) - depth(b) || (a < b ? -1 : 1))
+    .slice(0, mostFiles);
+  const manifest: Manifest = parseObject(text("package.json"));
+  const dependencies = { ...manifest.dependencies, ...manifest.devDependencies };
+  return {
+    manifest,
+    files,
+    // What a browser gets is not the server's code.
+    code: files.filter((path) => isCode(path) && !/(?:^|\/)(?:public|static|assets|resources\/js)\//.test(path)),
+    packages,
+    hasApp: globSync("scenarios/**/*.{ts,js,mts,mjs}", { cwd: root, ignore: ["**/node_modules/**"] }).some((file) =>
+      /["']seedquake\/app["']/.test(text(file)),
+    ),
+    kindOf(path) {
+      const found = stat(path);
+      return found === undefined ? undefined : found.isDirectory() ? "folder" : "file";
+    },
+    text,
+    uses: (...names) => names.filter((name) => Object.hasOwn(dependencies, name)),
+  };
+}
+
+/** The object in a JSON text; an empty one if there is none. */
+export function parseObject(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    return {};
+  }
+}
+
+/** The file that a path means to Node or TypeScript, which both leave out endings and `index`. */
+export function fileAt(base: Codebase, path: string): string | undefined {
+  const whole = posix.normalize(path).replace(/\/$/, "");
+  if (whole.startsWith("..") || whole.startsWith("/")) return undefined;
+  const stem = whole.replace(/\.[cm]?js$/, "");
+  const spellings = [whole, ...[stem, posix.join(whole, "index")].flatMap((one) => endings.map((ending) => `${one}.${ending}`))];
+  return spellings.find((one) => base.kindOf(one) === "file");
+}
+
+/** The project's file that `name` means in an import of the file `from`. Aliases such as "@/db" and "#start/env" are guessed. */
+export function importedFile(base: Codebase, name: string, from: string): string | undefined {
+  if (name.startsWith(".")) return fileAt(base, posix.join(posix.dirname(from), name));
+  if (name.startsWith("node:") || base.uses(name.split("/", name.startsWith("@") ? 2 : 1).join("/")).length > 0) return undefined;
+  if (/^[\w-]+$/.test(name)) return undefined;
+  const bare = name.replace(/^[@#~$]\/?/, "");
+  return ["src", ".", "app"].map((folder) => fileAt(base, `${folder}/${bare}`)).find((one) => one !== undefined);
+}
+
+/** The project's files that a file imports. */
+export function importsOf(base: Codebase, file: string): string[] {
+  const names = [...base.text(file).matchAll(/\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)["']/g)];
+  return names.flatMap(([, name]) => importedFile(base, name!, file) ?? []);
+}
+
+/** These files, and all of the project that they lead to by imports. */
+export function reachedFrom(base: Codebase, entries: readonly string[]): string[] {
+  const reached = new Set(entries);
+  for (const file of reached) for (const other of importsOf(base, file)) reached.add(other);
+  return [...reached];
+}
+
+/** The first group of each match of a global pattern in these files, without repeats. */
+export function matchesIn(base: Codebase, files: readonly string[], pattern: RegExp): string[] {
+  return [...new Set(files.flatMap((file) => [...base.text(file).matchAll(pattern)].map((match) => match[1]!)))];
+}

@@ -1,0 +1,144 @@
+/** Finds out how a project's tables come to be, and writes the program for it where the project uses a tool's command line. */
+
+import { posix } from "node:path";
+import { type Codebase, fileAt, matchesIn } from "./codebase.ts";
+import { programsOf } from "./programs.ts";
+
+export interface Migrations {
+  /** For the user: "prisma/migrations", "knex". */
+  readonly says: string;
+  /** Files and folders of SQL for PostgreSQL. */
+  readonly sql?: readonly string[];
+  /** A program of the project. */
+  readonly program?: string;
+  /** The text of a program that is to be written into scenarios/. */
+  readonly text?: string;
+  /** What the program reads. */
+  readonly files?: readonly string[];
+}
+
+const migrates =
+  /\bmigrate\(|\.migrate\.latest\(|\brunMigrations\(|\bmigrateToLatest\(|\b(?:migrationsRun|synchronize)["']?:\s*true|\bsequelize\.sync\(|\bumzug\.up\(|create table if not exists/i;
+const importOf = (file: string): string => JSON.stringify(`../${file}`);
+
+/** `server`: the files that the server loads. `sqliteFile`: the database's path, if it is SQLite's. Undefined if nothing is found. */
+export function findMigrations(base: Codebase, server: readonly string[], sqliteFile?: string): Migrations | undefined {
+  const sql = findSql(base);
+  const readsSql = (file: string): boolean => sql !== undefined && new RegExp(`["'\`/]${posix.basename(sql).replace(/\W/g, "\\$&")}/?["'\`]`).test(base.text(file));
+  const starter = [...server, "ormconfig.json"].find(
+    (file) => migrates.test(base.text(file)) || (readsSql(file) && /\bread(?:File|dir)/.test(base.text(file))),
+  );
+  const files = sql === undefined ? [] : [sql];
+  if (starter !== undefined) return { says: `the server makes them when it starts (${starter})`, files };
+  const tool = byTool(base);
+  if (tool !== undefined) return tool;
+  if (sql !== undefined && sqliteFile === undefined) return { says: sql, sql: [sql] };
+  const scripts = Object.entries(base.manifest.scripts ?? {}).filter(
+    ([name]) => /migrat|^db:(?:setup|init|create)$|^(?:setup|init)[:-]?db$/.test(name) && !/down|undo|revert|rollback|reset|make|new|generate|migrat\w*:create|test|status/.test(name),
+  );
+  const [own] = scripts.flatMap(([, command]) => programsOf(base, String(command)));
+  if (own?.args.length === 0) return { says: own.file, program: own.file, files };
+  if (own !== undefined) return { says: own.file, text: withArguments(own.file, own.args), files };
+  return sql === undefined ? undefined : { says: sql, text: sqliteProgram(sql, sqliteFile!), files };
+}
+
+/** The folder of migrations in SQL, or else the file that creates the most tables. */
+function findSql(base: Codebase): string | undefined {
+  const tables = (file: string): number => base.text(file).match(/\bcreate\s+table\b/gi)?.length ?? 0;
+  const files = base.files.filter((path) => /\.sql$/i.test(path) && tables(path) > 0);
+  const folders = files.flatMap((path) => /^(.*?(?:^|\/)(?:migrations?|migrate|drizzle))\//i.exec(path)?.[1] ?? []);
+  const numbered = files.filter((path) => /\/V?\d[^/]*$/.test(path)).map((path) => posix.dirname(path));
+  return folders[0] ?? numbered[0] ?? files.toSorted((a, b) => tables(b) - tables(a))[0];
+}
+
+function byTool(base: Codebase): Migrations | undefined {
+  const has = (name: string): boolean => base.uses(name).length > 0;
+  const steps = base.code.filter((path) => /(?:^|\/)migrations?\//.test(path) && /\bup\b/.test(base.text(path)));
+  const ace = fileAt(base, "bin/console");
+  if (has("@adonisjs/lucid") && ace !== undefined) return { says: "ace migration:run", text: withArguments(ace, ["migration:run", "--force"]) };
+  const source = base.code.find((file) => /\bnew DataSource\(/.test(base.text(file)) && /\bexport/.test(base.text(file)));
+  if (has("typeorm") && source !== undefined) return { says: `TypeORM (${source})`, text: typeormProgram(source) };
+  if (steps.length === 0) return undefined;
+  const folder = posix.dirname(steps[0]!);
+  const knexfile = base.code.find((path) => /(?:^|\/)knexfile\.\w+$/.test(path));
+  if (has("knex") && knexfile !== undefined) return { says: `knex (${folder})`, text: knexProgram(knexfile, folder), files: [folder] };
+  if (has("node-pg-migrate")) return { says: `node-pg-migrate (${folder})`, text: pgMigrateProgram(folder), files: [folder] };
+  const models = base.code.find((file) => /\bnew Sequelize\(/.test(base.text(file)));
+  if (has("sequelize-cli") && models !== undefined) return { says: `Sequelize (${folder})`, text: sequelizeProgram(models, steps) };
+  return undefined;
+}
+
+/** What to do in a project whose tables have no migrations. */
+export function adviceOnTables(base: Codebase): string {
+  if (base.uses("drizzle-kit").length > 0) return "run `npx drizzle-kit generate`, and list its folder";
+  if (base.uses("prisma").length > 0) return "run `npx prisma migrate dev`, and list prisma/migrations";
+  return "list a dump of the schema, or a program that creates the tables,";
+}
+
+/** The path of an SQLite file that stands in the code. */
+export function sqliteFileIn(base: Codebase): string | undefined {
+  return matchesIn(base, base.code, /["'`](?:file:)?([\w./-]+\.(?:db|sqlite3?))["'`]/g)[0];
+}
+
+const head = "// Creates the tables. It runs once, and every run starts from the result.\n";
+
+const withArguments = (file: string, args: readonly string[]): string => `${head}
+process.argv.push(${args.map((arg) => JSON.stringify(arg)).join(", ")});
+await import(${importOf(file)});
+`;
+
+const knexProgram = (knexfile: string, folder: string): string => `${head}
+import knex from "knex";
+import * as knexfile from ${importOf(knexfile)};
+
+const all = knexfile.default ?? knexfile;
+const settings = all[process.env.NODE_ENV] ?? all.development ?? all;
+const db = knex(settings);
+await db.migrate.latest({ directory: ${JSON.stringify(folder)} });
+await db.destroy();
+`;
+
+const typeormProgram = (file: string): string => `${head}
+import "reflect-metadata";
+import * as exported from ${importOf(file)};
+
+const source = Object.values({ ...exported, ...exported.default }).find((one) => one?.runMigrations);
+await source.initialize();
+await (source.migrations.length > 0 ? source.runMigrations() : source.synchronize());
+await source.destroy();
+`;
+
+const pgMigrateProgram = (folder: string): string => `${head}
+import * as tool from "node-pg-migrate";
+
+const run = tool.runner ?? tool.default;
+await run({ databaseUrl: process.env.DATABASE_URL, dir: ${JSON.stringify(folder)}, direction: "up", migrationsTable: "pgmigrations" });
+`;
+
+const sequelizeProgram = (models: string, steps: readonly string[]): string => `${head}
+import { readdirSync } from "node:fs";
+import { Sequelize } from "sequelize";
+import * as exported from ${importOf(models)};
+
+const db = Object.values({ ...exported, ...exported.default }).find((one) => one instanceof Sequelize);
+const folder = ${JSON.stringify(posix.dirname(steps[0]!))};
+for (const name of readdirSync(folder).sort()) {
+  const step = await import(\`../\${folder}/\${name}\`);
+  await (step.default ?? step).up(db.getQueryInterface(), Sequelize);
+}
+await db.close();
+`;
+
+const sqliteProgram = (sql: string, file: string): string => `${head}
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+
+const [sql, file] = [${JSON.stringify(sql)}, ${JSON.stringify(file)}];
+const all = sql.endsWith(".sql") ? [sql] : readdirSync(sql, { recursive: true }).map((name) => \`\${sql}/\${name}\`);
+const steps = all.filter((path) => /(?<!down)\\.sql$/.test(path)).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+mkdirSync(dirname(file), { recursive: true });
+const db = new DatabaseSync(file);
+for (const step of steps) db.exec(readFileSync(step, "utf8").split(/^--\\s*(?:migrate:)?down\\b/im)[0]);
+db.close();
+`;
