@@ -34,15 +34,28 @@ await app.listen({ port: Number(process.env.PORT) });
 `;
 
 /** `fields`: what follows the roles. `hosts`: further names of the server. */
-export function appText(name: string, survey: Survey, { entry, env }: Start, { helpers = "", fields = "", hosts = [] as readonly string[] }): string {
+export function appText(
+  name: string,
+  survey: Survey,
+  { entry, env }: Start,
+  { helpers = "", fields = "", hosts = [] as readonly string[] },
+): string {
   const { stores, migrations, files, worker, environment } = survey;
-  const variables = Object.entries(env).map(([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quoted(key)}: ${quoted(value)}`);
+  const variables = Object.entries(env).map(
+    ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quoted(key)}: ${quoted(value)}`,
+  );
   const own = migrations?.text === undefined ? undefined : quoted(`./${name}.migrate.mjs`);
   const setup = migrations?.program === undefined ? own : pathOf(migrations.program);
   const isShort = variables.length === 1 && worker === undefined && setup === undefined;
   const listed = (field: string, items: readonly string[]): string | false => items.length > 0 && `${field}: ${list(items)}`;
   const role = (file: string, args: readonly string[], ...more: (string | false)[]): string =>
-    object([`entry: ${file}`, listed("args", args.map(quoted)), isShort ? `env: ${object(variables)}` : "env", listed("files", files.map(pathOf)), ...more]);
+    object([
+      `entry: ${file}`,
+      listed("args", args.map(quoted)),
+      isShort ? `env: ${object(variables)}` : "env",
+      listed("files", files.map(pathOf)),
+      ...more,
+    ]);
   const database = [
     listed("sql", (migrations?.sql ?? []).map(pathOf)),
     setup !== undefined && `setup: ${role(setup, [])}`,

@@ -79,7 +79,8 @@ function flowLines(name: string, routes: readonly Route[]): string[] {
 }
 
 function logInLines(signUp: Route, logIn: Route): string[] {
-  const known = (route: Route): Route => (route.fields.length > 0 ? route : { ...route, fields: ["username", "email", "password"] });
+  const known = (route: Route): Route =>
+    route.fields.length > 0 ? route : { ...route, fields: ["username", "email", "password"] };
   return [
     "// Cookies are kept without this. What it returns is sent as headers with every request of that user.",
     "async login({ fetch, user }) {",

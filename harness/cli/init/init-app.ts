@@ -49,7 +49,11 @@ export function namedServer(entry: string, project = "."): Server {
 
 /** The project's own server. Undefined if it has none, or if scenarios/ has an app or a scenario of that name already. */
 export function findServer(project: string, base: Codebase): Server | undefined {
-  const name = String(base.manifest.name ?? "").replace(/^@.*\//, "").replace(/[^\w-]+/g, "-").replace(/^-+/, "") || "server";
+  const name =
+    String(base.manifest.name ?? "")
+      .replace(/^@.*\//, "")
+      .replace(/[^\w-]+/g, "-")
+      .replace(/^-+/, "") || "server";
   if (base.hasApp || filesOf(name).some((file) => existsSync(join(project, file)))) return undefined;
   const survey = surveyProject(base);
   return survey && { project, name, base, survey };
@@ -68,7 +72,9 @@ function nameOf(path: string): string {
 /** The packages of the database engines that a server needs and its project lacks, with their versions. */
 export function enginesOf({ base, survey: { stores } }: Server): Record<string, string> {
   const names = [...(stores.postgres ? ["@electric-sql/pglite"] : []), ...(stores.sqlite ? ["@sqlite.org/sqlite-wasm"] : [])];
-  return Object.fromEntries(names.filter((name) => base.uses(name).length === 0).map((name) => [name, ourPackage.devDependencies[name]!]));
+  return Object.fromEntries(
+    names.filter((name) => base.uses(name).length === 0).map((name) => [name, ourPackage.devDependencies[name]!]),
+  );
 }
 
 export interface Written {
@@ -109,9 +115,17 @@ export async function initApp(server: Server): Promise<Written> {
 }
 
 /** The first way to start the server that works; otherwise the likeliest, with its problem. */
-async function findStart({ project, name, base, survey }: Server): Promise<{ readonly start: Start; readonly outcome: Started | string }> {
+async function findStart({
+  project,
+  name,
+  base,
+  survey,
+}: Server): Promise<{ readonly start: Start; readonly outcome: Started | string }> {
   const { values } = survey.environment;
-  const modes = values["NODE_ENV"] === undefined ? [values] : [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
+  const modes =
+    values["NODE_ENV"] === undefined
+      ? [values]
+      : [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
   const starts = survey.entries.flatMap((entry) => modes.map((env) => ({ entry, env }))).slice(0, mostStarts);
   const missing = Object.keys(base.manifest.dependencies ?? {}).filter((one) => !isInstalled(one, resolve(project)));
   if (missing.length > 0 && missing.length === Object.keys(base.manifest.dependencies!).length)
@@ -131,8 +145,13 @@ function isInstalled(name: string, from: string): boolean {
 
 function findings({ survey }: Server, { entry }: Start, started: Started | undefined, schema: string | undefined): string[] {
   const { stores, migrations, environment, worker, routes, schemaFile } = survey;
-  const databases = [...(stores.postgres ? ["PostgreSQL"] : []), ...(stores.sqlite ? ["SQLite"] : []), ...(stores.redis ? ["Redis"] : [])];
-  const served = schema === undefined ? `none; flows are begun from ${count(routes.length, "route")} in the code` : `served at ${schema}`;
+  const databases = [
+    ...(stores.postgres ? ["PostgreSQL"] : []),
+    ...(stores.sqlite ? ["SQLite"] : []),
+    ...(stores.redis ? ["Redis"] : []),
+  ];
+  const served =
+    schema === undefined ? `none; flows are begun from ${count(routes.length, "route")} in the code` : `served at ${schema}`;
   return [
     `server: ${entry.file}${started?.hasPort === false ? "" : `, on port ${survey.port}`}`,
     ...(worker === undefined ? [] : [`worker: ${worker.file}`]),
@@ -173,15 +192,26 @@ function advice({ name, base, survey }: Server, schema: string | undefined, hasF
   const [app] = filesOf(name);
   const where = stores.postgres ? "under `sql` or `setup` of postgres()" : "as the `setup` of the role api";
   return [
-    ...(stores.other === undefined ? [] : [`${stores.other} is not simulated: point the app at PostgreSQL or SQLite, or \`replace\` the module that stores its data`]),
+    ...(stores.other === undefined
+      ? []
+      : [
+          `${stores.other} is not simulated: point the app at PostgreSQL or SQLite, or \`replace\` the module that stores its data`,
+        ]),
     ...((stores.postgres || stores.sqlite) && migrations === undefined && hasFailed
       ? [`no migrations were found: ${adviceOnTables(base)} ${where} in ${app}`]
       : []),
-    ...(schema !== undefined ? [] : [routes.length === 0 ? `change the flow in ${app} to requests that your server answers; as written it is only an example` : `read the flows in ${app}: their values are guesses`]),
+    ...(schema !== undefined
+      ? []
+      : [
+          routes.length === 0
+            ? `change the flow in ${app} to requests that your server answers; as written it is only an example`
+            : `read the flows in ${app}: their values are guesses`,
+        ]),
   ];
 }
 
 function section(title: string, items: readonly string[]): string[] {
-  const linesOf = (item: string): string[] => item.split("\n").flatMap((line, i) => wrapped(visible(line), i === 0 ? "  " : "    ", "    ", width));
+  const linesOf = (item: string): string[] =>
+    item.split("\n").flatMap((line, i) => wrapped(visible(line), i === 0 ? "  " : "    ", "    ", width));
   return items.length === 0 ? [] : ["", title, ...items.flatMap(linesOf)];
 }

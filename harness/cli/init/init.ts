@@ -17,7 +17,6 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { argument } from "../../report/words/names.ts";
-import { findEntries } from "./survey/programs.ts";
 import type { Add } from "../command.ts";
 import { ourPackage, packageFolder } from "../package.ts";
 import { out } from "../terminal.ts";
@@ -25,6 +24,7 @@ import { UsageError } from "../usage.ts";
 import { enginesOf, findServer, initApp, namedServer } from "./init-app.ts";
 import { type Folder, planProject, projectName } from "./project.ts";
 import { readCodebase } from "./survey/codebase.ts";
+import { findEntries } from "./survey/programs.ts";
 
 export const add: Add = (cli) => {
   cli
@@ -89,14 +89,17 @@ export async function init(folder: string, from: string = fileURLToPath(packageF
     }
     const app = server && (await initApp(server));
     written.push(...(app?.files ?? []));
-    const inner = server === undefined && base?.hasApp === false ? base.packages.filter((one) => hasServer(join(target, one))) : [];
+    const inner =
+      server === undefined && base?.hasApp === false ? base.packages.filter((one) => hasServer(join(target, one))) : [];
     const installs = needsPackage || Object.keys(engines ?? {}).length > 0;
     return [
       ...written.map((path) => `wrote ${join(folder, path)}`),
       ...added.map((what) => `added to ${join(folder, what)}`),
       ...(written.length + added.length === 0 ? [`${folder}: nothing to add, the project has everything`] : []),
       ...notes.map((note) => `note: ${note}`),
-      ...inner.map((one) => `note: ${join(folder, one)} has a server; to test it: npx seedquake init ${argument(join(folder, one))}`),
+      ...inner.map(
+        (one) => `note: ${join(folder, one)} has a server; to test it: npx seedquake init ${argument(join(folder, one))}`,
+      ),
       ...(app?.lines ?? []),
       "",
       ...nextSteps(target, { isNew, installs, hasExample: texts.has("scenarios/mirror.yaml") }),

@@ -107,7 +107,8 @@ function planAdditions(folder: Folder, tarball: string, engines: Readonly<Record
 
   if (!folder.has("scenarios")) {
     // A server gets a scenario of its own instead.
-    for (const path of engines === undefined ? ["scenarios/mirror.yaml", "scenarios/mirror.ts"] : []) texts.set(path, textOf(path));
+    for (const path of engines === undefined ? ["scenarios/mirror.yaml", "scenarios/mirror.ts"] : [])
+      texts.set(path, textOf(path));
     if (folder.has("tsconfig.json")) {
       texts.set("scenarios/tsconfig.json", scenariosTsconfig());
       notes.push("scenarios/ has its own tsconfig.json; if yours covers that folder too, add it to its `exclude`");

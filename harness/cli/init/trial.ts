@@ -65,10 +65,12 @@ export async function probeStart(folder: string, name: string, survey: Survey, s
   try {
     writeFileSync(app, appText(name, survey, start, { fields, hosts: [host] }), { flag: "wx" });
     const workload = "{ counter: { operations: 1, within: 10ms } }";
-    writeFileSync(scenario, `app: ./${stem}.app.ts\nclients: 1\nworkload: ${workload}\ncheck: [liveness]\n`, { flag: "wx" });
+    writeFileSync(scenario, `app: ./${stem}.app.ts\nclients: 1\nworkload: ${workload}\ncheck: [starts]\n`, { flag: "wx" });
     const tried = await tryScenario(scenario);
     const answered = "run" in tried ? tried.run.history.find(({ outcome }) => outcome === "ok") : undefined;
-    return (answered?.output as Started | undefined) ?? ("run" in tried ? problemOf(tried.run) : tried.problem).replaceAll(stem, name);
+    return (
+      (answered?.output as Started | undefined) ?? ("run" in tried ? problemOf(tried.run) : tried.problem).replaceAll(stem, name)
+    );
   } finally {
     for (const file of [app, scenario]) rmSync(file, { force: true });
   }

@@ -15,7 +15,7 @@ export interface Manifest {
 /** Paths count from the project's folder, with forward slashes. */
 export interface Codebase {
   readonly manifest: Manifest;
-  /** All files but packages, builds, tests and hidden ones. The shallowest come first. */
+  /** All files but packages, builds, tests, and hidden ones other than `.env*`. The shallowest come first. */
   readonly files: readonly string[];
   /** Those of them that are JavaScript or TypeScript. */
   readonly code: readonly string[];
@@ -44,7 +44,7 @@ export const isSecret = (path: string): boolean =>
 
 export function readCodebase(root: string): Codebase {
   const depth = (path: string): number => path.split("/").length;
-  const all = globSync("**", { cwd: root, ignore: skipped, deep: deepest, followSymbolicLinks: false });
+  const all = globSync(["**", "**/.env*"], { cwd: root, ignore: skipped, deep: deepest, followSymbolicLinks: false });
   const texts = new Map<string, string>();
   const stat = (path: string) => {
     try {

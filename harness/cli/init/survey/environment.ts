@@ -65,7 +65,9 @@ function namesIn(base: Codebase): string[] {
   const files = [...base.code, ...base.files.filter((path) => path.endsWith(".prisma"))];
   const read = /(?:\benv(?:\.get\(|\.|\[|\()|\.get(?:OrThrow)?(?:<\w+>)?\()["'`]?([A-Z][A-Z\d_]{2,})\b/g;
   const declared = /\b([A-Z][A-Z\d_]{2,}):\s*(?:z\.|Joi\.|Env\.|Type\.|v\.|(?:str|port|url|host|num|bool)\()/g;
-  const taken = matchesIn(base, files, /\{([^{}]*)\}\s*=\s*process\.env\b/g).flatMap((list) => list.match(/\b[A-Z][A-Z\d_]{2,}\b/g) ?? []);
+  const taken = matchesIn(base, files, /\{([^{}]*)\}\s*=\s*process\.env\b/g).flatMap(
+    (list) => list.match(/\b[A-Z][A-Z\d_]{2,}\b/g) ?? [],
+  );
   return [...matchesIn(base, files, read), ...matchesIn(base, files, declared), ...taken];
 }
 
@@ -86,7 +88,8 @@ function valueFor(store: Store, name: string, value: string, base: Codebase): { 
     return { value: `${wantsUrl ? "file:" : (/^(?:file|sqlite):/.exec(value)?.[0] ?? "")}${sqliteFile}`, isAddress: true };
   }
   const [host, port] = store === "redis" ? ["cache", "6379"] : ["db", "5432"];
-  if (isUrl) return { value: store === "redis" ? "redis://cache:6379" : "postgres://postgres:postgres@db:5432/app", isAddress: true };
+  if (isUrl)
+    return { value: store === "redis" ? "redis://cache:6379" : "postgres://postgres:postgres@db:5432/app", isAddress: true };
   if (/HOST(?:NAME)?$/.test(name)) return { value: host, isAddress: true };
   if (/PORT$/.test(name)) return { value: port };
   if (/(?:SSL|TLS)(?:_ENABLED)?$/.test(name)) return value === "" ? undefined : { value: "false" };

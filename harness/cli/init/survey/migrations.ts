@@ -24,7 +24,8 @@ const importOf = (file: string): string => JSON.stringify(`../${file}`);
 /** `server`: the files that the server loads. `sqliteFile`: the database's path, if it is SQLite's. Undefined if nothing is found. */
 export function findMigrations(base: Codebase, server: readonly string[], sqliteFile?: string): Migrations | undefined {
   const sql = findSql(base);
-  const readsSql = (file: string): boolean => sql !== undefined && new RegExp(`["'\`/]${posix.basename(sql).replace(/\W/g, "\\$&")}/?["'\`]`).test(base.text(file));
+  const readsSql = (file: string): boolean =>
+    sql !== undefined && new RegExp(`["'\`/]${posix.basename(sql).replace(/\W/g, "\\$&")}/?["'\`]`).test(base.text(file));
   const starter = [...server, "ormconfig.json"].find(
     (file) => migrates.test(base.text(file)) || (readsSql(file) && /\bread(?:File|dir)/.test(base.text(file))),
   );
@@ -34,7 +35,9 @@ export function findMigrations(base: Codebase, server: readonly string[], sqlite
   if (tool !== undefined) return tool;
   if (sql !== undefined && sqliteFile === undefined) return { says: sql, sql: [sql] };
   const scripts = Object.entries(base.manifest.scripts ?? {}).filter(
-    ([name]) => /migrat|^db:(?:setup|init|create)$|^(?:setup|init)[:-]?db$/.test(name) && !/down|undo|revert|rollback|reset|make|new|generate|migrat\w*:create|test|status/.test(name),
+    ([name]) =>
+      /migrat|^db:(?:setup|init|create)$|^(?:setup|init)[:-]?db$/.test(name) &&
+      !/down|undo|revert|rollback|reset|make|new|generate|migrat\w*:create|test|status/.test(name),
   );
   const [own] = scripts.flatMap(([, command]) => programsOf(base, String(command)));
   if (own?.args.length === 0) return { says: own.file, program: own.file, files };
@@ -55,16 +58,19 @@ function byTool(base: Codebase): Migrations | undefined {
   const has = (name: string): boolean => base.uses(name).length > 0;
   const steps = base.code.filter((path) => /(?:^|\/)migrations?\//.test(path) && /\bup\b/.test(base.text(path)));
   const ace = fileAt(base, "bin/console");
-  if (has("@adonisjs/lucid") && ace !== undefined) return { says: "ace migration:run", text: withArguments(ace, ["migration:run", "--force"]) };
+  if (has("@adonisjs/lucid") && ace !== undefined)
+    return { says: "ace migration:run", text: withArguments(ace, ["migration:run", "--force"]) };
   const source = base.code.find((file) => /\bnew DataSource\(/.test(base.text(file)) && /\bexport/.test(base.text(file)));
   if (has("typeorm") && source !== undefined) return { says: `TypeORM (${source})`, text: typeormProgram(source) };
   if (steps.length === 0) return undefined;
   const folder = posix.dirname(steps[0]!);
   const knexfile = base.code.find((path) => /(?:^|\/)knexfile\.\w+$/.test(path));
-  if (has("knex") && knexfile !== undefined) return { says: `knex (${folder})`, text: knexProgram(knexfile, folder), files: [folder] };
+  if (has("knex") && knexfile !== undefined)
+    return { says: `knex (${folder})`, text: knexProgram(knexfile, folder), files: [folder] };
   if (has("node-pg-migrate")) return { says: `node-pg-migrate (${folder})`, text: pgMigrateProgram(folder), files: [folder] };
   const models = base.code.find((file) => /\bnew Sequelize\(/.test(base.text(file)));
-  if (has("sequelize-cli") && models !== undefined) return { says: `Sequelize (${folder})`, text: sequelizeProgram(models, steps) };
+  if (has("sequelize-cli") && models !== undefined)
+    return { says: `Sequelize (${folder})`, text: sequelizeProgram(models, steps) };
   return undefined;
 }
 

@@ -7,7 +7,8 @@ export interface Program {
   readonly args: readonly string[];
 }
 
-const runners = /^(?:node|nodemon|tsx|ts-node(?:-dev|-esm)?|tsnd|babel-node|bun|vite-node|pm2(?:-runtime)?|forever|node-dev|esno)$/;
+const runners =
+  /^(?:node|nodemon|tsx|ts-node(?:-dev|-esm)?|tsnd|babel-node|bun|vite-node|pm2(?:-runtime)?|forever|node-dev|esno)$/;
 /** Options of those whose value is the next word. */
 const takesValue = /^(?:-r|--require|--import|--loader|--env-file|-w|--watch-path|-e|--ext|--ignore|-P|--project|--tsconfig)$/;
 const builtFolder = /^(?:\.\/)?(?:dist|build|out|lib)\//;
@@ -18,7 +19,8 @@ export function programsOf(base: Codebase, command: string, depth = 0): Program[
   return command.split(/&&|\|\||[;|&]/).flatMap((part): Program[] => {
     const words = part.replace(/["']/g, "").trim().split(/\s+/);
     const manager = words.findIndex((word) => /^(?:npm|pnpm|yarn)$/.test(word));
-    const script = manager < 0 ? undefined : base.manifest.scripts?.[words[manager + (words[manager + 1] === "run" ? 2 : 1)] ?? ""];
+    const script =
+      manager < 0 ? undefined : base.manifest.scripts?.[words[manager + (words[manager + 1] === "run" ? 2 : 1)] ?? ""];
     if (typeof script === "string") return depth < 4 ? programsOf(base, script, depth + 1) : [];
     const runner = words.findLastIndex((word) => runners.test(word));
     const rest = runner < 0 ? [] : words.slice(runner + 1);

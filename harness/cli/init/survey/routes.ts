@@ -32,25 +32,45 @@ export function findRoutes(base: Codebase): Route[] {
     const found = [
       ...[...text.matchAll(new RegExp(`([\\w$]+|\\))\\s*\\.(${verbs})(?:<[^()]*>)?\\(\\s*["'\`](/[\\w/:{}.-]*)["'\`]\\s*,`, "g"))]
         .filter(([, owner]) => !clients.test(owner!))
-        .map(({ 1: owner, 2: method, 3: path, index }) => ({ method, index, path: `${prefixOf(`${file} ${owner}`)}${folder}${path}` })),
-      ...[...text.matchAll(/([\w$]+)\s*\.route\(\s*["'`](\/[^"'`]*)["'`]\s*\)([^;]*)/g)].flatMap(({ 1: owner, 2: path, 3: chain, index }) =>
-        [...chain!.matchAll(new RegExp(`\\.(${verbs})\\(`, "g"))].map(([, method]) => ({ method, index, path: `${prefixOf(`${file} ${owner}`)}${path}` })),
+        .map(({ 1: owner, 2: method, 3: path, index }) => ({
+          method,
+          index,
+          path: `${prefixOf(`${file} ${owner}`)}${folder}${path}`,
+        })),
+      ...[...text.matchAll(/([\w$]+)\s*\.route\(\s*["'`](\/[^"'`]*)["'`]\s*\)([^;]*)/g)].flatMap(
+        ({ 1: owner, 2: path, 3: chain, index }) =>
+          [...chain!.matchAll(new RegExp(`\\.(${verbs})\\(`, "g"))].map(([, method]) => ({
+            method,
+            index,
+            path: `${prefixOf(`${file} ${owner}`)}${path}`,
+          })),
       ),
-      ...[...text.matchAll(/\bmethod:\s*["'](\w+)["'],\s*(?:url|path):\s*["'`](\/[^"'`$]*)["'`]/g)].map(({ 1: method, 2: path, index }) => ({
-        method,
-        index,
-        path: `${prefixOf(file)}${folder}${path}`,
-      })),
-      ...[...text.matchAll(/@(Get|Post|Put|Patch|Delete)\(\s*(?:["'`]([^"'`]*))?/g)].map(({ 1: method, 2: path = "", index }) => ({
-        method,
-        index,
-        path: `${global}/${controller?.[1] ?? ""}/${path}`,
-      })),
+      ...[...text.matchAll(/\bmethod:\s*["'](\w+)["'],\s*(?:url|path):\s*["'`](\/[^"'`$]*)["'`]/g)].map(
+        ({ 1: method, 2: path, index }) => ({
+          method,
+          index,
+          path: `${prefixOf(file)}${folder}${path}`,
+        }),
+      ),
+      ...[...text.matchAll(/@(Get|Post|Put|Patch|Delete)\(\s*(?:["'`]([^"'`]*))?/g)].map(
+        ({ 1: method, 2: path = "", index }) => ({
+          method,
+          index,
+          path: `${global}/${controller?.[1] ?? ""}/${path}`,
+        }),
+      ),
     ].sort((a, b) => a.index - b.index);
     return found.map(({ method, path, index }): Route => {
       const handler = text.slice(index, found.find((other) => other.index > index)?.index);
-      const whole = `/${path}`.replace(/\{(\w+)\}/g, ":$1").replace(/\/+/g, "/").replace(/(?<=.)\/$/, "");
-      return { method: method!.toUpperCase(), path: whole, ...(/get|delete/i.test(method!) ? { fields: [] } : bodyOf(base, file, handler)) };
+      const whole = `/${path}`
+        .replace(/\{(\w+)\}/g, ":$1")
+        .replace(/\/+/g, "/")
+        .replace(/(?<=.)\/$/, "");
+      return {
+        method: method!.toUpperCase(),
+        path: whole,
+        ...(/get|delete/i.test(method!) ? { fields: [] } : bodyOf(base, file, handler)),
+      };
     });
   });
   return [...new Map(routes.map((route) => [`${route.method} ${route.path}`, route])).values()];
@@ -68,7 +88,8 @@ function findMounts(base: Codebase): Map<string, { readonly parent: string; read
     ];
     for (const { groups } of patterns.flatMap((pattern) => [...text.matchAll(new RegExp(pattern, "g"))])) {
       const { owner, prefix = "", module, later, name } = groups!;
-      const target = name === undefined ? importedFile(base, (module ?? later)!, file) : (fileOfName(base, file, name) ?? `${file} ${name}`);
+      const target =
+        name === undefined ? importedFile(base, (module ?? later)!, file) : (fileOfName(base, file, name) ?? `${file} ${name}`);
       if (target !== undefined) mounts.set(target, { parent: `${file} ${owner}`, prefix });
     }
   }
@@ -86,7 +107,11 @@ function fileOfName(base: Codebase, file: string, name: string): string | undefi
 function bodyOf(base: Codebase, file: string, handler: string): Pick<Route, "fields" | "wrapper"> {
   const [, wrapper, type] = /@Body\((?:["'](\w+)["'])?[^)]*\)\s*\w+\s*:\s*(\w+)/.exec(handler) ?? [];
   if (type !== undefined) {
-    const [members = ""] = matchesIn(base, base.code, new RegExp(`\\b(?:class|interface) ${type}\\b[^{]*\\{([\\s\\S]*?)^\\}`, "gm"));
+    const [members = ""] = matchesIn(
+      base,
+      base.code,
+      new RegExp(`\\b(?:class|interface) ${type}\\b[^{]*\\{([\\s\\S]*?)^\\}`, "gm"),
+    );
     const fields = [...members.matchAll(/^\s*(?:readonly |public )?(\w+)!?:[^,\n]*$/gm)].map(([, name]) => name!);
     return { fields, ...(wrapper === undefined ? {} : { wrapper }) };
   }
@@ -94,8 +119,12 @@ function bodyOf(base: Codebase, file: string, handler: string): Pick<Route, "fie
   const [, object, member] = /([\w$]+)(?:\.(\w+))?\s*\)[\s;]*$/.exec(handler.split("\n")[0]!) ?? [];
   const home = object === undefined ? undefined : (fileOfName(base, file, object) ?? file);
   const texts = home === undefined ? [] : [home, ...importsOf(base, home)].map(base.text);
-  const start = new RegExp(`\\b${(member ?? object ?? "").replaceAll("$", "\\$")}\\b\\s*(?:=|:|\\()[\\s\\S]*?(?:^\\}|$(?![\\s\\S]))`, "m");
-  const elsewhere = texts.map((text) => start.exec(text)?.[0]).find((one) => one !== undefined) ?? (home === file ? "" : texts[0]);
+  const start = new RegExp(
+    `\\b${(member ?? object ?? "").replaceAll("$", "\\$")}\\b\\s*(?:=|:|\\()[\\s\\S]*?(?:^\\}|$(?![\\s\\S]))`,
+    "m",
+  );
+  const elsewhere =
+    texts.map((text) => start.exec(text)?.[0]).find((one) => one !== undefined) ?? (home === file ? "" : texts[0]);
   const own = fieldsIn(handler);
   return { fields: own.length > 0 ? own : fieldsIn(elsewhere ?? "") };
 }
@@ -103,6 +132,8 @@ function bodyOf(base: Codebase, file: string, handler: string): Pick<Route, "fie
 function fieldsIn(text: string): string[] {
   const taken = [...text.matchAll(/\{([^{}]*)\}\s*(?::[^=]+)?=\s*(?:await\s+)?[\w.]*(?:\bbody|\.json\(\)|\.payload)(?![\w.])/g)];
   const listed = [...text.matchAll(/\.only\(\[([^\]]*)/g)];
-  const names = [...taken, ...listed].flatMap(([, list]) => list!.split(",").flatMap((item) => /^[\s"']*(\w+)/.exec(item)?.[1] ?? []));
+  const names = [...taken, ...listed].flatMap(([, list]) =>
+    list!.split(",").flatMap((item) => /^[\s"']*(\w+)/.exec(item)?.[1] ?? []),
+  );
   return [...new Set([...names, ...[...text.matchAll(/\b(?:body|payload)\??\.(\w+)\b(?!\()/g)].map(([, name]) => name!)])];
 }

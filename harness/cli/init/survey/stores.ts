@@ -14,10 +14,22 @@ export interface Stores {
 export function findStores(base: Codebase): Stores {
   const has = (...names: string[]): boolean => base.uses(...names).length > 0;
   const settings = base.files.filter((path) => /\.prisma$|^ormconfig\.json$|^config\/.*\.json$/.test(path));
-  const named = matchesIn(base, [...settings, ...base.code], /\b(?:provider|dialect|client|type)["']?\s*[:=]\s*["']([\w-]+)["']/g);
+  const named = matchesIn(
+    base,
+    [...settings, ...base.code],
+    /\b(?:provider|dialect|client|type)["']?\s*[:=]\s*["']([\w-]+)["']/g,
+  );
   const says = (pattern: RegExp): boolean => named.some((name) => pattern.test(name));
   const [saysPostgres, saysSqlite] = [says(/^(?:pg|postgres(?:ql)?)$/), says(/sqlite|^turso$|^libsql$/)];
-  const mayBePostgres = has("pg", "postgres", "pg-promise", "@fastify/postgres", "@prisma/adapter-pg", "@mikro-orm/postgresql", "slonik");
+  const mayBePostgres = has(
+    "pg",
+    "postgres",
+    "pg-promise",
+    "@fastify/postgres",
+    "@prisma/adapter-pg",
+    "@mikro-orm/postgresql",
+    "slonik",
+  );
   const mayBeSqlite =
     has("better-sqlite3", "sqlite3", "libsql", "@libsql/client", "@prisma/adapter-better-sqlite3", "@prisma/adapter-libsql") ||
     base.code.some((file) => /["']node:sqlite["']/.test(base.text(file)));
@@ -28,7 +40,18 @@ export function findStores(base: Codebase): Stores {
   return {
     postgres,
     sqlite,
-    redis: has("ioredis", "redis", "@redis/client", "iovalkey", "bullmq", "bull", "bee-queue", "@fastify/redis", "@adonisjs/redis", "@keyv/redis"),
+    redis: has(
+      "ioredis",
+      "redis",
+      "@redis/client",
+      "iovalkey",
+      "bullmq",
+      "bull",
+      "bee-queue",
+      "@fastify/redis",
+      "@adonisjs/redis",
+      "@keyv/redis",
+    ),
     other: has("mongodb", "mongoose") ? "MongoDB" : isMysql ? "MySQL" : undefined,
   };
 }
@@ -51,10 +74,14 @@ export function dataFilesOf(base: Codebase, code: readonly string[], values: rea
   const named = code.flatMap((file) =>
     matchesIn(base, [file], /(?<!\b(?:from|import|require)\s*\(?\s*)["'`](?:\$\{\w+\})?([\w./-]{3,100})["'`]/g)
       // "/docs" is a route, unless it follows the name of a folder.
-      .filter((name) => !name.startsWith("/") || new RegExp(`(?:dirname\\W+|\\})${name.replaceAll(".", "\\.")}\\W`).test(base.text(file)))
+      .filter(
+        (name) =>
+          !name.startsWith("/") || new RegExp(`(?:dirname\\W+|\\})${name.replaceAll(".", "\\.")}\\W`).test(base.text(file)),
+      )
       .flatMap((name) => [posix.join(posix.dirname(file), name), posix.join(".", name)]),
   );
-  const isData = (path: string): boolean => !isCode(path) && !isSecret(path) && !/\.(?:db|sqlite3?|log)(?:-\w+)?$|^package\.json$/.test(path);
+  const isData = (path: string): boolean =>
+    !isCode(path) && !isSecret(path) && !/\.(?:db|sqlite3?|log)(?:-\w+)?$|^package\.json$/.test(path);
   const fits = (path: string): boolean => {
     const inside = base.files.filter((file) => file === path || file.startsWith(`${path}/`));
     const isServed = /(?:^|\/)(?:public|static)$/.test(path);

@@ -45,7 +45,8 @@ export function surveyProject(base: Codebase, entry?: string): Survey | undefine
   const database = !stores.sqlite ? undefined : addressed.has("sqlite") ? sqliteFile : (sqliteFileIn(base) ?? sqliteFile);
   const migrations = stores.postgres || stores.sqlite ? findMigrations(base, server, database) : undefined;
   const schemaFile = findSchemaFile(base);
-  const hostsOf = (store: "postgres" | "redis"): string[] => (stores[store] && !addressed.has(store) ? addressesIn(base, store) : []);
+  const hostsOf = (store: "postgres" | "redis"): string[] =>
+    stores[store] && !addressed.has(store) ? addressesIn(base, store) : [];
   return {
     entries,
     isPlugin: plugin !== undefined,
@@ -55,7 +56,7 @@ export function surveyProject(base: Codebase, entry?: string): Survey | undefine
     stores,
     hosts: { postgres: hostsOf("postgres"), redis: hostsOf("redis") },
     migrations,
-    files: dataFilesOf(base, server, [...Object.values(values), ...(migrations?.files ?? [])]),
+    files: [...new Set([...(migrations?.files ?? []), ...dataFilesOf(base, server, Object.values(values))])],
     schemaFile,
     schemaPaths: schemaFile === undefined ? schemaPaths(base) : [],
     routes: findRoutes(base),
