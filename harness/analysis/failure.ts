@@ -8,6 +8,7 @@ import { runTraced, tracedOf } from "../run/simulate.ts";
 import { stoppable } from "../run/stoppable.ts";
 import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, type NoReturn, noReturn } from "./no-return.ts";
 import type { Watch } from "./shrink/search.ts";
@@ -79,7 +80,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     foundDigest: run.digest,
     violation: traced.violation!,
     scenario: small.scenario,
-    run: traced,
+    run: stoppable(watch.interrupted, () => withNearest(left, traced)) ?? traced,
     before: small.before,
     after: small.after,
     shrinkRuns: small.runs,
@@ -124,7 +125,7 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
 
 /** A seed's run with everything that its report draws. */
 export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number): TracedRun {
-  return withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
+  return withNearest(prepared, withCorrectRun(prepared, catalogue, runTraced(prepared, seed)));
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */

@@ -65,7 +65,10 @@ function installRedirects(warns: boolean): () => void {
   // Node records each fetch, and handles a full buffer in real time.
   const { performance } = globalThis;
   performance.setResourceTimingBufferSize(2 ** 31 - 1);
-  const forgetLines = nameLines(() => currentProcess()?.origin);
+  const forgetLines = nameLines(
+    () => currentProcess()?.origin,
+    () => currentProcess()?.loop.occasion,
+  );
   const replaced: Replacement[] = [];
   const put = (holder: object, name: string, value: unknown): void => {
     const before = Object.getOwnPropertyDescriptor(holder, name);

@@ -1,10 +1,13 @@
 /** The event loop of a hosted process. Tasks run in order of due time, then in the order of scheduling. */
 
+import type { Segment } from "./kernel/segment.ts";
+
 /** A scheduled callback. */
 export class Task {
   readonly dueMs: number;
   readonly order: number;
   run: (() => void) | undefined;
+  occasion: Segment | undefined = undefined;
   private readonly referenced: Set<Task>;
 
   constructor(dueMs: number, order: number, run: () => void, referenced: Set<Task>) {
@@ -33,6 +36,8 @@ export class Task {
 }
 
 export class EventLoop {
+  /** The segment that set the current work going. Tasks inherit it. Only stories use it. */
+  occasion: Segment | undefined = undefined;
   private readonly heap: Task[] = [];
   private readonly referenced = new Set<Task>();
   private count = 0;
@@ -46,6 +51,7 @@ export class EventLoop {
   /** Schedules a task in `ms` milliseconds. Tasks due at the same time keep their order. */
   after(ms: number, run: () => void): Task {
     const task = new Task(this.now() + ms, ++this.count, run, this.referenced);
+    task.occasion = this.occasion;
     this.push(task);
     return task;
   }
@@ -61,7 +67,9 @@ export class EventLoop {
     const { next } = this;
     // The simulator counts in whole microseconds.
     if (next === undefined || next > this.now() + 0.001) return undefined;
-    return this.pop().unref();
+    const task = this.pop().unref();
+    this.occasion = task.occasion;
+    return task;
   }
 
   /** Whether a task waits that keeps the process alive. */

@@ -219,6 +219,7 @@ export class Machine implements Node<Segment>, Host {
     else if (taken === 1) this.taken.delete(segment);
     this.attend(() =>
       this.act(() => {
+        if (this.proc !== undefined) this.proc.loop.occasion = segment;
         const waiting = this.tcp.nextNews({ from, segment });
         if (taken === 0) this.tcp.receive(from, segment);
         else if (waiting !== undefined) this.tcp.wake(waiting);
@@ -332,6 +333,7 @@ export class Machine implements Node<Segment>, Host {
     // The traps for ambient time and randomness apply only to protocols.
     leaveHandler();
     this.progress.begin();
+    if (this.proc !== undefined) this.proc.loop.occasion = undefined;
     work();
     for (;;) {
       // A client waits for its next operation.

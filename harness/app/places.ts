@@ -4,6 +4,8 @@ import { type AsyncHook, createHook, executionAsyncResource } from "node:async_h
 import { Module, SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
 import { captureStack, findSitesWith, formatLine } from "../sim/contract/sites.ts";
+import type { Segment } from "./kernel/segment.ts";
+import { withOccasion } from "./telling/occasions.ts";
 
 const deepest = 60;
 
@@ -56,13 +58,13 @@ let isTraced = false;
 
 /**
  * Attaches the user's source lines to effects until the returned function is called. `earlier` returns the line that
- * scheduled the current work.
+ * scheduled the current work, and `occasion` the segment that set it going.
  */
-export function nameLines(earlier: () => string | undefined): () => void {
+export function nameLines(earlier: () => string | undefined, occasion: () => Segment | undefined): () => void {
   isTraced = false;
   findSitesWith(() => {
     isTraced = true;
-    return lineNow() ?? earlier();
+    return withOccasion(lineNow() ?? earlier(), occasion());
   });
   return () => {
     findSitesWith(undefined);

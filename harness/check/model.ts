@@ -36,6 +36,8 @@ export interface Model<State = unknown, In = unknown, Out = unknown> {
   sets?(input: In): State | undefined;
   /** Whether operations that set no one state can lead from `state` to `needed`, as appends do from a beginning. Only for speed. */
   reaches?(state: State, needed: State): boolean;
+  /** What a correct copy answers in this state, so that the story of an app can say what was expected. Not needed if that is the state itself, true or false. */
+  answer?(state: State, input: In): unknown;
   /** "read x -> 3" : one operation in words, for the reports. */
   describe?(input: In, output: Out | undefined): string;
   /** "held by anna": a state in words, for the reports. Default: its data. */

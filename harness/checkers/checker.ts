@@ -30,6 +30,8 @@ export interface Evidence {
   readonly part?: string;
   /** The operation whose answer nothing explains. */
   readonly culprit?: number;
+  /** The answers that the culprit could have given instead, if they are known. */
+  readonly expected?: readonly unknown[];
   /** The fewest operations that show the violation. */
   readonly core: readonly number[];
   /** An order that explains everything, or all that returned before the culprit; with the model's state after each. */

@@ -3,6 +3,7 @@
 import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../check/index.ts";
 import { cut, formatData } from "../text/data.ts";
 import type { Checker, Evidence, Judgement } from "./checker.ts";
+import { expectedAnswers } from "./expected.ts";
 import type { Op } from "./recording.ts";
 
 export const linearizability = "linearizable";
@@ -19,7 +20,10 @@ export function linearizable(model: Model<unknown, Op, unknown>): Checker {
       "There is one order of all operations, each between its request and its answer, in which a single correct copy of the object would have given the same answers.",
     judge({ history, endUs }) {
       const result = checkLinearizable(history, model, { steps });
-      const evidence = (): Evidence => evidenceOf(history, model, result);
+      const evidence = (): Evidence => {
+        const expected = result.culprit && expectedAnswers(history, model, result.culprit);
+        return { ...evidenceOf(history, model, result), ...(expected && { expected }) };
+      };
       const sentence = result.reason;
       if (result.verdict === "valid") return { verdict: "valid", sentence, evidence };
       if (result.verdict === "unknown") return { verdict: "unknown", sentence, code: "too-hard-to-check", evidence };

@@ -55,4 +55,15 @@ export interface TracedRun extends Run {
   readonly judgements?: readonly Judgement[];
   /** For a report: the same run without the mutant or the planted bug, if it has one and failed. */
   readonly correct?: TracedRun;
+  /** For the report of an app that failed. */
+  readonly nearest?: NearestRun;
+}
+
+/** A run that passes, and differs from a failing one in one thing: it lacks a fault, its operations do not overlap, or it has other delays. */
+export interface NearestRun {
+  readonly change:
+    | { readonly kind: "without-fault"; readonly id: string }
+    | { readonly kind: "apart" }
+    | { readonly kind: "delays" };
+  readonly run: TracedRun;
 }

@@ -63,6 +63,9 @@ export const bankModel: Model<Balances, BankOp, unknown> = {
 
   readOnly: (input, output) => input.f === "read" || output === false,
 
+  answer: (state, input) =>
+    input.f === "read" && Object.fromEntries(input.accounts.map((account) => [account, balance(state, account)])),
+
   describe,
 };
 

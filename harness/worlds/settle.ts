@@ -22,10 +22,14 @@ export function settle(
   const { settings } = scenario.workload;
   const waiting = new Map<NodeId, { round: number; at: number; ops: readonly Op[] }>();
   const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? finalReads;
-  const probesOf = (client: NodeId, round: number): readonly Op[] => [
-    ...(readsFirst ? (workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? []) : []),
-    ...workload.probes(settings, client, round),
-  ];
+  const onlyReads = (op: Op): boolean => workload.model?.readOnly?.(op) === true;
+  const probesOf = (client: NodeId, round: number): readonly Op[] => {
+    const probes = workload.probes(settings, client, round);
+    if (!readsFirst) return probes;
+    // A write would hide what was lost, or at least lengthen its story.
+    const reads = probes.slice(0, 1).every(onlyReads) ? [] : probes.filter(onlyReads);
+    return [...(workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? reads), ...probes];
+  };
   const lastReads = (workload.checkers ?? []).flatMap((checker) =>
     scenario.check.includes(checker.name) ? (checker.lastReads?.(settings) ?? []) : [],
   );

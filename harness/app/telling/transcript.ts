@@ -4,6 +4,7 @@ import { isUtf8 } from "node:buffer";
 import { constants, inflateRawSync } from "node:zlib";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Segment } from "../tcp.ts";
+import { withOccasions } from "./occasions.ts";
 
 /** One direction of a connection. */
 interface Stream {
@@ -47,7 +48,7 @@ export function withTranscript(trace: readonly TraceRecord[]): TraceRecord[] {
     firstSent.set(key, first);
     return first.c === c || first.atUs === atUs ? { says } : { says, firstSentUs: first.atUs };
   };
-  return trace.map((record) => {
+  return withOccasions(trace).map((record) => {
     if (record.kind === "crash" && record.why === undefined) return { how: "power-cut", ...record };
     if (!("channel" in record)) return record;
     const segment = record.message as Segment;

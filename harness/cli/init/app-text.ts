@@ -46,16 +46,9 @@ export function appText(
   );
   const own = migrations?.text === undefined ? undefined : quoted(`./${name}.migrate.mjs`);
   const setup = migrations?.program === undefined ? own : pathOf(migrations.program);
-  const isShort = variables.length === 1 && worker === undefined && setup === undefined;
   const listed = (field: string, items: readonly string[]): string | false => items.length > 0 && `${field}: ${list(items)}`;
   const role = (file: string, args: readonly string[], ...more: (string | false)[]): string =>
-    object([
-      `entry: ${file}`,
-      listed("args", args.map(quoted)),
-      isShort ? `env: ${object(variables)}` : "env",
-      listed("files", files.map(pathOf)),
-      ...more,
-    ]);
+    object([`entry: ${file}`, listed("args", args.map(quoted)), "env", listed("files", files.map(pathOf)), ...more]);
   const database = [
     listed("sql", (migrations?.sql ?? []).map(pathOf)),
     setup !== undefined && `setup: ${role(setup, [])}`,
@@ -73,7 +66,7 @@ export function appText(
   const shared = `// The programs' whole environment${source}. Nothing else is set, and .env is not read.\nconst env = {\n${variables.map((line) => `  ${line},\n`).join("")}};\n\n`;
   return `import { ${imports.join(", ")} } from "seedquake/app";
 
-${isShort ? "" : shared}${helpers}export default defineApp({
+${shared}${helpers}export default defineApp({
   roles: {
 ${roles.map((line) => `    ${line},\n`).join("")}  },
 ${fields === "" ? "" : `\n${fields}`}});

@@ -60,7 +60,7 @@ function flowLines(name: string, routes: readonly Route[]): string[] {
   const steps = (own: readonly Route[]): string[] => [
     ...(key === undefined || creates ? [] : [`const id = ${/name|user/i.test(key) ? "user" : "1"};`]),
     ...own.map((route, i) =>
-      i === 0 && key !== undefined && creates
+      i === 0 && key !== undefined && creates && own.some(parameter)
         ? `const id = await fieldOf(await ${callText(route)}, ${[...new Set([key, "id"])].map((one) => JSON.stringify(one)).join(", ")});`
         : `await ${callText(route)};`,
     ),

@@ -9,13 +9,14 @@ import { ourPackage } from "../package.ts";
 import { UsageError } from "../usage.ts";
 import { finalAppText, helperTexts, type Start, scenarioText } from "./app-text.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
+import { missingIn } from "./survey/environment.ts";
 import { adviceOnTables } from "./survey/migrations.ts";
 import { type Survey, surveyProject } from "./survey/survey.ts";
 import { probeStart, problemOf, type Started, tryScenario } from "./trial.ts";
 
 const folder = "scenarios";
 const width = 120;
-const mostStarts = 4;
+const mostStarts = 6;
 
 /** A server for which files can be written. */
 export interface Server {
@@ -122,34 +123,37 @@ async function findStart({
   survey,
 }: Server): Promise<{ readonly start: Start; readonly outcome: Started | string }> {
   const { values } = survey.environment;
-  const modes =
-    values["NODE_ENV"] === undefined
-      ? [values]
-      : [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
-  const starts = survey.entries.flatMap((entry) => modes.map((env) => ({ entry, env }))).slice(0, mostStarts);
+  const modes = [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
+  const starts: Start[] = modes.flatMap((env) => survey.entries.map((entry) => ({ entry, env })));
   const missing = Object.keys(base.manifest.dependencies ?? {}).filter((one) => !isInstalled(one, resolve(project)));
   if (missing.length > 0 && missing.length === Object.keys(base.manifest.dependencies!).length)
     return { start: starts[0]!, outcome: "install the project's packages; without them no trial run was made" };
-  let first: string | undefined;
-  for (const start of starts) {
+  let best: { readonly start: Start; readonly outcome: string } | undefined;
+  let isRetry = false;
+  for (let tries = 0; tries < mostStarts && starts.length > 0; tries++) {
+    const start = starts.shift()!;
     const outcome = await probeStart(join(project, folder), name, survey, start);
     if (typeof outcome !== "string") return { start, outcome };
-    first ??= outcome;
+    if (best === undefined || isRetry) best = { start, outcome };
+    const more = missingIn(base, outcome, start.env);
+    isRetry = Object.keys(more).length > 0;
+    if (isRetry) starts.unshift({ ...start, env: { ...start.env, ...more } });
   }
-  return { start: starts[0]!, outcome: first! };
+  return best!;
 }
 
 function isInstalled(name: string, from: string): boolean {
   return existsSync(join(from, "node_modules", name)) || (dirname(from) !== from && isInstalled(name, dirname(from)));
 }
 
-function findings({ survey }: Server, { entry }: Start, started: Started | undefined, schema: string | undefined): string[] {
+function findings({ survey }: Server, { entry, env }: Start, started: Started | undefined, schema: string | undefined): string[] {
   const { stores, migrations, environment, worker, routes, schemaFile } = survey;
   const databases = [
     ...(stores.postgres ? ["PostgreSQL"] : []),
     ...(stores.sqlite ? ["SQLite"] : []),
     ...(stores.redis ? ["Redis"] : []),
   ];
+  const invented = [...environment.invented, ...Object.keys(env).filter((name) => !(name in environment.values))];
   const served =
     schema === undefined ? `none; flows are begun from ${count(routes.length, "route")} in the code` : `served at ${schema}`;
   return [
@@ -158,7 +162,7 @@ function findings({ survey }: Server, { entry }: Start, started: Started | undef
     ...(databases.length === 0 ? [] : [`databases: ${databases.join(", ")}`]),
     ...(migrations === undefined ? [] : [`tables: ${migrations.says}`]),
     ...(environment.example === undefined ? [] : [`environment: ${environment.example}`]),
-    ...(environment.invented.length === 0 ? [] : [`made-up values: ${environment.invented.join(", ")}`]),
+    ...(invented.length === 0 ? [] : [`made-up values: ${invented.join(", ")}`]),
     `schema: ${schemaFile ?? served}`,
   ];
 }

@@ -2,12 +2,14 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { findLostAnswers } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
 import { messageName } from "../words/messages.ts";
 import { valuesOf, visible } from "../words/text.ts";
+import { isAppTrace } from "./apps/owners.ts";
+import { appStory } from "./apps/steps.ts";
+import { withoutFaultIds } from "./apps/unnamed.ts";
 import { type Changes, chooseSteps } from "./choose-steps.ts";
-import { headline, openOperations } from "./headline.ts";
+import { type Headline, headline, openOperations } from "./headline.ts";
 import { missedMessages } from "./missed.ts";
 import { describeRepeat, findRepeats } from "./repeats.ts";
 import { type Departure, findDeparture } from "./right-code.ts";
@@ -18,30 +20,52 @@ import type { CauseStep } from "./step.ts";
 /** Violations of these families do not show in the answers of clients. */
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
 const mostAnswers = 4;
-const mostStatements = 6;
 
 export interface Cause {
   readonly headline: string;
   readonly steps: readonly CauseStep[];
   /** Where a mutant's run departs from that of the correct code. */
   readonly departure?: Departure;
+  /** The headings of two operations that raced. Their steps have a `side`. */
+  readonly race?: readonly [string, string];
+  /** How the nearest run that passes differs, in a sentence or two. */
+  readonly nearest?: string;
 }
 
 /** Undefined when nothing was violated. `right`: the same plan and seed with the correct code. */
 export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause | undefined {
   const said = headline(run, words);
   if (said === undefined) return undefined;
-  const changes = stateChanges(run.states, right?.states);
-  const operations = said.operations.map(({ id }) => id);
-  const ends = endsOf(run, operations, changes);
+  const app = isAppTrace(run.trace) ? appStory(run, words, said.operations, said.culprit) : undefined;
   const steps = [
-    ...chooseSteps(run, words, ends, slice(run.trace, changes, ends), changes),
-    ...missedMessages(run.trace, run.violation?.atUs ?? Number.POSITIVE_INFINITY),
+    ...(app?.steps ?? protocolSteps(run, words, said, right)),
+    ...missedMessages(
+      app === undefined ? run.trace : withoutFaultIds(run.trace),
+      run.violation?.atUs ?? Number.POSITIVE_INFINITY,
+    ),
     ...repeatSteps(run),
   ].sort((a, b) => a.atUs - b.atUs || a.n - b.n);
   if (steps.at(-1)?.weight !== "violation") steps.push(verdictStep(run));
-  const departs = right === undefined ? undefined : findDeparture(right, run);
-  return { headline: said.sentence, steps, ...(departs === undefined ? {} : { departure: departs }) };
+  const departure = right && findDeparture(right, run);
+  const { race, difference } = app ?? {};
+  return {
+    headline: said.because?.(difference?.repeated) ?? said.sentence,
+    steps,
+    ...(departure && { departure }),
+    ...(race && { race }),
+    ...(difference && { nearest: difference.sentence }),
+  };
+}
+
+/** Follows messages and changes of state backwards from the violation. */
+function protocolSteps(run: TracedRun, words: Words, { operations }: Headline, right?: TracedRun): CauseStep[] {
+  const changes = stateChanges(run.states, right?.states);
+  const ends = endsOf(
+    run,
+    operations.map(({ id }) => id),
+    changes,
+  );
+  return chooseSteps(run, words, ends, slice(run.trace, changes, ends), changes);
 }
 
 /** A step for a violation that was found after the run, and so has no trace record. */
@@ -77,7 +101,6 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }
   for (const n of findMentionedFacts(run)) add(handlerOf(trace, n), 0.9);
-  for (const n of findLastStatements(run)) add(handlerOf(trace, n), 0.8);
   if (violation?.check === "liveness") for (const n of findLastRequests(run, changes)) add(n, 0.9);
   return ends;
 }
@@ -135,17 +158,6 @@ function findMentionedFacts({ trace, violation }: TracedRun): number[] {
     .sort((a, b) => b.shared - a.shared || b.n - a.n)
     .slice(0, 3)
     .map(({ n }) => n);
-}
-
-/** A database shows no state, so its last statements stand for it: commits whose answer was lost, and what led up to its last write. */
-function findLastStatements({ trace, violation }: TracedRun): number[] {
-  const all = trace.filter((record) => record.kind === "statement").filter(({ atUs }) => atUs <= (violation?.atUs ?? atUs));
-  if (all.length === 0) return [];
-  const isLost = findLostAnswers(trace);
-  const touching = all
-    .slice(0, all.findLastIndex(({ writes }) => writes !== undefined) + 1)
-    .filter((one) => one.writes ?? one.reads);
-  return [...touching.slice(-mostStatements), ...all.filter((one) => one.verb === "COMMIT" && isLost(one))].map(({ n }) => n);
 }
 
 /** For unanswered operations: the last delivery of a request, and the events that explain the receiver's state then. */

@@ -2,7 +2,7 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { type Causes, findLostAnswers, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
+import { type Causes, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
 import { wordsOf } from "../words/text.ts";
@@ -34,7 +34,7 @@ export type Changes = ReadonlyMap<number, readonly StateChange[]>;
 export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights: Weights, changes: Changes): CauseStep[] {
   const { trace } = run;
   const operations = operationWords(run, words);
-  const causes: Causes = { of: (n) => trace[n - 1], lostAnswer: findLostAnswers(trace) };
+  const causes: Causes = { of: (n) => trace[n - 1] };
   const clients = new Set(run.history.map(({ client }) => client));
   const answered = new Set(trace.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
   const lines = new Map<number, StoryLine[]>();
@@ -94,10 +94,9 @@ function routineOf(trace: readonly TraceRecord[], candidates: readonly { readonl
   return new Set([...groups.values()].filter(({ length }) => length >= leastRoutine).flat());
 }
 
-/** Ignores the unnamed timer of an app's process, which serves all of its waits and so does not indicate a routine. */
 function isBegunByTimer(trace: readonly TraceRecord[], n: number): boolean {
   for (let record = trace[n - 1]; record !== undefined; record = trace[record.cause - 1]) {
-    if (record.kind === "timer") return record.name !== "";
+    if (record.kind === "timer") return true;
     if (record.kind === "invoke") return false;
   }
   return false;
@@ -127,7 +126,6 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "deliver":
     case "timer":
     case "order":
-      if (record.kind === "deliver" && (record.tcp === "connect" || record.tcp === "accept")) return 0;
       return changes.length > 0 && !changes.some((change) => isSignificant(change)) ? own * 0.7 : own;
     default:
       return 0;

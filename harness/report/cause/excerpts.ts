@@ -26,6 +26,8 @@ export function excerptsOf({ steps, departure }: Cause, source: (site: string) =
   if (departure?.sites.right !== undefined && departure.right.length > 0)
     marks.push({ site: departure.sites.right, says: `the correct code: ${departure.node || "the run"} ${departure.right[0]}` });
   marks.push(...steps.flatMap((step) => (step.weight === "fault" ? (step.marks ?? []) : [])));
+  // Only the steps of an app mark its writes.
+  marks.push(...steps.flatMap((step) => (step.weight === "fact" ? (step.marks ?? []) : [])));
   marks.push(...(steps.findLast(({ weight }) => weight === "operation")?.marks ?? []));
   const sites = new Set<string>();
   const excerpts: Excerpt[] = [];

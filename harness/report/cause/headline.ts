@@ -4,12 +4,17 @@ import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords } from "../words/operations.ts";
 import { formatData, formatRoughDuration, visible } from "../words/text.ts";
+import { isAppTrace } from "./apps/owners.ts";
 import { describeRepeat, findRepeats } from "./repeats.ts";
 
 export interface Headline {
   readonly sentence: string;
   /** Operations that the sentence is about. */
   readonly operations: readonly RecordedOperation[];
+  /** The one whose answer is wrong. */
+  readonly culprit?: RecordedOperation;
+  /** The sentence with a reason that was found elsewhere, in place of the operations before the culprit. */
+  because?(reason: string | undefined): string;
 }
 
 const mostNamed = 4;
@@ -25,14 +30,41 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   const core = evidence.core.map((place) => run.history[place]!);
   // Without a culprit the checker's own sentence says best how the operations go together.
   if (evidence.culprit === undefined) return { ...own, operations: core };
-  return contradictionHeadline(run, words, run.history[evidence.culprit]!, core);
+  const culprit = run.history[evidence.culprit]!;
+  // So it does where no model has judged.
+  if (evidence.model === undefined && isAppTrace(run.trace))
+    return { ...own, operations: [...new Set([culprit, ...core])], culprit };
+  const phrase = phrases(operationWords(run, words));
+  const expected = isAppTrace(run.trace) ? expectedText(operationWords(run, words), culprit, evidence.expected) : undefined;
+  const said = `${phrase(culprit, "did")}${expected === undefined ? "" : `, and should have returned ${expected}`}`;
+  const { sentence, operations } = contradictionHeadline(run, words, culprit, core, said, expected !== undefined);
+  return { sentence, operations, culprit, because: (reason) => (reason === undefined ? sentence : `${said}: ${reason}.`) };
 }
 
+/** "4", "3 or 4". Undefined if the answers are not known, or too many to be listed. */
+function expectedText(
+  operations: OperationWords,
+  culprit: RecordedOperation,
+  answers: readonly unknown[] = [],
+): string | undefined {
+  const texts = [...new Set(answers.map((output) => answerText(operations, { ...culprit, output })))];
+  if (texts.length === 0 || texts.length > mostNamed) return undefined;
+  return texts.length === 1 ? texts[0] : `${texts.slice(0, -1).join(", ")} or ${texts.at(-1)}`;
+}
+
+function answerText(operations: OperationWords, { id, client, output, outcome, process }: RecordedOperation): string {
+  const record = { kind: "return", op: id, process, outcome, output, n: 0, atUs: 0, node: client, cause: 0 } as const;
+  return operations.outcome(record).replace(/^-> /, "");
+}
+
+/** `said`: what the culprit returned. `hasExpected`: it says what was expected too, so that the rest gives the reason. */
 function contradictionHeadline(
   run: TracedRun,
   words: Words,
   culprit: RecordedOperation,
   core: readonly RecordedOperation[],
+  said: string,
+  hasExpected: boolean,
 ): Headline {
   const phrase = phrases(operationWords(run, words));
   const others = core.filter((operation) => operation !== culprit).sort((a, b) => a.returned - b.returned);
@@ -41,11 +73,11 @@ function contradictionHeadline(
   const earlier = mergeEqualPhrases(before, phrase);
   const together = mergeEqualPhrases(beside, phrase);
   const clauses = [
-    ...(earlier.length === 0 ? [] : [`although ${describeGap(culprit, before, earlier.length)} ${joinPhrases(earlier)}`]),
-    ...(together.length === 0 ? [] : [`${earlier.length === 0 ? "although " : ""}at the same time ${joinPhrases(together)}`]),
+    ...(earlier.length === 0 ? [] : [`${describeGap(culprit, before, earlier.length)} ${joinPhrases(earlier)}`]),
+    ...(together.length === 0 ? [] : [`at the same time ${joinPhrases(together)}`]),
   ];
-  const said = phrase(culprit, "did");
-  if (clauses.length > 0) return { sentence: `${said}, ${clauses.join("; ")}.`, operations: [culprit, ...others] };
+  if (clauses.length > 0)
+    return { sentence: `${said}${hasExpected ? ":" : ", although"} ${clauses.join("; ")}.`, operations: [culprit, ...others] };
   // The answer is wrong on its own. The writes completed before it show what it should have been.
   const done = run.history.filter(
     (operation) =>
@@ -57,7 +89,8 @@ function contradictionHeadline(
   const twice = describeDuplicate(run.history, culprit);
   if (twice !== undefined) return { sentence: `${said}: ${twice}.`, operations: [culprit, ...done.slice(-mostNamed)] };
   const last = mergeEqualPhrases(done.slice(-mostNamed), phrase);
-  const until = last.length === 0 ? ", which no earlier operation explains" : `; before that, ${last.join(", then ")}`;
+  const until =
+    last.length === 0 ? (hasExpected ? "" : ", which no earlier operation explains") : `; before that, ${last.join(", then ")}`;
   return { sentence: `${said}${until}.`, operations: [culprit, ...done.slice(-mostNamed)] };
 }
 
@@ -114,7 +147,8 @@ type Phrase = (operation: RecordedOperation, tense: Tense, times?: number) => st
 
 /** "c1's read x returned null", "c2's write x = 17 had been acknowledged" */
 function phrases(operations: OperationWords): Phrase {
-  return ({ id, client, output, outcome, process }, tense, times = 1) => {
+  return (operation, tense, times = 1) => {
+    const { id, client, outcome } = operation;
     const words = operations.asked(id);
     const asked =
       times === 1
@@ -122,8 +156,7 @@ function phrases(operations: OperationWords): Phrase {
         : `${times === 2 ? "two" : times} operations "${words}" of ${client}`;
     const had = tense === "had" ? "had " : "";
     if (outcome === "info") return `${asked} ${tense === "had" ? "had had" : "had"} no known outcome`;
-    const record = { kind: "return", op: id, process, outcome, output, n: 0, atUs: 0, node: client, cause: 0 } as const;
-    const answer = operations.outcome(record).replace(/^-> /, "");
+    const answer = answerText(operations, operation);
     if (answer === "ok") return `${asked} ${tense === "had" ? "had been" : "was"} acknowledged`;
     if (outcome === "fail") return `${asked} ${had}${answer}`;
     return `${asked} ${had}returned ${/ /.test(answer) && !/^["[{]/.test(answer) ? `"${answer}"` : answer}`;

@@ -9,19 +9,48 @@ import type { Departure } from "./right-code.ts";
 import type { CauseStep } from "./step.ts";
 
 const styles: Partial<Record<CauseStep["weight"], Style>> = { violation: "red", fault: "yellow" };
+/** Between the two sides of a race. */
+const gap = " | ";
+const narrowestSide = 20;
 
 /** The events that led to the violation, a time and a node each, and what the correct code does differently. */
-export function causeLines({ steps, departure }: Cause, width: number, paint: Paint): string[] {
+export function causeLines({ steps, departure, race, nearest }: Cause, width: number, paint: Paint): string[] {
   const timeWidth = Math.max(0, ...steps.map(({ atUs }) => ms(atUs).length));
   const whoWidth = Math.max(0, ...steps.map(({ who }) => who.length));
   const hanging = " ".repeat(timeWidth + 5 + whoWidth + 2);
-  const lines = steps.flatMap(({ atUs, who, text, changes, weight }) => {
+  const sideWidth = Math.max(narrowestSide, Math.floor((width - hanging.length - gap.length) / 2));
+  const beside = (head: string, texts: readonly string[]): string[] => {
+    const [left = [], right = []] = texts.map((text) =>
+      wrapped(text, "", "  ", sideWidth).flatMap((line) => pieces(line, sideWidth)),
+    );
+    return Array.from({ length: Math.max(left.length, right.length) }, (_, i) =>
+      `${i === 0 ? head : hanging}${(left[i] ?? "").padEnd(sideWidth)}${gap}${right[i] ?? ""}`.trimEnd(),
+    );
+  };
+  const racing = steps.filter(({ side }) => side !== undefined);
+  const lines = steps.flatMap((step) => {
+    const { atUs, who, text, changes, weight, side } = step;
     const head = `${ms(atUs).padStart(timeWidth)} ms  ${who.padEnd(whoWidth)}  `;
+    if (side !== undefined && race !== undefined) {
+      const rule = `${hanging}${"-".repeat(sideWidth)}-+-${"-".repeat(sideWidth)}`;
+      const heading = [...beside(hanging, race).map((line) => paint("bold", line)), rule];
+      return [
+        ...(step === racing[0] ? [...(step === steps[0] ? [] : [""]), ...heading] : []),
+        ...beside(head, side === 0 ? [text, ""] : ["", text]),
+        ...(step === racing.at(-1) ? [""] : []),
+      ];
+    }
     const all = wrapped(`${text}${changes.length === 0 ? "" : ` [${changes.join("; ")}]`}`, head, hanging, width);
     const style = styles[weight];
     return style === undefined ? all : all.map((line) => paint(style, line));
   });
-  return departure === undefined ? lines : [...lines, "", ...wrapped(departureSentence(departure), "", "", width)];
+  const after = departure === undefined ? nearest : departureSentence(departure);
+  return after === undefined ? lines : [...lines, "", ...wrapped(after, "", "", width)];
+}
+
+/** A word that is longer than its column would push the other column aside. */
+function pieces(line: string, width: number): string[] {
+  return line.length <= width ? [line] : [line.slice(0, width), ...pieces(`  ${line.slice(width)}`, width)];
 }
 
 /** "The correct code first differs at 192.188 ms, on RequestVote from n1: with it, n2 writes ballot (server.ts:32); here it does not." */

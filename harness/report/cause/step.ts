@@ -3,9 +3,9 @@
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { type StoryLine, weightOfRank } from "../failure/story-lines.ts";
 import { crashText, eventWords, receiptText, shortSite } from "../words/events.ts";
-import { isBookkeeping, messageDetail } from "../words/messages.ts";
+import { messageDetail } from "../words/messages.ts";
 import type { OperationWords } from "../words/operations.ts";
-import { formatRoughDuration, ms, visible, wordsOf } from "../words/text.ts";
+import { formatRoughDuration, visible, wordsOf } from "../words/text.ts";
 import { describeChange, isSignificant, type StateChange } from "./state-changes.ts";
 
 /** A line of the source, and what happened there. */
@@ -27,6 +27,8 @@ export interface CauseStep {
   readonly site?: string;
   /** For a crash: the effect that it prevented, and the writes that it lost. For an answer: where it was sent. */
   readonly marks?: readonly Mark[];
+  /** In a race: 0 or 1, the operation that it belongs to. */
+  readonly side?: number;
   readonly weight: "violation" | "fault" | "operation" | "fact" | "message";
 }
 
@@ -92,13 +94,9 @@ const longestDetail = 40;
 
 function describeHandler(record: TraceRecord, operations: OperationWords): string | undefined {
   if (record.kind === "timer") return eventWords(record, operations).text;
-  if (record.kind !== "deliver" || isBookkeeping(record)) return undefined;
+  if (record.kind !== "deliver") return undefined;
   const detail = messageDetail(record);
-  if (record.tcp === undefined) return receiptText(record, detail.length > longestDetail ? "" : detail);
-  const { firstSentUs } = record.message as { readonly firstSentUs?: number };
-  const again = firstSentUs === undefined ? "" : `, which had sent the same message at ${ms(firstSentUs)} ms`;
-  // The messages of an app mostly have one name, and differ only in what they say.
-  return `${receiptText(record, detail.replace(/(?<=^.{80}).+/u, "..."))}${again}`;
+  return receiptText(record, detail.length > longestDetail ? "" : detail);
 }
 
 type Crash = Extract<TraceRecord, { kind: "crash" }>;

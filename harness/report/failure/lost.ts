@@ -4,6 +4,8 @@ import type { Need } from "../../analysis/necessity.ts";
 import type { NoReturn, Share } from "../../analysis/no-return.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { isAppTrace } from "../cause/apps/owners.ts";
+import { isMadeUp, withoutFaultIds } from "../cause/apps/unnamed.ts";
 import { messageName } from "../words/messages.ts";
 import { count, cut, ms, visible } from "../words/text.ts";
 
@@ -26,7 +28,7 @@ export function noReturnSentence(noReturn: NoReturn | undefined, { trace }: Trac
       : `No single event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed.`;
   }
   const record = trace[jump.n - 1];
-  const event = record === undefined ? "an event" : nameEvent(record);
+  const event = record === undefined ? "an event" : nameEvent(isAppTrace(trace) ? withoutFaultIds([record])[0]! : record);
   const how = isLost(jump.after) ? "Point of no return" : "Turning point";
   return `${how}: ${event} at ${ms(jump.atUs)} ms. With other random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
 }
@@ -48,11 +50,11 @@ function nameEvent(record: TraceRecord): string {
     case "drop":
       return `the loss of ${messageName(record)} on its way to ${node}`;
     case "timer":
-      return `${node}'s timer ${visible(record.name)}`;
+      return `${node}'s timer ${visible(record.name)}`.trimEnd();
     case "fact":
       return `${node}'s ${visible(record.name)}`;
     case "fault":
-      return `the ${record.phase} of ${visible(record.id)}`;
+      return `the ${record.phase} of ${visible(record.id) || `the ${record.fault}`}`;
     case "return":
       return `the end of ${node}'s operation ${visible(record.op)}`;
     case "invoke":
@@ -66,10 +68,13 @@ function nameEvent(record: TraceRecord): string {
   }
 }
 
-/** The parts of a story with what happens without each, a line each. */
-export function needLines(needs: readonly Need[]): string[] {
+/** The parts of a story with what happens without each, a line each. `isPlain` leaves out ids that were made up. */
+export function needLines(needs: readonly Need[], isPlain = false): string[] {
   const rows = needs.map(({ part, what, without }) => ({
-    part: cut(visible(part), longest.part),
+    part: cut(
+      visible(isPlain ? part.replace(/^operation o\d+$/, "operation").replace(/^(fault|length of) (\S+)$/, plainPart) : part),
+      longest.part,
+    ),
     what: cut(visible(what), longest.what),
     without: visible(without),
   }));
@@ -77,6 +82,9 @@ export function needLines(needs: readonly Need[]): string[] {
   const [parts, whats] = [width(({ part }) => part), width(({ what }) => what)];
   return rows.map(({ part, what, without }) => cut(`${part.padEnd(parts)}  ${what.padEnd(whats)}  ${without}`, longest.line));
 }
+
+const plainPart = (whole: string, kind: string, id: string): string =>
+  !isMadeUp(id) ? whole : kind === "fault" ? kind : "its length";
 
 /** "9 of 10 parts: fault nap, operation o3, ...; not needed: length of nap". */
 export function needsInShort(needs: readonly Need[]): string {

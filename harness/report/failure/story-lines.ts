@@ -63,32 +63,6 @@ export interface Causes {
   lostAnswer?(statement: RecordOf<"statement">): boolean;
 }
 
-/** Finds statements after which their sender stopped, or their connection did, before any data came back on it. */
-export function findLostAnswers(trace: readonly TraceRecord[]): (statement: RecordOf<"statement">) => boolean {
-  const lost = new Set<number>();
-  const open = new Map<number, RecordOf<"statement">[]>();
-  const lose = (isMeant: (statement: RecordOf<"statement">) => boolean): void => {
-    for (const [connection, statements] of open) {
-      if (!isMeant(statements[0]!)) continue;
-      for (const { n } of statements) lost.add(n);
-      open.delete(connection);
-    }
-  };
-  for (const record of trace) {
-    if (record.kind === "statement" && record.waitsFor === undefined && record.from !== record.node)
-      open.set(record.connection, [...(open.get(record.connection) ?? []), record]);
-    else if (record.kind === "crash") lose(({ from }) => from === record.node);
-    else if (record.kind === "order") lose(({ from, node }) => from === record.node && node === record.breaks?.peer);
-    else if (record.kind === "deliver" && record.tcp !== undefined) {
-      const connection = Math.abs((record.message as { readonly c: number }).c);
-      if (open.get(connection)?.[0]?.from !== record.node) continue;
-      if (record.tcp === "data") open.delete(connection);
-      else if (record.tcp === "reset" || record.tcp === "end") lose((statement) => statement.connection === connection);
-    }
-  }
-  return ({ n }) => lost.has(n);
-}
-
 const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "terminate", "pause"]);
 
 /** Whether the fault only stops a node, which the node's own record tells as well. */
@@ -120,7 +94,7 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
   const from = cause?.kind === "deliver" ? cause.from : undefined;
   switch (record.kind) {
     case "fault":
-      return { ...line(rank.fault, said(), "fault"), ...lasting(record.id, record.phase === "end") };
+      return { ...line(rank.fault, said(), "fault"), ...lasting(record.id || `${record.fault}`, record.phase === "end") };
     case "heal":
       return line(rank.fault, said(), "heal");
     case "crash": {

@@ -2,6 +2,10 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
+import { actsOf } from "../cause/apps/acts.ts";
+import { findLostAnswers } from "../cause/apps/lost-answers.ts";
+import { isAppTrace } from "../cause/apps/owners.ts";
+import { isSearchFault, withoutFaultIds } from "../cause/apps/unnamed.ts";
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { heading, judgedTrace, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type RunFile, type Words } from "../reporter.ts";
@@ -11,7 +15,7 @@ import { wrapped } from "../words/wrap.ts";
 import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { chooseLines } from "./story-choice.ts";
-import { type Causes, findLostAnswers, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
+import { type Causes, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
 import { accusationOf } from "./story-relevance.ts";
 
 /** The maximum number of lines, so that a story fits on one screen. */
@@ -76,7 +80,11 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   // Faults that end at the heal need no end line, because the heal's line covers them.
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
   const moments = findMomentaryFaults(until);
-  for (const record of until) {
+  const isApp = isAppTrace(trace);
+  const told = isApp ? withoutFaultIds(until) : until;
+  const routine = new Set(isApp ? actsOf(run).flatMap(({ isRoutine, record }) => (isRoutine ? [record.n] : [])) : []);
+  for (const [i, record] of until.entries()) {
+    if (routine.has(record.n) || (isApp && isSearchFault(record))) continue;
     if (record.kind === "fault" && record.phase === "end" && (record.atUs === healUs || moments.has(record.id))) continue;
     if (record.kind === "fault" && crashing.at.get(record.id) === record) continue;
     if (record.kind === "send" || record.kind === "deliver" || record.kind === "timer") records.set(record.n, record);
@@ -84,7 +92,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
       if (delivered.has(record.cause)) copies.add(record.n);
       delivered.add(record.cause);
     }
-    const line = storyLine(record, operations, causes);
+    const line = storyLine(told[i]!, operations, causes);
     if (line !== undefined) lines.push(crashing.later.has(record) ? { ...line, spare: true } : line);
   }
   return lines;
@@ -139,7 +147,7 @@ function analysisLines({ why: { necessity = [], noReturn } = {}, run }: Reported
     ...(lost === undefined ? [] : [lost, ""]),
     ...(necessity.length === 0
       ? []
-      : ["What happens without each part:", ...needLines(necessity).map((line) => `  ${line}`), ""]),
+      : ["What happens without each part:", ...needLines(necessity, isAppTrace(run.trace)).map((line) => `  ${line}`), ""]),
   ];
 }
 

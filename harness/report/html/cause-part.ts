@@ -9,13 +9,15 @@ import type { PageCause, SourceFile, StoryStep } from "./model.ts";
 /** The maximum number of source lines in a page, which may be loaded over a slow link. */
 const mostLines = 600;
 
-export function causePart({ headline, steps, departure }: Cause): PageCause {
+export function causePart({ headline, steps, departure, race, nearest }: Cause): PageCause {
   return {
     headline,
-    steps: steps.map(({ n, atUs, who, text, changes, weight }): StoryStep => {
-      return { n, atUs, who, text, weight, ...(changes.length === 0 ? {} : { changes }) };
+    steps: steps.map(({ n, atUs, who, text, changes, weight, side }): StoryStep => {
+      return { n, atUs, who, text, weight, ...(changes.length === 0 ? {} : { changes }), ...(side !== undefined && { side }) };
     }),
     ...(departure === undefined ? {} : { departure }),
+    ...(race && { race }),
+    ...(nearest !== undefined && { nearest }),
   };
 }
 

@@ -64,6 +64,10 @@ export interface PageCause {
   readonly steps: readonly StoryStep[];
   /** Where the correct code does something else. */
   readonly departure?: Departure;
+  /** The headings of two operations that raced. */
+  readonly race?: readonly [string, string];
+  /** How the nearest run that passes differs. */
+  readonly nearest?: string;
 }
 
 export interface SourceFile {
@@ -91,6 +95,8 @@ export interface StoryStep {
   readonly changes?: readonly string[];
   /** The records of the others that did the same. */
   readonly also?: readonly number[];
+  /** In a race: 0 or 1, the operation that it belongs to. */
+  readonly side?: number;
   readonly weight: "violation" | "fault" | "operation" | "fact" | "message";
 }
 

@@ -12,6 +12,7 @@ import { FollowSection } from "./follow.tsx";
 import { HistorySection } from "./history.tsx";
 import { MeasuresSection } from "./measures/measures.tsx";
 import { EventPanel, FlightPanel, StatesPanel } from "./panels.tsx";
+import { RaceSection } from "./race.tsx";
 import { statesOf } from "./states.ts";
 import { StorySection } from "./story.tsx";
 import { readAddress } from "./ui/address.ts";
@@ -112,6 +113,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           <p>seedquake could not generate these parts: {page.missing.join(", ")}. See the command's output for the reason.</p>
         )}
       </header>
+      {cause?.race !== undefined && <RaceSection cause={cause} cursor={cursor} onStep={step} />}
       {view !== undefined && axes !== undefined && (
         <div class="split">
           <StorySection page={page} steps={steps} cursor={cursor} isWhole={isWhole} onWhole={setWhole} onStep={step} />

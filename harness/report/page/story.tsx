@@ -35,6 +35,7 @@ export function StorySection({ page, steps, cursor, isWhole, onWhole, onStep }: 
         </button>
       )}
       {story !== undefined && isWhole && story.left > 0 && <p class="faint">{story.left} more events are in the diagram.</p>}
+      {cause?.nearest !== undefined && <p>{cause.nearest}</p>}
       {cause?.departure !== undefined && (
         <CodeComparison departure={cause.departure} sources={page.sources ?? []} verdict={page.headline} onStep={onStep} />
       )}

@@ -118,6 +118,8 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
       return say("]", `${operations.asked(record.op)} ${outcome}`, outcome);
     }
     case "fault":
+      if (record.id === "")
+        return say("", record.phase === "begin" ? visible(record.what) : `the ${record.fault ?? "fault"} ends`);
       return say("", `${visible(record.id)} ${record.phase === "begin" ? `begins: ${visible(record.what)}` : "ends"}`);
     case "heal":
       return say("", "all faults end", "heal: all faults end");
@@ -130,7 +132,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
 
 /** " (crash-1)": the faults that are responsible, if any. */
 function blame(by: readonly string[] = []): string {
-  const names = by.join(", ");
+  const names = by.filter((id) => id !== "").join(", ");
   return names === "" ? "" : ` (${visible(names)})`;
 }
 
@@ -207,7 +209,7 @@ export function crashText(
   // The files of an app are kept as logs, so each of its writes is an append to the simulated disk.
   const half = torn === 0 ? "" : `; ${count(torn, how === undefined ? "append" : "write")} torn`;
   const died = why === undefined ? "" : `: ${visible(why)}`;
-  const blamed = blame([fault === undefined ? by : `${by}: ${fault}`]);
+  const blamed = blame([fault === undefined || by === "" ? by : `${by}: ${fault}`]);
   return `${stops[how ?? "crash"]}${place}${died}${lost === 0 ? "" : `; ${share} lost`}${half}${blamed}`;
 }
 

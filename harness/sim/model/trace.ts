@@ -14,6 +14,8 @@ export interface RecordBase {
    * the line of the next effect.
    */
   readonly site?: string;
+  /** Only for apps: the delivery that set this work going, if the process has waited since. */
+  readonly follows?: number;
 }
 
 /** A protocol's message, a client's request, or the answer to one. */

@@ -58,7 +58,10 @@ export function readCodebase(root: string): Codebase {
       const found = stat(path);
       const isRead = found?.isFile() === true && found.size <= largestBytes && !isSecret(path);
       const whole = isRead ? readFileSync(join(root, path), "utf8").replace(/^\uFEFF/, "") : "";
-      texts.set(path, isCode(path) ? whole.replace(/^[ \t]*(?:\/\/.*|\/\*[\s\S]*?\*\/)/gm, "") : whole);
+      texts.set(
+        path,
+        isCode(path) ? whole.replace(/^[ \t]*(?:\/\/.*|\/\*[\s\S]*?\*\/)/gm, (comment) => comment.replace(/.+/g, "")) : whole,
+      );
     }
     return texts.get(path)!;
   };

@@ -56,8 +56,29 @@ export function readEnvironment(base: Codebase, stores: Stores): Environment {
       invented.push(name);
     } else if (isPortName.test(name) && !new RegExp(`\\b${name}\\b.{0,40}\\d\\d`).test(code)) values[name] = "3000";
   }
-  if (given["NODE_ENV"] || /\bNODE_ENV\b/.test(code)) values["NODE_ENV"] = given["NODE_ENV"] || "development";
+  // In production, apps often demand TLS or a build.
+  values["NODE_ENV"] = given["NODE_ENV"] || "development";
   return { example, values, invented, addressed };
+}
+
+/** Made-up values for the variables without one that a failed start names, in its message or on the line where it failed. */
+export function missingIn(base: Codebase, problem: string, values: Environment["values"]): Record<string, string> {
+  const lines = [...problem.matchAll(/\(([\w./-]+):(\d+)\)/g)].flatMap(([, name, line]) =>
+    base.code
+      .filter((file) => `/${file}`.endsWith(`/${name}`) || name!.endsWith(`/${file}`))
+      .map((file) => base.text(file).split("\n")[Number(line) - 1]),
+  );
+  const said = new Set([problem, ...lines].join(" ").match(/\w+/g));
+  const names = namesIn(base).filter((name) => said.has(name) && values[name] === undefined);
+  const kinds = [
+    [/UR[LI]$|ORIGINS?$|ENDPOINT$|DSN$/, "http://localhost:3000"],
+    [/PORT$|_MS$|TIMEOUT|TTL|LIMIT|MAX|SIZE|ROUNDS|COUNT/, "10"],
+    [/DIR$|PATH$|FOLDER$/, "/tmp"],
+    [/HOST$|DOMAIN$/, "localhost"],
+    [/MAIL(?:_FROM)?$/, "app@example.com"],
+    [/EXPIR/, "1h"],
+  ] as const;
+  return Object.fromEntries(names.map((name) => [name, kinds.find(([pattern]) => pattern.test(name))?.[1] ?? madeUpSecret]));
 }
 
 /** The variables that the code reads, directly or through a library that checks them. */
@@ -66,7 +87,7 @@ function namesIn(base: Codebase): string[] {
   const read = /(?:\benv(?:\.get\(|\.|\[|\()|\.get(?:OrThrow)?(?:<\w+>)?\()["'`]?([A-Z][A-Z\d_]{2,})\b/g;
   const declared = /\b([A-Z][A-Z\d_]{2,}):\s*(?:z\.|Joi\.|Env\.|Type\.|v\.|(?:str|port|url|host|num|bool)\()/g;
   const taken = matchesIn(base, files, /\{([^{}]*)\}\s*=\s*process\.env\b/g).flatMap(
-    (list) => list.match(/\b[A-Z][A-Z\d_]{2,}\b/g) ?? [],
+    (list) => list.match(/(?<=(?:^|,)\s*)[A-Z][A-Z\d_]{2,}\b/g) ?? [],
   );
   return [...matchesIn(base, files, read), ...matchesIn(base, files, declared), ...taken];
 }

@@ -26,7 +26,7 @@ export function findMigrations(base: Codebase, server: readonly string[], sqlite
   const sql = findSql(base);
   const readsSql = (file: string): boolean =>
     sql !== undefined && new RegExp(`["'\`/]${posix.basename(sql).replace(/\W/g, "\\$&")}/?["'\`]`).test(base.text(file));
-  const starter = [...server, "ormconfig.json"].find(
+  const starter = [...server.filter((file) => !/mysql/i.test(file)), "ormconfig.json"].find(
     (file) => migrates.test(base.text(file)) || (readsSql(file) && /\bread(?:File|dir)/.test(base.text(file))),
   );
   const files = sql === undefined ? [] : [sql];

@@ -1,0 +1,88 @@
+/** What differs between an app's failing run and the nearest run that passes. */
+
+import type { NearestRun, RecordedOperation, TracedRun } from "../../../run/run.ts";
+import type { Words } from "../../reporter.ts";
+import { shortSite } from "../../words/events.ts";
+import { operationWords } from "../../words/operations.ts";
+import { cut, formatData, visible } from "../../words/text.ts";
+import { type Act, actsOf, countKeys } from "./acts.ts";
+
+export interface Difference {
+  /** The acts that the failing run has more often than the other. */
+  readonly here: ReadonlySet<Act>;
+  /** Of those, a change that was made more than once: "queue accepted POST /done {id: 1} twice". */
+  readonly repeated: string | undefined;
+  readonly sentence: string;
+}
+
+const longestOutcome = 80;
+const mostMissing = 2;
+
+/** `acts`: those of the failing run. `culprit`: the operation whose answer is wrong. */
+export function differenceOf(
+  run: TracedRun,
+  acts: readonly Act[],
+  words: Words,
+  culprit?: RecordedOperation,
+): Difference | undefined {
+  if (run.nearest === undefined) return undefined;
+  const { change, run: other } = run.nearest;
+  const matters = ({ kind, isRoutine }: Act): boolean => kind !== "answer" && !isRoutine;
+  // What the other run does after the moment of the violation has nothing to be compared with.
+  const twin = other.history.find(({ id }) => id === culprit?.id);
+  const [own, theirs] = [acts, actsOf(other).filter(({ record }) => record.atUs <= (twin?.returnedAtUs ?? record.atUs))].map(
+    (all) => all.filter(matters),
+  );
+  const [ownTimes, theirTimes] = [countKeys(own!), countKeys(theirs!)];
+  const here = own!.filter(({ key }) => ownTimes.get(key)! > (theirTimes.get(key) ?? 0));
+  const missing = theirs!.filter(
+    ({ key, owner }) => theirTimes.get(key)! > (ownTimes.get(key) ?? 0) && (owner === undefined || owner !== twin?.id),
+  );
+  const telling = missing.filter(({ writes, kind }) => writes || kind === "stated");
+  const first = [...new Map((telling.length > 0 ? telling : missing).map((act) => [act.key, act])).values()].slice(
+    0,
+    mostMissing,
+  );
+  const there = [
+    ...first.map(
+      ({ who, text, site, kind }) =>
+        `${who} ${kind === "call" ? "answers " : kind === "stated" ? "states " : ""}${text}${site === undefined ? "" : ` (${shortSite(site)})`}`,
+    ),
+    ...(twin?.outcome === "ok" && formatData(twin.output) !== formatData(culprit!.output) ? [outcomeOf(other, twin, words)] : []),
+  ];
+  const sentence = `${changeText(change, run)}, the run passes${there.length === 0 ? "" : `. There ${there.join("; ")}`}.`;
+  return { here: new Set(here), repeated: repeatedIn(here), sentence };
+}
+
+function outcomeOf(run: TracedRun, { id, client }: RecordedOperation, words: Words): string {
+  const operations = operationWords(run, words);
+  const end = run.trace.find((record) => record.kind === "return" && record.op === id);
+  const outcome = end?.kind === "return" ? operations.outcome(end).replace(/^-> /, "") : "";
+  return `${client}'s ${cut(operations.asked(id), longestOutcome)} returns ${cut(outcome, longestOutcome)}`;
+}
+
+function changeText(change: NearestRun["change"], { trace }: TracedRun): string {
+  if (change.kind === "apart") return "With one operation after the other";
+  if (change.kind === "delays") return "With other delays";
+  const fault = trace.find((record) => record.kind === "fault" && record.id === change.id);
+  return `Without the fault${fault?.kind === "fault" ? ` (${visible(fault.what)})` : ""}`;
+}
+
+/** One request that another server sent twice, or one statement that ran twice for the same operation. */
+function repeatedIn(here: readonly Act[]): string | undefined {
+  const request = ({ record, owner }: Act): string =>
+    record.kind === "statement" ? `${owner} ${record.text}` : `${record.name} ${formatData(record.data)}`;
+  for (const act of here) {
+    const { record, writes, kind, who } = act;
+    const hasSubject =
+      record.kind === "statement" ? record.writes !== undefined : kind === "call" && formatData(record.data) !== "{}";
+    const times = writes && hasSubject ? here.filter((other) => other.writes && request(other) === request(act)).length : 0;
+    if (times < 2) continue;
+    const what =
+      record.kind === "statement"
+        ? `ran ${cut(visible(record.text), longestOutcome)}`
+        : `accepted ${visible(record.request!)} ${formatData(record.data)}`;
+    return `${who} ${what} ${times === 2 ? "twice" : `${times} times`}`;
+  }
+  return undefined;
+}
