@@ -1,5 +1,9 @@
 /** All workloads: a new one is a file and a line here. */
 
+import { jobs } from "./back-ends/jobs.ts";
+import { resources } from "./back-ends/resources.ts";
+import { stock } from "./back-ends/stock.ts";
+import { uniqueNames } from "./back-ends/unique-names.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
 import { broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
@@ -26,6 +30,7 @@ export const workloads: readonly Workload[] = [
   events,
   files,
   gCounter,
+  jobs,
   kafka,
   keyValue,
   lease,
@@ -36,10 +41,13 @@ export const workloads: readonly Workload[] = [
   records,
   register,
   requests,
+  resources,
   rwRegister,
   setFull,
+  stock,
   topic,
   totalQueue,
+  uniqueNames,
   wordCount,
   znodes,
   ...maelstromWorkloads,

@@ -60,6 +60,12 @@ function findMomentaryFaults(trace: readonly TraceRecord[]): ReadonlySet<string>
   return found;
 }
 
+/** What the story of an app does without: the search's delays, a pause that its node tells too, and what begins at the very end. */
+function isNeedless(record: TraceRecord, { violation }: TracedRun): boolean {
+  if (record.kind === "invoke") return record.atUs === violation?.atUs && violation.family !== "contract";
+  return isSearchFault(record) || (record.kind === "fault" && record.fault === "pause");
+}
+
 /** All lines of the story until the violation, however many. */
 function allLines(run: TracedRun, words: Words): StoryLine[] {
   const trace = judgedTrace(run);
@@ -84,7 +90,7 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   const told = isApp ? withoutFaultIds(until) : until;
   const routine = new Set(isApp ? actsOf(run).flatMap(({ isRoutine, record }) => (isRoutine ? [record.n] : [])) : []);
   for (const [i, record] of until.entries()) {
-    if (routine.has(record.n) || (isApp && isSearchFault(record))) continue;
+    if (routine.has(record.n) || (isApp && isNeedless(record, run))) continue;
     if (record.kind === "fault" && record.phase === "end" && (record.atUs === healUs || moments.has(record.id))) continue;
     if (record.kind === "fault" && crashing.at.get(record.id) === record) continue;
     if (record.kind === "send" || record.kind === "deliver" || record.kind === "timer") records.set(record.n, record);

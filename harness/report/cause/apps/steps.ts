@@ -122,10 +122,15 @@ export function appStory(
 
 const at = ({ n, atUs, node }: TraceRecord) => ({ n, atUs, who: node, changes: [] });
 
-function actStep({ record, who, text, site, writes }: Act, side?: number): CauseStep {
+function actStep({ record, kind, who, text, site, writes }: Act, side?: number): CauseStep {
   const step = { ...at(record), who, weight: "fact", ...(side !== undefined && { side }) } as const;
   if (site === undefined) return { ...step, text };
-  return { ...step, text: `${text} (${shortSite(site)})`, site, ...(writes && { marks: [{ site, says: `${who} ${text}` }] }) };
+  return {
+    ...step,
+    text: `${text} (${shortSite(site)})`,
+    site,
+    ...(writes && kind !== "call" && { marks: [{ site, says: `${who} ${text}` }] }),
+  };
 }
 
 /** An operation is one step at its end. If a fault or the violation comes first, its beginning is a step too. */
