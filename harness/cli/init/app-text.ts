@@ -1,6 +1,7 @@
 /** The texts of the app file, the scenario and the small programs that `init` writes for a server. */
 
 import { flowsText } from "./flows-text.ts";
+import type { Migrations } from "./survey/migrations.ts";
 import type { Program } from "./survey/programs.ts";
 import type { Survey } from "./survey/survey.ts";
 
@@ -8,6 +9,7 @@ import type { Survey } from "./survey/survey.ts";
 export interface Start {
   readonly entry: Program;
   readonly env: Readonly<Record<string, string>>;
+  readonly migrations: Migrations | undefined;
 }
 
 const quoted = (text: string): string => JSON.stringify(text);
@@ -37,10 +39,10 @@ await app.listen({ port: Number(process.env.PORT) });
 export function appText(
   name: string,
   survey: Survey,
-  { entry, env }: Start,
+  { entry, env, migrations }: Start,
   { helpers = "", fields = "", hosts = [] as readonly string[] },
 ): string {
-  const { stores, migrations, files, worker, environment } = survey;
+  const { stores, files, worker, environment } = survey;
   const variables = Object.entries(env).map(
     ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quoted(key)}: ${quoted(value)}`,
   );
@@ -49,14 +51,15 @@ export function appText(
   const listed = (field: string, items: readonly string[]): string | false => items.length > 0 && `${field}: ${list(items)}`;
   const role = (file: string, args: readonly string[], ...more: (string | false)[]): string =>
     object([`entry: ${file}`, listed("args", args.map(quoted)), "env", listed("files", files.map(pathOf)), ...more]);
+  const args = migrations?.args ?? [];
   const database = [
     listed("sql", (migrations?.sql ?? []).map(pathOf)),
-    setup !== undefined && `setup: ${role(setup, [])}`,
+    setup !== undefined && `setup: ${role(setup, args)}`,
     listed("hosts", survey.hosts.postgres.map(quoted)),
   ].filter((one) => one !== false);
   const server = survey.isPlugin ? quoted(`./${name}.start.mjs`) : pathOf(entry.file);
   const roles = [
-    `api: ${role(server, entry.args, stores.sqlite && setup !== undefined && `setup: ${setup}`, listed("hosts", hosts.map(quoted)))}`,
+    `api: ${role(server, entry.args, stores.sqlite && setup !== undefined && `setup: ${args.length === 0 ? setup : object([`entry: ${setup}`, listed("args", args.map(quoted))])}`, listed("hosts", hosts.map(quoted)))}`,
     worker !== undefined && `worker: ${role(pathOf(worker.file), worker.args)}`,
     stores.postgres && `db: postgres(${database.length === 0 ? "" : object(database)})`,
     stores.redis && `cache: redis(${object(['appendfsync: "always"', listed("hosts", survey.hosts.redis.map(quoted))])})`,

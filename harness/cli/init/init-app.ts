@@ -124,7 +124,13 @@ async function findStart({
 }: Server): Promise<{ readonly start: Start; readonly outcome: Started | string }> {
   const { values } = survey.environment;
   const modes = [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
-  const starts: Start[] = modes.flatMap((env) => survey.entries.map((entry) => ({ entry, env })));
+  // In development, Adonis starts its own compiler.
+  if (base.uses("@adonisjs/core").length > 0 && values["NODE_ENV"] !== "production") modes.reverse();
+  const { migrations: plain, entries } = survey;
+  const tables = plain?.seeded === undefined ? [plain] : [{ ...plain, ...plain.seeded }, plain];
+  const starts: Start[] = modes.flatMap((env) =>
+    entries.flatMap((entry) => tables.map((migrations) => ({ entry, env, migrations }))),
+  );
   const missing = Object.keys(base.manifest.dependencies ?? {}).filter((one) => !isInstalled(one, resolve(project)));
   if (missing.length > 0 && missing.length === Object.keys(base.manifest.dependencies!).length)
     return { start: starts[0]!, outcome: "install the project's packages; without them no trial run was made" };
@@ -146,8 +152,13 @@ function isInstalled(name: string, from: string): boolean {
   return existsSync(join(from, "node_modules", name)) || (dirname(from) !== from && isInstalled(name, dirname(from)));
 }
 
-function findings({ survey }: Server, { entry, env }: Start, started: Started | undefined, schema: string | undefined): string[] {
-  const { stores, migrations, environment, worker, routes, schemaFile } = survey;
+function findings(
+  { survey }: Server,
+  { entry, env, migrations }: Start,
+  started: Started | undefined,
+  schema: string | undefined,
+): string[] {
+  const { stores, environment, worker, routes, schemaFile } = survey;
   const databases = [
     ...(stores.postgres ? ["PostgreSQL"] : []),
     ...(stores.sqlite ? ["SQLite"] : []),

@@ -13,6 +13,10 @@ export interface Migrations {
   readonly program?: string;
   /** The text of a program that is to be written into scenarios/. */
   readonly text?: string;
+  /** Those of either program. */
+  readonly args?: readonly string[];
+  /** What takes the place of `sql` or `args` so that the project's first data is loaded too. */
+  readonly seeded?: Pick<Migrations, "says" | "sql" | "args">;
   /** What the program reads. */
   readonly files?: readonly string[];
 }
@@ -33,15 +37,21 @@ export function findMigrations(base: Codebase, server: readonly string[], sqlite
   if (starter !== undefined) return { says: `the server makes them when it starts (${starter})`, files };
   const tool = byTool(base);
   if (tool !== undefined) return tool;
-  if (sql !== undefined && sqliteFile === undefined) return { says: sql, sql: [sql] };
+  if (sql !== undefined && sqliteFile === undefined) {
+    const seeds = base.files.filter((path) => /seed[^/]*(?:\/[^/]*)?\.sql$/i.test(path) && !`${path}/`.startsWith(`${sql}/`));
+    return {
+      says: sql,
+      sql: [sql],
+      ...(seeds.length > 0 && { seeded: { says: [sql, ...seeds].join(", "), sql: [sql, ...seeds] } }),
+    };
+  }
   const scripts = Object.entries(base.manifest.scripts ?? {}).filter(
     ([name]) =>
       /migrat|^db:(?:setup|init|create)$|^(?:setup|init)[:-]?db$/.test(name) &&
       !/down|undo|revert|rollback|reset|make|new|generate|migrat\w*:create|test|status/.test(name),
   );
   const [own] = scripts.flatMap(([, command]) => programsOf(base, String(command)));
-  if (own?.args.length === 0) return { says: own.file, program: own.file, files };
-  if (own !== undefined) return { says: own.file, text: withArguments(own.file, own.args), files };
+  if (own !== undefined) return { says: own.file, program: own.file, args: own.args, files };
   return sql === undefined ? undefined : { says: sql, text: sqliteProgram(sql, sqliteFile!), files };
 }
 
@@ -57,16 +67,27 @@ function findSql(base: Codebase): string | undefined {
 function byTool(base: Codebase): Migrations | undefined {
   const has = (name: string): boolean => base.uses(name).length > 0;
   const steps = base.code.filter((path) => /(?:^|\/)migrations?\//.test(path) && /\bup\b/.test(base.text(path)));
+  const hasSeeds = base.code.some((path) => /(?:^|\/)seed(?:er)?s\//.test(path));
   const ace = fileAt(base, "bin/console");
   if (has("@adonisjs/lucid") && ace !== undefined)
-    return { says: "ace migration:run", text: withArguments(ace, ["migration:run", "--force"]) };
+    return {
+      says: "ace migration:run",
+      program: ace,
+      args: ["migration:run", "--force"],
+      ...(hasSeeds && { seeded: { says: "ace migration:fresh --seed", args: ["migration:fresh", "--seed", "--force"] } }),
+    };
   const source = base.code.find((file) => /\bnew DataSource\(/.test(base.text(file)) && /\bexport/.test(base.text(file)));
   if (has("typeorm") && source !== undefined) return { says: `TypeORM (${source})`, text: typeormProgram(source) };
   if (steps.length === 0) return undefined;
   const folder = posix.dirname(steps[0]!);
   const knexfile = base.code.find((path) => /(?:^|\/)knexfile\.\w+$/.test(path));
   if (has("knex") && knexfile !== undefined)
-    return { says: `knex (${folder})`, text: knexProgram(knexfile, folder), files: [folder] };
+    return {
+      says: `knex (${folder})`,
+      text: knexProgram(knexfile, folder),
+      files: [folder],
+      ...(hasSeeds && { seeded: { says: `knex (${folder}), with its seeds`, args: ["--seed"] } }),
+    };
   if (has("node-pg-migrate")) return { says: `node-pg-migrate (${folder})`, text: pgMigrateProgram(folder), files: [folder] };
   const models = base.code.find((file) => /\bnew Sequelize\(/.test(base.text(file)));
   if (has("sequelize-cli") && models !== undefined)
@@ -88,11 +109,6 @@ export function sqliteFileIn(base: Codebase): string | undefined {
 
 const head = "// Creates the tables. It runs once, and every run starts from the result.\n";
 
-const withArguments = (file: string, args: readonly string[]): string => `${head}
-process.argv.push(${args.map((arg) => JSON.stringify(arg)).join(", ")});
-await import(${importOf(file)});
-`;
-
 const knexProgram = (knexfile: string, folder: string): string => `${head}
 import knex from "knex";
 import * as knexfile from ${importOf(knexfile)};
@@ -101,6 +117,7 @@ const all = knexfile.default ?? knexfile;
 const settings = all[process.env.NODE_ENV] ?? all.development ?? all;
 const db = knex(settings);
 await db.migrate.latest({ directory: ${JSON.stringify(folder)} });
+if (process.argv.includes("--seed")) await db.seed.run();
 await db.destroy();
 `;
 
