@@ -1,0 +1,73 @@
+/** `init` on a small server: what it writes, and what its trial run says. init-app.slow.test.ts has servers with databases. */
+
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { writeFiles } from "../../app/testing/project.ts";
+import { namedServer } from "./init-app.ts";
+
+const cli = join(import.meta.dirname, "../../../dist/harness/cli.js");
+let project: string;
+beforeEach(() => {
+  project = mkdtempSync(join(tmpdir(), "init-app-"));
+});
+afterEach(() => rmSync(project, { recursive: true }));
+
+const server = (more: string): string => `import { createServer } from "node:http";
+  const answers = { "POST /items": [201, {}], "GET /items": [200, []], ${more} };
+  createServer((request, response) => {
+    const [status, body] = answers[request.method + " " + request.url] ?? [404, {}];
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+  }).listen(8080);`;
+
+function initApp(text: string): string {
+  writeFiles(project, { "package.json": "{}", "src/server.ts": text });
+  const options = { cwd: project, encoding: "utf8", env: { ...process.env, NO_COLOR: "1" } } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", "--app", "src/server.ts"], options);
+  expect(status, stderr).toBe(0);
+  return stdout.replace(/\s+/g, " ");
+}
+
+const text = (file: string): string => readFileSync(join(project, "scenarios", file), "utf8");
+
+describe("seedquake init --app", () => {
+  it("finds the schema that a server offers, writes two files and nothing else, and says what its trial run did", () => {
+    const responses = { 200: { description: "" } };
+    const paths = { "/items": { get: { responses }, post: { responses: { 201: { description: "" } } } }, "/admin": { post: { responses } } };
+    const schema = JSON.stringify({ openapi: "3.0.0", info: { title: "", version: "" }, paths });
+    const said = initApp(server(`"GET /openapi.json": [200, ${schema}], "POST /admin": [401, {}]`));
+    expect(readdirSync(project).sort()).toEqual(["package.json", "scenarios", "src"].concat(readdirSync(project).filter((name) => name === "node_modules")).sort());
+    expect(readdirSync(join(project, "scenarios")).sort()).toEqual(["server.app.ts", "server.yaml"]);
+    expect(text("server.app.ts")).toContain('entry: "../src/server.ts"');
+    expect(text("server.yaml")).toContain("api: { openapi: /openapi.json }");
+    expect(said).toContain("server: src/server.ts, on port 8080");
+    expect(said).toMatch(/answered with success: GET \/items, POST \/items still needed .*POST \/admin.*401/);
+    expect(said).toContain("next: npx seedquake run scenarios/server.yaml");
+  });
+
+  it("makes up a variable that the server needs, and begins a flow where there is no schema", () => {
+    const said = initApp(`if (!process.env.SITE_URL) throw new Error("SITE_URL is not set");\n${server("")}`);
+    expect(said).toContain("made-up values: SITE_URL");
+    expect(said).toContain("works the server starts");
+    expect(text("server.app.ts")).toContain("flows: {");
+  });
+
+  it("says why a server does not start", () => {
+    expect(initApp('throw new Error("no licence");')).toMatch(/still needed api threw .*no licence \(src\/server\.ts:1\)/);
+  });
+
+  it("overwrites nothing", () => {
+    writeFiles(project, { "src/server.ts": "", "scenarios/server.app.ts": "", "scenarios/server.yaml": "" });
+    expect(() => namedServer("src/server.ts", project)).toThrow(/found scenarios\/server\.app\.ts and scenarios\/server\.yaml; rename/);
+  });
+
+  it.each([
+    ["src/sever.ts", "nothing there"],
+    ["src", "a folder"],
+  ])("refuses %s in a sentence", (entry, what) => {
+    writeFiles(project, { "src/server.ts": "" });
+    expect(() => namedServer(entry, project)).toThrow(`expected the first file of a server, such as src/server.ts, found ${what}`);
+  });
+});
