@@ -44,8 +44,8 @@ describe("README.md", () => {
     const { status, out } = await run(wrong, "--futures", "1");
     expect([status, out]).toEqual([1, expect.stringContaining("linearizable")]);
     expectShown("transcript", out);
-    // The paragraph below the transcript says that payments of 1 and 3 should have given 4, and is not rewritten with it.
-    expect([out.match(/add \d -> ok/g), /read -> (\d+)/.exec(out)?.[1]]).toEqual([["add 1 -> ok", "add 3 -> ok"], "5"]);
+    // The paragraph below the transcript says that the payment was charged twice, and is not rewritten with it.
+    expect(out.replace(/\s+/g, " ")).toContain("api ran insert into payments twice");
     const again = await type(folder, .../npx seedquake (replay \S+)/.exec(out)![1]!.split(" "), "--futures", "1");
     expect([again.status, again.out]).toEqual([1, expect.stringContaining("the digest matches")]);
   });

@@ -7,8 +7,6 @@ import { type Candidate, preparedFor } from "./shrink/search.ts";
 
 /** Of each kind of change, so that a run that was not shrunk costs no more than a few others. */
 const mostTried = 3;
-/** Long enough for an operation to end, and too short for the usual time-outs. */
-const apartUs = 100_000;
 
 /** `run` is the failing run of this prepared explicit scenario. Smaller changes are tried first. */
 export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
@@ -18,8 +16,9 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
   const whole: Candidate = { scenario, plan, networkSeed: seed };
   const withPlan = (part: Partial<typeof plan>): Candidate => ({ ...whole, plan: { ...plan, ...part } });
   const faults = plan.faults.filter(({ fault }) => fault !== "bias");
-  const spread = plan.operations.map((operation, i) => ({ ...operation, atUs: operation.atUs + i * apartUs }));
-  const isCalm = faults.length === 0;
+  // A single client performs one operation after the other.
+  const client = scenario.clients[0]!;
+  const alone = { ...withPlan({ operations: plan.operations.map((operation) => ({ ...operation, client })) }), scenario: { ...scenario, clients: [client] } };
   const changes: readonly (readonly [NearestRun["change"], Candidate])[] = [
     ...faults
       .slice(-mostTried)
@@ -27,14 +26,7 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
       .map(
         ({ id }) => [{ kind: "without-fault", id }, withPlan({ faults: plan.faults.filter((one) => one.id !== id) })] as const,
       ),
-    ...(isCalm && spread.length > 1
-      ? [
-          [
-            { kind: "apart" },
-            withPlan({ operations: spread, faults: [], healAtUs: plan.healAtUs + spread.length * apartUs }),
-          ] as const,
-        ]
-      : []),
+    ...(plan.faults.length === 0 && scenario.clients.length > 1 ? [[{ kind: "apart" }, alone] as const] : []),
     ...Array.from({ length: mostTried }, (_, i) => [{ kind: "delays" }, { ...whole, networkSeed: seed + i + 1 }] as const),
   ];
   for (const [change, candidate] of changes) {

@@ -9,10 +9,17 @@ const model = counter as Model<unknown, unknown, unknown>;
 const never = Number.POSITIVE_INFINITY;
 
 function operation(input: object, invoked: number, returned: number, output: unknown = null): Operation {
-  return { process: invoked, input, invoked, returned, ...(returned === never ? { outcome: "info" } : { outcome: "ok", output }) };
+  return {
+    process: invoked,
+    input,
+    invoked,
+    returned,
+    ...(returned === never ? { outcome: "info", output: undefined } : { outcome: "ok", output }),
+  };
 }
 const add = (value: number, invoked: number, returned: number): Operation => operation({ f: "add", value }, invoked, returned);
-const read = (output: number, invoked: number, returned: number): Operation => operation({ f: "read" }, invoked, returned, output);
+const read = (output: number, invoked: number, returned: number): Operation =>
+  operation({ f: "read" }, invoked, returned, output);
 
 describe("expected answers", () => {
   it.each([

@@ -32,8 +32,8 @@ export function expectedAnswers<O extends Operation>(
   return fitting.length === 0 || verdicts.includes("unknown") ? undefined : fitting;
 }
 
-function unanswered<O extends Operation>({ output: _output, ...operation }: O): O {
-  return { ...operation, outcome: "info", returned: Number.POSITIVE_INFINITY } as unknown as O;
+function unanswered<O extends Operation>(operation: O): O {
+  return { ...operation, outcome: "info", output: undefined, returned: Number.POSITIVE_INFINITY };
 }
 
 /** The states after each order of some of `others` that holds all which had returned before the culprit began. */

@@ -35,10 +35,15 @@ const text = (file: string): string => readFileSync(join(project, "scenarios", f
 describe("seedquake init --app", () => {
   it("finds the schema that a server offers, writes two files and nothing else, and says what its trial run did", () => {
     const responses = { 200: { description: "" } };
-    const paths = { "/items": { get: { responses }, post: { responses: { 201: { description: "" } } } }, "/admin": { post: { responses } } };
+    const paths = {
+      "/items": { get: { responses }, post: { responses: { 201: { description: "" } } } },
+      "/admin": { post: { responses } },
+    };
     const schema = JSON.stringify({ openapi: "3.0.0", info: { title: "", version: "" }, paths });
     const said = initApp(server(`"GET /openapi.json": [200, ${schema}], "POST /admin": [401, {}]`));
-    expect(readdirSync(project).sort()).toEqual(["package.json", "scenarios", "src"].concat(readdirSync(project).filter((name) => name === "node_modules")).sort());
+    expect(readdirSync(project).sort()).toEqual(
+      ["package.json", "scenarios", "src"].concat(readdirSync(project).filter((name) => name === "node_modules")).sort(),
+    );
     expect(readdirSync(join(project, "scenarios")).sort()).toEqual(["server.app.ts", "server.yaml"]);
     expect(text("server.app.ts")).toContain('entry: "../src/server.ts"');
     expect(text("server.yaml")).toContain("api: { openapi: /openapi.json }");
@@ -60,7 +65,9 @@ describe("seedquake init --app", () => {
 
   it("overwrites nothing", () => {
     writeFiles(project, { "src/server.ts": "", "scenarios/server.app.ts": "", "scenarios/server.yaml": "" });
-    expect(() => namedServer("src/server.ts", project)).toThrow(/found scenarios\/server\.app\.ts and scenarios\/server\.yaml; rename/);
+    expect(() => namedServer("src/server.ts", project)).toThrow(
+      /found scenarios\/server\.app\.ts and scenarios\/server\.yaml; rename/,
+    );
   });
 
   it.each([
@@ -68,6 +75,8 @@ describe("seedquake init --app", () => {
     ["src", "a folder"],
   ])("refuses %s in a sentence", (entry, what) => {
     writeFiles(project, { "src/server.ts": "" });
-    expect(() => namedServer(entry, project)).toThrow(`expected the first file of a server, such as src/server.ts, found ${what}`);
+    expect(() => namedServer(entry, project)).toThrow(
+      `expected the first file of a server, such as src/server.ts, found ${what}`,
+    );
   });
 });

@@ -29,8 +29,16 @@ describe("the entry", () => {
     ["node dist/main.js", { "src/main.ts": listens, "dist/main.js": listens }, ["src/main.ts", "dist/main.js"]],
     ["node ./build/src/index", { "src/index.ts": listens }, ["src/index.ts"]],
     ["npm run build && npm run go", { "api.mjs": listens }, ["api.mjs"]],
-    ["cross-env A=1 nodemon --watch src -r ./tracing.js src/app.js", { "tracing.js": "", "src/index.js": "", "src/app.js": listens }, ["src/app.js"]],
-    ["node index.js", { "index.js": 'require("ts-node/register");\nrequire("./src/main");', "src/main.ts": listens }, ["src/main.ts"]],
+    [
+      "cross-env A=1 nodemon --watch src -r ./tracing.js src/app.js",
+      { "tracing.js": "", "src/index.js": "", "src/app.js": listens },
+      ["src/app.js"],
+    ],
+    [
+      "node index.js",
+      { "index.js": 'require("ts-node/register");\nrequire("./src/main");', "src/main.ts": listens },
+      ["src/main.ts"],
+    ],
     ["nest start", { "src/main.ts": 'import "@/http";', "src/http.ts": listens }, ["src/main.ts"]],
   ])("of %s", (start, files, expected) => {
     const { entries } = surveyProject(codebase({ scripts: { start, go: "node api.mjs" } }, files))!;
@@ -43,13 +51,17 @@ describe("the entry", () => {
   });
 
   it("has a worker beside it if they share a database", () => {
-    expect(survey(["bullmq"], { "work.js": "" }, { worker: "node work.js --all" }).worker).toEqual({ file: "work.js", args: ["--all"] });
+    expect(survey(["bullmq"], { "work.js": "" }, { worker: "node work.js --all" }).worker).toEqual({
+      file: "work.js",
+      args: ["--all"],
+    });
   });
 });
 
 describe("the environment", () => {
   it("is the example's, with the addresses of the simulated databases", () => {
-    const example = 'export DATABASE_URL="postgresql://u:p@prod.example.com/x?ssl=true"\r\nREDISHOST=\r\nPORT=8080 # web\r\nJWT_SECRET=\r\nMODE=a\r\n';
+    const example =
+      'export DATABASE_URL="postgresql://u:p@prod.example.com/x?ssl=true"\r\nREDISHOST=\r\nPORT=8080 # web\r\nJWT_SECRET=\r\nMODE=a\r\n';
     const { environment, port, hosts } = survey(["pg", "ioredis"], { ".env.example": example });
     expect(environment.values).toEqual({
       DATABASE_URL: "postgres://postgres:postgres@db:5432/app",
@@ -64,17 +76,28 @@ describe("the environment", () => {
 
   it("never comes from .env, which no role is given either", () => {
     const server = `config({ path: ".env" }); load("settings"); use(process.env.API_TOKEN); ${listens}`;
-    const found = survey([], { ".env": "API_TOKEN=real-secret", "settings/.env.local": "A=real-secret", "settings/a.json": "{}", "server.js": server });
+    const found = survey([], {
+      ".env": "API_TOKEN=real-secret",
+      "settings/.env.local": "A=real-secret",
+      "settings/a.json": "{}",
+      "server.js": server,
+    });
     expect(JSON.stringify(found)).not.toContain("real-secret");
     expect(found.files).toEqual([]);
   });
 
   it("leaves an address that stands in the code to `hosts`", () => {
-    expect(survey(["pg"], { "db.js": 'new Pool("postgres://me@pg-main:6543/x");' }).hosts.postgres).toEqual(["pg-main:6543", "localhost:5432"]);
+    expect(survey(["pg"], { "db.js": 'new Pool("postgres://me@pg-main:6543/x");' }).hosts.postgres).toEqual([
+      "pg-main:6543",
+      "localhost:5432",
+    ]);
   });
 
   it("gets a value for what a failed start names, or reads on the line where it failed", () => {
-    const base = codebase({}, { "src/a.js": "/* one\n two */\nserve(process.env.STATIC_DIR);\nuse(process.env.SITE_URL, process.env.DEBUG);" });
+    const base = codebase(
+      {},
+      { "src/a.js": "/* one\n two */\nserve(process.env.STATIC_DIR);\nuse(process.env.SITE_URL, process.env.DEBUG);" },
+    );
     expect(missingIn(base, "api threw: root required (src/a.js:3)", {})).toEqual({ STATIC_DIR: "/tmp" });
     expect(missingIn(base, "SITE_URL is missing", {})).toEqual({ SITE_URL: "http://localhost:3000" });
   });
@@ -85,27 +108,41 @@ describe("the tables", () => {
 
   it("come from the folder of migrations, and seeds are tried with it", () => {
     const files = { "prisma/migrations/1_init/migration.sql": table, "docs/old.sql": table, "db/seed.sql": "insert" };
-    expect(survey(["pg"], files).migrations).toMatchObject({ sql: ["prisma/migrations"], seeded: { sql: ["prisma/migrations", "db/seed.sql"] } });
+    expect(survey(["pg"], files).migrations).toMatchObject({
+      sql: ["prisma/migrations"],
+      seeded: { sql: ["prisma/migrations", "db/seed.sql"] },
+    });
   });
 
   it("are left to a server that migrates when it starts", () => {
-    const { migrations, files } = survey(["postgres"], { "drizzle/0.sql": table, "server.js": `await migrate(db, {}); ${listens}` });
+    const { migrations, files } = survey(["postgres"], {
+      "drizzle/0.sql": table,
+      "server.js": `await migrate(db, {}); ${listens}`,
+    });
     expect([migrations?.sql, files]).toEqual([undefined, ["drizzle"]]);
   });
 
   it("come from the script that migrates, and not from the one that undoes it", () => {
     const scripts = { "migrate:down": "node down.js", "migrate:up": "tsx tool.ts up" };
-    expect(survey(["pg"], { "down.js": "", "tool.ts": "" }, scripts).migrations).toMatchObject({ program: "tool.ts", args: ["up"] });
+    expect(survey(["pg"], { "down.js": "", "tool.ts": "" }, scripts).migrations).toMatchObject({
+      program: "tool.ts",
+      args: ["up"],
+    });
   });
 
   it("are SQLite's if the configuration says so, although both drivers are installed", () => {
-    expect(survey(["pg", "sqlite3"], { "knexfile.js": 'module.exports = { client: "sqlite3" };' }).stores).toMatchObject({ postgres: false, sqlite: true });
+    expect(survey(["pg", "sqlite3"], { "knexfile.js": 'module.exports = { client: "sqlite3" };' }).stores).toMatchObject({
+      postgres: false,
+      sqlite: true,
+    });
   });
 });
 
 describe("the routes", () => {
   const seen = (files: Readonly<Record<string, string>>): string[] =>
-    survey([], files).routes.map(({ method, path, fields, wrapper = "" }) => `${method} ${path} ${wrapper} ${fields}`.replace(/ +/g, " ").trim());
+    survey([], files).routes.map(({ method, path, fields, wrapper = "" }) =>
+      `${method} ${path} ${wrapper} ${fields}`.replace(/ +/g, " ").trim(),
+    );
 
   it("of Express have the prefixes under which they are mounted, and the fields that their handlers read", () => {
     expect(

@@ -91,6 +91,9 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   return keyed.map((act) => (isPoll(act) ? { ...act, isRoutine: true } : act));
 }
 
+/** A text without its random ids and times. */
+export const withoutRandom = (text: string): string => text.replace(random, "#");
+
 export function countKeys(acts: readonly Act[]): Map<string, number> {
   const times = new Map<string, number>();
   for (const { key } of acts) times.set(key, (times.get(key) ?? 0) + 1);
@@ -108,7 +111,7 @@ function keyOf({ record, kind }: Omit<Act, "key">, trace: readonly TraceRecord[]
           formatData(record.data),
           kind === "call" ? answerOf(trace, record).said : "",
         ];
-  return parts.join(" ").replace(random, "#");
+  return withoutRandom(parts.join(" "));
 }
 
 /** Who asked, and the body of the answer. The fact is stated just before the answer's last bytes are sent. */

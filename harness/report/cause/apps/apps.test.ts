@@ -24,11 +24,20 @@ async function tell(file: string) {
   const prepared = prepare(readScenario(file, catalogue), catalogue);
   const run = await inMacrotask(() => tracedForReport(prepared, catalogue, prepared.scenario.explicit!.seed));
   const cause = causeOf(run, prepared.workload)!;
-  return { ...cause, told: cause.steps.map(({ who, text }) => `${who} ${text}`.trim()), whole: story(run, prepared.workload).join("\n") };
+  return {
+    ...cause,
+    told: cause.steps.map(({ who, text }) => `${who} ${text}`.trim()),
+    whole: story(run, prepared.workload).join("\n"),
+  };
 }
 
 /** Writes an app whose clients send their operation to the role api, and returns the file of a counterexample with these lines. */
-function counterexample(name: string, servers: Readonly<Record<string, string>>, lines: string, more: Readonly<Record<string, string>> = {}): string {
+function counterexample(
+  name: string,
+  servers: Readonly<Record<string, string>>,
+  lines: string,
+  more: Readonly<Record<string, string>> = {},
+): string {
   const roles = Object.keys(servers).map((role) => `${role}: { entry: "./${role}.mjs" }`);
   const head = 'import http from "node:http"; import fs from "node:fs/promises"; import { json } from "node:stream/consumers";\n';
   writeFiles(join(folder, name), {
@@ -46,7 +55,12 @@ describe("the story of an app", () => {
   it("tells a lost write in three lines, with what was expected", async () => {
     const { headline, told, whole } = await tell(join(released, "counter.not-synced-3.yaml"));
     expect(headline).toMatch(/^c1's read returned 0, and should have returned 1: /);
-    expect(told).toEqual(["c1 add 1 -> ok", expect.stringMatching(/^api loses power; .*count\.new/), "c1 read -> 0", "linearizable is violated"]);
+    expect(told).toEqual([
+      "c1 add 1 -> ok",
+      expect.stringMatching(/^api loses power; .*count\.new/),
+      "c1 read -> 0",
+      "linearizable is violated",
+    ]);
     expect(told.join() + whole).not.toContain("power-cut-1.3");
   });
 
@@ -68,9 +82,24 @@ describe("the story of an app", () => {
       if (value === 2) await fs.writeFile("sum", String(sum + 2));
       response.end(String(sum));
     }).listen(3000);`;
-    const plan = "plan:\n  - { id: o1, client: c1, at: 100ms, f: add, value: 1 }\n  - { id: o2, client: c2, at: 101ms, f: add, value: 2 }";
+    const plan =
+      "plan:\n  - { id: o1, client: c1, at: 100ms, f: add, value: 1 }\n  - { id: o2, client: c2, at: 101ms, f: add, value: 2 }";
     const cause = await tell(counterexample("race", { api }, `network: { latency: 1ms }\nheal: 200ms\n${plan}`));
-    expect(causeLines(cause, 80, noPaint).join("\n")).toMatchInlineSnapshot();
+    expect(cause.headline).toMatch(/^c1's read returned 1, and should have returned 3/);
+    expect(cause.nearest).toMatch(/^With one operation after the other, the run passes/);
+    expect(causeLines({ headline: "", steps: cause.steps, race: cause.race! }, 80, noPaint).join("\n")).toMatchInlineSnapshot(`
+      "                 c1: add 1                      | c2: add 2
+                       -------------------------------+-------------------------------
+      100.000 ms  c1   asks                           |
+      101.000 ms  c2                                  | asks
+      109.592 ms  api                                 | writes sum (api.mjs:7)
+      110.692 ms  c2                                  | gets ok
+      112.569 ms  api  writes sum (api.mjs:6)         |
+      113.749 ms  c1   gets ok                        |
+
+      202.402 ms  c1   read -> 1
+      202.402 ms       linearizable is violated"
+    `);
   });
 
   it("shows the close of an idle connection that a request has crossed, and the first of two facts that disagree", async () => {
@@ -84,8 +113,21 @@ describe("the story of an app", () => {
     }).listen(3000);`;
     const same = `export const invariant = { name: "same", states: "All hold the same.", monitor: (_, fail) => ({
       facts: { holds: ({ tag }, { node }) => tag === "first" || fail(node + " holds " + tag + ", where origin holds first") } }) };`;
-    const plan = "plan:\n  - { id: o1, client: c1, at: 100ms, f: read }\n  - { id: o2, client: c1, at: 335ms, f: read }";
-    const { told } = await tell(counterexample("close", { api, origin }, `network: { latency: 10ms }\ncheck: [./same.js]\nheal: 1s\n${plan}`, { "same.js": same }));
-    expect(told).toMatchInlineSnapshot();
+    const plan = "plan:\n  - { id: o1, client: c1, at: 100ms, f: read }\n  - { id: o2, client: c1, at: 345ms, f: read }";
+    const { told } = await tell(
+      counterexample("close", { api, origin }, `network: { latency: 10ms }\ncheck: [./same.js]\nheal: 1s\n${plan}`, {
+        "same.js": same,
+      }),
+    );
+    expect(told.slice(0, -1)).toMatchInlineSnapshot(`
+      [
+        "origin holds {tag: first} (origin.mjs:2)",
+        "c1 read -> 0",
+        "c1 invokes read",
+        "api sends GET / to origin on a connection that is about to be closed",
+        "origin closes its connection to api, which has been idle for 200 ms",
+        "api holds {tag: second} (api.mjs:3)",
+      ]
+    `);
   });
 });

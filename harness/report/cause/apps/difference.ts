@@ -5,7 +5,7 @@ import type { Words } from "../../reporter.ts";
 import { shortSite } from "../../words/events.ts";
 import { operationWords } from "../../words/operations.ts";
 import { cut, formatData, visible } from "../../words/text.ts";
-import { type Act, actsOf, countKeys } from "./acts.ts";
+import { type Act, actsOf, countKeys, withoutRandom } from "./acts.ts";
 
 export interface Difference {
   /** The acts that the failing run has more often than the other. */
@@ -70,19 +70,20 @@ function changeText(change: NearestRun["change"], { trace }: TracedRun): string 
 
 /** One request that another server sent twice, or one statement that ran twice for the same operation. */
 function repeatedIn(here: readonly Act[]): string | undefined {
-  const request = ({ record, owner }: Act): string =>
-    record.kind === "statement" ? `${owner} ${record.text}` : `${record.name} ${formatData(record.data)}`;
+  const groups = new Map<string, Act[]>();
   for (const act of here) {
-    const { record, writes, kind, who } = act;
-    const hasSubject =
-      record.kind === "statement" ? record.writes !== undefined : kind === "call" && formatData(record.data) !== "{}";
-    const times = writes && hasSubject ? here.filter((other) => other.writes && request(other) === request(act)).length : 0;
-    if (times < 2) continue;
-    const what =
-      record.kind === "statement"
-        ? `ran ${cut(visible(record.text), longestOutcome)}`
-        : `accepted ${visible(record.request!)} ${formatData(record.data)}`;
-    return `${who} ${what} ${times === 2 ? "twice" : `${times} times`}`;
+    const { record, writes, kind } = act;
+    const hasSubject = record.kind === "statement" ? record.writes !== undefined : kind === "call" && formatData(record.data) !== "{}";
+    const what = record.kind === "statement" ? withoutRandom(record.text) : `${record.name} ${formatData(record.data)}`;
+    if (writes && hasSubject) groups.set(what, [...(groups.get(what) ?? []), act]);
   }
-  return undefined;
+  // Two operations may well do the same.
+  const same = [...groups.values()].find((acts) => acts.length > 1 && new Set(acts.flatMap(({ owner }) => owner ?? [])).size < 2);
+  if (same === undefined) return undefined;
+  const { record, who } = same[0]!;
+  const what =
+    record.kind === "statement"
+      ? `ran ${cut(visible(record.text.replace(/ (?:\(|values\b|set\b).*/i, "")), longestOutcome)}`
+      : `accepted ${visible(record.request!)} ${formatData(record.data)}`;
+  return `${who} ${what} ${same.length === 2 ? "twice" : `${same.length} times`}`;
 }

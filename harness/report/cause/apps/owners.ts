@@ -19,7 +19,8 @@ export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, str
     if (record.kind === "deliver") {
       const owner = owners.get(record.cause);
       if (record.tcp === "data" && connectionOf(record) > 0) askers.set(connectionOf(record), owner);
-      return owner;
+      // The end of a connection concerns whoever used it last.
+      return record.tcp === "end" || record.tcp === "reset" ? askers.get(Math.abs(connectionOf(record))) : owner;
     }
     if (open.has(record.node)) {
       const own = open.get(record.node);

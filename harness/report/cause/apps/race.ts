@@ -6,7 +6,7 @@ import type { Act } from "./acts.ts";
 /** In a longer history a race that the finding does not name may be one of many. */
 const fewOperations = 8;
 
-/** `named`: the operations that the finding used. The one whose work began first comes first. */
+/** `named`: the operations that the finding used. The one that began first comes first. */
 export function findRace(
   { history, plan, violation }: TracedRun,
   acts: readonly Act[],
@@ -28,7 +28,12 @@ export function findRace(
       const isBetween = second[0]!.record.n < first.at(-1)!.record.n;
       if (!isBetween && first.every(({ kind }) => kind === "statement")) return [];
       const writers = [first, second].filter((own) => own.some(({ writes }) => writes)).length;
-      return [{ pair: [one, other] as const, weight: 2 * writers + Number(named.has(one.id)) + Number(named.has(other.id)) }];
+      return [
+        {
+          pair: one.invoked < other.invoked ? ([one, other] as const) : ([other, one] as const),
+          weight: 2 * writers + Number(named.has(one.id)) + Number(named.has(other.id)),
+        },
+      ];
     }),
   );
   return pairs.toSorted((a, b) => b.weight - a.weight)[0]?.pair;

@@ -133,7 +133,7 @@ function actStep({ record, kind, who, text, site, writes }: Act, side?: number):
   };
 }
 
-/** An operation is one step at its end. If a fault or the violation comes first, its beginning is a step too. */
+/** An operation is one step at its end. In a race, or if a fault or the violation comes first, its beginning is a step too. */
 function operationSteps(run: TracedRun, words: Words, operation: RecordedOperation, side: number, isHit: boolean): CauseStep[] {
   const operations = operationWords(run, words);
   const own = run.trace.filter((record) => (record.kind === "invoke" || record.kind === "return") && record.op === operation.id);
@@ -145,7 +145,8 @@ function operationSteps(run: TracedRun, words: Words, operation: RecordedOperati
     ...(side >= 0 && { side }),
   });
   if (begin === undefined) return [];
-  const opening = side < 0 && (end === undefined || isHit) ? [step(begin, eventWords(begin, operations).text)] : [];
+  const opening =
+    side >= 0 || end === undefined || isHit ? [step(begin, side >= 0 ? "asks" : eventWords(begin, operations).text)] : [];
   if (end?.kind !== "return") return opening;
   const answer = run.trace[end.cause - 1];
   const site = answer?.kind === "deliver" ? run.trace[answer.cause - 1]?.site : undefined;
