@@ -18,7 +18,10 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
   const faults = plan.faults.filter(({ fault }) => fault !== "bias");
   // A single client performs one operation after the other.
   const client = scenario.clients[0]!;
-  const alone = { ...withPlan({ operations: plan.operations.map((operation) => ({ ...operation, client })) }), scenario: { ...scenario, clients: [client] } };
+  const alone = {
+    ...withPlan({ operations: plan.operations.map((operation) => ({ ...operation, client })) }),
+    scenario: { ...scenario, clients: [client] },
+  };
   const changes: readonly (readonly [NearestRun["change"], Candidate])[] = [
     ...faults
       .slice(-mostTried)
@@ -26,7 +29,7 @@ export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
       .map(
         ({ id }) => [{ kind: "without-fault", id }, withPlan({ faults: plan.faults.filter((one) => one.id !== id) })] as const,
       ),
-    ...(plan.faults.length === 0 && scenario.clients.length > 1 ? [[{ kind: "apart" }, alone] as const] : []),
+    ...(faults.length === 0 && scenario.clients.length > 1 ? [[{ kind: "apart" }, alone] as const] : []),
     ...Array.from({ length: mostTried }, (_, i) => [{ kind: "delays" }, { ...whole, networkSeed: seed + i + 1 }] as const),
   ];
   for (const [change, candidate] of changes) {

@@ -73,7 +73,8 @@ function repeatedIn(here: readonly Act[]): string | undefined {
   const groups = new Map<string, Act[]>();
   for (const act of here) {
     const { record, writes, kind } = act;
-    const hasSubject = record.kind === "statement" ? record.writes !== undefined : kind === "call" && formatData(record.data) !== "{}";
+    const hasSubject =
+      record.kind === "statement" ? record.writes !== undefined : kind === "call" && formatData(record.data) !== "{}";
     const what = record.kind === "statement" ? withoutRandom(record.text) : `${record.name} ${formatData(record.data)}`;
     if (writes && hasSubject) groups.set(what, [...(groups.get(what) ?? []), act]);
   }
