@@ -79,7 +79,7 @@ describe("the story of an app", () => {
       const sum = Number(await fs.readFile("sum", "utf8").catch(() => 0));
       if (f === "add") await new Promise((go) => setTimeout(go, value === 1 ? 9 : 5));
       if (value === 1) await fs.writeFile("sum", String(sum + 1));
-      if (value === 2) await fs.writeFile("sum", String(sum + 2));
+      if (value >= 2) await fs.writeFile("sum", String(sum + value));
       response.end(String(sum));
     }).listen(3000);`;
     const plan =
