@@ -13,7 +13,7 @@ import { batchSize, paceOfQueue, paceOfThreads, type Standing } from "./pace.ts"
 import { type ShrinkOptions, shrinkFailures } from "./shrink-failures.ts";
 import { isLastRun } from "./tally.ts";
 import { type CampaignTotals, emptyTotals } from "./totals.ts";
-import { extent, judgeCampaign } from "./verdict.ts";
+import { extent, judgeCampaign, meetsItsExpectation } from "./verdict.ts";
 
 export interface CampaignOptions extends ShrinkOptions {
   readonly baseSeed: number;
@@ -23,6 +23,8 @@ export interface CampaignOptions extends ShrinkOptions {
   readonly timeMs?: number | undefined;
   readonly bail?: boolean | undefined;
   readonly twice?: boolean;
+  /** End a campaign that expects no violation after a tenth of its runs, or as soon after that as it meets its expectation. */
+  readonly slice?: boolean | undefined;
   readonly onProgress?: (progress: Progress) => void;
   /** Called with each run, in the order of the seeds. */
   readonly onRun?: ((run: Run) => void) | undefined;
@@ -106,7 +108,7 @@ function* runBatches(
   prepared: Prepared,
   { baseSeed, count, bail }: Seeds,
   totals: CampaignTotals,
-  { shard, turn = 0, journal, timeMs, twice = false, interrupted, onProgress, onRun }: CampaignOptions,
+  { shard, turn = 0, journal, timeMs, twice = false, slice = false, interrupted, onProgress, onRun }: CampaignOptions,
 ): Steps<number | undefined> {
   const startedAt = performance.now();
   const elapsed = (): number => performance.now() - startedAt;
@@ -119,7 +121,9 @@ function* runBatches(
   const seesAllRuns = shard === undefined && recorded.length === 0;
   const isFruitlessEnd = seesAllRuns ? fruitlessEnd() : () => false;
   const { tally } = dispatch;
-  const pace = tally === undefined ? paceOfThreads(count, timeMs) : paceOfQueue(count, timeMs);
+  const least = slice ? Math.ceil(count / 10) : count;
+  const isEnough = (): boolean => slice && totals.runs >= least && meetsItsExpectation(prepared, totals);
+  const pace = tally === undefined ? paceOfThreads(least, timeMs) : paceOfQueue(count, timeMs);
   let submitted = 0;
   const standing = (): Standing => ({ workers: dispatch.workers, submitted, done: totals.runs, elapsedMs: elapsed() });
   // Totals do not tell which runs were fruitless, so with a queue the first ones are made here.
@@ -127,7 +131,7 @@ function* runBatches(
   const todo = stretches(
     count,
     () => (submitted < opening ? opening : pace.size(standing())),
-    tally === undefined ? (slice) => shard === undefined || owns(shard, slice, turn) : undefined,
+    tally === undefined ? (part) => shard === undefined || owns(shard, part, turn) : undefined,
     recorded,
   );
   const untilMs = timeMs === undefined ? undefined : performance.timeOrigin + startedAt + timeMs;
@@ -135,7 +139,7 @@ function* runBatches(
   const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
     const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
     // Short batches repeat no more seeds than those of the full size would.
-    const once = timeMs !== undefined && Math.ceil(submitted / size) * size >= submitted + seeds.count;
+    const once = (timeMs !== undefined || slice) && Math.ceil(submitted / size) * size >= submitted + seeds.count;
     const time = { once, untilMs: submitted <= opening ? undefined : untilMs };
     const task = { kind: "batch", scenario, ...seeds, ...time, bail, twice } as const;
     submitted += seeds.count;
@@ -160,7 +164,7 @@ function* runBatches(
       for (const [i, run] of result.entries()) {
         totals.add(run);
         onRun?.(run);
-        if (isFruitlessEnd(run) || isLastRun(scenario, run, bail)) end = from + i + 1;
+        if (isFruitlessEnd(run) || isLastRun(scenario, run, bail) || isEnough()) end = from + i + 1;
         writer?.add(from + i, run, end !== undefined);
         if (end !== undefined) break;
       }

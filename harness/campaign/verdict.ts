@@ -83,9 +83,19 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   };
 }
 
+/** Whether these runs would do for a scenario that expects no violation: its goals are reached, its faults had effects, and so on. */
+export function meetsItsExpectation(prepared: Prepared, totals: CampaignTotals): boolean {
+  // An enumeration is a claim about all of its runs.
+  return !enumerates(prepared.scenario) && verdictOf(prepared, totals, { baseSeed: 0, interrupted: false }).code === "green";
+}
+
 type Verdict = Pick<Campaign, "verdict" | "code" | "reason"> & { readonly cause?: Code | undefined };
 
-function verdictOf(prepared: Prepared, totals: CampaignTotals, { baseSeed, interrupted, asked }: CampaignEnd): Verdict {
+function verdictOf(
+  prepared: Prepared,
+  totals: CampaignTotals,
+  { baseSeed, interrupted, asked }: Omit<CampaignEnd, "failures" | "timing">,
+): Verdict {
   const { scenario } = prepared;
   const { runs, counts, unjudged } = totals;
   const { expect } = scenario;

@@ -42,6 +42,25 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
+it("a slice makes a tenth of the runs of what holds, and as many as ever where a violation is expected", async () => {
+  const runsOf = (out: string): number[] => (summary(out) as { campaigns: { runs: number }[] }).campaigns.map(({ runs }) => runs);
+  expect((await run("slice", "--slice")).status).toBe(whole.status);
+  expect(runsOf("slice")).toEqual([13, ...runsOf("whole").slice(1)]);
+});
+
+it("a slice goes on while a scenario is inconclusive", async () => {
+  const file = join(folder, "idle.yaml");
+  writeFileSync(
+    file,
+    text
+      .replace("nth: 1..3", "nth: 99")
+      .replace("runs: 130", "runs: 20")
+      .replace(/cases:.*/s, ""),
+  );
+  const { status } = await seedquake("run", file, "--slice", "--workers", "1", "--out", "idle");
+  expect([status, summary("idle")]).toMatchObject([3, { campaigns: [{ runs: 20 }] }]);
+});
+
 describe("a suite on three machines", () => {
   it("merges to the report and exit status of one machine; no shard fails on a requirement of the whole suite", async () => {
     expect([whole.status, whole.out]).toEqual([1, expect.stringContaining("too-short") as unknown]);

@@ -56,6 +56,7 @@ export interface RunFlags {
   readonly seed: number;
   readonly runs?: number;
   readonly time?: number;
+  readonly slice?: boolean;
   readonly bail?: boolean;
   readonly workers: number;
   readonly grep?: string;
@@ -102,6 +103,11 @@ export const add: Add = (cli, end) => {
     )
     .addOption(new Option("--runs <n>", "the number of runs for each scenario, instead of its own").argParser(count(1)))
     .addOption(new Option("--time <duration>", "keep starting runs for this long, e.g. 60s").argParser(duration))
+    .addOption(
+      new Option("--slice", "make a tenth of each scenario's runs, and more only where its expectation is not met yet").conflicts(
+        ["time", "shard", "queue", "resume"],
+      ),
+    )
     .option("--bail", "stop at the first scenario with an unexpected result, at its lowest failing seed")
     .addOption(workersOption())
     .addOption(strategyOption())
@@ -221,8 +227,8 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     scored,
     ...gate.setting(campaigns),
   });
-  const { shrink, futures, runs } = flags;
-  const common = { shrink, futures, runs, shard, twice: flags.checkDeterminism === true };
+  const { shrink, futures, runs, slice } = flags;
+  const common = { shrink, futures, runs, slice, shard, twice: flags.checkDeterminism === true };
   // No seed brings a live run back, so each one is written at once, whatever its verdict.
   const keep = (scenario: Scenario, one: Run): void => {
     if ("trace" in one)
