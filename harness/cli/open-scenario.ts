@@ -8,6 +8,7 @@ import { argument } from "../report/words/names.ts";
 import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";
 import { registry } from "./command.ts";
+import { UsageError } from "./usage.ts";
 
 /** For the help. */
 export const scenarioDoc = "a scenario: a file, a name as reports print it, or the folder of a report";
@@ -163,4 +164,13 @@ function scenariosNear(folder: string): string[] {
   return readdirSync(folder)
     .filter(isYaml)
     .map((name) => join(folder, name));
+}
+
+/** For what makes a run again. `what`: the command or option. @throws UsageError */
+export function requireRepeating({ live, file }: Scenario, what: string): void {
+  if (live !== true) return;
+  throw new UsageError(
+    `${file}: ${what} needs runs that repeat, and those of real processes do not; use \`seedquake run\` or \`replay --live\``,
+    "selection",
+  );
 }

@@ -12,6 +12,7 @@ import type { Remote } from "./remote.ts";
 
 /** The longest wait for news, so that the watchdog sees the run alive. */
 const longestWaitMs = 100;
+const catchUpUs = 2_000_000;
 
 const realUs = (): number => Number(process.hrtime.bigint() / 1000n);
 
@@ -23,6 +24,7 @@ export class LiveCluster extends Cluster {
   private readonly isReady: () => boolean;
   private hasStarted = false;
   private zeroUs = 0;
+  private offered = 0;
 
   /** `isReady`: whether the nodes are, once their processes have started. */
   constructor(options: ClusterOptions, remote: Remote, isReady: () => boolean = () => true) {
@@ -68,6 +70,19 @@ export class LiveCluster extends Cluster {
         if (news.kind === "failed") this.at(this.nowUs, () => this.recorder.halt("budget", "cannot-host", news.sentence));
       }
     });
+  }
+
+  override offer(atUs: number, client: NodeId, id: string, op: unknown): void {
+    this.offered++;
+    super.offer(atUs, client, id, op);
+  }
+
+  /** Real operations take longer than a plan for the simulation allows, so clients get a moment to catch up. */
+  override dropBacklog(): void {
+    const untilUs = this.nowUs + catchUpUs;
+    while (this.operations.length < this.offered && this.stop === undefined && this.nowUs < untilUs)
+      this.runUntil(this.nowUs + 20_000);
+    super.dropBacklog();
   }
 
   override crash(id: FaultId, node: NodeId): boolean {

@@ -41,12 +41,11 @@ describe("real servers", () => {
   it.skipIf(lacks("postgres"))(
     "the bank's lost update from the simulation shows on PostgreSQL, and not with its lock",
     async () => {
-      await run(join(scenarios, "apps/bank/bank.yaml"), "--case", "lost-update", "--out", "bank");
-      const [counterexample] = /bank\/\S+counterexample.yaml/.exec(read("bank/summary.json"))!;
-      const { said } = await start("replay", counterexample, "--live", "--runs", "3").ended;
-      expect(said).toMatch(/the violation showed in [123] of 3 tries/);
-      const locked = write("locked.yaml", read(counterexample).replace(/^seed:/m, "env: { LOCK: 'yes' }\nseed:"));
-      expect((await start("replay", locked, "--live", "--runs", "1").ended).said).not.toContain("linearizable is violated");
+      const bank = join(scenarios, "apps/bank/bank.yaml");
+      await run(bank, "--case", "lost-update", "--shrink", "none", "--strategy", "random", "--out", "bank");
+      const { said } = await start("replay", "bank", "--live", "--runs", "2").ended;
+      expect(said).toMatch(/linearizable is violated.*the violation showed in [12] of 2 tries/);
+      expect((await run(bank, "--case", "for-update", "--live", "--runs", "1")).status).not.toBe(1);
       expect(leftOver()).toEqual([]);
     },
   );

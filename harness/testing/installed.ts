@@ -58,6 +58,7 @@ describe("the package", () => {
     expect(packed!.size).toBeLessThan(3_000_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/app/define.js", "harness/report/page/page.js"];
+    others.push(...["client", "preload", "supervisor"].map((name) => `bundle/live-${name}.cjs`));
     expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
   });
 

@@ -4,7 +4,7 @@ nodes: 5
 workload: { broadcast: { operations: 20, within: 2s } }
 faults: [{ partition: any, direction: out, at: 200ms, for: 1s }]
 settle: 3s
-runs: 5
+runs: 3
 cases:
   again-and-again: {}
-  once: { env: { BUG: once }, expect: { violation: converges, within: 5 runs } }
+  once: { env: { BUG: once }, expect: { violation: converges, within: 3 runs } }

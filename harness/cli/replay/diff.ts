@@ -9,7 +9,7 @@ import { folderName, inFolder, traceLines } from "../../report/index.ts";
 import { ensureWritable, writePage } from "../../report/write.ts";
 import { type Catalogue, findMutant, fullName, type Scenario, suggestMutant } from "../../scenario/index.ts";
 import { type Add, registry } from "../command.ts";
-import { openScenario, scenarioDoc } from "../open-scenario.ts";
+import { openScenario, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { count, outOption } from "../options.ts";
 import { setting } from "../setting.ts";
 import { exit, out } from "../terminal.ts";
@@ -56,6 +56,7 @@ async function diff(what: string, otherWhat: string | undefined, given: DiffFlag
   const flags = given.case.length > 0 ? given : { ...given, case: [ofFile, ofOther] };
   const catalogue = await catalogueFor(registry, other === undefined ? [file] : [file, other]);
   const [left, right] = chooseSides(file, other, flags, catalogue);
+  for (const { scenario } of [left, right]) requireRepeating(scenario, "diff");
   const seeds = [left, right].map(({ scenario }) => scenario.explicit?.seed ?? flags.seed);
   if (seeds.includes(undefined))
     throw new UsageError(

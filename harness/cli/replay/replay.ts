@@ -25,7 +25,7 @@ import {
 } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
-import { loadNamed, scenarioDoc } from "../open-scenario.ts";
+import { loadNamed, requireRepeating, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, futuresOption, logLevelOption, outOption, strategyOption, withStrategy } from "../options.ts";
 import { saveRegression } from "../run/save.ts";
 import { setting } from "../setting.ts";
@@ -128,6 +128,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const workers = { workers: 1, registry, own: catalogue.own };
   if (flags.live === true || flags.runs !== undefined) return replayLive(scenario, seed, catalogue, flags);
   if (flags.until !== undefined) {
+    requireRepeating(scenario, "--until");
     const { traced } = await withExecutor(workers, (executor) => runAgain(executor, scenario, seed, catalogue));
     return replayUntil(scenario, traced, catalogue, flags.until, flags.inspectBrk);
   }

@@ -21,6 +21,10 @@ export async function printSuggestions(
       print(`# ${name}: no suggestions, as they need a scenario with many runs that all pass.`);
       continue;
     }
+    if (scenario.live === true) {
+      print(`# ${name}: no suggestions, as they need more runs than real processes can make.`);
+      continue;
+    }
     const search = suggest(prepare(scenario, catalogue), baseSeed, runs, freshRuns);
     let step = await inMacrotask(() => search.next());
     while (step.done !== true) step = await inMacrotask(() => search.next());

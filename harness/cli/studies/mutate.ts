@@ -28,6 +28,7 @@ import {
 import { nearShares } from "../../text/near-miss.ts";
 import { parseShare } from "../../text/units.ts";
 import { type Add, registry } from "../command.ts";
+import { requireRepeating } from "../open-scenario.ts";
 import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";
 import { ourPackage } from "../package.ts";
 import { complain, exit, noteProblem, out } from "../terminal.ts";
@@ -86,6 +87,7 @@ async function mutate(what: string, flags: MutateFlags): Promise<number> {
   const file = findScenario(what);
   const catalogue = await catalogueFor(registry, [file]);
   const scenario = rightCase(file, catalogue, flags.case);
+  requireRepeating(scenario, "mutate");
   return runStudy(catalogue, flags, (study) => score(study, scenario, flags));
 }
 

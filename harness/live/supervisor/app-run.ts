@@ -256,7 +256,8 @@ export class AppRun {
     const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
     const site = { role, folder, from: files.from, kept: files.kept, real, run };
     const service = name === "postgres" ? realPostgres(options, site) : realRedis(options as object, site);
-    const child = supervisor.add(id, { command: service.command, cwd: folder, env, owner: service.owner });
+    const { command, owner, farewell } = service;
+    const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell });
     const after = async (): Promise<void> => {
       await service.after?.();
       const { setup } = options;

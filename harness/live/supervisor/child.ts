@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
 import type { Readable, Writable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeNews } from "../orders.ts";
 import { signal, signalFamily } from "./family.ts";
 
@@ -15,6 +16,8 @@ export interface Launch {
   readonly talks?: "stdio" | "fourth";
   /** The user and group that it runs as. */
   readonly owner?: number | undefined;
+  /** What it gets at the end of the run, a moment before SIGKILL, so that it frees what outlasts a process. */
+  readonly farewell?: NodeJS.Signals | undefined;
 }
 
 /** A process that prints more is not recorded further, and a longer line is cut, so that one in a loop cannot fill the memory. */
@@ -22,6 +25,7 @@ const most = { lines: 100_000, length: 16 << 20 };
 const lastLines = 5;
 /** How long the end of a process waits for its last output, which a descendant may hold open. */
 const drainMs = 200;
+const farewellMs = 3_000;
 
 export class Child {
   readonly id: string;
@@ -101,6 +105,17 @@ export class Child {
     // The number of a process that has been reaped may be another one's by now.
     if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
     (name === "SIGTERM" ? signal : signalFamily)(child.pid, name);
+  }
+
+  /** Like `kill`, for the last time. */
+  async end(): Promise<void> {
+    const { running, launch } = this;
+    if (running !== undefined && launch.farewell !== undefined) {
+      this.signal("SIGCONT");
+      running.process.kill(launch.farewell);
+      await Promise.race([running.ended, sleep(farewellMs)]);
+    }
+    await this.kill();
   }
 
   async kill(): Promise<void> {

@@ -35,6 +35,7 @@ export interface RealService {
   readonly port: number;
   readonly command: readonly string[];
   readonly owner?: number | undefined;
+  readonly farewell?: NodeJS.Signals;
   /** Before the first start, and after it. */
   before?(): Promise<void>;
   after?(): Promise<void>;
@@ -78,6 +79,8 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
       ...Object.entries({ ...all, ...memory }).flatMap(([name, value]) => ["-c", `${name}=${value}`]),
     ],
     owner,
+    // Its segment of System V memory would stay.
+    farewell: "SIGQUIT",
     async before() {
       const template = join(kept, "postgres");
       if (existsSync(template)) cpSync(template, data, { recursive: true });

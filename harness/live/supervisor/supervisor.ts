@@ -130,7 +130,7 @@ export class Supervisor {
   /** Like `cleanUp`, and waits until the processes are gone. */
   async end(): Promise<void> {
     this.isOver = true;
-    await Promise.all([...this.children.values(), ...this.jobs].map((child) => child.kill()));
+    await Promise.all([...this.children.values(), ...this.jobs].map((child) => child.end()));
     this.cleanUp();
   }
 

@@ -109,7 +109,9 @@ function describeMinimality(failure: Failure): string {
 }
 
 function commands(reported: ReportedRun, { out }: Setting): { what: string; command: string }[] {
-  const replay = { what: "replay this run", command: replayOf(reported, out) };
+  const what =
+    reported.origin.live === true ? "try this plan again: runs on real processes do not repeat exactly" : "replay this run";
+  const replay = { what, command: replayOf(reported, out) };
   if (reported.failure === undefined) return [replay];
   const smaller = smallerOf(reported, out);
   return [

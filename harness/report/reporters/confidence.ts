@@ -60,6 +60,8 @@ export function detections(rows: readonly MutantRow[], within: number): readonly
 
 export interface Confidence {
   readonly protocol: string;
+  /** It ran on real processes. */
+  readonly isLive?: true;
   readonly runs: number;
   readonly virtualUs: number;
   /** Runs that differ from all others of their scenario. */
@@ -100,6 +102,7 @@ export function confidence(
     return {
       protocol,
       runs: correct.reduce((sum, { runs }) => sum + runs, 0),
+      ...(own[0]!.scenario.live && { isLive: true }),
       virtualUs: correct.reduce((sum, { virtualUs }) => sum + virtualUs, 0),
       distinct: {
         count: correct.reduce((sum, { distinct }) => sum + distinct.count, 0),
@@ -148,7 +151,7 @@ export function confidenceLines(suite: Suite, measured: readonly Detection[], sc
     `${count(
       sum(({ runs }) => runs),
       "run",
-    )} (${lasting(sum((one) => one.virtualUs))} of virtual time)`,
+    )} (${lasting(sum((one) => one.virtualUs))} of ${all.every(({ isLive }) => isLive) ? "real" : "virtual"} time)`,
     effects(
       sum((one) => one.faults.effective),
       sum((one) => one.faults.items),
@@ -186,10 +189,21 @@ function ruledOut({ campaigns }: Suite): string[] {
   return sentence === undefined ? [] : [`  ${sentence}`];
 }
 
-function line({ protocol, runs, virtualUs, distinct, faults, goals, planted, measured, scored = [] }: Confidence): string {
+function line({
+  protocol,
+  isLive,
+  runs,
+  virtualUs,
+  distinct,
+  faults,
+  goals,
+  planted,
+  measured,
+  scored = [],
+}: Confidence): string {
   const different = `${distinct.exact ? "" : "about "}${distinct.count} different`;
   const parts = [
-    `${count(runs, "run")} (${lasting(virtualUs)} of virtual time), ${different}`,
+    `${count(runs, "run")} (${lasting(virtualUs)} of ${isLive ? "real" : "virtual"} time), ${different}`,
     faults.items > 0
       ? effects(faults.effective, faults.items)
       : faults.deviations === true
@@ -198,7 +212,7 @@ function line({ protocol, runs, virtualUs, distinct, faults, goals, planted, mea
     ...(goals.all === 0 ? [] : [`${goals.reached} of ${count(goals.all, "goal")} reached`]),
     ...caughtMutants(planted),
     ...scored.map(({ scenario, caught, of }) => `${scenario} catches ${caught} of ${count(of, "single mutation")}`),
-    ...(measured === undefined && scored.length > 0 ? [] : [score(protocol, planted.mutants > 0, measured)]),
+    ...(isLive || (measured === undefined && scored.length > 0) ? [] : [score(protocol, planted.mutants > 0, measured)]),
   ];
   return parts.join("; ");
 }
