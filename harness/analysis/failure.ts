@@ -10,7 +10,8 @@ import { asExplicit, type Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
-import { fewFutures, futuresOf, type NoReturn, noReturn } from "./no-return.ts";
+import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
+import { phase } from "./sharing.ts";
 import type { Watch } from "./shrink/search.ts";
 import { type Sizes, shrink, sizes } from "./shrink/shrink.ts";
 import { signature } from "./signature.ts";
@@ -70,7 +71,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
     return asFound(run, scenario, traced);
   }
-  const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
+  const small = phase(() => shrink(prepared, catalogue, run.seed, run, budget, watch));
   const left = prepare(small.scenario, catalogue);
   const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));
   if (traced.digest !== small.run.digest)
@@ -116,9 +117,10 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
-  const lost = isBare ? undefined : noReturn(prepared, traced, futures === undefined ? fewFutures : futuresOf(futures));
+  const usual = prepared.world.runs === "app" ? futuresOfApps : fewFutures;
+  const lost = isBare ? undefined : noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures));
   return {
-    necessity: necessity(prepared, catalogue, traced.violation),
+    necessity: phase(() => necessity(prepared, catalogue, traced.violation!)),
     ...(lost === undefined ? {} : { noReturn: lost }),
   };
 }

@@ -4,11 +4,12 @@
  */
 
 import type { Prepared } from "../run/prepared.ts";
-import type { TracedRun } from "../run/run.ts";
+import type { Run, TracedRun } from "../run/run.ts";
 import { record, runOnce } from "../run/simulate.ts";
 import { finish, mix, type Roots, roots } from "../sim/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
+import { phase, sharedRun } from "./sharing.ts";
 import { sameKind } from "./shrink/search.ts";
 
 /** How many futures of one prefix were played, and how many of them failed in the same way. */
@@ -36,6 +37,8 @@ export interface NoReturn {
 export interface FutureBudget {
   /** From each side of the jump. */
   readonly futures: number;
+  /** From each prefix, until it is known where the jump is. Default: 15. */
+  readonly glance?: number;
   /** In all of them together. */
   readonly runs: number;
   readonly events: number;
@@ -43,6 +46,8 @@ export interface FutureBudget {
 
 /** About a second, for a story of usual length. */
 export const fewFutures: FutureBudget = { futures: 100, runs: 600, events: 200_000 };
+/** A run of an app takes ten times as long. */
+export const futuresOfApps: FutureBudget = { futures: 40, glance: 8, runs: 240, events: 200_000 };
 
 /** A budget for so many futures from each side. */
 export function futuresOf(futures: number): FutureBudget {
@@ -51,8 +56,6 @@ export function futuresOf(futures: number): FutureBudget {
 
 /** Prefixes that are looked at first, at even distances. */
 const firstLooks = 8;
-/** Futures from each, until it is known where the jump is. */
-const glance = 15;
 /** A future so much longer than the failing run will not fail any more. */
 const longer = { times: 2, events: 2_000 } as const;
 /** A smaller change is none. */
@@ -63,7 +66,11 @@ export function noReturn(prepared: Prepared, run: TracedRun, budget: FutureBudge
   const seed = prepared.scenario.explicit!.seed;
   const { marks, records } = marksOf(prepared, seed, run);
   if (marks.length < 2) return undefined;
-  const player = new Futures(prepared, marks, run, budget);
+  return phase(() => findJump(new Futures(prepared, marks, run, budget), marks, records, budget));
+}
+
+function findJump(player: Futures, marks: readonly Mark[], records: readonly TraceRecord[], budget: FutureBudget): NoReturn {
+  const { glance = 15 } = budget;
   const last = marks.length - 1;
   const looks = Array.from({ length: firstLooks + 1 }, (_, i) => Math.round((i * last) / firstLooks));
   for (const place of new Set(looks)) player.play(place, glance);
@@ -170,6 +177,7 @@ class Futures {
   private readonly marks: readonly Mark[];
   private readonly failing: TracedRun;
   private readonly budget: FutureBudget;
+  private readonly name: string;
   private readonly shares = new Map<number, Share>();
   private readonly roots = new Map<number, Roots>();
 
@@ -178,6 +186,7 @@ class Futures {
     this.marks = marks;
     this.failing = failing;
     this.budget = budget;
+    this.name = JSON.stringify(prepared.scenario);
   }
 
   get over(): boolean {
@@ -186,25 +195,34 @@ class Futures {
 
   /** Until so many futures of the prefix have been played. The same futures everywhere: what differs is the past. */
   play(place: number, count: number): void {
-    const { seed } = this.prepared.scenario.explicit!;
     const { next } = this.marks[place]!;
+    let run: Run | undefined;
     for (let i = this.of(place).of; i < Math.min(count, this.budget.futures) && !this.over; i++) {
-      const other = this.chance(i);
-      let turned = false;
-      const run = runOnce(this.prepared, seed, {
-        budgets: { ...defaultBudgets, events: this.failing.events * longer.times + longer.events },
-        step: (event, world) => {
-          if (turned || event < next) return;
-          turned = true;
-          world.reroot(other);
-        },
-      });
+      // No choice is left after the last prefix, so all its futures are one run.
+      if (run === undefined || Number.isFinite(next))
+        run = sharedRun(
+          () => `future ${i} from ${next} of ${this.name}`,
+          () => this.future(next, i),
+        );
       this.runs++;
       this.events += run.events;
       const { failed, of } = this.of(place);
       const fails = sameKind(run.violation, this.failing.violation);
       this.shares.set(place, { failed: failed + (fails ? 1 : 0), of: of + 1 });
     }
+  }
+
+  private future(next: number, i: number): Run {
+    const other = this.chance(i);
+    let turned = false;
+    return runOnce(this.prepared, this.prepared.scenario.explicit!.seed, {
+      budgets: { ...defaultBudgets, events: this.failing.events * longer.times + longer.events },
+      step: (event, world) => {
+        if (turned || event < next) return;
+        turned = true;
+        world.reroot(other);
+      },
+    });
   }
 
   of(place: number): Share {

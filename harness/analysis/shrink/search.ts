@@ -10,6 +10,8 @@ import { defaultBudgets } from "../../sim/index.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
 
+import { kept, sharedRun } from "../sharing.ts";
+
 /** The input of one run, which shrinking tries to reduce. */
 export interface Candidate {
   readonly scenario: Scenario;
@@ -154,7 +156,10 @@ export class Search {
   private failsWithoutFaults(candidate: Candidate): boolean {
     if (candidate.plan.faults.length === 0) return true;
     const plan = { ...candidate.plan, faults: [] };
-    const { violation } = runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan });
+    const { violation } = sharedRun(
+      () => `calm ${nameOf(candidate)}`,
+      () => runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan }),
+    );
     return sameKind(violation, this.first.violation);
   }
 
@@ -164,7 +169,10 @@ export class Search {
     if (!repeats && this.found === undefined) return this.first;
     const options = { plan: candidate.plan, budgets: this.budgets(most) };
     for (let left = repeats ? 1 : tries; ; ) {
-      const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
+      const run = sharedRun(
+        () => `${options.budgets.events} events ${nameOf(candidate)}`,
+        () => runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options),
+      );
       this.runs++;
       this.events += run.events;
       if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
@@ -177,9 +185,13 @@ export class Search {
 
   /** Runs the candidate without the planted bug, if there is one. Not charged to the budget: it happens once per shrink step. */
   private withoutBug(candidate: Candidate): Run | undefined {
-    if (this.right === undefined) return undefined;
+    const { right } = this;
+    if (right === undefined) return undefined;
     const { plan, networkSeed } = candidate;
-    return runOnce(preparedFor(this.right, candidate), networkSeed, { plan });
+    return sharedRun(
+      () => `right ${nameOf(candidate)}`,
+      () => runOnce(preparedFor(right, candidate), networkSeed, { plan }),
+    );
   }
 
   /** Multiplies the event budget. The run budget does not change. */
@@ -263,12 +275,12 @@ export class Search {
     if (this.over) return [];
     if (!this.prepared.world.repeats) return tracedOf(this.prepared, this.run).trace;
     this.runs++;
-    return record(preparedFor(this.prepared, this.best), this.best.networkSeed, {
-      trace: true,
-      plan: this.best.plan,
-      sites: false,
-      states: false,
-    }).trace;
+    const { best } = this;
+    const options = { trace: true, plan: best.plan, sites: false, states: false };
+    return kept(
+      () => nameOf(best),
+      () => record(preparedFor(this.prepared, best), best.networkSeed, options).trace,
+    );
   }
 
   with(plan: Partial<Plan>, scenario: Partial<Scenario> = {}): Candidate {
@@ -309,7 +321,7 @@ function breachOf({ code, data, sentence }: Violation): string {
   return `${code} ${name} ${data?.["code"]} ${/\([^()]+:\d+\)$/.exec(sentence)}`;
 }
 
-function nameOf({ scenario, plan, networkSeed }: Candidate): string {
+export function nameOf({ scenario, plan, networkSeed }: Candidate): string {
   return JSON.stringify([networkSeed, scenario.servers, scenario.clients, scenario.weather, plan]);
 }
 

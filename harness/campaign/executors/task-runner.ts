@@ -10,6 +10,7 @@ import {
 } from "../../analysis/failure.ts";
 import { checkRepetition } from "../../analysis/forensics.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../analysis/mutation.ts";
+import { whileSharing } from "../../analysis/sharing.ts";
 import type { Watch } from "../../analysis/shrink/search.ts";
 import { type UnfinishedTask, unfinishedFailure } from "../../analysis/unfinished.ts";
 import { prepare } from "../../run/prepare.ts";
@@ -21,6 +22,7 @@ import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { endsEnumeration } from "../verdict.ts";
+import { type Board, dismissed, Speculation } from "./speculation.ts";
 
 export interface BatchTask {
   readonly kind: "batch";
@@ -76,6 +78,8 @@ export interface TaskObserver extends Watch {
   readonly watcher?: RunWatcher;
   /** The time in ms since 1970. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
+  /** Where other threads work at the same failure. */
+  readonly team?: { readonly board: Board; readonly isHelper: boolean } | undefined;
 }
 
 export type Task =
@@ -123,10 +127,8 @@ export class TaskRunner {
     switch (task.kind) {
       case "batch":
         return this.batch(task, outside);
-      case "failure": {
-        const interrupted = (): boolean => outside.interrupted?.() === true || isLate(task, outside);
-        return failure(this.prepared(task.scenario), this.catalogue, task, { ...outside, interrupted });
-      }
+      case "failure":
+        return this.failure(task, outside);
       case "unfinished":
         return unfinishedFailure(prepare(task.scenario, this.catalogue), this.catalogue, task);
       case "why":
@@ -159,6 +161,21 @@ export class TaskRunner {
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
     if (isPlanning) this.kept = undefined;
     return runs;
+  }
+
+  /** A helper throws `dismissed` when it is not needed. */
+  private failure(task: FailureTask, outside: TaskObserver): FoundFailure {
+    const prepared = this.prepared(task.scenario);
+    const { team, nowMs } = outside;
+    const interrupted = (): boolean => outside.interrupted?.() === true || isLate(task, outside);
+    // The runs of a protocol are so short that sharing them would cost more than it gains.
+    if (team === undefined || nowMs === undefined || prepared.world.runs !== "app" || !prepared.world.repeats) {
+      if (team?.isHelper === true) throw dismissed;
+      return failure(prepared, this.catalogue, task, { ...outside, interrupted });
+    }
+    const sharing = new Speculation(team.board, { failed: task.run, nowMs, interrupted, isHelper: team.isHelper });
+    const watch = { ...(team.isHelper ? {} : outside), interrupted: sharing.interrupted };
+    return whileSharing(sharing, () => failure(prepared, this.catalogue, task, watch));
   }
 
   private why({ scenario, futures }: WhyTask): FailureAnalysis {

@@ -21,8 +21,10 @@ export class ThisThread implements Executor {
     this.observer = observer;
   }
 
-  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
-    const result = latest.then((): Promise<unknown> => (task.kind === "batch" ? this.batch(task) : this.start(task)));
+  submit<T extends Task>(task: T, team?: TaskObserver["team"]): Promise<ResultOf<T>> {
+    const result = latest.then(
+      (): Promise<unknown> => (task.kind === "batch" ? this.batch(task) : this.start(task, { ...this.observer, team })),
+    );
     latest = result.then(ignore, ignore);
     return result as Promise<ResultOf<T>>;
   }

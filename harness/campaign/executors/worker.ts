@@ -9,6 +9,7 @@ import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import { recordLateBreach } from "../../sim/contract/breach.ts";
 import { ContractError, setGuards } from "../../sim/index.ts";
+import { boardIn } from "./board.ts";
 import { beatAt, heartOf, keepLine, wideAt } from "./heartbeat.ts";
 import type { Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";
@@ -19,6 +20,16 @@ export interface WorkerSetting {
   readonly registry: string;
   /** What scenarios name by path: the same bundle in every worker. */
   readonly own: OwnFiles | undefined;
+}
+
+/** Each further message to a worker. */
+export interface WorkerJob {
+  readonly id: number;
+  readonly task: Task;
+  /** The memory of a board, where several threads work at one failure. */
+  readonly board: SharedArrayBuffer | undefined;
+  /** Only its runs on the board are wanted, not its result. */
+  readonly isHelper: boolean;
 }
 
 /** What a worker says about a job. Only `found` may come before its last word. */
@@ -104,7 +115,7 @@ function say(message: WorkerMessage): void {
   port.postMessage(message);
 }
 
-async function answer({ id, task }: { readonly id: number; readonly task: Task }, loaded: Promise<ThisThread>): Promise<void> {
+async function answer({ id, task, board, isHelper }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
   try {
     const executor = await loaded;
     job = id;
@@ -112,11 +123,11 @@ async function answer({ id, task }: { readonly id: number; readonly task: Task }
     begins(0);
     beats[beatAt.shrinkRuns] = 0;
     beats[beatAt.busy] = 1;
-    const result = await executor.submit(task);
+    const result = await executor.submit(task, board && { board: boardIn(board), isHelper });
     if (task.kind === "batch") hooks.afterBatch();
-    say({ id, result });
+    say(isHelper ? { id } : { id, result });
   } catch (error) {
-    const thrown = describeForeignError(error);
+    const thrown = isHelper ? "" : describeForeignError(error);
     say(thrown === undefined ? { id, error: (error as Error).stack ?? String(error) } : { id, thrown });
   }
   beats[beatAt.busy] = 0;
