@@ -37,6 +37,23 @@ const probes: Readonly<Record<string, Probe>> = {
   },
   "the process of a stale pid file does not exist": ({ process }) =>
     Promise.all([process.pid, 2 ** 30].map((pid) => codeOf(() => process.kill(pid, 0)))),
+  async "a class that is patched after the server was made serves its next request"({ require }) {
+    const web = require<typeof http>("node:http");
+    const seen: unknown[] = [];
+    const server = web.createServer((request, response) => {
+      seen.push(request instanceof web.IncomingMessage, request.socket instanceof require<typeof net>("node:net").Socket);
+      seen.push(response.constructor.name, Reflect.get(response, "marked"));
+      response.end();
+    });
+    const port = await listen(server);
+    const ask = async () => text((await once(web.get({ host: loopback, port, agent: false }), "response"))[0]);
+    await ask();
+    Reflect.set(web.ServerResponse.prototype, "marked", true);
+    await ask();
+    Reflect.deleteProperty(web.ServerResponse.prototype, "marked");
+    server.close();
+    return [...seen, web.globalAgent instanceof web.Agent];
+  },
   async "a socket connects again after it has closed"({ require }) {
     const { createServer, Socket } = require<typeof net>("node:net");
     const server = createServer((socket) => socket.once("data", (data) => socket.end(data)));
@@ -138,6 +155,18 @@ describe("on every machine", () => {
       "1/12/2026",
     ]);
     expect(new Date(0).getHours()).toBe(9);
+  });
+
+  it("what a process adds to the classes of node:net and node:http stays its own", async () => {
+    const probe: Probe = ({ require }) => {
+      const { Agent, ClientRequest, IncomingMessage, ServerResponse } = require<typeof http>("node:http");
+      const types = [Agent, ClientRequest, IncomingMessage, ServerResponse, require<typeof net>("node:net").Socket];
+      const found = types.map(({ prototype }) => "marked" in prototype);
+      for (const { prototype } of types) Reflect.set(prototype, "marked", true);
+      // The class above is the one that all processes share.
+      return [...found, ...types.map(({ prototype }) => "marked" in Object.getPrototypeOf(prototype))];
+    };
+    for (const seed of [1, 2]) expect(JSON.parse(await hostedResult(probe, seed))).toEqual(Array(10).fill(false));
   });
 
   it("a generated key follows from the seed", async () => {

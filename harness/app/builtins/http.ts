@@ -5,10 +5,10 @@ import type { Duplex } from "node:stream";
 import { clearInterval } from "node:timers";
 import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
-import type { AppProcess } from "../app-process.ts";
+import { type AppProcess, currentProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
-import { callable, like, standingFor } from "./like.ts";
-import type { NetModule } from "./net.ts";
+import { callable, like, type OwnOnDemand, ownOnDemand, standingFor, withLazy } from "./like.ts";
+import { type NetModule, owner } from "./net.ts";
 
 type Parameters_ = unknown[];
 type Listener = (...args: unknown[]) => void;
@@ -121,61 +121,103 @@ function readRequest(_defaultAgent: unknown, [input, options, listener]: readonl
   return [{ _defaultAgent, ...where, ...more }, typeof options === "function" ? options : listener];
 }
 
+const nets = new WeakMap<AppProcess, NetModule>();
+const modules = new WeakMap<AppProcess, Record<string, unknown>>();
+
+class Agent extends http.Agent {
+  declare readonly [owner]: AppProcess;
+  constructor(options?: http.AgentOptions) {
+    super(options);
+    Object.defineProperty(this, owner, { value: currentProcess() });
+  }
+  override createConnection(options: object, listener?: unknown): Duplex {
+    return nets.get(this[owner])!.connect(options, ...(listener === undefined ? [] : [listener]));
+  }
+}
+
+class ClientRequest extends http.ClientRequest {
+  constructor(...args: Parameters_) {
+    super(...(readRequest(modules.get(currentProcess()!)!["globalAgent"], args) as [never, never]));
+  }
+}
+
+class IncomingMessage extends http.IncomingMessage {
+  /** The beginning of its body, for the story. */
+  said = "";
+  constructor(...args: Parameters_) {
+    super(...(args as [never]));
+    // An own property, because frameworks replace the prototype.
+    const { push } = this;
+    const listening = function (this: IncomingMessage, chunk: unknown, encoding?: BufferEncoding): boolean {
+      if (this.said.length < mostMatched) this.said += beginningOf(chunk);
+      return push.call(this, chunk, encoding);
+    };
+    Object.defineProperty(this, "push", { value: listening, writable: true, configurable: true });
+  }
+}
+
+class ServerResponse extends http.ServerResponse {
+  declare _header: string;
+  declare readonly [owner]: AppProcess | undefined;
+  constructor(...args: Parameters_) {
+    super(...(args as [never]));
+    Object.defineProperty(this, owner, { value: currentProcess() });
+  }
+  /** Node's own Date header comes from a cache with a real timer. */
+  _storeHeader(...args: Parameters_): void {
+    const { sendDate } = this;
+    this.sendDate = false;
+    try {
+      Reflect.apply(Reflect.get(http.ServerResponse.prototype, "_storeHeader") as Listener, this, args);
+    } finally {
+      this.sendDate = sendDate;
+    }
+    if (!sendDate || /\r\ndate:/i.test(this._header)) return;
+    const OwnDate = processOf(this).globals["Date"] as DateConstructor;
+    this._header = this._header.replace(afterDate, `Date: ${new OwnDate().toUTCString()}\r\n`);
+  }
+  override end(...args: Parameters_): this {
+    const proc = processOf(this);
+    if (isMutated(proc, "reply")) return this;
+    const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
+    if (!this.writableEnded && !proc.dead) {
+      proc.host.answered(`${method} ${originalUrl.replace(/\?.*/, "")}`, this.statusCode, objectIn(said));
+      proc.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
+    }
+    return super.end(...(args as [unknown, BufferEncoding]));
+  }
+}
+
+/** A library may put this prototype behind an object of its own. */
+const processOf = (response: ServerResponse): AppProcess => response[owner] ?? currentProcess()!;
+
+/** A constructor that makes an instance of the class of that moment. */
+function makerOf(type: OwnOnDemand<new (...args: never[]) => object>): unknown {
+  return function make(...args: never[]): object {
+    return new (type.current())(...args);
+  };
+}
+
 export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
-  class Agent extends http.Agent {
-    override createConnection(options: object, listener?: unknown): Duplex {
-      return net.connect(options, ...(listener === undefined ? [] : [listener]));
-    }
-  }
+  nets.set(proc, net);
+  const agents = ownOnDemand(Agent, () => {
+    const Own = standingFor(Agent, class extends Agent {});
+    Object.setPrototypeOf(globalAgent, Own.prototype);
+    return Own;
+  });
   const globalAgent = new Agent({ keepAlive: true, scheduling: "lifo", timeout: 5_000 });
-
-  class IncomingMessage extends http.IncomingMessage {
-    /** The beginning of its body, for the story. */
-    said = "";
-    constructor(...args: Parameters_) {
-      super(...(args as [never]));
-      // An own property, because frameworks replace the prototype.
-      const { push } = this;
-      const listening = function (this: IncomingMessage, chunk: unknown, encoding?: BufferEncoding): boolean {
-        if (this.said.length < mostMatched) this.said += beginningOf(chunk);
-        return push.call(this, chunk, encoding);
-      };
-      Object.defineProperty(this, "push", { value: listening, writable: true, configurable: true });
-    }
-  }
-
-  class ServerResponse extends http.ServerResponse {
-    declare _header: string;
-    /** Node's own Date header comes from a cache with a real timer. */
-    _storeHeader(...args: Parameters_): void {
-      const { sendDate } = this;
-      this.sendDate = false;
-      try {
-        Reflect.apply(Reflect.get(http.ServerResponse.prototype, "_storeHeader") as Listener, this, args);
-      } finally {
-        this.sendDate = sendDate;
-      }
-      if (!sendDate || /\r\ndate:/i.test(this._header)) return;
-      const OwnDate = proc.globals["Date"] as DateConstructor;
-      this._header = this._header.replace(afterDate, `Date: ${new OwnDate().toUTCString()}\r\n`);
-    }
-    override end(...args: Parameters_): this {
-      if (isMutated(proc, "reply")) return this;
-      const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
-      if (!this.writableEnded && !proc.dead) {
-        proc.host.answered(`${method} ${originalUrl.replace(/\?.*/, "")}`, this.statusCode, objectIn(said));
-        proc.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
-      }
-      return super.end(...(args as [unknown, BufferEncoding]));
-    }
-  }
+  const messages = ownOnDemand(IncomingMessage, () => standingFor(http.IncomingMessage, class extends IncomingMessage {}));
+  const responses = ownOnDemand(ServerResponse, () => standingFor(ServerResponse, class extends ServerResponse {}));
+  const requests = ownOnDemand(ClientRequest, () => standingFor(ClientRequest, class extends ClientRequest {}));
+  // A program may take these classes after it has made its server.
+  const classes = { IncomingMessage: makerOf(messages), ServerResponse: makerOf(responses) };
 
   class Server extends http.Server {
     constructor(options?: object | Listener, listener?: Listener) {
       const first = typeof options === "function" ? {} : options;
       const second = typeof options === "function" ? (options as Listener) : listener;
       const isOptions = first == null || (typeof first === "object" && !Array.isArray(first));
-      super((isOptions ? { IncomingMessage, ServerResponse, ...first } : first) as object, second as never);
+      super((isOptions ? { ...classes, ...first } : first) as object, second as never);
       let watch: (parser: Parser) => void = () => {};
       // Node's "listening" handler starts a real timer.
       for (const track of this.listeners("listening") as Listener[]) {
@@ -196,28 +238,25 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
     }
   }
 
-  class ClientRequest extends http.ClientRequest {
-    constructor(...args: Parameters_) {
-      super(...(readRequest(module["globalAgent"], args) as [never, never]));
-    }
-  }
-
-  const request = (...args: unknown[]): http.ClientRequest => new ClientRequest(...args);
+  const request = (...args: unknown[]): http.ClientRequest => new (requests.current())(...args);
   const get = (...args: unknown[]): http.ClientRequest => {
     const made = request(...args);
     made.end();
     return made;
   };
   const module: Record<string, unknown> = like(http, {
-    Agent: callable(Agent),
     Server: callable(Server),
-    IncomingMessage: callable(standingFor(http.IncomingMessage, IncomingMessage)),
-    ServerResponse: callable(ServerResponse),
-    ClientRequest: callable(ClientRequest),
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
     request,
     get,
     globalAgent,
   });
+  withLazy(module, {
+    Agent: () => callable(agents.own()),
+    IncomingMessage: () => callable(messages.own()),
+    ServerResponse: () => callable(responses.own()),
+    ClientRequest: () => callable(requests.own()),
+  });
+  modules.set(proc, module);
   return { module, request, requestWith: (agent, args) => request(...readRequest(agent, args)) };
 }

@@ -1,5 +1,7 @@
 /** Copies of Node's modules with some exports replaced. */
 
+import { watchShared } from "../leftovers.ts";
+
 /** Caches a module's exports, split into plain values (copied in bulk) and the rest. Every process start needs them. */
 const templates = new WeakMap<
   object,
@@ -45,4 +47,47 @@ export function standingFor<T extends { readonly prototype: unknown }>(
       return Function.prototype[Symbol.hasInstance].call(this.prototype === type.prototype ? real : this, value);
     },
   });
+}
+
+/** A class that processes share until one asks for it. */
+export interface OwnOnDemand<T> {
+  /** The class of which the process's instances are made just now. */
+  current(): T;
+  /** The process's own subclass, which it may patch. */
+  own(): T;
+}
+
+/**
+ * V8 makes new shapes for the instances of each new class, and Node's streams run much slower when they see many. So a process gets a
+ * subclass only when it takes the class from its module. What it changes through an instance is undone after the run.
+ */
+export function ownOnDemand<T extends new (...args: never[]) => object>(shared: T, extend: () => T): OwnOnDemand<T> {
+  watchShared(`${shared.name}.prototype`, shared.prototype);
+  let own: T | undefined;
+  return {
+    current: () => own ?? shared,
+    own() {
+      own ??= Object.defineProperty(extend(), "name", { value: shared.name });
+      return own;
+    },
+  };
+}
+
+/** Adds exports that are made when they are first read. */
+export function withLazy(
+  module: Record<string, unknown>,
+  makers: Readonly<Record<string, () => unknown>>,
+): Record<string, unknown> {
+  for (const [name, make] of Object.entries(makers)) {
+    let made: { readonly value: unknown } | undefined;
+    const get = (): unknown => {
+      made ??= { value: make() };
+      return made.value;
+    };
+    const set = (value: unknown): void => {
+      made = { value };
+    };
+    Object.defineProperty(module, name, { get, set, enumerable: true, configurable: true });
+  }
+  return module;
 }

@@ -5,12 +5,12 @@ import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { isMutated } from "../acts.ts";
 import { checkServer } from "../add-ons/servers.ts";
-import type { AppProcess } from "../app-process.ts";
+import { type AppProcess, currentProcess } from "../app-process.ts";
 import { isLoopback, isOfService, roleFor } from "../starting/hosts.ts";
 import type { Connection } from "../tcp.ts";
 import { notice } from "../telling/notices.ts";
 import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
-import { callable, like, standingFor } from "./like.ts";
+import { callable, like, ownOnDemand, standingFor, withLazy } from "./like.ts";
 import { noteClosed, noteOpened } from "./parsers.ts";
 import { refuse } from "./refused.ts";
 
@@ -82,326 +82,347 @@ export interface NetModule {
   connect(...args: unknown[]): Duplex;
 }
 
+/** The process of a socket, an agent or a response. It is hidden, as programs print those. */
+export const owner = Symbol("process");
+
+class Socket extends Duplex {
+  connecting = false;
+  bytesRead = 0;
+  timeout: number | undefined = undefined;
+  remoteAddress: string | undefined = undefined;
+  remotePort: number | undefined = undefined;
+  remoteFamily: string | undefined = undefined;
+  localAddress: string | undefined = undefined;
+  localPort: number | undefined = undefined;
+  server: unknown = null;
+  _server: ServerParts | null = null;
+  private connection: Connection | undefined = undefined;
+  private written = 0;
+  private waiting: (() => void)[] = [];
+  private full: Done | undefined = undefined;
+  private idle: { cancel(): void } | undefined = undefined;
+  private keepAliveMs: number | undefined = undefined;
+  private isReferenced = true;
+  private readonly onread: Options["onread"];
+  private unread: Buffer | undefined = undefined;
+  private readonly keepsAlive = (): boolean =>
+    this.connection?.isAwaited === true && (this.isReferenced || this.full !== undefined);
+
+  private declare readonly [owner]: AppProcess;
+
+  constructor(options: Options = {}, proc = currentProcess()!) {
+    const mark = options.highWaterMark;
+    super({
+      allowHalfOpen: options.allowHalfOpen ?? false,
+      // A socket's "close" event has an argument that a stream's lacks, so _destroy emits it.
+      emitClose: false,
+      autoDestroy: true,
+      ...(mark === undefined ? {} : { readableHighWaterMark: mark, writableHighWaterMark: mark }),
+      ...(options.signal === undefined ? {} : { signal: options.signal }),
+    });
+    Object.defineProperty(this, owner, { value: proc });
+    this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
+    this.onread = options.onread;
+    if (this.onread) this.on("resume", () => this.callOnread(Buffer.alloc(0)));
+    noteOpened(this);
+  }
+
+  get localFamily(): string | undefined {
+    return this.remoteFamily;
+  }
+  get _connecting(): boolean {
+    return this.connecting;
+  }
+  get pending(): boolean {
+    return this.connection === undefined || this.connecting;
+  }
+  get readyState(): string {
+    if (this.connecting) return "opening";
+    if (this.connection === undefined || this.destroyed) return "closed";
+    if (this.readable && this.writable) return "open";
+    return this.readable ? "readOnly" : this.writable ? "writeOnly" : "closed";
+  }
+  get bytesWritten(): number {
+    return this.written + this.writableLength;
+  }
+  get _bytesDispatched(): number {
+    return this.written;
+  }
+  get bufferSize(): number {
+    return this.writableLength;
+  }
+
+  connect(...args: unknown[]): this {
+    const [options, listener] = Array.isArray(args[0]) ? (args[0] as [Options, Listener | null]) : readArguments(args);
+    if (listener !== null) this.once("connect", listener);
+    const name = options.host || "localhost";
+    const port = Number(options.port);
+    if (options.path) refuse(`a socket to the path ${options.path} is not simulated; connect to a port of localhost`);
+    if (this[owner].dead) return this;
+    if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
+    this.connecting = true;
+    checkServer(this[owner], name, port);
+    if (options.timeout) this.setTimeout(options.timeout);
+    const peer = this[owner].host.resolve(name, port);
+    if (peer === undefined) {
+      notice(
+        `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
+      );
+      this[owner].soon(() => {
+        const error = unknownHost(name);
+        this.emit("lookup", error, undefined, undefined, name);
+        this.connecting = false;
+        this.destroy(error);
+      });
+      return this;
+    }
+    if (peer === this[owner].host.id && isOfService(port) && !this[owner].host.tcp.listens(port) && isLoopback(name))
+      notice(
+        `nothing listens at ${name}:${port}, as each role has a machine of its own; use the name of a node, or add a role such as ${roleFor(name, port)}`,
+      );
+    const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : this[owner].host.address(peer);
+    this.remotePort = port;
+    const connection = this[owner].host.tcp.connect(peer, port, {
+      connected: this[owner].inContext(() => {
+        if (this.destroyed) return;
+        this.connecting = false;
+        this.setAddresses(peer, address, port, connection.localPort);
+        this.touch();
+        connection.keepAlive(this.keepAliveMs);
+        // As in Node: a reused stream delivers nothing until it has been read once.
+        if (!this.isPaused()) this.read(0);
+        this.emit("connect");
+        this.emit("ready");
+        for (const go of this.waiting.splice(0)) go();
+      }),
+      ...this.receiver(address, port),
+    });
+    this.connection = connection;
+    this[owner].handles.add(this.keepsAlive);
+    if (net.isIP(name) === 0) process.nextTick(() => this.emit("lookup", null, address, 4, name));
+    return this;
+  }
+
+  /** Attaches this socket to an incoming connection. `isDual`: the server listens for IPv6 too, and sees all addresses in that form. */
+  accepted(connection: Connection, isDual: boolean): this {
+    this.connection = connection;
+    this[owner].handles.add(this.keepsAlive);
+    const { peer } = connection;
+    this.setAddresses(
+      peer,
+      peer === this[owner].host.id ? loopback : this[owner].host.address(peer),
+      connection.port,
+      connection.localPort,
+    );
+    if (isDual) {
+      this.remoteAddress = `::ffff:${this.remoteAddress}`;
+      this.localAddress = `::ffff:${this.localAddress}`;
+      this.remoteFamily = "IPv6";
+    }
+    connection.end = { connected: () => {}, ...this.receiver(this.remoteAddress!, connection.port) };
+    return this;
+  }
+
+  private setAddresses(peer: string, address: string, port: number, localPort: number): void {
+    this.remoteAddress = address;
+    this.remotePort = port;
+    this.remoteFamily = "IPv4";
+    this.localAddress = peer === this[owner].host.id ? address : this[owner].host.address(this[owner].host.id);
+    this.localPort = localPort;
+  }
+
+  private receiver(address: string, port: number) {
+    return {
+      data: this[owner].inContext((bytes: Buffer) => {
+        this.bytesRead += bytes.length;
+        this.touch();
+        if (this.onread) this.callOnread(bytes);
+        else if (!this.push(bytes)) this.connection?.pause();
+      }),
+      ended: () => {
+        this.push(null);
+        // As Node does: an end is noticed although nobody reads.
+        if (this.readableLength === 0) this.read(0);
+      },
+      failed: (code: string, during: string) => {
+        const refused = this.connecting;
+        this.connecting = false;
+        this.connection = undefined;
+        this.destroy(refused ? socketError(code, "connect", address, port) : socketError(code, during));
+      },
+      drained: () => {
+        const { full } = this;
+        this.full = undefined;
+        full?.();
+      },
+    };
+  }
+
+  /** With the option `onread`, data goes to its callback instead of the stream. The callback pauses the socket by returning false. */
+  private callOnread(bytes: Buffer): void {
+    const { buffer: given, callback } = this.onread!;
+    let rest = this.unread === undefined ? bytes : Buffer.concat([this.unread, bytes]);
+    while (rest.length > 0 && !this.isPaused()) {
+      const buffer = typeof given === "function" ? given() : given;
+      const count = rest.copy(buffer);
+      rest = rest.subarray(count);
+      if (callback.call(this, count, buffer) === false) this.pause();
+    }
+    this.unread = rest.length === 0 ? undefined : rest;
+    if (this.isPaused()) this.connection?.pause();
+    else this._read();
+  }
+
+  override _read(): void {
+    if (!this[owner].dead) this.connection?.resume();
+  }
+
+  /** As in Node, a socket that has ended because its peer did fails a write with EPIPE. */
+  override write(...args: unknown[]): boolean {
+    if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded) return super.write(...(args as [string]));
+    const error = Object.assign(new Error("This socket has been ended by the other party"), { code: "EPIPE" });
+    const done = args.at(-1);
+    if (typeof done === "function") process.nextTick(done, error);
+    this.destroy(error);
+    return false;
+  }
+
+  override _write(chunk: Buffer | string, encoding: BufferEncoding, done: Done): void {
+    this.send([typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk], done);
+  }
+
+  override _writev(chunks: { chunk: Buffer | string; encoding: BufferEncoding }[], done: Done): void {
+    this.send(
+      chunks.map(({ chunk, encoding }) => (typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk)),
+      done,
+    );
+  }
+
+  private send(chunks: Buffer[], done: Done): void {
+    if (this.connecting) {
+      this.waiting.push(() => this.send(chunks, done));
+      return;
+    }
+    if (this.connection === undefined || this.connection.failure !== undefined || this[owner].dead) {
+      done(socketError(this.connection?.failure ?? "EPIPE", "write"));
+      return;
+    }
+    const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+    this.touch();
+    this.written += bytes.length;
+    // An HTTP response is mutated separately, as a "reply".
+    const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
+    if ((!isAnswer && isMutated(this[owner], "send")) || this.connection.write(bytes)) done();
+    else this.full = done;
+  }
+
+  override _final(done: Done): void {
+    if (this.connecting) {
+      this.waiting.push(() => this._final(done));
+      return;
+    }
+    if (!this[owner].dead) this.connection?.finish();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    this.connecting = false;
+    this.idle?.cancel();
+    const { connection, full } = this;
+    this.connection = undefined;
+    this.full = undefined;
+    this.waiting = [];
+    this[owner].handles.delete(this.keepsAlive);
+    if (!this[owner].dead) connection?.close();
+    full?.(error);
+    done(error);
+    process.nextTick(() => {
+      this.emit("close", error !== null);
+      noteClosed(this);
+    });
+    const server = this._server;
+    if (server === null) return;
+    this._server = null;
+    server._connections--;
+    server._emitCloseIfDrained?.();
+  }
+
+  private touch(): void {
+    if (this.timeout !== undefined && this.timeout > 0) this.watch();
+  }
+
+  private watch(): void {
+    this.idle?.cancel();
+    this.idle = this[owner]
+      .after(this.timeout ?? 0, () => {
+        this.idle = undefined;
+        this.emit("timeout");
+      })
+      .unref();
+  }
+
+  setTimeout(ms: number, listener?: Listener): this {
+    if (this.destroyed) return this;
+    checkDuration("msecs", ms);
+    if (listener !== undefined) checkFunction("callback", listener);
+    this.timeout = ms;
+    this.idle?.cancel();
+    this.idle = undefined;
+    if (ms > 0) this.watch();
+    if (listener !== undefined) {
+      if (ms > 0) this.once("timeout", listener);
+      else this.removeListener("timeout", listener);
+    }
+    return this;
+  }
+
+  setNoDelay(): this {
+    return this;
+  }
+  setKeepAlive(enable = false, delayMs = 0): this {
+    // Linux counts it in seconds, and takes two hours where it is 0.
+    this.keepAliveMs = enable ? Math.floor(delayMs / 1_000) * 1_000 || 7_200_000 : undefined;
+    if (!this.connecting && !this[owner].dead) this.connection?.keepAlive(this.keepAliveMs);
+    return this;
+  }
+  ref(): this {
+    this.isReferenced = true;
+    return this;
+  }
+  unref(): this {
+    this.isReferenced = false;
+    return this;
+  }
+  address(): object {
+    return this.localAddress === undefined ? {} : { address: this.localAddress, port: this.localPort, family: this.localFamily };
+  }
+  resetAndDestroy(): this {
+    if (!this[owner].dead) this.connection?.reset();
+    this.connection = undefined;
+    return this.destroy();
+  }
+  destroySoon(): void {
+    if (this.writable) this.end();
+    if (this.writableFinished) this.destroy();
+    else this.once("finish", () => this.destroy());
+  }
+}
+
 export function makeNet(proc: AppProcess): NetModule {
   const { host } = proc;
   const { tcp } = host;
 
-  class Socket extends Duplex {
-    connecting = false;
-    bytesRead = 0;
-    timeout: number | undefined = undefined;
-    remoteAddress: string | undefined = undefined;
-    remotePort: number | undefined = undefined;
-    remoteFamily: string | undefined = undefined;
-    localAddress: string | undefined = undefined;
-    localPort: number | undefined = undefined;
-    server: unknown = null;
-    _server: ServerParts | null = null;
-    private connection: Connection | undefined = undefined;
-    private written = 0;
-    private waiting: (() => void)[] = [];
-    private full: Done | undefined = undefined;
-    private idle: { cancel(): void } | undefined = undefined;
-    private keepAliveMs: number | undefined = undefined;
-    private isReferenced = true;
-    private readonly onread: Options["onread"];
-    private unread: Buffer | undefined = undefined;
-    private readonly keepsAlive = (): boolean =>
-      this.connection?.isAwaited === true && (this.isReferenced || this.full !== undefined);
-
-    constructor(options: Options = {}) {
-      const mark = options.highWaterMark;
-      super({
-        allowHalfOpen: options.allowHalfOpen ?? false,
-        // A socket's "close" event has an argument that a stream's lacks, so _destroy emits it.
-        emitClose: false,
-        autoDestroy: true,
-        ...(mark === undefined ? {} : { readableHighWaterMark: mark, writableHighWaterMark: mark }),
-        ...(options.signal === undefined ? {} : { signal: options.signal }),
-      });
-      this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
-      this.onread = options.onread;
-      if (this.onread) this.on("resume", () => this.callOnread(Buffer.alloc(0)));
-      noteOpened(this);
-    }
-
-    get localFamily(): string | undefined {
-      return this.remoteFamily;
-    }
-    get _connecting(): boolean {
-      return this.connecting;
-    }
-    get pending(): boolean {
-      return this.connection === undefined || this.connecting;
-    }
-    get readyState(): string {
-      if (this.connecting) return "opening";
-      if (this.connection === undefined || this.destroyed) return "closed";
-      if (this.readable && this.writable) return "open";
-      return this.readable ? "readOnly" : this.writable ? "writeOnly" : "closed";
-    }
-    get bytesWritten(): number {
-      return this.written + this.writableLength;
-    }
-    get _bytesDispatched(): number {
-      return this.written;
-    }
-    get bufferSize(): number {
-      return this.writableLength;
-    }
-
-    connect(...args: unknown[]): this {
-      const [options, listener] = Array.isArray(args[0]) ? (args[0] as [Options, Listener | null]) : readArguments(args);
-      if (listener !== null) this.once("connect", listener);
-      const name = options.host || "localhost";
-      const port = Number(options.port);
-      if (options.path) refuse(`a socket to the path ${options.path} is not simulated; connect to a port of localhost`);
-      if (proc.dead) return this;
-      if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
-      this.connecting = true;
-      checkServer(proc, name, port);
-      if (options.timeout) this.setTimeout(options.timeout);
-      const peer = host.resolve(name, port);
-      if (peer === undefined) {
-        notice(
-          `there is no host "${name}" in the simulated network; use the name of a node, or add a role such as ${roleFor(name, port)}`,
-        );
-        proc.soon(() => {
-          const error = unknownHost(name);
-          this.emit("lookup", error, undefined, undefined, name);
-          this.connecting = false;
-          this.destroy(error);
-        });
-        return this;
-      }
-      if (peer === host.id && isOfService(port) && !tcp.listens(port) && isLoopback(name))
-        notice(
-          `nothing listens at ${name}:${port}, as each role has a machine of its own; use the name of a node, or add a role such as ${roleFor(name, port)}`,
-        );
-      const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : host.address(peer);
-      this.remotePort = port;
-      const connection = tcp.connect(peer, port, {
-        connected: proc.inContext(() => {
-          if (this.destroyed) return;
-          this.connecting = false;
-          this.setAddresses(peer, address, port, connection.localPort);
-          this.touch();
-          connection.keepAlive(this.keepAliveMs);
-          // As in Node: a reused stream delivers nothing until it has been read once.
-          if (!this.isPaused()) this.read(0);
-          this.emit("connect");
-          this.emit("ready");
-          for (const go of this.waiting.splice(0)) go();
-        }),
-        ...this.receiver(address, port),
-      });
-      this.connection = connection;
-      proc.handles.add(this.keepsAlive);
-      if (net.isIP(name) === 0) process.nextTick(() => this.emit("lookup", null, address, 4, name));
-      return this;
-    }
-
-    /** Attaches this socket to an incoming connection. `isDual`: the server listens for IPv6 too, and sees all addresses in that form. */
-    accepted(connection: Connection, isDual: boolean): this {
-      this.connection = connection;
-      proc.handles.add(this.keepsAlive);
-      const { peer } = connection;
-      this.setAddresses(peer, peer === host.id ? loopback : host.address(peer), connection.port, connection.localPort);
-      if (isDual) {
-        this.remoteAddress = `::ffff:${this.remoteAddress}`;
-        this.localAddress = `::ffff:${this.localAddress}`;
-        this.remoteFamily = "IPv6";
-      }
-      connection.end = { connected: () => {}, ...this.receiver(this.remoteAddress!, connection.port) };
-      return this;
-    }
-
-    private setAddresses(peer: string, address: string, port: number, localPort: number): void {
-      this.remoteAddress = address;
-      this.remotePort = port;
-      this.remoteFamily = "IPv4";
-      this.localAddress = peer === host.id ? address : host.address(host.id);
-      this.localPort = localPort;
-    }
-
-    private receiver(address: string, port: number) {
-      return {
-        data: proc.inContext((bytes: Buffer) => {
-          this.bytesRead += bytes.length;
-          this.touch();
-          if (this.onread) this.callOnread(bytes);
-          else if (!this.push(bytes)) this.connection?.pause();
-        }),
-        ended: () => {
-          this.push(null);
-          // As Node does: an end is noticed although nobody reads.
-          if (this.readableLength === 0) this.read(0);
-        },
-        failed: (code: string, during: string) => {
-          const refused = this.connecting;
-          this.connecting = false;
-          this.connection = undefined;
-          this.destroy(refused ? socketError(code, "connect", address, port) : socketError(code, during));
-        },
-        drained: () => {
-          const { full } = this;
-          this.full = undefined;
-          full?.();
-        },
-      };
-    }
-
-    /** With the option `onread`, data goes to its callback instead of the stream. The callback pauses the socket by returning false. */
-    private callOnread(bytes: Buffer): void {
-      const { buffer: given, callback } = this.onread!;
-      let rest = this.unread === undefined ? bytes : Buffer.concat([this.unread, bytes]);
-      while (rest.length > 0 && !this.isPaused()) {
-        const buffer = typeof given === "function" ? given() : given;
-        const count = rest.copy(buffer);
-        rest = rest.subarray(count);
-        if (callback.call(this, count, buffer) === false) this.pause();
-      }
-      this.unread = rest.length === 0 ? undefined : rest;
-      if (this.isPaused()) this.connection?.pause();
-      else this._read();
-    }
-
-    override _read(): void {
-      if (!proc.dead) this.connection?.resume();
-    }
-
-    /** As in Node, a socket that has ended because its peer did fails a write with EPIPE. */
-    override write(...args: unknown[]): boolean {
-      if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded) return super.write(...(args as [string]));
-      const error = Object.assign(new Error("This socket has been ended by the other party"), { code: "EPIPE" });
-      const done = args.at(-1);
-      if (typeof done === "function") process.nextTick(done, error);
-      this.destroy(error);
-      return false;
-    }
-
-    override _write(chunk: Buffer | string, encoding: BufferEncoding, done: Done): void {
-      this.send([typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk], done);
-    }
-
-    override _writev(chunks: { chunk: Buffer | string; encoding: BufferEncoding }[], done: Done): void {
-      this.send(
-        chunks.map(({ chunk, encoding }) => (typeof chunk === "string" ? Buffer.from(chunk, encoding) : chunk)),
-        done,
-      );
-    }
-
-    private send(chunks: Buffer[], done: Done): void {
-      if (this.connecting) {
-        this.waiting.push(() => this.send(chunks, done));
-        return;
-      }
-      if (this.connection === undefined || this.connection.failure !== undefined || proc.dead) {
-        done(socketError(this.connection?.failure ?? "EPIPE", "write"));
-        return;
-      }
-      const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-      this.touch();
-      this.written += bytes.length;
-      // An HTTP response is mutated separately, as a "reply".
-      const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
-      if ((!isAnswer && isMutated(proc, "send")) || this.connection.write(bytes)) done();
-      else this.full = done;
-    }
-
-    override _final(done: Done): void {
-      if (this.connecting) {
-        this.waiting.push(() => this._final(done));
-        return;
-      }
-      if (!proc.dead) this.connection?.finish();
-      done();
-    }
-
-    override _destroy(error: Error | null, done: Done): void {
-      this.connecting = false;
-      this.idle?.cancel();
-      const { connection, full } = this;
-      this.connection = undefined;
-      this.full = undefined;
-      this.waiting = [];
-      proc.handles.delete(this.keepsAlive);
-      if (!proc.dead) connection?.close();
-      full?.(error);
-      done(error);
-      process.nextTick(() => {
-        this.emit("close", error !== null);
-        noteClosed(this);
-      });
-      const server = this._server;
-      if (server === null) return;
-      this._server = null;
-      server._connections--;
-      server._emitCloseIfDrained?.();
-    }
-
-    private touch(): void {
-      if (this.timeout !== undefined && this.timeout > 0) this.watch();
-    }
-
-    private watch(): void {
-      this.idle?.cancel();
-      this.idle = proc
-        .after(this.timeout ?? 0, () => {
-          this.idle = undefined;
-          this.emit("timeout");
-        })
-        .unref();
-    }
-
-    setTimeout(ms: number, listener?: Listener): this {
-      if (this.destroyed) return this;
-      checkDuration("msecs", ms);
-      if (listener !== undefined) checkFunction("callback", listener);
-      this.timeout = ms;
-      this.idle?.cancel();
-      this.idle = undefined;
-      if (ms > 0) this.watch();
-      if (listener !== undefined) {
-        if (ms > 0) this.once("timeout", listener);
-        else this.removeListener("timeout", listener);
-      }
-      return this;
-    }
-
-    setNoDelay(): this {
-      return this;
-    }
-    setKeepAlive(enable = false, delayMs = 0): this {
-      // Linux counts it in seconds, and takes two hours where it is 0.
-      this.keepAliveMs = enable ? Math.floor(delayMs / 1_000) * 1_000 || 7_200_000 : undefined;
-      if (!this.connecting && !proc.dead) this.connection?.keepAlive(this.keepAliveMs);
-      return this;
-    }
-    ref(): this {
-      this.isReferenced = true;
-      return this;
-    }
-    unref(): this {
-      this.isReferenced = false;
-      return this;
-    }
-    address(): object {
-      return this.localAddress === undefined
-        ? {}
-        : { address: this.localAddress, port: this.localPort, family: this.localFamily };
-    }
-    resetAndDestroy(): this {
-      if (!proc.dead) this.connection?.reset();
-      this.connection = undefined;
-      return this.destroy();
-    }
-    destroySoon(): void {
-      if (this.writable) this.end();
-      if (this.writableFinished) this.destroy();
-      else this.once("finish", () => this.destroy());
-    }
-  }
+  const sockets = ownOnDemand(Socket, () =>
+    standingFor(
+      Socket,
+      class extends Socket {
+        constructor(options?: Options) {
+          super(options, proc);
+        }
+      },
+    ),
+  );
+  const newSocket = (options: Options): Socket => new (sockets.current())(options, proc);
 
   const listen = function (this: unknown, ...args: unknown[]): unknown {
     const server = this as ServerParts & { _pipeName?: string; _unref?: boolean };
@@ -430,7 +451,7 @@ export function makeNet(proc: AppProcess): NetModule {
         });
         return;
       }
-      const socket = new Socket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(
+      const socket = newSocket({ allowHalfOpen: server.allowHalfOpen ?? false }).accepted(
         connection,
         (options.host ?? "::") === "::",
       );
@@ -490,16 +511,15 @@ export function makeNet(proc: AppProcess): NetModule {
 
   const connect = (...args: unknown[]): Socket => {
     const [options, listener] = readArguments(args);
-    const socket = new Socket(options);
+    const socket = newSocket(options);
     return socket.connect([options, listener]);
   };
   const module = like(net, {
-    Socket: callable(Socket),
-    Stream: callable(Socket),
     Server: callable(standingFor(net.Server, Server)),
     connect,
     createConnection: connect,
     createServer: (...args: unknown[]) => Reflect.construct(Server, args) as Server,
   });
-  return { module, listen, connect };
+  const ownSocket = (): unknown => callable(sockets.own());
+  return { module: withLazy(module, { Socket: ownSocket, Stream: ownSocket }), listen, connect };
 }
