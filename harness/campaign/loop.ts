@@ -139,7 +139,7 @@ function* runBatches(
   const submit = ({ from, to }: Stretch): Pending<Run[] | Tally | undefined> => {
     const seeds = { firstSeed: baseSeed + from, count: to - from, opens: seesAllRuns && from === 0 };
     // Short batches repeat no more seeds than those of the full size would.
-    const once = (timeMs !== undefined || slice) && Math.ceil(submitted / size) * size >= submitted + seeds.count;
+    const once = Math.ceil(submitted / size) * size >= submitted + seeds.count;
     const time = { once, untilMs: submitted <= opening ? undefined : untilMs };
     const task = { kind: "batch", scenario, ...seeds, ...time, bail, twice } as const;
     submitted += seeds.count;

@@ -23,7 +23,7 @@ export interface Pace {
 /** Where a time ends the campaign, a batch is to take about this long, or one run. No job of a queue is meant to be shorter. */
 const briefMs = 200;
 
-/** Each worker gets at least four batches, so that all finish together. */
+/** Each worker gets at least four batches. */
 export function batchSize(count: number, workers: number): number {
   return workers === 0 ? largestBatch : Math.max(1, Math.min(largestBatch, Math.ceil(count / (workers * 4))));
 }
@@ -31,8 +31,10 @@ export function batchSize(count: number, workers: number): number {
 /** For this machine's threads, each of which has its next batch waiting. */
 export function paceOfThreads(count: number, timeMs: number | undefined): Pace {
   return {
-    size({ workers, done, elapsedMs }) {
-      const size = batchSize(count, workers);
+    size({ workers, submitted, done, elapsedMs }) {
+      const whole = batchSize(count, workers);
+      // The last batches are shorter, so that no worker waits long for another.
+      const size = workers < 2 ? whole : Math.min(whole, Math.ceil(Math.max(whole / 8, (count - submitted) / (workers * 2))));
       if (timeMs === undefined) return size;
       return Math.max(1, Math.min(size, Math.floor((briefMs * done) / Math.max(1, workers * elapsedMs))));
     },

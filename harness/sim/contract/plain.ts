@@ -108,17 +108,18 @@ function walkObject(value: object, depth: number): number {
   return hash;
 }
 
-/** Names of fields come again and again, and are found faster than hashed. Emptied when it is full, as a name may be a user's key. */
-const names = new Map<string, number>();
+/** Names of fields come again and again, and are found faster than hashed. Each has one place, by its length and its outer letters. */
+const names = new Array<string>(2_048).fill("");
+const nameHashes = new Int32Array(names.length).fill(hashText(""));
 
 function hashName(name: string): number {
-  let hash = names.get(name);
-  if (hash === undefined) {
-    if (names.size >= 4_096) names.clear();
-    hash = hashText(name) | 0;
-    names.set(name, hash);
+  const { length } = name;
+  const place = length === 0 ? 0 : (name.charCodeAt(0) * 67 + name.charCodeAt(length - 1) * 5 + length * 331) & 2_047;
+  if (names[place] !== name) {
+    names[place] = name;
+    nameHashes[place] = hashText(name);
   }
-  return hash;
+  return nameHashes[place]!;
 }
 
 /** The hash of one field. Hashes are added up, so each is scattered well: swapping two values must change the sum. */

@@ -2,8 +2,8 @@
 
 /** A priority queue. `order` is the sequence number that decides between events of the same time. */
 export class EventQueue<T> {
-  private times = new Float64Array(1024);
-  private orders = new Float64Array(1024);
+  private times = new Float64Array(64);
+  private orders = new Float64Array(64);
   /** Never gets shorter, as shortening an array at every pop would be slow. */
   private readonly items: (T | undefined)[] = [];
   private count = 0;

@@ -249,7 +249,8 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   private drawOrder(to: readonly NodeId[]): readonly NodeId[] {
     if (to.length < 2) return to;
-    const order = to.slice();
+    // The peers are frozen, and `slice` is slow on a frozen array.
+    const order = [...to];
     let key = drawKey(this.deps, this.node);
     for (let last = order.length - 1; last > 0; last--) {
       key = mix(key, last);
