@@ -35,10 +35,8 @@ class Processes {
   readonly #words = new Map<string, number>();
   #next: number;
 
-  constructor(events: Iterable<HistoryEvent>) {
-    let highest = -1;
-    for (const { process } of events) if (typeof process === "number" && process > highest) highest = process;
-    this.#next = highest + 1;
+  constructor(events: readonly HistoryEvent[]) {
+    this.#next = events.reduce((next, { process }) => (typeof process === "number" && process >= next ? process + 1 : next), 0);
   }
 
   numberOf(process: number | string): number {

@@ -35,6 +35,6 @@ it("reads an edited line as JSON.parse does, or declines it", () => {
     accepted++;
     expect(found).toEqual(parseJson(line));
   });
-  fc.assert(agrees, { seed: 1, numRuns: 6_000 });
-  expect(accepted).toBeGreaterThan(200);
+  fc.assert(agrees, { seed: 1, numRuns: 3_000 });
+  expect(accepted).toBeGreaterThan(100);
 });

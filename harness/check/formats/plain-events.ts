@@ -6,12 +6,31 @@
 /** The fields that are read. One that the line lacks is undefined. */
 export type PlainEvent = Record<"process" | "type" | "f" | "key" | "value" | "time" | "index", unknown>;
 
-const [SPACE, QUOTE, COMMA, MINUS, ZERO, NINE, COLON] = [32, 34, 44, 45, 48, 57, 58];
+const [SPACE, QUOTE, COMMA, MINUS, ZERO, NINE] = [32, 34, 44, 45, 48, 57];
 const [OPEN_LIST, BACKSLASH, CLOSE_LIST, LETTER_N, OPEN, CLOSE] = [91, 92, 93, 110, 123, 125];
 /** A number with more digits may not be exact. */
 const mostDigits = 15;
 /** The size of the table of words, a power of two. */
 const places = 4096;
+
+/** What stands before each field's value, as the codes of its characters. */
+const labels = ["process", "type", "f", "key", "value", "time", "index"].map((name) =>
+  Uint8Array.from(`"${name}":`, (letter) => letter.charCodeAt(0)),
+);
+
+/** The place of a label in the table. Its first two letters tell it from the others. */
+const placeOf = (first: number, second: number): number => (first * 3 + second) & 255;
+const fields = new Int8Array(256).fill(-1);
+for (const [field, label] of labels.entries()) fields[placeOf(label[1]!, label[2]!)] = field;
+
+/** The number of the field whose label stands here, or -1. */
+function fieldAt(text: string, at: number): number {
+  const field = fields[placeOf(text.charCodeAt(at + 1), text.charCodeAt(at + 2))]!;
+  if (field === -1) return -1;
+  const label = labels[field]!;
+  for (let i = 0; i < label.length; i++) if (text.charCodeAt(at + i) !== label[i]) return -1;
+  return field;
+}
 
 export class PlainEvents {
   /** The same object for every line. */
@@ -26,18 +45,19 @@ export class PlainEvents {
     let process: unknown, type: unknown, f: unknown, key: unknown, value: unknown, time: unknown, index: unknown;
     let at = from;
     do {
-      const name = this.#scalar(text, at + 1);
-      if (name === undefined || text.charCodeAt(this.#at) !== COLON) return undefined;
-      const found = name === "value" ? this.#scalarOrList(text, this.#at + 1) : this.#scalar(text, this.#at + 1);
+      at += text.charCodeAt(at + 1) === SPACE ? 2 : 1;
+      const field = fieldAt(text, at);
+      if (field === -1) return undefined;
+      at += labels[field]!.length;
+      const found = field === 4 ? this.#scalarOrList(text, at) : this.#scalar(text, at);
       if (found === undefined) return undefined;
-      if (name === "process") process = found;
-      else if (name === "type") type = found;
-      else if (name === "f") f = found;
-      else if (name === "key") key = found;
-      else if (name === "value") value = found;
-      else if (name === "time") time = found;
-      else if (name === "index") index = found;
-      else return undefined;
+      if (field === 0) process = found;
+      else if (field === 1) type = found;
+      else if (field === 2) f = found;
+      else if (field === 3) key = found;
+      else if (field === 4) value = found;
+      else if (field === 5) time = found;
+      else index = found;
       at = this.#at;
     } while (text.charCodeAt(at) === COMMA);
     if (at !== to - 1 || text.charCodeAt(at) !== CLOSE || process === undefined || type === undefined) return undefined;
