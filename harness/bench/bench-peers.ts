@@ -1,10 +1,19 @@
-/** npm run bench:peers: one system of five nodes in seedquake, turmoil, madsim and Stateright (see peers/), in turns. Needs cargo. */
+/**
+ * npm run bench:peers: seedquake and other simulators (see peers/), in turns. Needs cargo. `-- echo` measures only a bare echo among five
+ * nodes, in turmoil, madsim and Stateright. `-- replicate` measures only five nodes with clients, timers and faults, in madsim.
+ */
 
 import { execFileSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { catalogueFrom } from "../project/load.ts";
 import type { Context, Node, NodeId } from "../protocol.ts";
+import { prepare } from "../run/prepare.ts";
+import { runOnce } from "../run/simulate.ts";
+import { loadScenario } from "../scenario/index.ts";
 import { Cluster, roots, setGuards } from "../sim/index.ts";
+import { registry } from "./common.ts";
+import { protocol, scenarioText } from "./replicate.ts";
 
 const [runs, rounds, followers] = [500, 200, 4];
 const messages = runs * rounds * 2 * followers;
@@ -55,24 +64,63 @@ function ownSeconds(): number {
   return (performance.now() - start) / 1_000;
 }
 
-const root = join(import.meta.dirname, "../../..");
-const crate = join(root, "node_modules/.cache/seedquake-peers");
-cpSync(join(root, "harness/bench/peers"), crate, { recursive: true, preserveTimestamps: true });
-execFileSync("cargo", ["build", "--release", "--quiet"], {
-  cwd: crate,
-  stdio: "inherit",
-  env: { ...process.env, RUSTFLAGS: "--cfg madsim" },
-});
-
-const perSecond = (seconds: number): string => `${Math.round(messages / seconds).toLocaleString("en-US")} messages/s`;
-const cold = ownSeconds();
-for (const peer of ["turmoil", "madsim", "stateright"]) {
-  let [own, theirs] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
-  for (let turn = 0; turn < 3; turn++) {
-    theirs = Math.min(theirs, Number(execFileSync(join(crate, "target/release/peers"), [peer, `${runs}`, `${rounds}`])));
-    own = Math.min(own, ownSeconds());
-  }
-  console.log(
-    `${peer}: ${perSecond(theirs)}; seedquake: ${perSecond(own)}, ${(theirs / own).toFixed(2)} times (${(theirs / cold).toFixed(2)} in its first ${runs} runs)`,
-  );
+/** Builds a crate of peers/ outside the sources, and returns the path of its program. */
+function built(folder: string, program: string): string {
+  const root = join(import.meta.dirname, "../../..");
+  const crate = join(root, "node_modules/.cache/seedquake-peers", folder);
+  cpSync(join(root, "harness/bench/peers", folder), crate, { recursive: true, preserveTimestamps: true });
+  const env = { ...process.env, RUSTFLAGS: "--cfg madsim" };
+  execFileSync("cargo", ["build", "--release", "--quiet"], { cwd: crate, stdio: "inherit", env });
+  return join(crate, "target/release", program);
 }
+
+const turns = 3;
+const perSecond = (rate: number): string => `${Math.round(rate).toLocaleString("en-US")} messages/s`;
+
+function echo(): void {
+  const program = built(".", "peers");
+  const cold = ownSeconds();
+  for (const peer of ["turmoil", "madsim", "stateright"]) {
+    let [own, theirs] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+    for (let turn = 0; turn < turns; turn++) {
+      theirs = Math.min(theirs, Number(execFileSync(program, [peer, `${runs}`, `${rounds}`])));
+      own = Math.min(own, ownSeconds());
+    }
+    console.log(
+      `echo, ${peer}: ${perSecond(messages / theirs)}; seedquake: ${perSecond(messages / own)}, ${(theirs / own).toFixed(2)} times (${(theirs / cold).toFixed(2)} in its first ${runs} runs)`,
+    );
+  }
+}
+
+/** Whole runs, with their plans. The two send nearly the same number of messages in a run, so messages a second are compared. */
+async function replicate(): Promise<void> {
+  const program = built("replicate", "replicate");
+  const catalogue = { ...(await catalogueFrom(registry)), protocols: [protocol] };
+  for (const judged of [false, true]) {
+    const prepared = prepare(loadScenario(scenarioText(judged), "replicate.yaml", catalogue), catalogue);
+    let [own, theirs] = [0, 0];
+    for (let turn = 0; turn < turns; turn++) {
+      const [seconds, sent] = String(execFileSync(program, [`${runs}`]))
+        .split(" ")
+        .map(Number);
+      theirs = Math.max(theirs, sent! / seconds!);
+      // A worker sets them once, too.
+      const release = setGuards();
+      const start = performance.now();
+      const made = Array.from({ length: runs }, (_, seed) => runOnce(prepared, seed + 1));
+      own = Math.max(own, (made.reduce((sum, run) => sum + run.messages, 0) * 1_000) / (performance.now() - start));
+      release();
+      if (made.some(({ verdict }) => verdict !== "valid")) throw new Error("a run of the replicated store was not valid");
+    }
+    const how = judged ? "judged" : "not judged";
+    console.log(
+      `replicate, madsim: ${perSecond(theirs)}; seedquake, ${how}: ${perSecond(own)}, ${(own / theirs).toFixed(2)} times`,
+    );
+  }
+}
+
+const sections: Readonly<Record<string, () => void | Promise<void>>> = { echo, replicate };
+const asked = process.argv.slice(2);
+const unknown = asked.find((name) => !Object.hasOwn(sections, name));
+if (unknown !== undefined) throw new Error(`there is no section "${unknown}"; expected ${Object.keys(sections).join(", ")}`);
+for (const name of asked.length > 0 ? asked : Object.keys(sections)) await sections[name]!();

@@ -1,6 +1,6 @@
 /**
- * npm run bench: events and runs a second, each as a ratio to a baseline measured in the same run; where the time goes; start-up; workers.
- * `-- simulation`, `-- start-up` or `-- workers` measures only that section.
+ * npm run bench: events and runs a second, each as a ratio to a baseline measured in the same run; where the time goes; start-up; workers; the queue.
+ * `-- simulation`, `-- start-up`, `-- workers` or `-- queue` measures only that section.
  */
 
 import { execFileSync } from "node:child_process";
@@ -17,6 +17,7 @@ import { EventQueue } from "../sim/core/queue.ts";
 import { Cluster, roots, setGuards } from "../sim/index.ts";
 import { judged, registry, row } from "./common.ts";
 import { Pinger } from "./ping.ts";
+import { queue } from "./queue.ts";
 import { startUp } from "./start-up.ts";
 import { workers } from "./workers.ts";
 
@@ -166,7 +167,7 @@ function share(part: number, whole: number): string {
   return `${((part * 100) / whole).toFixed(0)} %`;
 }
 
-const sections: Readonly<Record<string, () => void | Promise<void>>> = { simulation, "start-up": startUp, workers };
+const sections: Readonly<Record<string, () => void | Promise<void>>> = { simulation, "start-up": startUp, workers, queue };
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { part: { type: "string" } } });
 if (values.part !== undefined) console.log(await parts[values.part as keyof typeof parts]());
