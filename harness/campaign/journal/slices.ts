@@ -9,7 +9,7 @@ export interface Shard {
   readonly of: number;
 }
 
-/** What came of some runs of a campaign, all of one slice or one job of a queue. Indexes count from the campaign's first run. */
+/** What came of some runs of a campaign, all of one slice unless they come from a queue. Indexes count from the campaign's first run. */
 export interface Entry {
   readonly from: number;
   /** Not included. */

@@ -1,18 +1,19 @@
-/** Combines finished runs into entries of the journal: one for each slice, or one a second while a slice takes longer. */
+/** Combines finished runs into entries of the journal: one for each slice, or more while a slice takes long. */
 
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { type CampaignTotals, emptyTotals } from "../totals.ts";
 import { type Entry, sliceOf } from "./slices.ts";
 
-/** A killed process loses at most the runs of this long. */
-const flushEveryMs = 1_000;
+/** A killed process loses the runs of this long, or of this share of its time. So the journal of a whole night stays small enough to read. */
+const [flushEveryMs, lostShare] = [1_000, 1 / 50];
 
 export class JournalWriter {
   private readonly prepared: Prepared;
   private readonly append: (entry: Entry) => void;
   private pending: { from: number; to: number; digest: string; ends: boolean; part: CampaignTotals } | undefined;
   private writtenMs = 0;
+  private begunMs: number | undefined;
 
   constructor(prepared: Prepared, append: (entry: Entry) => void) {
     this.prepared = prepared;
@@ -29,13 +30,18 @@ export class JournalWriter {
   }
 
   /** Runs that were added up elsewhere. */
-  addEntry(entry: Entry): void {
-    this.flush();
-    this.append(entry);
+  addEntry({ from, to, ends, digest, part }: Entry): void {
+    if (this.pending?.to !== from) this.flush();
+    this.pending ??= { from, to, digest, ends, part: emptyTotals(this.prepared) };
+    this.pending.part.merge(part);
+    this.pending.to = to;
+    this.pending.ends = ends;
   }
 
   flushIfDue(nowMs: number): void {
-    if (nowMs - this.writtenMs < flushEveryMs && !this.isSliceComplete()) return;
+    this.begunMs ??= nowMs;
+    const everyMs = Math.max(flushEveryMs, (nowMs - this.begunMs) * lostShare);
+    if (nowMs - this.writtenMs < everyMs && !this.isSliceComplete()) return;
     this.flush();
     this.writtenMs = nowMs;
   }

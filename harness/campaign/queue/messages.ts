@@ -18,8 +18,9 @@ export const keys = {
   presence: (id: string): string => `${prefix}:${id}:presence`,
   /** A list of `Result`. */
   results: (id: string): string => `${prefix}:${id}:results`,
-  /** What a worker of BullMQ makes again after its queue was removed. */
-  leftovers: (id: string): string[] => ["meta", "events", "stalled-check"].map((name) => `${prefix}:${id}:${name}`),
+  /** What a worker makes again after its queue was removed. */
+  leftovers: (id: string): string[] =>
+    ["meta", "events", "stalled-check", "results", "presence"].map((name) => `${prefix}:${id}:${name}`),
 } as const;
 
 /** How often both sides renew what they have written. */

@@ -115,13 +115,13 @@ function resultIn(folder: string) {
   };
 }
 
-/** Waits until the journal has some more entries than now. */
-async function progressIn(folder: string): Promise<void> {
+/** Waits until the journal has so many more entries than now. The first of all has the runs that the coordinator makes. */
+async function progressIn(folder: string, more = 2): Promise<void> {
   const journal = join(folder, "reports/journal.jsonl");
   const lines = (): number => (existsSync(journal) ? readFileSync(journal, "utf8").split("\n").length : 2);
   const before = lines();
   await until(
-    () => lines() >= before + 2,
+    () => lines() >= before + more,
     () => "the journal to grow",
   );
 }
@@ -141,7 +141,7 @@ describe.runIf(isThere).concurrent("a campaign on a queue", () => {
     await first.kill();
 
     const second = seedquake(here, `run toy.yaml ${queue} --resume`);
-    await progressIn(here);
+    await progressIn(here, 1);
     await redis.kill();
     await second.says("cannot be reached");
     await startRedis(here, `--port ${port}`);

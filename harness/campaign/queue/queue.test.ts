@@ -66,12 +66,13 @@ describe("a worker", () => {
   });
 });
 
-it("makes jobs of five seconds, and shorter ones towards the end of the runs or of the time", () => {
-  const sizeOf = (count: number, timeMs: number | undefined, submitted: number, elapsedMs: number): number => {
+it("makes jobs of five seconds, and shorter ones towards the end of the runs or of the time, and longer ones for thousands of threads", () => {
+  const sizeOf = (count: number, timeMs: number | undefined, submitted: number, elapsedMs: number, workers = 10): number => {
     const pace = paceOfQueue(count, timeMs);
     pace.learn!({ tookMs: 100, part: { runs: 10 } } as Tally);
-    return pace.size({ workers: 10, submitted, done: submitted, elapsedMs });
+    return pace.size({ workers, submitted, done: submitted, elapsedMs });
   };
   expect([sizeOf(1e6, undefined, 0, 0), sizeOf(1e6, undefined, 1e6 - 3_000, 0)]).toEqual([500, 100]);
   expect([sizeOf(1e15, 3.6e6, 0, 0), sizeOf(1e15, 3.6e6, 0, 3.6e6 - 100)]).toEqual([500, 20]);
+  expect(sizeOf(1e15, undefined, 0, 0, 4_000)).toBe(2_000);
 });
