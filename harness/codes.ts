@@ -8,6 +8,10 @@ export const codes = [
   // Verdicts of a campaign
   "linearizable",
   "anomaly",
+  "as-if-serial",
+  "no-server-errors",
+  "matches-schema",
+  "idempotent",
   "invariant",
   "liveness",
   "violation-not-found",
@@ -32,6 +36,7 @@ export const codes = [
   "cannot-host",
   "too-hard-to-check",
   "overloaded",
+  "differs-from-itself",
   "beyond-what-it-bears",
   "interrupted",
   "determinism",

@@ -41,6 +41,7 @@ const lower = [
   "scenario",
   "worlds",
   "workloads",
+  "api",
   "checkers",
   "faults",
   "check",
@@ -64,7 +65,9 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   sim: ["text", "protocol.ts"],
   faults: ["sim", "text", "protocol.ts"],
   checkers: ["check", "sim", "text", "protocol.ts"],
-  workloads: ["checkers", "check", "text", "protocol.ts"],
+  // The list of workloads has the one of api/, which is written against their interface.
+  api: ["workloads/workload.ts", "workloads/timed.ts", "checkers", "sim/model/trace.ts", "text", "protocol.ts"],
+  workloads: ["api/workload.ts", "checkers", "check", "text", "protocol.ts"],
   // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
   worlds: ["scenario/scenario.ts", "workloads", "checkers", "faults", "sim", "text", "protocol.ts"],
   scenario: lower,

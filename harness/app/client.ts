@@ -4,6 +4,7 @@ import type { ClientContext, ClientPolicy, Request } from "../protocol.ts";
 import { CannotHostError } from "../sim/contract/breach.ts";
 import type { App, Operation } from "./define.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
+import { isRequest, longestStepMs, operateApi, type Surroundings } from "./requests/operate.ts";
 import { getReady, type Readiness } from "./starting/readiness.ts";
 import type { Segment } from "./tcp.ts";
 import { causes, explain } from "./telling/errors.ts";
@@ -12,20 +13,31 @@ import { notice } from "./telling/notices.ts";
 /** How long a client waits after an error before it goes on, in ms. */
 const pauseMs = 50;
 
+/** What a client needs for the workload `api`. */
+export type ForApi = Pick<Surroundings, "portOf" | "skipIds">;
+
 export class ClientMachine extends Machine {
   override readonly isClient = true;
   private readonly client: ClientContext<Segment>;
   private readonly policy: ClientPolicy;
   private readonly readiness: Readiness | undefined;
+  private readonly forApi: ForApi | undefined;
   private open = 0;
   private request: Request | undefined;
 
   /** `readiness`: given if the app has `ready` or `setup`. */
-  constructor(ctx: ClientContext<Segment>, options: MachineOptions, policy: ClientPolicy, readiness?: Readiness) {
+  constructor(
+    ctx: ClientContext<Segment>,
+    options: MachineOptions,
+    policy: ClientPolicy,
+    readiness?: Readiness,
+    forApi?: ForApi,
+  ) {
     super(ctx, options);
     this.client = ctx;
     this.policy = policy;
     this.readiness = readiness;
+    this.forApi = forApi;
   }
 
   protected override loaded(): void {
@@ -52,7 +64,7 @@ export class ClientMachine extends Machine {
   }
 
   private operate(request: Request): void {
-    const { proc, client } = this;
+    const { proc, client, forApi } = this;
     const app = (this.exports as { readonly default?: App } | undefined)?.default;
     if (proc === undefined || app === undefined) {
       client.fail(request, "the client's process is down");
@@ -68,8 +80,9 @@ export class ClientMachine extends Machine {
       say();
     };
     const controller = new AbortController();
-    const timer = proc.after(this.policy.timeoutMs, () => {
-      answer(() => client.giveUp(request, `no answer within ${this.policy.timeoutMs} ms`, { timedOut: true }));
+    const timeoutMs = forApi === undefined || isRequest(request.op as Operation) ? this.policy.timeoutMs : longestStepMs;
+    const timer = proc.after(timeoutMs, () => {
+      answer(() => client.giveUp(request, `no answer within ${timeoutMs} ms`, { timedOut: true }));
       controller.abort(new DOMException("The client has given up", "TimeoutError"));
     });
     const nodes = (role?: string): readonly string[] => client.nodes(role);
@@ -98,7 +111,9 @@ export class ClientMachine extends Machine {
     };
     let result: unknown;
     try {
-      result = app.operate(request.op as Operation, asked);
+      const op = request.op as Operation;
+      result =
+        forApi === undefined ? app.operate!(op, asked) : operateApi(op, { ...forApi, proc, app, signal: controller.signal });
     } catch (error) {
       failed(error);
       return;

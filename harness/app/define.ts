@@ -124,6 +124,14 @@ export interface Operation {
   readonly [field: string]: unknown;
 }
 
+/** What a flow or the log-in is given. */
+export interface Visit {
+  /** The user's name: "ann", "bob" ... */
+  readonly user: string;
+  /** As the global `fetch`, for a path of the app. It adds the user's cookies and the headers of `login`, and follows no redirect. */
+  fetch(path: string, init?: RequestInit): Promise<Response>;
+}
+
 /** Maps fact names to patterns. A matching line states that fact, with the named groups as its data. */
 export type Facts = Readonly<Record<string, RegExp>>;
 
@@ -146,9 +154,19 @@ export interface App<Op = Operation, Session = unknown> {
    * Performs one operation on the app, and returns the result in the form that the workload's model expects. Runs in a
    * simulated client process, where module state persists between operations.
    * If it throws, the outcome is unknown. Two errors mean that the operation definitely did not happen: `NotDone`, and
-   * ECONNREFUSED if the client had sent nothing yet.
+   * ECONNREFUSED if the client had sent nothing yet. The workload `api` needs no `operate`.
    */
-  operate(op: Op, asked: Asked<Session>): Promise<unknown> | unknown;
+  operate?(op: Op, asked: Asked<Session>): Promise<unknown> | unknown;
+  /**
+   * For the workload `api`: signs a user up and logs in. It returns the headers that the user's requests then carry; cookies are kept
+   * without that. It is run once for each user, and the requests that it made are sent in every run.
+   */
+  login?(visit: Visit): Promise<Readonly<Record<string, string>> | undefined> | Promise<void>;
+  /**
+   * For the workload `api`: things that a user does, each a few requests. A flow is run alone and without faults, and the requests that it
+   * made are then sent in other combinations, with the ids and tokens of each run.
+   */
+  readonly flows?: Readonly<Record<string, (visit: Visit) => unknown>>;
   /**
    * Finds facts in the lines that programs print, and in the requests that they answer (`POST /add {"by":3} -> 200 {"count":4}`):
    * `{ leader: /^leader of term (?<term>\d+)/ }`. Invariants and `when` use facts. A fact's name is also a goal for `reach`, and a target

@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ClientContext, Context } from "../protocol.ts";
+import type { ClientContext, Context, NodeId } from "../protocol.ts";
 import { programsIn, type System } from "../worlds/world.ts";
 import { starts } from "./bundling/starts.ts";
-import { ClientMachine } from "./client.ts";
+import { ClientMachine, type ForApi } from "./client.ts";
 import { services } from "./databases/index.ts";
 import { makeSetups } from "./databases/migration.ts";
 import type { Server } from "./databases/service.ts";
@@ -32,6 +32,8 @@ export interface HostedApp {
   readonly name: string;
   readonly description: string;
   readonly timeoutMs: number;
+  /** Whether its file has `operate`. */
+  readonly operates: boolean;
   /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
   readonly client: string;
   readonly roles: readonly (HostedRole | HostedService)[];
@@ -79,10 +81,13 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   );
   const mask = maskOf(own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file)))));
   let definition: App | undefined;
-  let run: ReturnType<Hosting["begin"]> | undefined;
+  let run: (ReturnType<Hosting["begin"]> & { readonly isApi: boolean; readonly onBoot: (node: NodeId) => void }) | undefined;
   const world = worldOfApp({
     mask,
-    begin: (clients) => (run = { readiness: new Readiness(clients), waits: isAwaited(definition!) }),
+    begin({ scenario, workload }, onBoot) {
+      run = { readiness: new Readiness(scenario.clients), waits: isAwaited(definition!), isApi: workload.name === "api", onBoot };
+      return run;
+    },
   });
   const refuses = (fault: string, role: string): string | undefined =>
     fault === "fail-over" && servers.get(role)?.canFailOver !== true
@@ -123,6 +128,10 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
       ...(role?.args === undefined ? {} : { argv: role.args }),
     };
   };
+  const forApi: ForApi = {
+    portOf: (host) => run?.readiness.ports.get(host)?.(),
+    skipIds: (proc) => Promise.all([...servers].map(([role, server]) => server.skipIds?.(proc, role))),
+  };
   return programsIn(
     { ...world, refuses },
     {
@@ -149,6 +158,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
         if (server !== undefined)
           return new ServiceMachine(ctx as Context<Segment>, server, {
             ...shared,
+            onBoot: run?.onBoot,
             env: () => ({}),
             image: server.image ?? empty,
           });
@@ -159,7 +169,8 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
           missed: warnOfMissed(ctx.role, root, from),
         };
         const image = setup === undefined ? all.image : afterSetup(ctx, { ...all, ...setup, program: programOf(setup.program) });
-        const machine = new Machine(ctx as Context<Segment>, { ...all, image });
+        const machine = new Machine(ctx as Context<Segment>, { ...all, image, onBoot: run?.onBoot });
+        run?.readiness.ports.set(ctx.id, () => machine.port);
         if (ctx.role === hosted.roles[0]!.name && !ctx.spares.includes(ctx.id))
           run?.readiness.servers.set(ctx.id, () => machine.isUp);
         return machine;
@@ -173,7 +184,9 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
             role: policy.role ?? hosted.roles[0]!.name,
           },
           run?.waits === true ? run.readiness : undefined,
+          run?.isApi === true ? forApi : undefined,
         ),
+      workloads: hosted.operates ? [] : ["api"],
       invariants: [starts],
       goals: hosted.facts,
       // A fact named like a role gets no selector, so that the name still targets the role.

@@ -50,6 +50,8 @@ export interface MachineOptions {
   /** The initial contents of the disk. */
   readonly image: Image;
   readonly timeoutMs?: number;
+  /** Called whenever the program starts. */
+  readonly onBoot?: ((node: NodeId) => void) | undefined;
   /** The further names of all roles. */
   readonly hosts?: readonly HostName[];
   /** Hides the values of `envFile`. */
@@ -257,6 +259,12 @@ export class Machine implements Node<Segment>, Host {
     return this.finished !== undefined;
   }
 
+  /** The port that the variable PORT names, if the process listens on it, or else the first on which it does. */
+  get port(): number | undefined {
+    const { ports } = this.tcp;
+    return (ports.length > 1 ? ports.find((port) => String(port) === this.options.env()["PORT"]) : undefined) ?? ports[0];
+  }
+
   /** Whether its process has begun to listen, or has done its work. */
   get isUp(): boolean {
     return this.proc?.hasListened === true || this.isFinished;
@@ -360,6 +368,7 @@ export class Machine implements Node<Segment>, Host {
 
   protected boot(): void {
     this.starts++;
+    this.options.onBoot?.(this.id);
     this.finished = undefined;
     const { program, env, argv = [], entry = `${home}/main.js`, missed } = this.options;
     const loop = new EventLoop(() => this.elapsed());

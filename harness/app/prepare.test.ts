@@ -39,7 +39,9 @@ it.each([
 
 it("names the field that is missing", async () => {
   const roles = 'roles: { api: { entry: "../src/server.ts" } }';
-  await expect(prepareApp("counter", app(roles))).rejects.toThrow("counter: the app has no function `operate`");
+  await expect(prepareApp("counter", app(`${roles}, flows: { buy: "/buy" }`))).rejects.toThrow(
+    'expected a function as "buy", found a string',
+  );
   await expect(prepareApp("counter", app(`roles: { api: {} }, ${operate}`))).rejects.toThrow("the role api has no `entry`");
   await expect(prepareApp("counter", app(operate))).rejects.toThrow("counter: the app has no `roles`");
   await expect(prepareApp("counter", app(`${roles}, ${operate}`))).resolves.toMatchObject({ programs: [{}, {}, {}] });

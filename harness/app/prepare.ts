@@ -86,6 +86,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
     name,
     description: definition.description ?? "",
     timeoutMs: definition.timeoutMs ?? defaultClientMs,
+    operates: typeof definition.operate === "function",
     client: client.name,
     roles,
     facts: Object.keys(definition.facts ?? {}),
@@ -184,7 +185,17 @@ async function bundleSetup(whose: string, setup: unknown, options: BundleOptions
   });
 }
 
-const appFields = ["description", "roles", "ready", "setup", "operate", "facts", "timeoutMs"] as const satisfies (keyof App)[];
+const appFields = [
+  "description",
+  "roles",
+  "ready",
+  "setup",
+  "operate",
+  "login",
+  "flows",
+  "facts",
+  "timeoutMs",
+] as const satisfies (keyof App)[];
 const roleFields = [
   "entry",
   "env",
@@ -199,7 +210,13 @@ const roleFields = [
 ] as const satisfies (keyof AppRole)[];
 
 /** @throws BundleError */
-function checkFields(name: string, { roles, facts = {}, ready, setup }: App): void {
+function checkFields(name: string, { roles, facts = {}, ready, setup, login, flows = {} }: App): void {
+  for (const [flow, run] of Object.entries({ ...flows, login })) {
+    if (run === undefined || typeof run === "function") continue;
+    throw new BundleError(
+      `${name}: expected a function as "${flow}", found a ${typeof run}; write async ${flow}({ fetch, user }) { ... }`,
+    );
+  }
   for (const [field, value] of Object.entries({ ready, setup })) {
     if (value === undefined || typeof value === "function") continue;
     throw new BundleError(

@@ -75,6 +75,11 @@ export class TcpStack implements Stack {
     return true;
   }
 
+  /** The ports on which the process listens, in the order in which it began to. */
+  get ports(): number[] {
+    return [...this.listeners.keys()].filter((port) => typeof port === "number");
+  }
+
   listens(port: number): boolean {
     return this.listeners.has(port);
   }

@@ -4,7 +4,7 @@ import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
 import { simulate } from "../worlds/simulated.ts";
-import type { World } from "../worlds/world.ts";
+import type { Setup, World } from "../worlds/world.ts";
 import { watchActs } from "./acts.ts";
 import { withSenders } from "./databases/senders.ts";
 import { type Mask, masked } from "./starting/env-files.ts";
@@ -33,7 +33,7 @@ const mostEffects = 500_000;
 /** What one app adds to the world. */
 export interface Hosting {
   /** Called before the machines of a run are made. Returns what they will report to, and whether the run must wait for them. */
-  readonly begin: (clients: readonly NodeId[]) => { readonly readiness: Readiness; readonly waits: boolean };
+  readonly begin: (setup: Setup, onBoot: (node: NodeId) => void) => { readonly readiness: Readiness; readonly waits: boolean };
   readonly mask?: Mask | undefined;
 }
 
@@ -48,9 +48,10 @@ export function worldOfApp(hosting?: Hosting): World {
       let seen: ReturnType<typeof watchActs> | undefined;
       let app: ReturnType<Hosting["begin"]> | undefined;
       let readyAtUs: number | undefined;
-      const begin = (): void => {
+      const boots: { readonly node: NodeId; readonly atUs: number }[] = [];
+      const begin = (cluster: Cluster): void => {
         seen = watchActs(survey, mutation);
-        app = hosting?.begin(setup.scenario.clients);
+        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }));
       };
       const start = (cluster: Cluster): void => {
         if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
@@ -64,10 +65,11 @@ export function worldOfApp(hosting?: Hosting): World {
         plan,
         seed,
         { ...options, observer: later, budgets },
-        { begin, start, finalReads: true },
+        { begin, start, finalReads: true, listens: (node) => app?.readiness.ports.get(node)?.() !== undefined },
       );
       const told = {
         ...recording,
+        restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
         ...(readyAtUs !== undefined && { readyAtUs }),
         trace: options.trace === true ? withSenders(withTranscript(recording.trace)) : [],
         mutationSeen: seen?.(),

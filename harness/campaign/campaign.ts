@@ -36,6 +36,8 @@ export interface Campaign {
   readonly failures: readonly Failure[];
   /** Invariants whose monitors observed no fact, message or answer in any run; absent when there is none. */
   readonly silent?: readonly string[];
+  /** What checkers want the user to know, such as which operations of an API were never answered with success. */
+  readonly notes?: readonly string[];
   /** In how many runs more durable state was destroyed than the protocol tolerates, and what was in the first of them. */
   readonly exceeded?: { readonly runs: number; readonly seed: number; readonly sentence: string };
   /**

@@ -59,6 +59,7 @@ export interface TotalsData {
   /** Absent in journals of the first release. */
   readonly silent?: readonly (readonly [string, SilentRuns])[];
   readonly facts?: readonly string[];
+  readonly notes?: readonly string[];
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
   readonly withoutExtras?: Readonly<Answers>;
@@ -94,6 +95,7 @@ export class CampaignTotals {
   private readonly silentRuns = new Map<string, SilentRuns>();
   /** Names of facts that were stated in runs with a silent monitor. */
   readonly facts = new Set<string>();
+  private readonly notes = new Set<string>();
   private high = 0;
   private low = 0;
 
@@ -129,6 +131,7 @@ export class CampaignTotals {
     if (run.exceeded !== undefined) this.addExceeded({ runs: 1, seed: run.seed, sentence: run.exceeded });
     for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });
     for (const fact of run.facts ?? []) this.facts.add(fact);
+    for (const note of run.notes ?? []) this.notes.add(note);
     if (run.violation !== undefined) this.addFailures(shapeKey(run.violation), { first: run, others: [], count: 1 });
   }
 
@@ -159,6 +162,7 @@ export class CampaignTotals {
     if (part.exceeded !== undefined) this.addExceeded(part.exceeded);
     for (const [check, silent] of part.silent ?? []) this.addSilent(check, silent);
     for (const fact of part.facts ?? []) this.facts.add(fact);
+    for (const note of part.notes ?? []) this.notes.add(note);
     for (const [name, kind] of part.kinds) this.addFailures(name, kind);
   }
 
@@ -179,6 +183,7 @@ export class CampaignTotals {
       ...(this.behaviours && { behaviours: this.behaviours.data() }),
       digest: this.digest,
       kinds: [...this.kinds],
+      ...(this.notes.size > 0 && { notes: [...this.notes] }),
       ...(unjudged === undefined ? {} : { unjudged }),
       ...(exceeded === undefined ? {} : { exceeded }),
       ...(this.silentRuns.size === 0 ? {} : { silent: [...this.silentRuns], facts: [...this.facts] }),
@@ -215,6 +220,7 @@ export class CampaignTotals {
     | "digest"
     | "exceeded"
     | "silent"
+    | "notes"
   > {
     const silent = this.silent.map(({ check }) => check);
     return {
@@ -231,6 +237,7 @@ export class CampaignTotals {
       digest: this.digest,
       ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
       ...(silent.length === 0 ? {} : { silent }),
+      ...(this.notes.size > 0 && { notes: [...this.notes].sort() }),
     };
   }
 

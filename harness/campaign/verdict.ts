@@ -141,9 +141,11 @@ function verdictOf(
 }
 
 /** What `seedquake explain` explains of a violation. */
-export function codeOf({ family, code, data }: Violation): Code | undefined {
+export function codeOf({ family, check, code, data }: Violation): Code | undefined {
   if (family !== "contract" && family !== "checker") return family;
-  return data?.["anomaly"] === undefined ? codes.find((one) => one === code) : "anomaly";
+  return data?.["anomaly"] === undefined
+    ? (codes.find((one) => one === code) ?? codes.find((one) => family === "checker" && one === check))
+    : "anomaly";
 }
 
 const ppmOf = (part: number, whole: number): number => (whole === 0 ? 0 : Math.floor((part * 1_000_000) / whole));

@@ -4,6 +4,7 @@ import type { Anomaly } from "../check/anomaly.ts";
 import type { Code } from "../codes.ts";
 import type { ViolationData } from "../protocol.ts";
 import type { Op, Recording } from "./recording.ts";
+import type { Reruns } from "./reruns.ts";
 
 /** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
 export interface Violation {
@@ -41,6 +42,8 @@ export interface Evidence {
 }
 
 export type Finding = {
+  /** What the user should know whatever the verdict, such as what was left untested. Sentences without a stop. */
+  readonly notes?: readonly string[];
   /** Called only for a run that is reported, since evidence may cost more than the verdict. */
   readonly evidence?: () => Evidence;
   /** How old the reads had to be allowed to be, in microseconds, where that was measured. */
@@ -58,13 +61,16 @@ export interface Checker<Subject = Recording> {
   readonly name: string;
   /** What it demands, in a sentence. */
   readonly demands: string;
+  /** It also judges the scenarios that name this other checker. */
+  readonly comesWith?: string;
   /** It judges only scenarios that name it under `check:`. */
   readonly onRequest?: true;
   /** What is asked of each server once the time to settle is over, given the workload's settings. Each gets the field `replica`. */
   lastReads?(settings: unknown): readonly Op[];
   /** The same checker for a scenario that bounds the figure which it measures, in microseconds. */
   bounded?(mostUs: number): Checker<Subject>;
-  judge(subject: Subject): Finding;
+  /** `reruns` is given with the recording of a scenario's run. */
+  judge(subject: Subject, reruns?: Reruns): Finding;
 }
 
 /** A finding as a traced run keeps it. Plain data. */

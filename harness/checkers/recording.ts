@@ -76,6 +76,8 @@ export interface Recording {
   readonly endUs: number;
   /** Absent if the run did not come to the heal. */
   readonly settled?: Settled | undefined;
+  /** When a program was started again, after a fault or by its machine. */
+  readonly restarts?: readonly { readonly node: NodeId; readonly atUs: number }[];
   /** What ended the run early: an invariant, a breach of the contract, or a budget. */
   readonly stop?: Stop | undefined;
   /** That more durable state was destroyed than the system tolerates, in a sentence without a stop. */

@@ -15,6 +15,7 @@ import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../sce
 import { programPaths } from "../scenario/user-files.ts";
 import { importing } from "../sim/index.ts";
 import type { Workload } from "../workloads/workload.ts";
+import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { finishedImport } from "./foreign-code.ts";
 import { importModule } from "./import-module.ts";
@@ -31,6 +32,7 @@ interface OwnModule {
   readonly fault?: Fault;
   readonly selector?: Selector;
   readonly invariant?: Invariant;
+  readonly document?: unknown;
 }
 const kinds = ["protocol", "workload", "fault", "selector", "invariant"] as const;
 
@@ -38,6 +40,7 @@ const kinds = ["protocol", "workload", "fault", "selector", "invariant"] as cons
 export async function bundleUserModules(files: readonly string[], isLive = false): Promise<OwnFiles | undefined> {
   const names: Record<string, Record<string, string>> = {};
   const found = new Map<string, string>();
+  const documents = new Map<string, string>();
   for (const file of files) {
     const text = existsSync(file) ? readFileSync(file, "utf8") : "";
     const texts = textsOf(text);
@@ -49,11 +52,13 @@ export async function bundleUserModules(files: readonly string[], isLive = false
         `${file}: expected the path of a program from this scenario, found ${bare}; write ./${bare}`,
         "own-file",
       );
-    for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one))) {
+    const data = documentPaths(text);
+    for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one) || data.has(one))) {
       // A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory.
       const places = [resolve(dirname(file), written), resolve(written)];
       // A program that is not built yet is missed only when it is to run.
-      const path = places.find((candidate) => existsSync(candidate)) ?? (ownPath.test(written) ? undefined : places[0]);
+      const path =
+        places.find((candidate) => existsSync(candidate)) ?? (ownPath.test(written) || data.has(written) ? undefined : places[0]);
       if (path === undefined) {
         const line = text.slice(0, text.indexOf(written)).split("\n").length;
         const looked = [...new Set(places.map(canonical))].join(" and at ");
@@ -66,14 +71,23 @@ export async function bundleUserModules(files: readonly string[], isLive = false
       }
       const name = canonical(path);
       found.set(name, own.includes(written) ? `${asProgram}${path}` : path);
+      if (data.has(written) && !documents.has(realpathSync(path))) {
+        const document = await readDocument(name, path, data.get(written)!).catch((error: unknown) => {
+          throw error instanceof DocumentError ? new UserModuleError(error.message, "own-file") : error;
+        });
+        documents.set(realpathSync(path), `export const document = JSON.parse(${JSON.stringify(JSON.stringify(document))});`);
+      }
       names[file] = { ...names[file], [written]: name };
     }
   }
   if (found.size === 0) return undefined;
-  const apps = await prepareApps(found, isLive);
+  const apps = await prepareApps(
+    new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
+    isLive,
+  );
   const bundled = await bundle(
     [...found].sort(([a], [b]) => (a < b ? -1 : 1)),
-    apps,
+    new Map([...documents, ...[...apps].map(([path, { module }]) => [path, module] as const)]),
   );
   // The bundle imports seedquake by its address, which differs from one checkout to the next.
   const code = bundled.code.replaceAll(new URL("../../", import.meta.url).href, "");
@@ -153,7 +167,11 @@ async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean):
   return apps;
 }
 
-async function bundle(found: readonly (readonly [name: string, path: string])[], apps: Apps = new Map()): Promise<Bundle> {
+/** `modules`: the text that stands in the place of a file, by its real path. */
+async function bundle(
+  found: readonly (readonly [name: string, path: string])[],
+  modules: ReadonlyMap<string, string> = new Map(),
+): Promise<Bundle> {
   const contents = [
     'import "seedquake:begin";',
     ...found.map(
@@ -178,7 +196,7 @@ async function bundle(found: readonly (readonly [name: string, path: string])[],
       // Otherwise esbuild reports paths relative to the working directory at the time when it was first loaded.
       absWorkingDir: process.cwd(),
       logLevel: "silent",
-      plugins: [makeAppPlugin(apps), ourselves, filePlaces(transform)],
+      plugins: [standIns(modules), ourselves, filePlaces(transform)],
     });
     const code = outputFiles.find(({ path }) => path.endsWith(".mjs"))!.text;
     const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as Bundle["map"];
@@ -217,8 +235,8 @@ async function importBundle<Exports>(url: string): Promise<Readonly<Record<strin
   }
 }
 
-/** In the place of an app's file: the module that makes a protocol of it. */
-function makeAppPlugin(apps: Apps): Plugin {
+/** In the place of an app's file: the module that makes a protocol of it. In that of a file of data: one that exports it. */
+function standIns(modules: ReadonlyMap<string, string>): Plugin {
   return {
     name: "seedquake-apps",
     setup({ onResolve, onLoad }) {
@@ -228,10 +246,10 @@ function makeAppPlugin(apps: Apps): Plugin {
         namespace: "program",
         pluginData: path,
       }));
-      onLoad({ filter: /./, namespace: "program" }, ({ pluginData }) => ({ contents: apps.get(pluginData)!.module }));
+      onLoad({ filter: /./, namespace: "program" }, ({ pluginData }) => ({ contents: modules.get(pluginData)! }));
       onLoad({ filter: /./, namespace: "file" }, ({ path }) => {
-        const app = apps.get(path);
-        return app && { contents: app.module, loader: "js" };
+        const contents = modules.get(path);
+        return contents === undefined ? undefined : { contents, loader: "js" };
       });
     },
   };
@@ -282,7 +300,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
       const wrong = findShapeError(kind, module[kind]);
       if (wrong !== undefined) throw new UserModuleError(`${name}: ${wrong}`, "own-export");
     }
-    if (here.length > 0) continue;
+    if (here.length > 0 || module.document !== undefined) continue;
     const source = existsSync(name) ? readFileSync(name, "utf8") : "";
     // A file without exports is bundled as if it had a default one.
     const exported = Object.keys(module).filter((key) => key !== "default" || source.includes("export default"));

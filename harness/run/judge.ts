@@ -4,6 +4,7 @@ import type { Checker, Evidence, Finding, Judgement } from "../checkers/checker.
 import { contract, invariants } from "../checkers/invariants.ts";
 import { liveness } from "../checkers/liveness.ts";
 import type { Recording } from "../checkers/recording.ts";
+import type { Reruns } from "../checkers/reruns.ts";
 import { figuresOf } from "../observe/figures.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -20,13 +21,16 @@ export function judgeRun(
   seed: number,
   plan: Plan,
   recording: Recording,
-  findingOf = (checker: Checker): Finding => checker.judge(recording),
+  reruns: Reruns,
+  findingOf = (checker: Checker): Finding => checker.judge(recording, reruns),
 ): Run {
   const { history, exceeded, settled, endUs, messages = noMessages, silent = [], goals = [], facts = [] } = recording;
   const staleness: number[] = [];
+  const notes: string[] = [];
   const finding = verdictOf(prepared, plan, recording, (checker) => {
     const found = findingOf(checker);
     if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
+    notes.push(...(found.notes ?? []));
     return found;
   });
   const figures = figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs);
@@ -50,15 +54,16 @@ export function judgeRun(
     ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
     effects,
     goals: [...goals].sort(),
+    ...(notes.length > 0 && { notes }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };
 }
 
 /** For a run that is reported, every checker is asked, and gives its evidence. */
-export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, recording: Recording): TracedRun {
-  const findings = new Map(prepared.checkers.map((checker) => [checker, checker.judge(recording)]));
-  const run = judgeRun(prepared, seed, plan, recording, (checker) => findings.get(checker) ?? checker.judge(recording));
+export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, recording: Recording, reruns: Reruns): TracedRun {
+  const findings = new Map(prepared.checkers.map((checker) => [checker, checker.judge(recording, reruns)]));
+  const run = judgeRun(prepared, seed, plan, recording, reruns, (checker) => findings.get(checker) ?? checker.judge(recording));
   const judgements = [...findings].flatMap(([{ name }, finding]): Judgement[] => {
     const sentence = finding.verdict === "invalid" ? finding.violation.sentence : (finding.sentence ?? "");
     return finding.evidence === undefined

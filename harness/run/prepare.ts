@@ -10,9 +10,11 @@ import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { measureLead, postponed } from "./lead.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
-import { enumeratedEffect, rootSeed, scenarioOfSeed, strategyOf } from "./seeds.ts";
+import { rerunsOf } from "./reruns.ts";
+import { enumeratedEffect, enumerates, rootSeed, scenarioOfSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
-import { type Planner, planner } from "./strategies/index.ts";
+import { Chance } from "./strategies/chance.ts";
+import { type Planner, planner, replacesFaults } from "./strategies/index.ts";
 import { Census, type Profile } from "./strategies/profile.ts";
 import type { Site } from "./strategies/strategy.ts";
 
@@ -38,7 +40,6 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   const checkers = checkersOf(workload)
     .filter(({ name }) => scenario.check.includes(name))
     .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
-  const draw = planDrawer(scenario, catalogue);
   const drawn = (seed: number): Plan => draw(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
   // Strategies plan as if the system were ready at time 0.
   let measuredUs: number | undefined;
@@ -60,16 +61,19 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
       ...(scenario.promises ?? []).map((shape) => promise(shape)),
     ],
     world,
+    documents: catalogue.documents,
     checkers,
     linearizable: checkers.some(({ name }) => name === linearizability),
-    plan: (seed) => scenario.explicit?.plan ?? postponed(plans.plan(seed), leadUs()),
+    plan: (seed) => scenario.explicit?.plan ?? postponed(aimed(prepared, plans.plan(seed), seed), leadUs()),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   if (scenario.fewest !== undefined)
     return { ...prepared, plan: plansBySize(scenario, catalogue, shared), covered: () => undefined };
+  const reruns = rerunsOf(withoutPlantedBug(prepared), record);
+  const draw = planDrawer(scenario, catalogue, reruns);
   const site: Site = {
     scenario,
-    source: planSource(scenario, catalogue),
+    source: planSource(scenario, catalogue, reruns),
     traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
     survivesWithout: clusterOf(scenario, catalogue).survivesWithout ?? {},
     hasMachines: world.runs === "app",
@@ -108,6 +112,15 @@ function plansBySize(scenario: Scenario, catalogue: Catalogue, shared: DryRuns):
     if (!prepared.has(size)) prepared.set(size, prepareSharing(drawn, catalogue, bySize.get(size)!));
     return prepared.get(size)!.plan(seed);
   };
+}
+
+/** Not where a strategy chose its faults from a dry run of the very plan. */
+function aimed({ scenario, workload, faults }: Prepared, plan: Plan, seed: number): Plan {
+  if (workload.aim === undefined || replacesFaults(strategyOf(scenario)) || enumerates(scenario)) return plan;
+  const timed = plan.faults.filter(({ fault, moment }) => moment === undefined && faults.get(fault)?.ordinary !== true);
+  const chance = new Chance("aim", seed);
+  const times = timed.map(({ atUs }) => atUs).sort((a, b) => a - b);
+  return { ...plan, operations: workload.aim(plan.operations, times, (most) => chance.between(0, most)) };
 }
 
 /**

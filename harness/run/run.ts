@@ -35,6 +35,8 @@ export interface Run {
   /** By the planned fault's id: how often it really had an effect. A planned fault without one is listed with 0. */
   readonly effects: Readonly<Record<string, number>>;
   readonly goals: readonly string[];
+  /** What checkers want the user to know, such as what was left untested; absent when there is nothing. */
+  readonly notes?: readonly string[];
   /** Invariants whose monitors observed nothing; absent when there is none. */
   readonly silent?: readonly SilentCheck[];
   /** Names of the facts that were stated; only beside `silent`. */

@@ -6,6 +6,7 @@ import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
 import type { Heartbeat, WorldOptions } from "../worlds/world.ts";
 import { judgeRun, judgeTraced } from "./judge.ts";
 import type { Prepared } from "./prepared.ts";
+import { rerunsOf } from "./reruns.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { rootSeed, scenarioOfSeed } from "./seeds.ts";
 
@@ -66,13 +67,15 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
 export function runOnce(prepared: Prepared, seed: number, options: RunOptions = {}): Run {
   const plan = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan });
-  return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording);
+  const reruns = rerunsOf(prepared, record, { ...options, seed, plan });
+  return (prepared.world.repeats ? judgeRun : judgeTraced)(prepared, seed, plan, recording, reruns);
 }
 
 /** Runs a seed and keeps its trace, history, states and evidence. Where runs repeat, its digest equals that of `runOnce`. */
 export function runTraced(prepared: Prepared, seed: number, options: RunOptions = {}): TracedRun {
   const plan = options.plan ?? prepared.plan(seed);
-  return judgeTraced(prepared, seed, plan, record(prepared, seed, { ...options, plan, trace: true }));
+  const recording = record(prepared, seed, { ...options, plan, trace: true });
+  return judgeTraced(prepared, seed, plan, recording, rerunsOf(prepared, record, { ...options, seed, plan }));
 }
 
 /** A failing run with its trace: the one that it kept, or that of running it again. */
@@ -89,5 +92,6 @@ export interface MutatedRun {
 export function runMutated(prepared: Prepared, seed: number, mutation: Mutation, options: RunOptions = {}): MutatedRun {
   const plan = options.plan ?? prepared.plan(seed);
   const recording = record(prepared, seed, { ...options, plan, mutation });
-  return { run: judgeRun(prepared, seed, plan, recording), seen: recording.mutationSeen! };
+  const reruns = rerunsOf(prepared, record, { ...options, seed, plan, mutation });
+  return { run: judgeRun(prepared, seed, plan, recording, reruns), seen: recording.mutationSeen! };
 }

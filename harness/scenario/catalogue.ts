@@ -14,6 +14,8 @@ export interface Catalogue {
   readonly faults: readonly Fault[];
   /** The user's own invariants. They judge only the scenarios that name them. */
   readonly invariants?: readonly Invariant[];
+  /** The contents of the files of data that workloads name, such as OpenAPI documents, by their paths. */
+  readonly documents?: Readonly<Record<string, unknown>>;
   /** Where the user's own modules come from, when there are any. */
   readonly own?: OwnFiles;
 }

@@ -63,7 +63,10 @@ export function compileChecks(
         : `the workload ${workload.name} ${check === linearizability ? "has no model" : "does not offer it"}`;
     report(path, "check-does-not-apply", `"${check}" cannot judge this scenario, because ${lack}; remove it`);
   });
-  return named;
+  const along = checkers.filter(
+    ({ name, comesWith }) => comesWith !== undefined && named.includes(comesWith) && !named.includes(name),
+  );
+  return [...named, ...along.map(({ name }) => name)];
 }
 
 /** The goals that the runs must reach, and those that they are not meant to. The protocol defines which there are. */

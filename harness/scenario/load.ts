@@ -234,9 +234,15 @@ function compile(
     report(
       ["workload", serving],
       "workload-not-served",
-      `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
+      worldOf(protocol).runs === "app"
+        ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api`
+        : `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
       "key",
     );
+  }
+  if (workload.script !== undefined && !worldOf(protocol).repeats) {
+    const message = `the workload ${serving} runs the app many times over and needs each run to repeat, so it works in the simulator only; choose another workload`;
+    report(["workload", serving], "workload-not-served", message, "key");
   }
   for (const problem of workload.check(settings))
     report(["workload", serving, ...problem.path], problem.code ?? "wrong-value", problem.message);

@@ -15,6 +15,8 @@ export interface OwnModules {
     readonly fault?: Fault;
     readonly selector?: Selector;
     readonly invariant?: Invariant;
+    /** The contents of a file of data. */
+    readonly document?: unknown;
   };
 }
 
@@ -45,8 +47,8 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
   // A protocol that supports "queue" supports every workload of that name, also a user's own.
   const allWorkloads = [...catalogue.workloads, ...workloads.map(({ workload }) => workload)];
   const serving = (protocol: Protocol): readonly string[] =>
-    // An app answers what its file makes of an operation: that may be any.
-    worldOf(protocol).runs === "app"
+    // An app answers what its file makes of an operation: that may be any. One without `operate` lists those that need none.
+    worldOf(protocol).runs === "app" && protocol.workloads.length === 0
       ? allWorkloads.map(({ name }) => name)
       : [
           ...protocol.workloads,
@@ -64,6 +66,7 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
       ...all.flatMap(([name, { fault }]) => (fault === undefined ? [] : [nameFaultByPath(fault, name)])),
     ],
     invariants: all.flatMap(([name, { invariant }]) => (invariant === undefined ? [] : [{ ...invariant, name }])),
+    documents: Object.fromEntries(all.flatMap(([name, { document }]) => (document === undefined ? [] : [[name, document]]))),
     own: files,
   };
 }

@@ -307,6 +307,11 @@ export class Cluster implements FaultTarget {
     this.loop.finished = true;
   }
 
+  /** After `finish`: events are handled again. */
+  goOn(): void {
+    this.loop.finished = false;
+  }
+
   /** Ends the run from outside, with a breach of the contract. */
   halt({ check, sentence, ...details }: Pick<Stop, "check" | "sentence" | "code" | "data">): void {
     this.recorder.halt("contract", check, sentence, details);

@@ -5,20 +5,11 @@ import type { z } from "zod";
 import type { Model } from "../check/model.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { Op } from "../checkers/recording.ts";
+import type { PlannedOperation, Reruns, Script } from "../checkers/reruns.ts";
 import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
 
-/** One operation of a plan. Plain JSON. */
-export interface PlannedOperation {
-  /** Unique in the plan, stable when others are removed: "o17". */
-  readonly id: string;
-  readonly client: NodeId;
-  /** Earliest virtual time; later when the client is still busy. */
-  readonly atUs: number;
-  readonly op: Op;
-}
-
-export type { Op };
+export type { Op, PlannedOperation };
 
 /** How an operation appears in history.jsonl. */
 export interface HistoryFields {
@@ -42,8 +33,16 @@ export interface Workload<Settings = unknown> {
   check(
     settings: Settings,
   ): readonly { readonly path: readonly (string | number)[]; readonly code?: Code; readonly message: string }[];
-  /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... */
-  draw(settings: Settings, clients: readonly NodeId[]): fc.Arbitrary<readonly PlannedOperation[]>;
+  /** The operations of one run: their count as stated, sorted by time, ids o1, o2 ... `reruns` may be used once a value is generated. */
+  draw(settings: Settings, clients: readonly NodeId[], reruns?: Reruns): fc.Arbitrary<readonly PlannedOperation[]>;
+  /** Moves operations so that they are under way when faults begin. `draw` gives a whole number from 0 to `most`. */
+  aim?(
+    operations: readonly PlannedOperation[],
+    faultsAtUs: readonly number[],
+    draw: (most: number) => number,
+  ): readonly PlannedOperation[];
+  /** For operations that depend on earlier answers: it has clients perform them, and takes the place of `probes`. */
+  script?(settings: Settings, operations: readonly PlannedOperation[]): Script;
   /**
    * Fresh operations by which a client shows after the heal that everything works again: each must be answered. `round`
    * counts from 0 and makes written values unique.

@@ -1,13 +1,14 @@
 /** The simulator as a world: start, faults, heal, settle. Pure and synchronous: the same seed gives the same run. */
 
 import type { Op, RecordedOperation, Recording } from "../checkers/recording.ts";
-import type { ClusterView } from "../protocol.ts";
+import type { ClusterView, NodeId } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
 import { scheduleFaults } from "./schedule-faults.ts";
 import { settle } from "./settle.ts";
+import { playScript } from "./stage.ts";
 import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
 
 /** The faults of apps, and what a protocol has in their place. */
@@ -32,11 +33,13 @@ export const simulated: World = {
 /** What a world that builds on the simulator does differently. */
 export interface Variation {
   /** Called once the cluster stands, before it boots. */
-  readonly begin?: () => void;
+  readonly begin?: (cluster: Cluster) => void;
   /** Called after the boot. It may run the cluster until the system is ready; what is planned for an earlier time begins then. */
   readonly start?: (cluster: Cluster) => void;
   /** Makes the cluster, instead of the simulator's own. */
   readonly cluster?: (options: ClusterOptions) => Cluster;
+  /** Whether the program of a server takes requests. Default: as soon as it is up. */
+  readonly listens?: (node: NodeId) => boolean;
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
 }
@@ -48,19 +51,31 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
   const cluster = createCluster(setup, plan, seed, options, variation.cluster);
   const release = setup.protocol.surround?.() ?? setGuards();
   try {
-    variation.begin?.();
+    variation.begin?.(cluster);
     cluster.boot();
     variation.start?.(cluster);
     if (options.untilReady === true) return recordingOf(setup, plan, cluster, undefined);
     if (plan.healAtUs < cluster.nowUs) plan = { ...plan, healAtUs: cluster.nowUs };
-    for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
+    const script = options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
+    if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
     const endFaults = scheduleFaults(setup, cluster, plan);
-    cluster.runUntil(plan.healAtUs);
-    if (cluster.stop !== undefined) return recordingOf(setup, plan, cluster, undefined);
-    endFaults();
-    cluster.heal();
-    cluster.dropBacklog();
-    const settled = settle(setup, cluster, variation.finalReads === true);
+    const heal = (): void => {
+      endFaults();
+      cluster.heal();
+    };
+    let settled: ReturnType<typeof settle> | undefined;
+    if (script !== undefined) {
+      const { listens = () => true } = variation;
+      settled = playScript(setup, cluster, script, { healAtUs: plan.healAtUs, heal, listens, recorded: recordedOperation });
+    } else {
+      cluster.runUntil(plan.healAtUs);
+      if (cluster.stop === undefined) {
+        heal();
+        cluster.dropBacklog();
+        settled = settle(setup, cluster, variation.finalReads === true);
+      }
+    }
+    if (settled === undefined) return recordingOf(setup, plan, cluster, undefined);
     cluster.end(settled.unanswered.length > 0 || exceededTolerance(setup, plan, cluster) !== undefined);
     return recordingOf(setup, plan, cluster, settled);
   } catch (error) {

@@ -1,6 +1,7 @@
 /** What a world is: it runs a plan and returns a recording. Everything above it works the same in every world. */
 
 import type { Recording } from "../checkers/recording.ts";
+import type { Script } from "../checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
@@ -71,6 +72,8 @@ export interface WorldOptions {
   readonly trace?: boolean;
   /** Ends the run when the system is ready for clients, and records that time as `readyAtUs`. */
   readonly untilReady?: boolean;
+  /** Directs the clients, in the place of the plan's operations. */
+  readonly script?: Script;
   readonly budgets?: Budgets;
   /** Whether a trace names the lines of protocol code that its effects come from; default true. */
   readonly sites?: boolean;

@@ -99,7 +99,8 @@ export function simplerOperations(search: Search): void {
     const planned = search.operation(id)!;
     search.prepared.workload.simpler(planned.op).some((op) => search.accepts(search.withOperation({ ...planned, op })));
   }
-  plainNames(search);
+  // The operations of a script refer to each other, so their fields cannot be renamed one by one.
+  if (search.prepared.workload.script === undefined) plainNames(search);
 }
 
 /** Simplifies the keys and values of operations: uses fewer distinct strings, and renumbers integers from 1. */

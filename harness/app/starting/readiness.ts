@@ -15,6 +15,8 @@ const lookEveryMs = 5;
 export class Readiness {
   /** The servers of the clients' role, each with whether it listens or has done its work. */
   readonly servers = new Map<NodeId, () => boolean>();
+  /** The port on which each server listens now. */
+  readonly ports = new Map<NodeId, () => number | undefined>();
   /** What each client's `setup` has returned. It outlives the client's process, as a second sign-up under one name would be refused. */
   readonly sessions = new Map<NodeId, unknown>();
   readonly clients: readonly NodeId[];

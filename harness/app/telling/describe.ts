@@ -39,11 +39,6 @@ export function readDefinition(program: Program): App {
   if (typeof app.roles !== "object" || app.roles === null) {
     throw new Error('the app has no `roles`; write which programs run, as in roles: { api: { entry: "../src/server.ts" } }');
   }
-  if (typeof app.operate !== "function") {
-    throw new Error(
-      "the app has no function `operate`; write how a client performs one operation, as in async operate(op, { servers }) { ... }",
-    );
-  }
   return app as App;
 }
 

@@ -63,7 +63,7 @@ async function operate({ id, op, only }: Question & { readonly ask: "operate" })
     say({
       id,
       outcome: "ok",
-      output: (await app.operate(op as Operation, { ...common, servers: chosen, signal, session })) ?? null,
+      output: (await app.operate!(op as Operation, { ...common, servers: chosen, signal, session })) ?? null,
     });
   } catch (error) {
     // A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived.

@@ -176,6 +176,7 @@ export function campaignLines(
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
+  lines.push(...(campaign.notes ?? []).map((note) => `  note: ${visible(note)}`));
   if (verbose)
     lines.push(
       ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? [], forecastSentence(campaign) ?? []]

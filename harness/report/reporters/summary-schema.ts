@@ -139,6 +139,10 @@ const campaign = z.looseObject({
     .looseObject({ runs: count, seed: count, sentence: z.string() })
     .describe("More durable state was destroyed than the protocol tolerates: the number of such runs, and details of the first")
     .optional(),
+  notes: z
+    .array(z.string())
+    .describe("What was left untested or uncompared, such as operations of an API that never succeeded")
+    .optional(),
   digest: z.string().describe("Of all runs: equal digests, equal campaigns"),
   failures: z.array(failure),
   timing: z.looseObject({ wallMs: z.number(), workers: count }).describe("The wall clock: different each time"),

@@ -114,6 +114,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     thoroughness,
     forecast,
     exceeded,
+    notes: campaign.notes,
     digest,
     failures: failures.map((failure) => ({
       ...failureFields(failure, reported.get(failure)!, setting),

@@ -4,6 +4,7 @@
  */
 
 import * as fc from "fast-check";
+import type { Reruns } from "../../checkers/reruns.ts";
 import type { Cluster, Fault, Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";
@@ -21,10 +22,14 @@ export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbi
  * Draws the plan of each run from a source of whole numbers in 0..2^32-1. Create it once for a scenario and call it once for each run.
  * `index`: the effect that a fault with "every effect" hits in this run (default: the first).
  */
-export function planDrawer(scenario: Scenario, catalogue: Catalogue): (next: () => number, index?: number) => Plan {
+export function planDrawer(
+  scenario: Scenario,
+  catalogue: Catalogue,
+  reruns?: Reruns,
+): (next: () => number, index?: number) => Plan {
   const { explicit } = scenario;
   if (explicit !== undefined) return () => explicit.plan;
-  const draw = createDrawer(scenario, catalogue);
+  const draw = createDrawer(scenario, catalogue, reruns);
   return (next, index) => draw(randomFrom(next), index);
 }
 
@@ -45,13 +50,13 @@ export interface PlanSource {
   lasting(next: () => number, item: string): number | undefined;
 }
 
-export function planSource(scenario: Scenario, catalogue: Catalogue): PlanSource {
+export function planSource(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns): PlanSource {
   const workload = workloadOf(scenario, catalogue);
   const cluster = clusterOf(scenario, catalogue);
   const items = new Map(scenario.faults.map((item) => [item.id, prepareFault(item, faultOf(item.fault, catalogue), cluster)]));
   return {
     operations: (next, clients, settings = scenario.workload.settings) =>
-      workload.draw(settings, clients).generate(randomFrom(next), undefined).value,
+      workload.draw(settings, clients, reruns).generate(randomFrom(next), undefined).value,
     params: (next, item) => items.get(item)!.params.generate(randomFrom(next), undefined).value,
     extreme(id, params) {
       const { fault, item } = items.get(id)!.item;
@@ -94,11 +99,11 @@ function* shrinkList<T>(list: readonly T[]): Generator<readonly T[]> {
   }
 }
 
-function createDrawer(scenario: Scenario, catalogue: Catalogue): (random: fc.Random, index?: number) => Plan {
+function createDrawer(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns): (random: fc.Random, index?: number) => Plan {
   const workload = workloadOf(scenario, catalogue);
   const { settings } = scenario.workload;
   const withinUs = workload.withinUs(settings);
-  const operations = workload.draw(settings, scenario.clients);
+  const operations = workload.draw(settings, scenario.clients, reruns);
   const cluster = clusterOf(scenario, catalogue);
   const items = scenario.faults.map((item) => prepareFault(item, faultOf(item.fault, catalogue), cluster));
 

@@ -9,6 +9,7 @@ import type { Server } from "../service.ts";
 import { Database } from "./database.ts";
 import type { Engine } from "./engine/engine.ts";
 import { promote, Replica } from "./replica.ts";
+import { skipSequences } from "./sequences.ts";
 import type { Frozen } from "./workshop.ts";
 
 export type Replication = "none" | "asynchronous" | "synchronous";
@@ -24,6 +25,7 @@ export function serverOf(engine: Engine, { started, image, walEnd }: Frozen, por
   return {
     canFailOver: replication !== "none",
     image,
+    skipIds: skipSequences,
     start(proc, isPromoted) {
       const { host } = proc;
       const { files } = host;

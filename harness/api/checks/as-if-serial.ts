@@ -1,0 +1,176 @@
+/**
+ * as-if-serial: the app is its own specification. A run must give the answers, and leave the state, of some order in which the same app takes
+ * its requests one at a time (Burckhardt et al., Line-Up, PLDI 2010). Every doubt ends as "unknown", never as a violation.
+ */
+
+import type { Checker, Finding } from "../../checkers/checker.ts";
+import type { Recording } from "../../checkers/recording.ts";
+import type { Reruns } from "../../checkers/reruns.ts";
+import { type Call, describeCall } from "../call.ts";
+import { surveyOf } from "../requests/survey.ts";
+import { scriptOf } from "../script.ts";
+import { isListed, type Settings, staleForUs } from "../settings.ts";
+import { placeOf } from "./compare.ts";
+import { compareAnswers, idsOf } from "./match.ts";
+import { type Observed, observe, overlaps } from "./observed.ts";
+import { type Attempt, budget, type Result, Search } from "./search.ts";
+import { describeUnsteady, explanationOf } from "./sentences.ts";
+
+/** How often the closest order is repeated before a violation is stated. A refusal that comes at random needs more tries to show. */
+const repetitions = { usual: 2, refused: 12 } as const;
+
+export const asIfSerial: Checker = {
+  name: "as-if-serial",
+  demands: "Requests give the answers, and leave the state, of some order in which the same app takes them one at a time.",
+  judge(recording, reruns) {
+    if (reruns === undefined)
+      return {
+        verdict: "unknown",
+        code: "too-hard-to-check",
+        sentence: "as-if-serial needs the app, and cannot judge a history alone",
+      };
+    const notes = reruns.isDrawn ? surveyOf(reruns).notes : [];
+    if (reruns.isDrawn && reruns.operations.length === 0) {
+      const sentence = `no request that changes something was answered with success${notes.length === 0 ? "" : `; ${notes[0]}`}`;
+      return { verdict: "unknown", code: "not-answered", sentence, notes: notes.slice(1) };
+    }
+    // The contract and liveness speak of a run that did not come to its end.
+    if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { verdict: "valid", notes };
+    const observed = withoutExempt(observe(recording, reruns.operations), reruns.settings as Settings);
+    const search = new Search(reruns, observed);
+    const finding = findingOf(recording, reruns, observed, search);
+    const learned = [...search.volatile].map(
+      (place) =>
+        `${place.replace(/ \.(.*)/, (_, field) => (field === "" ? "" : `: ${field}`))} differs from run to run, and is not compared`,
+    );
+    return { ...finding, notes: [...notes, ...learned] };
+  },
+};
+
+/** Nothing is known of the state once an operation that need not be atomic has been interrupted. */
+function withoutExempt(observed: Observed, { exempt }: Settings): Observed {
+  const { requests, restarts } = observed;
+  const isBroken = (one: (typeof requests)[number]): boolean =>
+    one.fate === "lost" || one.answer?.status === 503 || requests.some((other) => overlaps(one, other));
+  const first = requests.find((one) => isListed(exempt, one.call.f) && isBroken(one));
+  if (first === undefined) return observed;
+  const isBefore = ({ guessUs }: { readonly guessUs: number }): boolean => guessUs < first.fromUs;
+  return {
+    requests: requests.filter((one) => isBefore(one) && one.call.group !== (first.call.group ?? -1)),
+    restarts: restarts.filter(isBefore),
+    last: [],
+  };
+}
+
+const closestOf = (attempts: readonly Attempt[], { requests, last }: Observed): Attempt => {
+  const progress = ({ order, mismatch: { asked, steps, differences } }: Attempt): number =>
+    (asked.fate === "last"
+      ? requests.length + last.indexOf(asked)
+      : order.slice(0, steps - 1).filter((step) => !step.isOptional && "call" in step).length) +
+    (differences.length > 0 ? 0.5 : 0);
+  return attempts.reduce((best, one) => (progress(one) > progress(best) ? one : best));
+};
+
+function findingOf(recording: Recording, reruns: Reruns, observed: Observed, search: Search): Finding {
+  const settings = reruns.settings as Settings;
+  const explains = (result: Result): boolean => result.order !== undefined;
+  const valid: Finding = { verdict: "valid" };
+  let usual = search.explain(observed, "usual");
+  if (explains(usual)) return valid;
+  const tooMany: Finding = {
+    verdict: "unknown",
+    code: "too-hard-to-check",
+    sentence: `none of ${budget.runs} orders of the requests explains the run, and there are more; with fewer \`groups\` or fewer faults all can be tried`,
+  };
+  if (usual.isOpen) return tooMany;
+
+  const first = closestOf(usual.attempts, observed);
+  const isRefused = first.mismatch.differences.some(({ kind, found }) => kind === "status" && Number(found) >= 400);
+  const known = search.volatile.size;
+  for (let variation = 1; variation <= repetitions[isRefused ? "refused" : "usual"] && search.unsteady.length === 0; variation++)
+    search.repeat(observed, first, { pace: "usual", variation }, true);
+  if (search.volatile.size > known) usual = search.explain(observed, "usual");
+  if (explains(usual)) return valid;
+  const closest = closestOf(usual.attempts, observed);
+  const results = [usual];
+
+  // A cache may be stale until its time is up, so the run is made again with a longer wait before its last requests.
+  let late = observed;
+  if (closest.mismatch.asked.fate === "last" && staleForUs(settings) > 0) {
+    const again = observe(reruns.again(scriptOf(settings, reruns.operations, staleForUs(settings))), reruns.operations);
+    if (hasChanged(observed, again, search)) {
+      late = { ...observed, last: again.last };
+      if (explains(search.explain(late, "usual"))) return valid;
+    }
+  }
+  const timed = (["hasty", "patient"] as const).flatMap((pace) => {
+    const differences = search.repeat(observed, closest, { pace }, false);
+    const isWorthIt = pace === "hasty" ? observed.requests.some(({ answer }) => answer?.status === 202) : late !== observed;
+    return differences.length > 0 || isWorthIt ? [{ pace, differences }] : [];
+  });
+  for (const { pace } of timed) {
+    const result = search.explain(pace === "patient" ? late : observed, pace);
+    if (explains(result)) return valid;
+    results.push(result);
+  }
+
+  const blamed = usual.attempts.flatMap(({ mismatch }) => mismatch.differences.map(placeOf));
+  const unsteady =
+    search.unsteady[0] ?? timed.flatMap(({ differences }) => differences).find((one) => blamed.includes(placeOf(one)));
+  if (unsteady !== undefined) return { verdict: "unknown", code: "differs-from-itself", sentence: describeUnsteady(unsteady) };
+  if (results.some(({ isOpen }) => isOpen)) return tooMany;
+  const silent = usual.attempts.find(
+    ({ serial, mismatch: { asked } }) =>
+      serial.answers.get(asked.id) === undefined && (serial.answers.has(asked.id) || serial.stop !== undefined),
+  );
+  if (silent !== undefined) {
+    const why = silent.serial.stop ?? `${describeCall(silent.mismatch.asked.operation.input as Call)} got no answer`;
+    return {
+      verdict: "unknown",
+      code: "differs-from-itself",
+      sentence: `the app fails when it takes the requests one at a time, so there is nothing to compare with: ${why}`,
+    };
+  }
+  const explanation = explanationOf(Number.isFinite(reruns.firstFaultUs(recording)), observed, closest, usual.attempts);
+  if (explanation === undefined) {
+    const [
+      difference = {
+        f: closest.mismatch.asked.call.f,
+        field: "",
+        kind: "status",
+        found: undefined,
+        expected: undefined,
+      } as const,
+    ] = closest.mismatch.differences;
+    return { verdict: "unknown", code: "differs-from-itself", sentence: describeUnsteady(difference) };
+  }
+  const { sentence, code, involved } = explanation;
+  const { operation } = closest.mismatch.asked;
+  const placeIn = (one: typeof operation): number => recording.history.indexOf(one);
+  return {
+    verdict: "invalid",
+    violation: {
+      family: "checker",
+      check: asIfSerial.name,
+      sentence,
+      code,
+      atUs: Math.max(...involved.map((one) => one.guessUs), operation.returnedAtUs),
+    },
+    evidence: () => ({
+      culprit: placeIn(operation),
+      core: [...new Set([...involved.map((one) => one.operation), operation])].map(placeIn),
+    }),
+  };
+}
+
+function hasChanged({ last }: Observed, again: Observed, { rules }: Search): boolean {
+  const ids = idsOf(
+    last.map(({ answer }) => answer),
+    again.last.map(({ answer }) => answer),
+    rules,
+  );
+  return last.some(({ id, call, answer }) => {
+    const other = again.last.find((one) => one.id === id)?.answer;
+    return answer !== undefined && other !== undefined && compareAnswers(call.f, answer, other, rules, ids).length > 0;
+  });
+}

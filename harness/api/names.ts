@@ -1,0 +1,72 @@
+/** What the name and the look of a value say about it: whether it is an id, a time or a token, and to which kind of thing it belongs. */
+
+/** "orderItemId" and "order_item_id" are both order, item, id. */
+export function wordsOf(name: string): string[] {
+  return name
+    .replace(/([a-z\d])([A-Z])/g, "$1 $2")
+    .toLowerCase()
+    .split(/[^a-z\d]+/)
+    .filter((word) => word !== "");
+}
+
+export function singular(word: string): string {
+  if (/(?:ss|us|is)$/.test(word)) return word;
+  if (/(?:mov|cook|calor)ies$/.test(word)) return word.slice(0, -1);
+  return word
+    .replace(/ies$/, "y")
+    .replace(/(ss|x|ch|sh|status)es$/, "$1")
+    .replace(/(?<!s)s$/, "");
+}
+
+/** "order-items" is "orderitem". */
+export const nounOf = (name: string): string => singular(wordsOf(name).join(""));
+
+/** The noun of the last part of a path that is no parameter. */
+export function nounOfPath(path: string): string {
+  return nounOf(path.split("/").findLast((part) => part !== "" && !part.includes("{")) ?? "");
+}
+
+const lastWord = (name: string): string => wordsOf(name).at(-1) ?? "";
+
+/** Whether a field of this name tells things apart, and its value means nothing else. */
+export function isIdName(name: string): boolean {
+  return /^(?:(?:id|uuid|guid|uid|token|slug|ref|reference|code|key)s?|pk|rowid|number|no|nr|seq|sequence|serial|cursor|etag|by)$/.test(
+    lastWord(name),
+  );
+}
+
+/** Whether it is the id of another thing than the one that has the field, as "ownerId" is. */
+export const isForeignId = (name: string): boolean => wordsOf(name).length > 1 && /^(?:(?:id|uuid)s?|by)$/.test(lastWord(name));
+
+/** Fields that say how a request was served, and not what came of it. */
+export function isIncidental(name: string): boolean {
+  return /^(?:(?:request|trace|correlation|span|instance|worker|server|process)id|pid|host(?:name)?|instance|worker|servedby|attempts?(?:made|started)?|retries|retrycount|tries|uptime|took|elapsed(?:ms)?|latency(?:ms)?|ttl|expiresin|cached?|fromcache|cachehit|stack)$/.test(
+    wordsOf(name).join(""),
+  );
+}
+
+const time =
+  /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?:\w{3},? )?(?:\d\d? \w{3}|\w{3} \d\d?,?) \d{4},? \d\d?:\d\d:\d\d(?: GMT\S*)?|\b\d\d?:\d\d:\d\d\b|\b17\d{8}(?:\d{3})?\b|eyJ[\w-]+\.[\w-]+\.[\w-]*/g;
+const token = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![A-Za-z\d])(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{16,}/gi;
+
+/** Seconds or milliseconds since 1970, in the years around those of a run. */
+export function isTimeNumber(value: number): boolean {
+  return (value > 1.7e9 && value < 2.1e9) || (value > 1.7e12 && value < 2.1e12);
+}
+
+/** The text without times, and without what looks drawn at random. A JSON web token counts as a time, as it holds one. */
+export const withoutVolatile = (text: string): string => text.replace(time, "<time>").replace(token, "<token>");
+
+export const looksVolatile = (value: unknown): boolean =>
+  typeof value === "number" ? isTimeNumber(value) : typeof value === "string" && withoutVolatile(value) !== value;
+
+/** The items by their contents, and by their ids only where the contents are equal. */
+export function inSteadyOrder<T>(items: readonly T[]): T[] {
+  const keyOf = (item: T, withIds: boolean): string =>
+    JSON.stringify(item, (name, value: unknown) => {
+      if (looksVolatile(value) || (!withIds && isIdName(name) && typeof value !== "object")) return 0;
+      return typeof value === "number" ? String(value).padStart(16, "0") : value;
+    });
+  const keyed = items.map((item) => ({ item, key: `${keyOf(item, false)} ${keyOf(item, true)}` }));
+  return keyed.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)).map(({ item }) => item);
+}

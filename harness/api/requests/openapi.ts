@@ -1,0 +1,219 @@
+/** Reads the operations of an OpenAPI document. Swagger 2 and OpenAPI 3.0 are first translated to 3.1. */
+
+import { upgrade } from "@scalar/openapi-upgrader";
+import { isIdempotencyKey, isRecord } from "../call.ts";
+
+/** The part of JSON Schema that values are drawn from. */
+export interface Schema {
+  readonly $ref?: string;
+  readonly title?: string;
+  readonly type?: string | readonly string[];
+  readonly format?: string;
+  readonly pattern?: string;
+  readonly enum?: readonly unknown[];
+  readonly const?: unknown;
+  readonly default?: unknown;
+  readonly example?: unknown;
+  readonly examples?: unknown;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly exclusiveMinimum?: number;
+  readonly exclusiveMaximum?: number;
+  readonly multipleOf?: number;
+  readonly minLength?: number;
+  readonly maxLength?: number;
+  readonly minItems?: number;
+  readonly readOnly?: boolean;
+  readonly required?: readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly items?: Schema;
+  readonly allOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly anyOf?: readonly Schema[];
+}
+
+/** One value that a request carries: a parameter, or a field of the body that has no fields of its own. */
+export interface Slot {
+  readonly in: "path" | "query" | "header" | "body";
+  /** A parameter's name, or the way to a field of the body. */
+  readonly path: readonly (string | number)[];
+  /** The last name on that way. */
+  readonly name: string;
+  readonly schema: Schema;
+  readonly isRequired: boolean;
+  readonly example?: unknown;
+}
+
+export interface Endpoint {
+  /** "POST /api/orders/{id}/pay". */
+  readonly f: string;
+  readonly slots: readonly Slot[];
+  /** How its body is sent. A text is a media type that cannot be. */
+  readonly body?: "body" | "form" | "text" | { readonly unsupported: string };
+  /** The schemas of its JSON answers, by their status as the document writes it. */
+  readonly answers: Readonly<Record<string, Schema>>;
+  /** What the document calls the thing that it answers with. */
+  readonly title?: string;
+}
+
+export interface Api {
+  readonly endpoints: readonly Endpoint[];
+  /** The headers in which the document says that a token is sent, other than Authorization. */
+  readonly keyHeaders: readonly string[];
+  /** The whole document in OpenAPI 3.1. */
+  readonly document: object;
+}
+
+type Node = Readonly<Record<string, unknown>>;
+
+const methods = ["post", "put", "patch", "get", "delete"];
+/** Optional objects below this depth are left out of a body, and so are schemas that contain themselves. */
+const deepest = { optional: 3, required: 8 };
+const mostSlots = 200;
+
+const nodeOf = (value: unknown): Node => (isRecord(value) ? value : {});
+const listOf = <T>(value: readonly T[] | unknown): readonly T[] => (Array.isArray(value) ? value : []);
+
+/** The end of a sentence, or undefined if the data is such a document. */
+export function whyNoOpenApi(data: unknown): string | undefined {
+  const { openapi, swagger, paths } = nodeOf(data);
+  if (!/^[23]\b/.test(String(openapi ?? swagger)))
+    return 'expected an OpenAPI 3 or Swagger 2 document, found no field "openapi" or "swagger" with such a version';
+  return Object.keys(nodeOf(paths)).length > 0 ? undefined : 'expected operations under "paths", found none';
+}
+
+/** `base` stands before each path; by default the path of the document's first server does. */
+export function readOpenApi(data: unknown, base?: string): Api {
+  const copy = JSON.parse(JSON.stringify(data)) as Record<string, unknown>;
+  // Without quotes, YAML reads the version as a number.
+  if (copy["swagger"] !== undefined) copy["swagger"] = "2.0";
+  if (typeof copy["openapi"] === "number") copy["openapi"] = copy["openapi"].toFixed(1);
+  const prefix = (base ?? baseOf(copy)).replace(/\/+$/, "");
+  const document = upgrade(copy, "3.1") as Node;
+  const endpoints = Object.entries(nodeOf(document["paths"])).flatMap(([path, written]) => {
+    const item = follow(document, written);
+    const whole = base === undefined && path.startsWith(`${prefix}/`) ? path : prefix + path;
+    return methods
+      .filter((method) => path.startsWith("/") && isRecord(item[method]))
+      .map((method) =>
+        endpointOf(document, `${method.toUpperCase()} ${whole.replace(/(?<=\/):(\w+)/g, "{$1}")}`, item, nodeOf(item[method])),
+      );
+  });
+  const schemes = Object.values(nodeOf(nodeOf(document["components"])["securitySchemes"])).map((one) => follow(document, one));
+  const keyHeaders = schemes.flatMap((one) => (one["in"] === "header" ? [String(one["name"]).toLowerCase()] : []));
+  return { endpoints, keyHeaders: keyHeaders.filter((name) => name !== "authorization"), document };
+}
+
+function baseOf({ basePath, servers }: Node): string {
+  const { url = basePath ?? "", variables } = nodeOf(listOf(servers)[0]);
+  const filled = String(url).replace(/\{(\w+)\}/g, (_, name: string) => String(nodeOf(nodeOf(variables)[name])["default"] ?? ""));
+  return filled.replace(/^(?:\w+:)?\/\/[^/]*/, "").replace(/^\.?\/?(?=.)/, "/");
+}
+
+/** What a $ref within the document leads to, with the fields that stand beside it. */
+function follow(document: Node, value: unknown): Node {
+  let node = nodeOf(value);
+  for (let hops = 0; typeof node["$ref"] === "string" && hops < 20; hops++) {
+    const { $ref, ...beside } = node;
+    const steps = String($ref)
+      .split("/")
+      .slice(1)
+      .map((step) => decoded(step).replaceAll("~1", "/").replaceAll("~0", "~"));
+    node = { ...nodeOf(steps.reduce<unknown>((at, step) => (Object(at) as Node)[step], document)), ...beside };
+  }
+  return node;
+}
+
+const decoded = (step: string): string => step.replace(/%[0-7][\da-f]/gi, decodeURIComponent);
+
+/** One schema without $ref and allOf. Of several that may fit, the first that is not null is taken. */
+function flatten(document: Node, written: unknown, depth = 0): Schema {
+  const { allOf, oneOf, anyOf, ...own } = follow(document, written) as Schema;
+  if (depth > deepest.required) return own;
+  const choice = listOf<Schema>(oneOf ?? anyOf).find((one) => one?.type !== "null");
+  const parts = [...listOf<Schema>(allOf), ...(choice === undefined ? [] : [choice])].map((part) =>
+    flatten(document, part, depth + 1),
+  );
+  const all = [...parts, own];
+  const properties = all.flatMap((part) => part.properties ?? []);
+  const required = all.flatMap((part) => listOf<string>(part.required));
+  return Object.assign({}, ...all, { required }, properties.length > 0 && { properties: Object.assign({}, ...properties) });
+}
+
+export function typeOf({ type, properties, items, enum: values }: Schema, example?: unknown): string {
+  const stated = [type ?? []].flat().find((one) => one !== "null");
+  if (stated !== undefined) return stated;
+  if (properties !== undefined || isRecord(example)) return "object";
+  if (items !== undefined || Array.isArray(example)) return "array";
+  return typeof (example ?? listOf(values)[0] ?? "");
+}
+
+/** The first example of a schema, a parameter or a media type. */
+function exampleOf(document: Node, { example, examples, ...rest }: Node): unknown {
+  if (example !== undefined) return example;
+  if (Array.isArray(examples)) return examples[0];
+  return follow(document, Object.values(nodeOf(examples))[0])["value"] ?? rest["x-example"];
+}
+
+function endpointOf(document: Node, f: string, item: Node, operation: Node): Endpoint {
+  const written = [...listOf(item["parameters"]), ...listOf(operation["parameters"])].map((one) => follow(document, one));
+  // Generated documents often leave out the parameters of the path.
+  const inPath = [...f.matchAll(/\{([^}]+)\}/g)].map(([, name]): Node => ({ in: "path", name }));
+  const parameters = new Map([...inPath, ...written].map((one) => [`${one["in"]} ${one["name"]}`, one]));
+  const slots: Slot[] = [];
+  for (const parameter of parameters.values()) {
+    const [place, name] = [parameter["in"], String(parameter["name"])];
+    const isRequired = place === "path" || parameter["required"] === true;
+    if (place !== "path" && place !== "query" && place !== "header") continue;
+    if (place === "path" ? !f.includes(`{${name}}`) : !(isRequired || isIdempotencyKey(name))) continue;
+    if (place === "header" && /^(?:authorization|content-type|accept|cookie)$/i.test(name)) continue;
+    const whole = flatten(document, parameter["schema"]);
+    const schema = typeOf(whole) === "array" ? flatten(document, whole.items) : whole;
+    const example = [exampleOf(document, parameter) ?? exampleOf(document, whole as Node)].flat()[0];
+    slots.push({ in: place, path: [name], name, schema, isRequired, example });
+  }
+  const content = Object.entries(nodeOf(follow(document, operation["requestBody"])["content"]));
+  const kindOf = (type: string) =>
+    /json|^\*/.test(type) ? "body" : /urlencoded/.test(type) ? "form" : /^text\//.test(type) ? "text" : undefined;
+  const [type, media] =
+    content.find(([one]) => kindOf(one) === "body") ?? content.find(([one]) => kindOf(one) !== undefined) ?? content[0] ?? [];
+  const body = type === undefined || f.startsWith("GET ") ? undefined : (kindOf(type) ?? { unsupported: type });
+  if (typeof body === "string") addFields(document, slots, nodeOf(media)["schema"], exampleOf(document, nodeOf(media)), [], true);
+  const answers = Object.entries(nodeOf(operation["responses"])).flatMap(([status, response]) => {
+    const json = Object.entries(nodeOf(follow(document, response)["content"])).find(([one]) => one.includes("json"));
+    const { schema } = nodeOf(json?.[1]);
+    return isRecord(schema) ? [[status, schema as Schema] as const] : [];
+  });
+  const success = answers.find(([status]) => status.startsWith("2"))?.[1];
+  const title = (success?.items ?? success)?.$ref?.split("/").at(-1);
+  return { f, slots, ...(body && { body }), answers: Object.fromEntries(answers), ...(title && { title }) };
+}
+
+/** `given`: the part of an example of the whole body that stands at this place. */
+function addFields(
+  document: Node,
+  slots: Slot[],
+  written: unknown,
+  given: unknown,
+  path: Slot["path"],
+  isRequired: boolean,
+): void {
+  const schema = flatten(document, written);
+  const example = given ?? exampleOf(document, schema as Node);
+  if (schema.readOnly === true || slots.length >= mostSlots || path.length > deepest[isRequired ? "required" : "optional"])
+    return;
+  const type = path.length === 0 && written === undefined && example === undefined ? "object" : typeOf(schema, example);
+  const names = Object.keys(schema.properties ?? nodeOf(example));
+  if (type === "object" && names.length > 0) {
+    for (const name of names) {
+      const needed = schema.properties === undefined || listOf(schema.required).includes(name);
+      addFields(document, slots, schema.properties?.[name], nodeOf(example)[name], [...path, name], isRequired && needed);
+    }
+  } else if (type === "array") {
+    for (let i = 0; i < Math.min(Math.max(1, schema.minItems ?? 1), 10); i++)
+      addFields(document, slots, schema.items, listOf(example)[i], [...path, i], isRequired);
+  } else {
+    const name = path.findLast((step) => typeof step === "string") ?? "";
+    slots.push({ in: "body", path, name, schema: { ...schema, type }, isRequired, example });
+  }
+}

@@ -1,0 +1,77 @@
+/** Makes the further runs that a checker or a workload asks for, and keeps what was computed from them. */
+
+import type { Recording } from "../checkers/recording.ts";
+import type { Reruns } from "../checkers/reruns.ts";
+import type { Plan, Scenario } from "../scenario/scenario.ts";
+import type { Latency } from "../sim/index.ts";
+import type { WorldOptions } from "../worlds/world.ts";
+import type { Prepared } from "./prepared.ts";
+import { scenarioOfSeed } from "./seeds.ts";
+
+type Record = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => Recording;
+
+/** The run that is judged. */
+export interface Judged extends Pick<WorldOptions, "step" | "mutation"> {
+  readonly seed: number;
+  readonly plan: Plan;
+}
+
+const noPlan: Plan = { operations: [], faults: [], healAtUs: 0 };
+
+/** How many results are kept for one system. The one that was used longest ago goes first. */
+const mostKept = 2_000;
+const kept = new WeakMap<object, Map<string, unknown>>();
+
+export function rerunsOf(
+  prepared: Prepared,
+  record: Record,
+  { seed, plan, step, mutation }: Judged = { seed: 1, plan: noPlan },
+): Reruns {
+  const { protocol, faults } = prepared;
+  const scenario = scenarioOfSeed(prepared.scenario, seed);
+  const planted = mutation ?? prepared.mutation;
+  const weather = { latency: { kind: "constant", us: usualUs(scenario.weather.latency) }, lossPpm: 0, duplicatePpm: 0 } as const;
+  let cluster: string | undefined;
+  return {
+    settings: scenario.workload.settings,
+    operations: plan.operations,
+    firstFaultUs: ({ firstEffectsUs }) =>
+      Math.min(
+        ...plan.faults.flatMap(({ id, fault }) => (faults.get(fault)?.ordinary === true ? [] : (firstEffectsUs?.get(id) ?? []))),
+      ),
+    isDrawn: scenario.explicit === undefined && planted === undefined,
+    calm(script, { seed, trace = false }) {
+      const { from: _, fewest: __, ...own } = scenario;
+      const calm: Scenario = { ...own, weather, explicit: { seed, plan: noPlan } };
+      const options = { plan: noPlan, script, mutation: planted, trace, sites: false, states: false };
+      return record({ ...prepared, scenario: calm, invariants: [] }, seed, options);
+    },
+    again: (script) => record(prepared, seed, { plan, script, mutation, ...(step && { step }) }),
+    keep<T>(own: string, compute: () => T): T {
+      const { servers, clients, options, policy, workload, settleUs } = scenario;
+      cluster ??= JSON.stringify([servers, clients, options, policy, workload, settleUs, weather, planted]);
+      const results = kept.get(protocol) ?? new Map<string, unknown>();
+      kept.set(protocol, results);
+      const key = `${cluster}${own}`;
+      const result = results.has(key) ? (results.get(key) as T) : compute();
+      results.delete(key);
+      results.set(key, result);
+      if (results.size > mostKept) results.delete(results.keys().next().value!);
+      return result;
+    },
+    document: (name) => prepared.documents?.[name],
+  };
+}
+
+function usualUs(latency: Latency): number {
+  switch (latency.kind) {
+    case "constant":
+      return latency.us;
+    case "uniform":
+      return Math.floor((latency.minUs + latency.maxUs) / 2);
+    case "exponential":
+      return latency.meanUs;
+    case "heavy-tail":
+      return latency.medianUs;
+  }
+}
