@@ -130,6 +130,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/executors/this-thread.ts": "macrotasks",
   "harness/campaign/executors/threads.ts": "threads",
   "harness/campaign/executors/worker.ts": "threads",
+  "harness/project/documents.ts": "files",
   "harness/project/load.ts": "files",
   "harness/project/foreign-code.ts": "bounds the time of users' code, and keeps it from ending the process",
   "harness/project/user-modules.ts": "files",

@@ -25,7 +25,7 @@ export interface Result {
 }
 
 /** For one judgement: different serial runs, and begins of orders that are looked at. */
-export const budget = { runs: 150, begins: 300_000 } as const;
+export const budget = { runs: 100, begins: 300_000 } as const;
 /** Orders without restarts are cheaper, so this many of them come first. */
 const mostWithoutRestarts = 6;
 
@@ -104,8 +104,7 @@ export class Search {
         const { value, done } = plain.next();
         if (done !== true) yield value;
       }
-      if (restarts.length > 0) yield* ordersOf<Step>([...requests, ...restarts], isDead);
-      yield* plain;
+      yield* ordersOf<Step>([...requests, ...restarts], isDead);
     }
     for (const order of all()) {
       const serial = this.run(order, last, { pace });

@@ -124,9 +124,12 @@ export function explanationOf(
       };
     }
   }
-  const isNear = (one: Asked): boolean => one.call.f.split("/")[1] === asked.call.f.split("/")[1];
+  const partsOf = ({ operation }: Asked): string[] => String(operation.input["url"]).split("/");
+  const nearness = (one: Asked): number => partsOf(one).filter((part, i) => i > 0 && part === partsOf(asked)[i]).length;
+  const nearest = (all: readonly Asked[], score = nearness): Asked | undefined =>
+    all.toSorted((a, b) => score(a) - score(b)).at(-1);
   const busiest = raced.filter((one) => groupOf(one).filter(({ answer }) => isSuccess(answer)).length > 1);
-  const racer = busiest.findLast(isNear) ?? busiest.at(-1) ?? (hasFault ? undefined : raced.at(-1));
+  const racer = nearest(busiest, (one) => Math.min(...groupOf(one).map(nearness))) ?? (hasFault ? undefined : raced.at(-1));
   if (racer !== undefined)
     return {
       sentence: `${together(groupOf(racer))}, and then ${found}; one after the other, ${should}`,
@@ -134,7 +137,7 @@ export function explanationOf(
       involved: groupOf(racer),
     };
   const done = earlier.filter((one) => one !== asked && isSuccess(one.answer));
-  const write = done.findLast(isNear) ?? done.at(-1);
+  const write = nearest(done);
   const cause = write === undefined ? "" : `${together([write])}, and `;
   return {
     sentence: `${cause}${hasFault ? "after the faults" : "then"} ${found}; without ${hasFault ? "faults" : "overlap"}, ${should}`,
