@@ -1,4 +1,7 @@
-/** Random schedules of four sessions, on our server and on Debian's. SEEDQUAKE_SEEDS=200 runs that many. */
+/**
+ * Random schedules of four sessions, on our server and on Debian's. SEEDQUAKE_SEEDS=200 runs that many, and SEEDQUAKE_POSTGRES names the
+ * folder with the programs of another PostgreSQL.
+ */
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -12,7 +15,8 @@ import { freshServers, inWords, schema } from "./testing/sessions.ts";
 import { letterOf, query, split, startup } from "./wire.ts";
 
 const versions = "/usr/lib/postgresql";
-const bin = existsSync(versions) ? join(versions, readdirSync(versions).sort().at(-1)!, "bin") : "";
+const bin =
+  process.env["SEEDQUAKE_POSTGRES"] ?? (existsSync(versions) ? join(versions, readdirSync(versions).sort().at(-1)!, "bin") : "");
 /** PostgreSQL refuses to run as root. */
 const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 const names = ["a", "b", "c", "d"];

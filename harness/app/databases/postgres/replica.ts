@@ -31,7 +31,8 @@ export class Replica {
       arrive();
       return;
     }
-    this.dueMs = Math.max(this.dueMs, host.elapsed() + lagMs.min + (host.draw() % (lagMs.max - lagMs.min)));
+    // A microsecond between two flushes keeps them in order, whatever the rounding.
+    this.dueMs = Math.max(this.dueMs + 0.001, host.elapsed() + lagMs.min + (host.draw() % (lagMs.max - lagMs.min)));
     this.proc.after(this.dueMs - host.elapsed(), arrive);
   }
 }

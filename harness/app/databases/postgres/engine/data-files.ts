@@ -9,8 +9,8 @@ export const walSegmentBytes = 1 << 20;
 const controlFile = `${dataFolder}/global/pg_control`;
 const isInstalled = (path: string): boolean => path === "/pglite" || path.startsWith("/pglite/");
 
-/** By machine, because a killed server leaves its writes for the next one to sync. */
-const unsyncedOf = new WeakMap<Files, Map<string, Entry>>();
+/** What servers have changed on a machine. The next one syncs all of it, because a kill may have taken back a sync that its server had seen succeed. */
+const changedOn = new WeakMap<Files, Map<string, Entry>>();
 
 export interface FileWatcher {
   /** A file of the installation was looked for and not found. */
@@ -29,6 +29,7 @@ export class DataFiles {
   private readonly files: Files;
   private readonly installation: Image;
   private readonly watcher: FileWatcher;
+  private readonly everChanged: Map<string, Entry>;
   private readonly unsynced: Map<string, Entry>;
   private walEnd = 0;
 
@@ -36,8 +37,9 @@ export class DataFiles {
     this.files = files;
     this.installation = installation;
     this.watcher = watcher;
-    this.unsynced = unsyncedOf.get(files) ?? new Map();
-    unsyncedOf.set(files, this.unsynced);
+    this.everChanged = changedOn.get(files) ?? new Map();
+    changedOn.set(files, this.everChanged);
+    this.unsynced = new Map(this.everChanged);
   }
 
   resolve(path: string): string {
@@ -103,6 +105,7 @@ export class DataFiles {
   private changed(entry: Entry): Entry {
     if (isInstalled(entry.id)) throw new FileError("EROFS");
     this.unsynced.set(entry.id, entry);
+    this.everChanged.set(entry.id, entry);
     return entry;
   }
 

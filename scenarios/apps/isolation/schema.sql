@@ -1,0 +1,1 @@
+create table lists (key text primary key, items integer[] not null);
