@@ -1,4 +1,4 @@
-/** npm run bench:apps: what hosting costs in memory, against real sockets, and at each start of a process. Installs Express and ws. */
+/** npm run bench:apps: what hosting costs in memory, against real sockets, at each start of a process, and with PostgreSQL. Installs Express and ws. */
 
 import { execSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -11,6 +11,8 @@ import { leadGlobals } from "../app/globals.ts";
 import { loadProgram } from "../app/program.ts";
 import { readDefinition } from "../app/telling/describe.ts";
 import { prepareFile, writeFiles } from "../app/testing/project.ts";
+import { catalogueFor, readCases } from "../project/load.ts";
+import { prepare } from "../run/prepare.ts";
 import type { Prepared } from "../run/prepared.ts";
 import { runOnce } from "../run/simulate.ts";
 
@@ -111,5 +113,27 @@ async function start(): Promise<string> {
   return `a start of Express: ${(sharing! / starts).toFixed(1)} ms with shared packages, ${(alone! / starts).toFixed(1)} ms without, ${(sharing! / alone!).toFixed(2)} times`;
 }
 
+/** Takes minutes, so it runs only when it is named. */
+async function bank(): Promise<string> {
+  const path = "scenarios/apps/bank/bank.yaml";
+  const catalogue = await catalogueFor(new URL("../../protocols/index.js", import.meta.url).href, [path]);
+  const [right, wrong] = readCases(path, catalogue).map((scenario) => prepare(scenario, catalogue));
+  const after = async (first: number, last: number): Promise<string> => {
+    const ms = await cpuMs(async () => {
+      for (let seed = first; seed <= last; seed++) await play(right!, seed);
+    });
+    for (let i = 0; i < 3; i++) await inMacrotask(() => gc!());
+    const { rss, heapUsed, external } = process.memoryUsage();
+    const [all, heap, buffers] = [rss, heapUsed, external].map((bytes) => (bytes / 1e6).toFixed(0));
+    return `runs ${first} to ${last}: ${((last - first + 1) / (ms / 1_000)).toFixed(1)} a second of CPU, then ${all} MB, of which heap ${heap} and buffers ${buffers}`;
+  };
+  const lines = [await after(1, 100), await after(101, 500)];
+  let failed = 0;
+  for (let seed = 1; seed <= 200; seed++)
+    failed += Number((await inMacrotask(() => runOnce(wrong!, seed))).verdict === "invalid");
+  return [...lines, `the bank holds in all 500 runs with FOR UPDATE, and fails in ${failed} of 200 without`].join("\n");
+}
+
 const named = process.argv.slice(2);
 for (const part of [traffic, start, heap]) if (named.length === 0 || named.includes(part.name)) console.log(await part());
+if (named.includes(bank.name)) console.log(await bank());

@@ -37,7 +37,12 @@ const commands: readonly { readonly cwd: string; readonly args: readonly string[
     args: ["check", "right.jsonl", "wrong.jsonl", "--json", "--model", `./${model}`],
     expected: /"verdict":"valid".*\n.*"verdict":"invalid".*\nexit status 1/,
   })),
-  ...[["raft-half-connected"], ["chubby-harsh"], ["apps/counter/counter", "--case", "not-synced"]].map(([scenario, ...more]) => ({
+  ...[
+    ["raft-half-connected"],
+    ["chubby-harsh"],
+    ["apps/counter/counter", "--case", "not-synced"],
+    ["apps/isolation/isolation", "--case", "serializable-through-power-cuts"],
+  ].map(([scenario, ...more]) => ({
     cwd: root,
     args: ["replay", `scenarios/${scenario}.yaml`, ...more, "--seed", "7", "--out", join(folder, "reports")],
     expected: /digest [0-9a-f]{16}/,

@@ -33,13 +33,17 @@ const schema = z.strictObject({
 
 const stepsOf = (op: Op): readonly TransactionStep[] => op["value"] as readonly TransactionStep[];
 
-/** "txn append k1 7, read k2 -> [3, 5]" */
+/** "txn append k1 7, read k2 -> k2 = [3, 5]" */
 function describe(op: Op, result: unknown): string {
-  const steps = stepsOf(op).map(([f, key, value], i) => {
-    if (f !== "r") return `${f === "w" ? "write" : f} ${String(key)} ${show(value)}`;
-    return `read ${String(key)}${Array.isArray(result) ? ` -> ${show(result[i]?.[2])}` : ""}`;
-  });
-  return `txn ${steps.join(", ")}${result === false ? " -> aborted" : ""}`;
+  const steps = stepsOf(op);
+  const asked = steps.map(([f, key, value]) =>
+    f === "r" ? `read ${String(key)}` : `${f === "w" ? "write" : f} ${String(key)} ${show(value)}`,
+  );
+  const found = steps.flatMap(([f, key], i) =>
+    f === "r" && Array.isArray(result) ? [`${String(key)} = ${show(result[i]?.[2])}`] : [],
+  );
+  const answer = result === false ? "aborted" : found.join(", ");
+  return `txn ${asked.join(", ")}${answer && ` -> ${answer}`}`;
 }
 
 function transactions(name: TransactionModel, write: string, doc: string): Workload<Settings> {

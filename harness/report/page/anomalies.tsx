@@ -17,10 +17,10 @@ export function AnomalyList({ anomalies, operation }: Props): JSX.Element {
           <h3>{count > 1 ? `${name}, ${count} times` : name}</h3>
           {cycle !== undefined && <CycleGraph name={name} cycle={cycle} />}
           <p>{sentence}</p>
-          <ul class="links">
+          <ul class="links named">
             {operations.map((place, i) => (
               <li key={i}>
-                T{i + 1}: {place < 0 ? "outside the part that is drawn" : operation(place)}
+                <span>T{i + 1}</span> {place < 0 ? "outside the part that is drawn" : operation(place)}
               </li>
             ))}
           </ul>
@@ -30,11 +30,19 @@ export function AnomalyList({ anomalies, operation }: Props): JSX.Element {
   );
 }
 
+const meanings: Readonly<Record<string, string>> = {
+  ww: "ww: it wrote after the other.",
+  wr: "wr: it read what the other wrote.",
+  rw: "rw: the other read without seeing its write.",
+  process: "process: the same client began it later.",
+  realtime: "realtime: it began after the other had ended.",
+};
+
 /** Pixels from one operation to the next. */
 const pitch = 150;
 
 /** The operations in a row, with an arrow from each to the next, and one below them from the last to the first. */
-function CycleGraph({ name, cycle }: { readonly name: string; readonly cycle: readonly Dependency[] }): JSX.Element {
+export function CycleGraph({ name, cycle }: { readonly name: string; readonly cycle: readonly Dependency[] }): JSX.Element {
   const last = cycle.length - 1;
   const x = (i: number): number => 30 + pitch * i;
   return (
@@ -60,6 +68,9 @@ function CycleGraph({ name, cycle }: { readonly name: string; readonly cycle: re
           );
         })}
       </svg>
+      <p class="faint">
+        An arrow leads to one that must come later. {[...new Set(cycle.map(({ kind }) => meanings[kind] ?? ""))].join(" ")}
+      </p>
     </div>
   );
 }

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useCallback, useMemo, useState } from "preact/hooks";
 import type { RunPage, StoryStep } from "../html/model.ts";
+import { CycleGraph } from "./anomalies.tsx";
 import { causesOf, effectsOf, followOperation } from "./causes.ts";
 import { DiagramSection } from "./diagram.tsx";
 import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
@@ -22,6 +23,8 @@ import { useAddress } from "./ui/use-address.ts";
 import { prominenceOf, viewOf } from "./view.ts";
 
 const verdicts = { valid: "✓", invalid: "✗", unknown: "?" } as const;
+/** In characters. A longer one is set smaller. */
+const longestHeadline = 200;
 
 export function RunView({ page, theme }: { readonly page: RunPage; readonly theme: Theme }): JSX.Element {
   const { diagram, history, story, cause, faults, endUs, links } = page;
@@ -86,6 +89,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     setFollowed(op);
   };
   const isContradiction = history?.judged?.verdict === "invalid";
+  const anomaly = isContradiction && cause !== undefined ? history.judged?.anomalies?.[0] : undefined;
   return (
     <main>
       <header class={page.verdict}>
@@ -99,9 +103,10 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           )}
           {page.title}
         </p>
-        <h1>
+        <h1 class={(cause?.headline.length ?? 0) > longestHeadline ? "long" : undefined}>
           <span aria-hidden="true">{verdicts[page.verdict]}</span> {cause?.headline ?? page.headline}
         </h1>
+        {anomaly?.cycle !== undefined && <CycleGraph name={anomaly.name} cycle={anomaly.cycle} />}
         {cause === undefined && page.sentence !== undefined && <p class="sentence">{page.sentence}</p>}
         {(cause !== undefined || page.demands !== undefined) && (
           <p>

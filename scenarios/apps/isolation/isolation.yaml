@@ -16,5 +16,11 @@ cases:
   repeatable-read-is-not-serializable:
     env: { LEVEL: repeatable read }
     check: [serializable]
+    runs: 20
     expect: { violation: serializable, within: 20 runs }
   serializable: { env: { LEVEL: serializable }, check: [strict-serializable] }
+  serializable-through-power-cuts:
+    env: { LEVEL: serializable }
+    check: [strict-serializable]
+    faults: [{ power-cut: db, at: 40ms..90ms, back-after: 20ms }]
+    runs: 3

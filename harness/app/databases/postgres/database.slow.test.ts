@@ -1,6 +1,8 @@
+import { createHash } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
 import { freshServers, type Sessions, schema } from "./testing/sessions.ts";
 import { message, startup } from "./wire.ts";
+import { imageOfFiles } from "./workshop.ts";
 
 let fresh: (seed?: number) => Sessions;
 beforeAll(async () => {
@@ -74,6 +76,14 @@ describe("several backends", () => {
     expect(db.send("s0", "drop table once; alter table account add note text")).toBe("s0: DROP TABLE ALTER TABLE");
     expect(db.send("s14", "select * from account where id = 1")).toBe("s14: (1,115,) SELECT 1");
   });
+});
+
+it("has the same files on every machine, wherever its image was built", () => {
+  const db = fresh();
+  db.send("a", `${take(1)}; checkpoint`);
+  const hash = createHash("sha256");
+  for (const [path, bytes] of imageOfFiles(db.workshop.files).contents) hash.update(path).update(bytes);
+  expect(hash.digest("hex").slice(0, 16)).toMatchInlineSnapshot(`"15c41f7af660ad61"`);
 });
 
 describe("time is virtual", () => {

@@ -52,8 +52,10 @@ async function outputOf(name: string): Promise<string> {
   child.stdin.end(readFileSync(join(source, "specs", `${name}.spec`)));
   const output = await text(child.stdout);
   await once(server.close(), "close");
-  clearTimeout(timer);
-  return output + (failure ?? "");
+  const whole = output + (failure ?? "");
+  // A socket may yet report its end, when the next server is in place.
+  failure = "";
+  return whole;
 }
 
 const names = given.length > 0 ? given : readdirSync(join(source, "specs")).map((file) => basename(file, ".spec"));
