@@ -5,6 +5,8 @@ import { json } from "node:stream/consumers";
 import pg from "pg";
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+// A connection that breaks fails its statement too, and the pool drops it.
+pool.on("error", () => {}).on("connect", (db) => db.on("error", () => {}));
 const append =
   "insert into lists values ($1, array[$2::integer]) on conflict (key) do update set items = lists.items || $2::integer";
 const [serializationFailure, deadlock] = ["40001", "40P01"];
@@ -30,5 +32,10 @@ async function transact(steps) {
   }
 }
 
-// Any other error ends the process, and the outcome of its open requests is unknown.
-createServer(async (request, response) => response.end(JSON.stringify(await transact(await json(request))))).listen(3000);
+// After any other error the outcome is unknown, and so the request gets no answer.
+createServer((request, response) =>
+  json(request)
+    .then(transact)
+    .then((answer) => response.end(JSON.stringify(answer)))
+    .catch(() => response.destroy()),
+).listen(3000);
