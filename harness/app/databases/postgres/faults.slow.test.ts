@@ -1,3 +1,5 @@
+/** Which fault loses commits under which setting. SEEDQUAKE_SEEDS=20 runs that many seeds of each, and prints how many lose. */
+
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -52,8 +54,11 @@ faults: [{ ${fault}: db, at: 100ms..250ms, ${fault === "fail-over" ? "for" : "ba
   return join(project, `${name}-${fault}.yaml`);
 }
 
+const seeds = Array.from({ length: Number(process.env["SEEDQUAKE_SEEDS"] ?? 5) }, (_, i) => i + 1);
+
 it.each([
   ["kill", "on", false],
+  ["kill", "off", true],
   ["power-cut", "on", false],
   ["power-cut", "off", true],
   ["fail-over", "on", true],
@@ -61,7 +66,8 @@ it.each([
 ])("%s with synchronous commits %s loses commits: %s", async (fault, commits, loses) => {
   const prepared = await prepareFile(scenario(commits, fault));
   const runs = [];
-  for (const seed of [1, 2, 3, 4, 5, 1]) runs.push(await inMacrotask(() => runOnce(prepared, seed)));
+  for (const seed of [...seeds, 1]) runs.push(await inMacrotask(() => runOnce(prepared, seed)));
+  if (seeds.length > 5) console.log(`${fault}, ${commits}: ${runs.slice(1).filter(({ violation }) => violation).length} lose`);
   const violated = new Set(runs.flatMap(({ violation }) => violation?.check ?? []));
   expect([...violated], runs.map(({ violation }) => violation?.sentence).join("\n")).toEqual(loses ? ["linearizable"] : []);
   expect(runs.at(-1)!.digest).toBe(runs[0]!.digest);
