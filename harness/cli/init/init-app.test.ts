@@ -1,4 +1,4 @@
-/** `init` on a small server: what it writes, and what its trial run says. init-app.slow.test.ts has servers with databases. */
+/** `init` on a small server: what it writes, and what its trial run says. */
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

@@ -166,12 +166,22 @@ function factText({ name, data, request = name }: RecordOf<"fact">): string {
 }
 
 /** A statement is cut to this length, so that its outcome fits into the line. */
-const longestStatement = 80;
+const longestStatement = 100;
+
+/** Leaves out what ORMs are long-winded about, such as the columns of a SELECT, and all but the beginning of a UUID. */
+function shortStatement({ text, language, reads = [] }: RecordOf<"statement">): string {
+  const plain = visible(text).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "$1...");
+  if (plain.length <= longestStatement || language !== "sql") return cut(plain, longestStatement);
+  const unquoted = plain.replace(/'[^']*'|["`](\w+)["`]/g, (whole, name?: string) => name ?? whole);
+  const [, select, from] = /^(select)\s.*?(?:\s(from\s.*))?$/i.exec(unquoted) ?? [];
+  const tables = from ?? (reads.length === 0 ? undefined : `from ${visible(reads.join(", "))} ...`);
+  return cut(select === undefined || tables === undefined ? unquoted : `${select} ... ${tables}`, longestStatement);
+}
 
 /** "update accounts ... -> UPDATE 1", "update accounts ... -> waits for api1's lock on accounts" */
 function statementText(record: RecordOf<"statement">): string {
   const outcome = record.waitsFor === undefined ? (record.error ?? record.result) : waitText(record);
-  const text = cut(visible(record.text), longestStatement);
+  const text = shortStatement(record);
   return outcome === undefined || outcome === record.verb ? text : `${text} -> ${visible(outcome)}`;
 }
 
@@ -182,12 +192,14 @@ function waitText({ from, waitsFor, lockOn }: RecordOf<"statement">): string {
 
 /** A statement as its sender's act: "runs ...", "waits for api1's lock on accounts: ...". `isLost`: its answer never reached the sender. */
 export function sentText(record: RecordOf<"statement">, isLost: boolean): string {
-  const text = cut(visible(record.text), longestStatement);
+  const text = shortStatement(record);
   if (record.waitsFor !== undefined) return `${visible(waitText(record))}: ${text}`;
   // PostgreSQL answers ROLLBACK to the COMMIT of a transaction that has failed.
   const hasEffect = record.verb === "COMMIT" ? record.result !== "ROLLBACK" : record.writes !== undefined;
   if (!isLost || !hasEffect || record.error !== undefined) return `runs ${statementText(record)}`;
-  return record.verb === "COMMIT" ? "COMMIT took effect, its answer was lost" : `runs ${text}; its answer was lost`;
+  return record.verb === "COMMIT"
+    ? "COMMIT took effect, its answer was lost"
+    : `runs ${text}; it took effect, its answer was lost`;
 }
 
 /** Shortens a source location to "raft.ts:214". */

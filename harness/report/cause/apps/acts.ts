@@ -23,7 +23,7 @@ export interface Act {
   readonly writes: boolean;
   /** It waited for a lock, failed, or its answer was lost. */
   readonly isOdd: boolean;
-  /** It only asked whether there is work, or is the greeting of a driver. */
+  /** It only asked whether there is work, is the greeting of a driver, or belongs to the start. */
   readonly isRoutine: boolean;
 }
 
@@ -88,7 +88,11 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   const times = countKeys(keyed);
   const isPoll = ({ owner, key, kind, isOdd }: Act): boolean =>
     owner === undefined && kind !== "stated" && !isOdd && times.get(key)! >= leastPolls;
-  return keyed.map((act) => (isPoll(act) ? { ...act, isRoutine: true } : act));
+  // Migrations and the clients' setup come before the first operation and the first fault.
+  const beginsAt = trace.find(({ kind }) => kind === "invoke" || kind === "fault")?.n ?? 0;
+  const isStart = ({ record, kind, isOdd }: Act): boolean =>
+    record.n < beginsAt && kind !== "stated" && kind !== "other" && !isOdd;
+  return keyed.map((act) => (isPoll(act) || isStart(act) ? { ...act, isRoutine: true } : act));
 }
 
 /** A text without its random ids and times. */

@@ -70,7 +70,7 @@ describe("the story of an app", () => {
     expect(told.filter((line) => line.includes("POST /done {id: 1"))).toHaveLength(2);
     expect(told.filter((line) => line.includes("/take"))).toEqual(Array(2).fill(expect.stringContaining("200 {id: 1")));
     expect(whole.match(/\/take/g)).toHaveLength(2);
-    expect(nearest).toBe("Without the fault (pause: worker1), the run passes. There c1's read returns 1.");
+    expect(nearest).toBe("Without the pause, the run passes. There c1's read returns 1.");
   });
 
   it("draws a race side by side, each write under the request that made it", async () => {

@@ -4,8 +4,9 @@ import type { NearestRun, RecordedOperation, TracedRun } from "../../../run/run.
 import type { Words } from "../../reporter.ts";
 import { shortSite } from "../../words/events.ts";
 import { operationWords } from "../../words/operations.ts";
-import { cut, formatData, visible } from "../../words/text.ts";
+import { cut, formatData, ms, visible } from "../../words/text.ts";
 import { type Act, actsOf, countKeys, withoutRandom } from "./acts.ts";
+import { isSearchFault } from "./unnamed.ts";
 
 export interface Difference {
   /** The acts that the failing run has more often than the other. */
@@ -64,8 +65,9 @@ function outcomeOf(run: TracedRun, { id, client }: RecordedOperation, words: Wor
 function changeText(change: NearestRun["change"], { trace }: TracedRun): string {
   if (change.kind === "apart") return "With one operation after the other";
   if (change.kind === "delays") return "With other delays";
-  const fault = trace.find((record) => record.kind === "fault" && record.id === change.id);
-  return `Without the fault${fault?.kind === "fault" ? ` (${visible(fault.what)})` : ""}`;
+  const faults = trace.filter((record) => record.kind === "fault").filter((one) => one.phase === "begin" && !isSearchFault(one));
+  const fault = faults.find(({ id }) => id === change.id);
+  return `Without the ${fault?.fault ?? "fault"}${fault === undefined || faults.length < 2 ? "" : ` at ${ms(fault.atUs)} ms`}`;
 }
 
 /** One request that another server sent twice, or one statement that ran twice for the same operation. */

@@ -3,7 +3,7 @@
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { RecordOf } from "../../words/events.ts";
 
-/** Finds statements after which their sender stopped, or their connection did, before any data came back on it. */
+/** Finds statements after which their sender stopped, or their connection did, before any data came back on it. Inside a transaction only COMMIT counts. */
 export function findLostAnswers(trace: readonly TraceRecord[]): (statement: RecordOf<"statement">) => boolean {
   const lost = new Set<number>();
   const open = new Map<number, RecordOf<"statement">[]>();
@@ -14,10 +14,14 @@ export function findLostAnswers(trace: readonly TraceRecord[]): (statement: Reco
       open.delete(connection);
     }
   };
+  const inTransaction = new Set<number>();
   for (const record of trace) {
-    if (record.kind === "statement" && record.waitsFor === undefined && record.from !== record.node)
-      open.set(record.connection, [...(open.get(record.connection) ?? []), record]);
-    else if (record.kind === "crash") lose(({ from }) => from === record.node);
+    if (record.kind === "statement" && record.waitsFor === undefined && record.from !== record.node) {
+      const { verb, connection, text } = record;
+      if (verb === "BEGIN" || verb === "START") inTransaction.add(connection);
+      else if (verb === "COMMIT" || (verb === "ROLLBACK" && !/\bto\b/i.test(text))) inTransaction.delete(connection);
+      if (!inTransaction.has(connection)) open.set(connection, [...(open.get(connection) ?? []), record]);
+    } else if (record.kind === "crash") lose(({ from }) => from === record.node);
     else if (record.kind === "order") lose(({ from, node }) => from === record.node && node === record.breaks?.peer);
     else if (record.kind === "deliver" && record.tcp !== undefined) {
       const connection = Math.abs((record.message as { readonly c: number }).c);

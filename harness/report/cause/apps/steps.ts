@@ -167,6 +167,16 @@ function faultSteps(run: TracedRun, words: Words): CauseStep[] {
     if (record.atUs > run.violation!.atUs) return [];
     if (original.kind === "fault") {
       if (original.phase === "end" || stopsNode(original) || isSearchFault(original)) return [];
+      const breaks = brokenBy(run, original.id);
+      if (breaks.length > 0)
+        return [
+          {
+            ...at(record),
+            who: "fault",
+            text: `the connections between ${breaks.join(", and between ")} break`,
+            weight: "fault",
+          },
+        ];
       const end = run.trace.find((other) => other.kind === "fault" && other.id === original.id && other.n > original.n);
       const lasted =
         end === undefined || end.atUs - record.atUs < 1_000 ? "" : `, for ${formatRoughDuration(end.atUs - record.atUs)}`;
@@ -177,6 +187,14 @@ function faultSteps(run: TracedRun, words: Words): CauseStep[] {
     return [mergeWithEnd(stepOf(record, [line], [], trace, true, new Set(), operations)!, trace, new Map())];
   });
   return steps.slice(-most.faults);
+}
+
+/** "api and db": the pairs of nodes whose connections a fault has broken. */
+function brokenBy({ trace }: TracedRun, id: string): string[] {
+  const pairs = trace.flatMap((record) =>
+    record.kind === "order" && record.by === id && record.breaks ? [[record.node, record.breaks.peer]] : [],
+  );
+  return [...new Set(pairs.map((pair) => pair.sort().join(" and ")))].slice(0, most.faults);
 }
 
 /** The facts with the values that an invariant's sentence names, and the last fact of each name of the nodes that it names. */
