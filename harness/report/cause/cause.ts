@@ -48,8 +48,10 @@ export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause 
   if (steps.at(-1)?.weight !== "violation") steps.push(verdictStep(run));
   const departure = right && findDeparture(right, run);
   const { race, difference } = app ?? {};
+  const overlap =
+    race !== undefined && run.nearest?.change.kind === "apart" ? `"${race[0]}" and "${race[1]}" overlapped` : undefined;
   return {
-    headline: said.because?.(difference?.repeated) ?? said.sentence,
+    headline: said.because?.(difference?.repeated ?? overlap) ?? said.sentence,
     steps,
     ...(departure && { departure }),
     ...(race && { race }),

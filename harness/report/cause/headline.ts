@@ -47,10 +47,12 @@ function expectedText(
   culprit: RecordedOperation,
   answers: readonly unknown[] = [],
 ): string | undefined {
-  const texts = [...new Set(answers.map((output) => answerText(operations, { ...culprit, output })))];
+  const texts = [...new Set(answers.map((output) => quoted(answerText(operations, { ...culprit, output }))))];
   if (texts.length === 0 || texts.length > mostNamed) return undefined;
   return texts.length === 1 ? texts[0] : `${texts.slice(0, -1).join(", ")} or ${texts.at(-1)}`;
 }
+
+const quoted = (answer: string): string => (/ /.test(answer) && !/^["[{]/.test(answer) ? `"${answer}"` : answer);
 
 function answerText(operations: OperationWords, { id, client, output, outcome, process }: RecordedOperation): string {
   const record = { kind: "return", op: id, process, outcome, output, n: 0, atUs: 0, node: client, cause: 0 } as const;
@@ -159,7 +161,7 @@ function phrases(operations: OperationWords): Phrase {
     const answer = answerText(operations, operation);
     if (answer === "ok") return `${asked} ${tense === "had" ? "had been" : "was"} acknowledged`;
     if (outcome === "fail") return `${asked} ${had}${answer}`;
-    return `${asked} ${had}returned ${/ /.test(answer) && !/^["[{]/.test(answer) ? `"${answer}"` : answer}`;
+    return `${asked} ${had}returned ${quoted(answer)}`;
   };
 }
 

@@ -186,7 +186,7 @@ function statementText(record: RecordOf<"statement">): string {
 }
 
 function waitText({ from, waitsFor, lockOn }: RecordOf<"statement">): string {
-  const lock = waitsFor === from ? "another of its connections' lock" : `${waitsFor}'s lock`;
+  const lock = waitsFor === from ? "another connection's lock" : `${waitsFor}'s lock`;
   return `waits for ${lock}${lockOn === undefined ? "" : ` on ${lockOn}`}`;
 }
 

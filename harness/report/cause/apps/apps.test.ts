@@ -90,8 +90,8 @@ describe("the story of an app", () => {
     expect(causeLines({ headline: "", steps: cause.steps, race: cause.race! }, 80, noPaint).join("\n")).toMatchInlineSnapshot(`
       "                 c1: add 1                      | c2: add 2
                        -------------------------------+-------------------------------
-      100.000 ms  c1   asks                           |
-      101.000 ms  c2                                  | asks
+      100.000 ms  c1   sends its request              |
+      101.000 ms  c2                                  | sends its request
       109.592 ms  api                                 | writes sum (api.mjs:7)
       110.692 ms  c2                                  | gets ok
       112.569 ms  api  writes sum (api.mjs:6)         |

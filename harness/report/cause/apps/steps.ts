@@ -51,15 +51,13 @@ export function appStory(
   const isHit = (one: RecordedOperation): boolean =>
     one.outcome === "info" || faults.some(({ atUs }) => atUs >= one.invokedAtUs && atUs <= one.returnedAtUs);
   const planned = new Set(plan.operations.length <= fewOperations ? plan.operations.map(({ id }) => id) : []);
-  const wanted = [
-    ...(race ?? []),
-    ...named,
-    ...history.filter(({ id }) => id === owners.get(handler?.n ?? 0) || planned.has(id)),
-  ];
+  const mentioned = mentionedFacts(run, acts);
+  const behind = new Set([owners.get(handler?.n ?? 0), ...[...mentioned].map(({ owner }) => owner)]);
+  const wanted = [...(race ?? []), ...named, ...history.filter(({ id }) => behind.has(id) || planned.has(id))];
   const operations = [...new Set(wanted)].filter(({ invokedAtUs }) => invokedAtUs <= endUs).slice(0, most.operations);
+  const told = new Set(operations.map(({ id }) => id));
   const hit = new Set(operations.filter(isHit).map(({ id }) => id));
   const unanswered = new Set(operations.filter(({ outcome }) => outcome !== "ok").map(({ id }) => id));
-  const mentioned = mentionedFacts(run, acts);
 
   const weightOf = (act: Act): number => {
     const { record, kind, owner = "", writes, isOdd } = act;
@@ -73,7 +71,8 @@ export function appStory(
       acts.some((other) => other.kind === "statement" && other.who === act.who && other.owner === act.owner)
     )
       return 0;
-    if (difference?.here.has(act) === true) return writes || isOdd ? 4 : owner === culprit?.id ? 0 : 2;
+    if (difference?.here.has(act) === true)
+      return writes || isOdd ? 4 : owner === "" || (owner !== culprit?.id && told.has(owner)) ? 2 : 0;
     if (isOdd) return 3;
     if (hit.has(owner)) return writes ? 3 : 0;
     return difference === undefined && writes && (used.has(owner) || owner === "") ? 1 : 0;
@@ -125,11 +124,13 @@ const at = ({ n, atUs, node }: TraceRecord) => ({ n, atUs, who: node, changes: [
 function actStep({ record, kind, who, text, site, writes }: Act, side?: number): CauseStep {
   const step = { ...at(record), who, weight: "fact", ...(side !== undefined && { side }) } as const;
   if (site === undefined) return { ...step, text };
+  const isMarked =
+    kind !== "call" && (writes || (side !== undefined && record.kind === "statement" && record.reads !== undefined));
   return {
     ...step,
     text: `${text} (${shortSite(site)})`,
     site,
-    ...(writes && kind !== "call" && { marks: [{ site, says: `${who} ${text}` }] }),
+    ...(isMarked && { marks: [{ site, says: `${who} ${text}` }] }),
   };
 }
 
@@ -146,7 +147,9 @@ function operationSteps(run: TracedRun, words: Words, operation: RecordedOperati
   });
   if (begin === undefined) return [];
   const opening =
-    side >= 0 || end === undefined || isHit ? [step(begin, side >= 0 ? "asks" : eventWords(begin, operations).text)] : [];
+    side >= 0 || end === undefined || isHit
+      ? [step(begin, side >= 0 ? "sends its request" : eventWords(begin, operations).text)]
+      : [];
   if (end?.kind !== "return") return opening;
   const answer = run.trace[end.cause - 1];
   const site = answer?.kind === "deliver" ? run.trace[answer.cause - 1]?.site : undefined;
