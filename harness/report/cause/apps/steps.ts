@@ -194,10 +194,15 @@ function faultSteps(run: TracedRun, words: Words): CauseStep[] {
 
 /** "api and db": the pairs of nodes whose connections a fault has broken. */
 function brokenBy({ trace }: TracedRun, id: string): string[] {
-  const pairs = trace.flatMap((record) =>
-    record.kind === "order" && record.by === id && record.breaks ? [[record.node, record.breaks.peer]] : [],
-  );
-  return [...new Set(pairs.map((pair) => pair.sort().join(" and ")))].slice(0, most.faults);
+  const pairOf = (...nodes: string[]): string => nodes.sort().join(" and ");
+  const [connected, broken] = [new Set<string>(), new Set<string>()];
+  for (const record of trace) {
+    if (record.kind === "send") connected.add(pairOf(record.node, record.to));
+    // The order goes to every pair, also to those that have never talked.
+    const pair = record.kind === "order" && record.by === id && record.breaks ? pairOf(record.node, record.breaks.peer) : "";
+    if (connected.has(pair)) broken.add(pair);
+  }
+  return [...broken].slice(0, most.faults);
 }
 
 /** The facts with the values that an invariant's sentence names, and the last fact of each name of the nodes that it names. */
