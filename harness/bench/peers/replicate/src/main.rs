@@ -3,7 +3,7 @@
 mod protocol;
 use madsim::net::{Endpoint, NetSim};
 use madsim::runtime::{Handle, Runtime};
-use madsim::time::{Duration, sleep, sleep_until, timeout};
+use madsim::time::{Duration, sleep_until, timeout};
 use madsim::{Config, task};
 use protocol::*;
 use std::net::{IpAddr, SocketAddr};
