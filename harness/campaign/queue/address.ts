@@ -25,7 +25,7 @@ const usualPort = 6379;
 /** `password` is used if the URL has none. @throws QueueError, which never quotes the text, as any part of it may be a password */
 export function readAddress(text: string, password?: string): Address {
   const wrong = (what: string): QueueError =>
-    new QueueError(`--queue: expected an address such as redis://host:6379 or rediss://user:password@host:6380/0, found ${what}`);
+    new QueueError(`--queue: expected an address such as redis://host:6379 or rediss://host:6380/0, found ${what}`);
   if (!/^(?:redis|valkey)s?:\/\//.test(text)) throw wrong(text === "" ? "nothing" : "one that begins in another way");
   const advice = "in a password, write %23 for #, %25 for %, %2F for / and %3F for ?";
   let url: URL;

@@ -56,7 +56,7 @@ export class ContextRandom implements Random {
 
   shuffle<T>(list: readonly T[]): T[] {
     this.context.check("random");
-    const shuffled = list.slice();
+    const shuffled = [...list];
     for (let last = shuffled.length - 1; last > 0; last--) {
       const other = below(this.draw(), last + 1);
       const kept = shuffled[last]!;
