@@ -10,7 +10,7 @@ cases:
       - { pause: any, at: 5s, for: 2s }
   local-reads:
     env: { READS: local }
-    workload: { register: { operations: 60, within: 3s, mix: { read: 4, write: 1 } } }
-    faults: [{ partition: zk1, clients: keep, at: 500ms, for: 2s }]
+    workload: { register: { operations: 100, within: 5s, mix: { read: 6, write: 1 } } }
+    faults: [{ partition: zk1, clients: keep, every: 1s, for: 700ms }]
     runs: 3
     expect: { violation: linearizable, within: 3 runs }
