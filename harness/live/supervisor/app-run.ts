@@ -202,7 +202,9 @@ export class AppRun {
   private underNode(id: string, folder: string, env: Environment): Environment {
     for (const name of ["app", "data"]) mkdirSync(join(folder, name), { recursive: true });
     const where: Whereabouts = { id, folder, routes: this.guarded.get(id)!, control: this.control };
-    const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))} ${env["NODE_OPTIONS"] ?? ""}`;
+    // Simulated programs have the global WebSocket, which Node 20 has only with this flag.
+    const flags = "WebSocket" in globalThis ? "" : "--experimental-websocket";
+    const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))} ${flags} ${env["NODE_OPTIONS"] ?? ""}`;
     return { ...this.plainEnv(id, folder), ...env, NODE_OPTIONS, SEEDQUAKE_NODE: JSON.stringify(where) };
   }
 
