@@ -10,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
 import { findReplacements } from "../app/add-ons/replace.ts";
 import { type Bundle, BundleError, rootOf } from "../app/bundling/bundle.ts";
+import { withDecoratorMetadata } from "../app/bundling/translate.ts";
 import type { App } from "../app/define.ts";
 import { defaultClientMs } from "../app/host.ts";
 import type { PreparedApp } from "../app/prepare.ts";
@@ -187,6 +188,10 @@ function leavePackages(swapped: Readonly<Record<string, string>>, isModule: bool
   return {
     name: "leave-packages",
     setup(build) {
+      build.onLoad({ filter: /\.[cm]?ts$/ }, ({ path }) => {
+        const contents = withDecoratorMetadata(readFileSync(path, "utf8"), path, isModule);
+        return contents === undefined ? undefined : { contents, loader: "js" };
+      });
       build.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
         if (pluginData === true || kind === "entry-point") return undefined;
         if (path === "seedquake/app") return { path: fileURLToPath(new URL(`../app/define.${ending}`, import.meta.url)) };

@@ -208,7 +208,7 @@ const [commonJs, firstOfNode, preserve] = [1, 100, 200];
  * NestJS and TypeORM need the types of decorated members at run time (`emitDecoratorMetadata`), which esbuild does not write. The project's own
  * TypeScript compiles such a file. Returns undefined for all others, and where the project has no TypeScript with an API.
  */
-function withDecoratorMetadata(text: string, path: string, isNative: boolean): string | undefined {
+export function withDecoratorMetadata(text: string, path: string, isNative: boolean): string | undefined {
   if (!/\.[cm]?ts$/.test(path) || !/^\s*(?:export\s+)?@\w/m.test(text)) return undefined;
   let ts: Compiler;
   try {
