@@ -22,11 +22,11 @@ write(
   `  response.end(String(total));`,
   `}).listen(3000, () => console.log("listening"));`,
 );
-const app = (name: string, roles: string, more = ""): string =>
+const app = (name: string, roles: string): string =>
   write(
     name,
     `import { defineApp } from "seedquake/app";`,
-    `export default defineApp({ roles: { ${roles} }, ${more}`,
+    `export default defineApp({ roles: { ${roles} },`,
     "  async operate(op, { servers, signal }) {",
     '    const total = await (await fetch("http://" + servers[0] + ":3000/" + (op.value ?? 0), { signal })).json();',
     '    return op.f === "read" ? total : null;',
@@ -80,7 +80,7 @@ describe("an ordinary app with --live", () => {
     write(
       "pay.js",
       `import { createServer } from "node:http";`,
-      `createServer((_, response) => response.end("paid")).listen(8080);`,
+      `createServer((_, response) => response.end("paid")).listen(8080, "127.0.0.1");`,
     );
     write(
       "tries.js",
@@ -103,11 +103,17 @@ describe("an ordinary app with --live", () => {
       `  hosts: async () => text((await once(https.get("https://pay.invalid:${port}/", { lookup }), "response"))[0]),`,
       "};",
       "for (const [name, one] of Object.entries(tries)) console.log(name, await one().catch((error) => (error.cause ?? error).code));",
-      "http.createServer((_, response) => response.end('0')).listen(3000, function () { console.log('on', this.address().address); });",
+      "http.createServer((_, response) => response.end('0')).listen(3000, '127.0.0.2', function () { console.log('on', this.address().address); });",
     );
     const roles = `api: { entry: "./tries.js" }, pay: { entry: "./pay.js", hosts: ["pay.invalid:${port}"] }`;
+    // Its clients dial nothing, as a role's name would go to a name server without the guard.
+    const guarded = write(
+      "guard.app.ts",
+      `import { defineApp } from "seedquake/app";`,
+      `export default defineApp({ roles: { ${roles} }, operate: () => 0 });`,
+    );
     await run(
-      scenario("guard.yaml", app("guard.app.ts", roles), "workload: { counter: { operations: 1, within: 1ms } }"),
+      scenario("guard.yaml", guarded, "workload: { counter: { operations: 1, within: 1ms } }"),
       "--live",
       "--shrink",
       "none",

@@ -23,6 +23,8 @@ export interface Launch {
 /** A process that prints more is not recorded further, and a longer line is cut, so that one in a loop cannot fill the memory. */
 const most = { lines: 100_000, length: 16 << 20 };
 const lastLines = 5;
+/** What follows the message of an uncaught error, and would push it out of the last lines. */
+const stackLine = /^\s|^[}\]^]?$|^Node\.js v/;
 /** How long the end of a process waits for its last output, which a descendant may hold open. */
 const drainMs = 200;
 const farewellMs = 3_000;
@@ -30,7 +32,7 @@ const farewellMs = 3_000;
 export class Child {
   readonly id: string;
   readonly launch: Launch;
-  /** What it printed last. */
+  /** What it printed last, without stack traces. */
   readonly printed: string[] = [];
   /** The code with which its last process has ended by itself. */
   code: number | undefined;
@@ -127,7 +129,7 @@ export class Child {
   }
 
   private log(text: string): void {
-    if (this.printed.push(text) > lastLines) this.printed.shift();
+    if (!stackLine.test(text) && this.printed.push(text) > lastLines) this.printed.shift();
     if (++this.lines <= most.lines) this.tell({ kind: "log", node: this.id, text });
     if (this.lines === most.lines) this.tell({ kind: "log", node: this.id, text: "seedquake: further lines are not kept" });
   }
