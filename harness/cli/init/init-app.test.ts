@@ -48,6 +48,7 @@ describe("seedquake init --app", () => {
     expect(text("server.app.ts")).toContain('entry: "../src/server.ts"');
     expect(text("server.yaml")).toContain("api: { openapi: /openapi.json }");
     expect(said).toContain("server: src/server.ts, on port 8080");
+    expect(said).toMatch(/answered with success: .*POST \/items not tested yet .*POST \/admin .*401/);
     expect(said).toContain("next: npx seedquake run scenarios/server.yaml");
   });
 

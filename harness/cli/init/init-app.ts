@@ -110,6 +110,7 @@ export async function initApp(server: Server): Promise<Written> {
   const lines = [
     ...section("found", findings(server, start, started, schema)),
     ...section("works", works),
+    ...section("not tested yet", "run" in tried ? (tried.run.notes ?? []) : []),
     ...section("still needed", [...trial.needed, ...advice(server, schema, trial.needed.length > 0)]),
   ];
   return { files, lines, scenario };
@@ -180,25 +181,15 @@ function findings(
 
 /** What one run without faults shows. */
 function judgeTrial(run: TracedRun): { readonly works: readonly string[]; readonly needed: readonly string[] } {
-  const answers = new Map<string, { readonly status?: number; readonly body?: unknown }[]>();
-  for (const { input, output } of run.history) answers.set(input.f, [...(answers.get(input.f) ?? []), Object(output)]);
-  const succeeds = (name: string): boolean => answers.get(name)!.some(({ status = 500 }) => status < 400);
-  const [good, bad] = [[...answers.keys()].filter(succeeds), [...answers.keys()].filter((name) => !succeeds(name))];
+  const answered = run.history.filter(({ output }) => Object(output).status < 400);
+  const good = [...new Set(answered.map(({ input }) => input.f))].sort();
   const isFinding = run.violation?.family === "checker" && good.length > 0;
   return {
     works: [
-      ...(good.length === 0 ? [] : [`in one trial run these were answered with success: ${good.sort().join(", ")}`]),
+      ...(good.length === 0 ? [] : [`in one trial run these were answered with success: ${good.join(", ")}`]),
       ...(isFinding ? [`that run has found something already: ${run.violation!.sentence}`] : []),
     ],
-    needed: [
-      ...(isFinding || (run.verdict === "valid" && answers.size > 0) ? [] : [problemOf(run)]),
-      ...bad.sort().map((name) => {
-        const { status, body } = answers.get(name)!.at(-1)!;
-        const said = body === undefined ? "" : ` ${(typeof body === "string" ? body : JSON.stringify(body)).slice(0, 120)}`;
-        const hint = status === 401 || status === 403 ? "; write `login` in the app file" : "";
-        return `${name} had no success in that run: ${status === undefined ? "no answer" : `${status}${said}`}${hint}`;
-      }),
-    ],
+    needed: isFinding || (run.verdict === "valid" && good.length > 0) ? [] : [problemOf(run)],
   };
 }
 

@@ -168,9 +168,14 @@ function factText({ name, data, request = name }: RecordOf<"fact">): string {
 /** A statement is cut to this length, so that its outcome fits into the line. */
 const longestStatement = 100;
 
-/** Leaves out what ORMs are long-winded about, such as the columns of a SELECT, and all but the beginning of a UUID. */
+/** Cuts each UUID to its beginning, which is enough to know it again. */
+export function withShortIds(text: string): string {
+  return text.replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "$1...");
+}
+
+/** Leaves out what ORMs are long-winded about, such as the columns of a SELECT. */
 function shortStatement({ text, language, reads = [] }: RecordOf<"statement">): string {
-  const plain = visible(text).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g, "$1...");
+  const plain = withShortIds(visible(text));
   if (plain.length <= longestStatement || language !== "sql") return cut(plain, longestStatement);
   const unquoted = plain.replace(/'[^']*'|["`](\w+)["`]/g, (whole, name?: string) => name ?? whole);
   const [, select, from] = /^(select)\s.*?(?:\s(from\s.*))?$/i.exec(unquoted) ?? [];

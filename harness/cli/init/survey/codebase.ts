@@ -37,7 +37,7 @@ const skipped = [
 ];
 const [mostFiles, deepest, largestBytes] = [5_000, 8, 4_000_000];
 const endings = ["ts", "js", "mts", "mjs", "cts", "cjs", "tsx"];
-export const isCode = (path: string): boolean => /\.(?:[cm]?[jt]s|tsx)$/.test(path);
+export const isCode = (path: string): boolean => /\.(?:[cm]?[jt]s|tsx)$|^(?:\.\/)?bin\/www$/.test(path);
 /** The files in which projects keep real values, as opposed to examples. */
 export const isSecret = (path: string): boolean =>
   /(?:^|\/)\.env(?:\.|$)|\.env$/.test(path) && !/example|sample|template|\.dist$|defaults/.test(posix.basename(path));

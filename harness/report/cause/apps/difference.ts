@@ -2,7 +2,7 @@
 
 import type { NearestRun, RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { Words } from "../../reporter.ts";
-import { shortSite } from "../../words/events.ts";
+import { shortSite, withShortIds } from "../../words/events.ts";
 import { operationWords } from "../../words/operations.ts";
 import { cut, formatData, ms, visible } from "../../words/text.ts";
 import { type Act, actsOf, countKeys, withoutRandom } from "./acts.ts";
@@ -51,7 +51,7 @@ export function differenceOf(
     ),
     ...(twin?.outcome === "ok" && formatData(twin.output) !== formatData(culprit!.output) ? [outcomeOf(other, twin, words)] : []),
   ];
-  const sentence = `${changeText(change, run)}, the run passes${there.length === 0 ? "" : `. There ${there.join("; ")}`}.`;
+  const sentence = `${changeText(change, run)}, the run passes${there.length === 0 ? "" : `. There ${withShortIds(there.join("; "))}`}.`;
   return { here: new Set(here), repeated: repeatedIn(here), sentence };
 }
 

@@ -7,7 +7,7 @@ import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { stopsNode, storyLine } from "../../failure/story-lines.ts";
 import type { Words } from "../../reporter.ts";
-import { eventWords, receiptText, shortSite } from "../../words/events.ts";
+import { eventWords, receiptText, shortSite, withShortIds } from "../../words/events.ts";
 import { operationWords } from "../../words/operations.ts";
 import { cut, formatRoughDuration, valuesOf, wordsOf } from "../../words/text.ts";
 import { handlerOf } from "../slice.ts";
@@ -111,9 +111,9 @@ export function appStory(
       : [{ ...at(broken), who: "", text: eventWords(broken, operationWords(run, words)).text, weight: "violation" } as const]),
   ];
   const heading = ({ id, client }: RecordedOperation): string =>
-    `${client}: ${cut(operationWords(run, words).asked(id), longestOperation)}`;
+    `${client}: ${cut(withShortIds(operationWords(run, words).asked(id)), longestOperation)}`;
   return {
-    steps: [...new Map(steps.map((step) => [step.n, step])).values()],
+    steps: [...new Map(steps.map((step) => [step.n, { ...step, text: withShortIds(step.text) }])).values()],
     race: race && [heading(race[0]), heading(race[1])],
     difference,
   };
