@@ -47,6 +47,7 @@ it.each([
   ["api.stripe.com", 443, 'stripe: { entry: "./fake-stripe.js", hosts: ["api.stripe.com"] }'],
   ["smtp.mail.example", 587, 'mail: { entry: "./fake-mail.js", hosts: ["smtp.mail.example:587"] }'],
   ["db.shop.example", 5432, 'db: postgres({ hosts: ["db.shop.example"] })'],
+  ["store", 6379, "store: redis()"],
   ["127.0.0.1", 6379, 'cache: redis({ hosts: ["127.0.0.1:6379"] })'],
 ])("shows the role that %s:%d lacks", (host, port, role) => {
   expect(roleFor(host, port)).toBe(role);

@@ -60,7 +60,7 @@ export function forwardedPorts(hosts: readonly HostName[], role: string): number
   return hosts.flatMap((one) => (one.role !== role ? [] : one.port === undefined ? [80, 443] : [one.port]));
 }
 
-const services: Readonly<Record<number, string>> = { 5432: "db: postgres", 6379: "cache: redis" };
+const services: Readonly<Record<number, string>> = { 5432: "postgres", 6379: "redis" };
 
 /** Whether PostgreSQL or Redis usually listens on this port. */
 export function isOfService(port: number): boolean {
@@ -69,9 +69,12 @@ export function isOfService(port: number): boolean {
 
 /** The role that would answer at this address, as an app's file has it. */
 export function roleFor(host: string, port: number): string {
+  // A name without a dot, as in a Compose file, can be that of the role.
+  if (/^[a-z]\w*$/.test(host) && !isLoopback(host))
+    return isOfService(port) ? `${host}: ${services[port]}()` : `${host}: { entry: "./fake-${host}.js" }`;
   const isUsual = !isLoopback(host) && (port === 80 || port === 443 || isOfService(port));
   const hosts = `hosts: ["${isLoopback(host) && host.includes(":") ? "localhost" : host}${isUsual ? "" : `:${port}`}"]`;
-  if (isOfService(port)) return `${services[port]}({ ${hosts} })`;
+  if (isOfService(port)) return `${port === 5432 ? "db" : "cache"}: ${services[port]}({ ${hosts} })`;
   const name = /([a-z][a-z\d]*)(?:\.[a-z]+)?$/i.exec(host)?.[1]?.toLowerCase() ?? "service";
   return `${name}: { entry: "./fake-${name}.js", ${hosts} }`;
 }
