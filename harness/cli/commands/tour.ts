@@ -50,14 +50,14 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "Node programs run unchanged in the simulator",
-    says: "A counter that does not sync its file loses additions in a power cut. A client sends a note again after its connection broke, and the note is stored twice. A worker that was asleep does a job that another one has done. The fixed version of each program passes.",
-    args: ["run", "scenarios/apps/counter", "scenarios/apps/notes", "scenarios/apps/jobs"],
+    says: "A counter that does not sync its file loses additions in a power cut. The fixed version of the program passes.",
+    args: ["run", "scenarios/apps/counter"],
     status: exit.asExpected,
   },
   {
     title: "An app is tested together with a real PostgreSQL",
-    says: "A server books payments, and tries again when its connection to the database breaks. Here it breaks just after a commit, whose answer is lost, so a payment is charged twice. With one id for all tries, it passes.",
-    args: ["run", "scenarios/apps/payments"],
+    says: "A server books payments, and tries again when its connection to the database breaks. Here it breaks just after a commit, whose answer is lost, so a payment is charged twice.",
+    args: ["run", "scenarios/apps/payments", "--case", "charged-twice", "--futures", "1"],
     status: exit.asExpected,
     needs: { [pglite.name]: pglite.version, pg: "8" },
   },
