@@ -103,10 +103,11 @@ function callText({ method, path, fields, wrapper }: Route, isOwn = false): stri
   return `fetch(${url}, send(${JSON.stringify(method)}, ${wrapper === undefined ? own : `{ ${wrapper}: ${own} }`}))`;
 }
 
+/** Names differ from user to user, so that some are still free when requests overlap. */
 function guess(field: string, isOwn: boolean): string {
-  if (/e_?mail/i.test(field)) return isOwn ? `\`\${user}@example.com\`` : '"eve@example.com"';
+  if (/e_?mail/i.test(field)) return isOwn ? `\`\${user}@example.com\`` : `\`\${user}.new@example.com\``;
   if (/password/i.test(field)) return '"Secret-123456"';
-  if (/name|login/i.test(field)) return isOwn ? "user" : '"eve"';
+  if (/name|login/i.test(field)) return isOwn ? "user" : `\`\${user}new\``;
   if (/^(?:is|has)[A-Z_]|^(?:done|completed|active|enabled|published)$/.test(field)) return "true";
   if (/(?:^id|Id|_id)$/.test(field)) return "1";
   if (/amount|price|quantity|count|total|cents|stock|seats|balance|percent|^(?:age|qty|by)$/i.test(field)) return "2";

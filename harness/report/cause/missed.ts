@@ -2,7 +2,7 @@
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { dropText, fateText } from "../words/events.ts";
-import { messageName } from "../words/messages.ts";
+import { isBookkeeping, messageName } from "../words/messages.ts";
 import type { CauseStep } from "./step.ts";
 
 type Send = Extract<TraceRecord, { kind: "send" }>;
@@ -19,6 +19,7 @@ export function missedMessages(trace: readonly TraceRecord[], untilUs: number): 
   const missed = new Map<string, Send | Drop>();
   for (const record of trace) {
     if (record.atUs > untilUs) break;
+    if ("channel" in record && isBookkeeping(record)) continue;
     if (record.kind === "deliver") arrived.add(keyOf(record.from, record.node, record));
     if (record.kind === "drop") missed.set(keyOf(record.from, record.node, record), record);
     if (record.kind !== "send") continue;

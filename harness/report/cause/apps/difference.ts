@@ -40,10 +40,13 @@ export function differenceOf(
     ({ key, owner }) => theirTimes.get(key)! > (ownTimes.get(key) ?? 0) && (owner === undefined || owner !== twin?.id),
   );
   const telling = missing.filter(({ writes, kind }) => writes || kind === "stated");
-  const first = [...new Map((telling.length > 0 ? telling : missing).map((act) => [act.key, act])).values()].slice(
-    0,
-    mostMissing,
-  );
+  // Where a fault has made something happen twice, what the other run does in that time explains nothing.
+  const isDoubled =
+    change.kind === "without-fault" &&
+    here.some(({ key, writes, kind }) => (writes || kind === "stated") && ownTimes.get(key)! > 1 && theirTimes.has(key));
+  const first = [
+    ...new Map((isDoubled ? [] : telling.length > 0 ? telling : missing).map((act) => [act.key, act])).values(),
+  ].slice(0, mostMissing);
   const there = [
     ...first.map(
       ({ who, text, site, kind }) =>
