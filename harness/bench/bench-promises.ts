@@ -8,6 +8,7 @@ import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
 import { readCases } from "../project/load.ts";
 import { prepare } from "../run/prepare.ts";
+import { isPromised } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { runOnce } from "../run/simulate.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";
@@ -43,10 +44,15 @@ for (const protocol of protocols) {
   while (step.done !== true) step = search.next();
   const promised = { ...free, promises: step.value.suggestions.map(({ shape }) => shape) };
   const mutants = protocol.mutants.filter((mutant) => chosen.includes(mutant));
-  const missed = mutants.filter(({ name }) => firstFailure({ ...free, mutant: name }, 1, runs) === undefined);
-  // Promises change no run, so what the free checks find stays found.
-  const left = missed.filter(({ name }) => firstFailure({ ...promised, mutant: name }, 1, runs) === undefined);
-  const alarm = step.value.failed ?? firstFailure(promised, 1 + runs + freshRuns, furtherRuns);
+  // Promises change no run, so the free checks need runs of their own only where a promise found the mutant first.
+  const finds = mutants.map(({ name }) => firstFailure({ ...promised, mutant: name }, 1, runs));
+  const left = mutants.filter((_, i) => finds[i] === undefined);
+  const missed = mutants.filter(({ name }, i) => {
+    const run = finds[i];
+    if (run === undefined || !isPromised(promised, run.violation!.check)) return run === undefined;
+    return firstFailure({ ...free, mutant: name }, run.seed, runs + 1 - run.seed) === undefined;
+  });
+  const alarm = step.value.failed ?? firstFailure(promised, 1 + runs + step.value.fresh, furtherRuns);
   total.mutants += mutants.length;
   total.free += mutants.length - missed.length;
   total.promised += mutants.length - left.length;

@@ -28,7 +28,7 @@ export async function printSuggestions(
     const search = suggest(prepare(scenario, catalogue), baseSeed, runs, freshRuns);
     let step = await inMacrotask(() => search.next());
     while (step.done !== true) step = await inMacrotask(() => search.next());
-    const { suggestions, failed } = step.value;
+    const { suggestions, failed, fresh } = step.value;
     if (failed !== undefined) {
       print(
         `# ${name}: no suggestions, as seed ${failed.seed} violates ${failed.violation!.check}. Run it with --seed ${failed.seed} --runs 1.`,
@@ -39,7 +39,7 @@ export async function printSuggestions(
       );
     } else {
       print(
-        `# ${name}: these held in ${countOf(runs, "run")} and in ${freshRuns} fresh ones. Keep those that your system means to promise.`,
+        `# ${name}: these held in ${countOf(runs, "run")} and in ${fresh} fresh ones. Keep those that your system means to promise.`,
       );
       print("promises:");
       for (const one of suggestions) print(`  - ${flow(one.shape)} # exercised ${one.times} times in ${one.runs} runs`);

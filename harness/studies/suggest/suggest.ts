@@ -18,6 +18,7 @@ export interface Suggestion {
 export interface Suggested {
   readonly suggestions: readonly Suggestion[];
   readonly tried: number;
+  /** How many seeds after those confirmed the suggestions. */
   readonly fresh: number;
   /** A run that violates the scenario's own checks. Nothing is suggested then. */
   readonly failed?: Run;
@@ -31,7 +32,13 @@ const mostConfirmed = 40;
 const rarest = 5;
 const fewestRuns = 10;
 
-/** Tries `tried` seeds from `baseSeed`, then the `fresh` seeds after them. It yields after each run, as a run of an app needs a macrotask of its own. */
+/** Confirming ends after this many times its usual seeds, also if candidates still fall. */
+const longestConfirming = 4;
+
+/**
+ * Tries `tried` seeds from `baseSeed`, and goes on until `fresh` seeds in a row have broken no candidate: where one fell late, others that
+ * hold only by luck are likely. It yields after each run, as a run of an app needs a macrotask of its own.
+ */
 export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fresh: number): Generator<void, Suggested> {
   const runWith = (seed: number, more: readonly Invariant[]): Run =>
     runOnce({ ...prepared, invariants: [...prepared.invariants, ...more] }, seed);
@@ -45,7 +52,8 @@ export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fr
     .candidates()
     .filter((shape) => !written.some((other) => implies(other, shape)))
     .map((shape) => ({ shape, times: 0, runs: 0 }));
-  for (let i = 0; i < tried + fresh && alive.length > 0; i++) {
+  let [i, end] = [0, tried + fresh];
+  for (; i < end && alive.length > 0; i++) {
     if (i === tried) alive = best(alive, i, mostConfirmed);
     const broken = new Set<Suggestion>();
     const run = runWith(
@@ -58,10 +66,11 @@ export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fr
       if (threw === undefined) return { suggestions: [], tried, fresh, failed: run };
       broken.add(threw);
     }
+    if (i >= tried && broken.size > 0) end = Math.min(i + 1 + fresh, tried + longestConfirming * fresh);
     alive = alive.filter((candidate) => !broken.has(candidate));
     yield;
   }
-  return { suggestions: best(alive, tried + fresh, mostSuggestions), tried, fresh };
+  return { suggestions: best(alive, i, mostSuggestions), tried, fresh: Math.max(0, i - tried) };
 }
 
 /** Counts for a candidate, and notes its failure without ending the run. */
@@ -120,5 +129,5 @@ function inTurns<T>(items: readonly T[], groupOf: (item: T) => string): readonly
     .map(({ item }) => item);
 }
 
-/** So many seeds beyond the campaign's confirm a suggestion. */
-export const freshRuns = 300;
+/** So many seeds in a row, beyond the campaign's, confirm the suggestions. */
+export const freshRuns = 500;
