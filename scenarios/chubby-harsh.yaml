@@ -34,4 +34,4 @@ out-of-reach:
   leader removed itself: *fixed
   change of members given up: *fixed
 require: { answered: 75% }
-runs: 200
+runs: 300

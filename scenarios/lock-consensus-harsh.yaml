@@ -35,4 +35,4 @@ out-of-reach:
   read waited for a round: &no-reads clients that use the lock never ask who holds it; lock-consensus-history does
   read under a lease: *no-reads
 require: { answered: 75% }
-runs: 200
+runs: 300
