@@ -91,6 +91,15 @@ export const codes = [
   "mutation-id",
   "suite-seed",
 
+  // Alerts
+  "alert-missed",
+  "alert-late",
+  "alert-false",
+  "alert-flapping",
+  "alert-never-cleared",
+  "alert-unproven",
+  "rule-file",
+
   // Faults and whom they strike
   "fault-item",
   "client-or-server",

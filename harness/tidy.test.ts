@@ -40,6 +40,7 @@ const lower = [
   "promises",
   "scenario",
   "worlds",
+  "monitoring",
   "workloads",
   "api",
   "checkers",
@@ -65,13 +66,14 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   sim: ["text", "protocol.ts"],
   faults: ["sim", "text", "protocol.ts"],
   checkers: ["check", "sim", "text", "protocol.ts"],
+  monitoring: ["checkers", "promql", "sim", "text", "protocol.ts"],
   // The list of workloads has the one of api/, which is written against their interface.
   api: ["workloads/workload.ts", "workloads/timed.ts", "checkers", "sim/model/trace.ts", "text", "protocol.ts"],
   workloads: ["api/workload.ts", "checkers", "check", "text", "protocol.ts"],
   // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
-  worlds: ["scenario/scenario.ts", "workloads", "checkers", "faults", "sim", "text", "protocol.ts"],
+  worlds: ["scenario/scenario.ts", "monitoring", "workloads", "checkers", "faults", "sim", "text", "protocol.ts"],
   scenario: lower,
-  app: ["worlds", "sim", "text", "protocol.ts"],
+  app: ["worlds", "monitoring", "sim", "text", "protocol.ts"],
   live: ["app", "scenario/scenario.ts", "worlds", "checkers", "sim", "text", "protocol.ts"],
   maelstrom: ["live", "app", "scenario/scenario.ts", "worlds", "workloads", "checkers", "check", "sim", "text", "protocol.ts"],
   ...Object.fromEntries(

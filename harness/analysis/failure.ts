@@ -1,5 +1,6 @@
 /** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report draws. */
 
+import { alertsCheck } from "../monitoring/settings.ts";
 import { prepare } from "../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../run/prepared.ts";
 import type { Run, TracedRun, Violation } from "../run/run.ts";
@@ -114,6 +115,8 @@ export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundF
 /** `traced` is the run of this prepared explicit scenario; without a violation, or if it does not repeat, there is nothing to say. */
 export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun, futures: number | undefined): FailureAnalysis {
   if (traced.violation === undefined || !prepared.world.repeats) return {};
+  // An alert goes wrong over minutes of traffic: no single operation or moment decides it.
+  if (traced.violation.check === alertsCheck) return {};
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;

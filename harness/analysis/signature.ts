@@ -3,6 +3,7 @@
  * never reworded.
  */
 
+import { alertsCheck } from "../monitoring/settings.ts";
 import type { TracedRun, Violation } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -16,6 +17,8 @@ const mostCauses = 2;
  */
 export function signature({ servers, clients }: Pick<Scenario, "servers" | "clients">, run: TracedRun): string {
   const violation = run.violation!;
+  // The mistake is in the rule, whichever fault shows it.
+  if (violation.check === alertsCheck && violation.family === "checker") return violationShape(violation);
   const roles = new Map([...servers.map(({ id, role }) => [id, role] as const), ...clients.map((id) => [id, "client"] as const)]);
   const crash = run.trace.some(({ kind }) => kind === "crash") ? "after a crash" : "without a crash";
   const causes = causesOf(run.trace, violation).map((record) => labelOf(record, roles));

@@ -2,6 +2,7 @@
 
 import { linearizability } from "../checkers/linearizable.ts";
 import { releasedSentence } from "../compat/released-sentences.ts";
+import { alertsCheck } from "../monitoring/settings.ts";
 import type { Violation } from "../run/run.ts";
 import { finish, hashText } from "../sim/index.ts";
 
@@ -29,6 +30,7 @@ export function violationShape(violation: Violation): string {
   if (family === linearizability || family === "liveness") return kind;
   // Which event differs first changes from run to run; the cause is one leak.
   if (check === "determinism") return kind;
+  if (check === alertsCheck && family === "checker") return `${kind}: ${code} ${violation.data?.["alert"]}`;
   if (code === undefined) return `${kind}: ${sentenceShape(sentence)}`;
   const released = releasedSentence(violation);
   return `${kind}: ${released === undefined ? code : sentenceShape(released)}`;

@@ -17,6 +17,7 @@ import { selectorOf } from "./facts.ts";
 import { leadGlobals } from "./globals.ts";
 import { makeImage, type StartFiles } from "./image.ts";
 import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
+import { Discovery } from "./observing/discovery.ts";
 import { loadProgram, type Program } from "./program.ts";
 import { maskOf, readEnvFile } from "./starting/env-files.ts";
 import type { HostName } from "./starting/hosts.ts";
@@ -82,8 +83,10 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   const mask = maskOf(own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file)))));
   let definition: App | undefined;
   let run: (ReturnType<Hosting["begin"]> & { readonly isApi: boolean; readonly onBoot: (node: NodeId) => void }) | undefined;
+  const discovery = new Discovery();
   const world = worldOfApp({
     mask,
+    createMonitor: (ctx, monitored) => discovery.createMonitor(ctx, monitored),
     begin({ scenario, workload }, onBoot) {
       run = { readiness: new Readiness(scenario.clients), waits: isAwaited(definition!), isApi: workload.name === "api", onBoot };
       return run;
@@ -110,7 +113,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   );
   const afterSetup = makeSetups();
   const empty = makeImage(usualFolders);
-  const shared = { hosts: hosted.hosts, mask };
+  const shared = { discovery, hosts: hosted.hosts, mask };
   /** `added`: what the scenario puts into the environment. */
   const optionsFor = (ctx: Context, file: string, role?: AppRole, added: Environment = {}): MachineOptions => {
     const image = images.get(ctx.role) ?? empty;
@@ -147,6 +150,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
         if (!canDrain()) throw new Error(misplaced);
         definition ??= readDefinition(programOf(hosted.client));
         dropNotices();
+        discovery.clear();
         const release = leadGlobals();
         return () => {
           release();

@@ -2,8 +2,12 @@
 
 import type { Segment } from "./kernel/segment.ts";
 
+/** The number of the running handler's record in the trace; 0 without a trace. */
+export const running = { record: 0 };
+
 /** A scheduled callback. */
 export class Task {
+  readonly scheduledBy = running.record;
   readonly dueMs: number;
   readonly order: number;
   run: (() => void) | undefined;

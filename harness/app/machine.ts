@@ -1,5 +1,6 @@
 /** A simulated machine with one hosted process on it, as a node of the simulated cluster. */
 
+import { epochMs } from "../monitoring/settings.ts";
 import type { Context, Node, NodeId } from "../protocol.ts";
 import { CannotHostError } from "../sim/contract/breach.ts";
 import { leaveHandler } from "../sim/contract/guards.ts";
@@ -14,7 +15,8 @@ import { Files } from "./files.ts";
 import type { Image } from "./image.ts";
 import { remainsOf } from "./kernel/power-cut.ts";
 import { type Mark, Progress } from "./kernel/progress.ts";
-import { EventLoop } from "./loop.ts";
+import { EventLoop, running } from "./loop.ts";
+import type { Discovery } from "./observing/discovery.ts";
 import { lineOfError } from "./places.ts";
 import type { Program } from "./program.ts";
 import { type ClusterPart, makeScope } from "./scope.ts";
@@ -24,8 +26,7 @@ import { type Segment, TcpStack } from "./tcp.ts";
 import { notice } from "./telling/notices.ts";
 import { printing } from "./telling/printing.ts";
 
-/** When the virtual world begins: 2026-01-01T00:00:00Z. */
-export const epochMs = 1_767_225_600_000;
+export { epochMs };
 export const home = "/app";
 /** The folders of an empty disk. */
 export const usualFolders = [home, "/data", "/tmp"];
@@ -52,6 +53,7 @@ export interface MachineOptions {
   readonly timeoutMs?: number;
   /** Called whenever the program starts. */
   readonly onBoot?: ((node: NodeId) => void) | undefined;
+  readonly discovery?: Discovery;
   /** The further names of all roles. */
   readonly hosts?: readonly HostName[];
   /** Hides the values of `envFile`. */
@@ -102,6 +104,7 @@ export class Machine implements Node<Segment>, Host {
       options.timeoutMs,
       this.progress,
     );
+    options.discovery?.stacks.set(this.id, this.tcp);
     this.tcp.forwarded = forwardedPorts(options.hosts ?? [], ctx.role);
   }
 
@@ -146,6 +149,8 @@ export class Machine implements Node<Segment>, Host {
   }
 
   resolve(host: string, port?: number): NodeId | undefined {
+    const collector = this.options.discovery?.collectorAt(port);
+    if (collector !== undefined) return collector;
     const role = roleOfHost(this.options.hosts ?? [], host, port);
     if (isLoopback(host) && (role === undefined || role === this.ctx.role || port === undefined || this.tcp.listens(port)))
       return this.id;
@@ -342,13 +347,15 @@ export class Machine implements Node<Segment>, Host {
     leaveHandler();
     this.progress.begin();
     if (this.proc !== undefined) this.proc.loop.occasion = undefined;
+    running.record = (this.ctx as MachineContext).handlerRecord;
     work();
     for (;;) {
       // A client waits for its next operation.
       if (!this.isClient) this.proc?.endIfIdle();
       const task = this.kernel.takeDue() ?? this.proc?.loop.takeDue();
       if (task === undefined) break;
-      const { run } = task;
+      const { run, scheduledBy } = task;
+      if (scheduledBy > 0) (this.ctx as MachineContext).continues(scheduledBy);
       if (run !== undefined) this.act(run);
     }
     const next = Math.min(this.kernel.next ?? Number.POSITIVE_INFINITY, this.proc?.loop.next ?? Number.POSITIVE_INFINITY);

@@ -3,6 +3,7 @@
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import { defaultBudgets } from "../sim/model/budgets.ts";
+import type { CreateMonitor } from "../worlds/monitored.ts";
 import { simulate } from "../worlds/simulated.ts";
 import type { Setup, World } from "../worlds/world.ts";
 import { watchActs } from "./acts.ts";
@@ -35,6 +36,7 @@ export interface Hosting {
   /** Called before the machines of a run are made. Returns what they will report to, and whether the run must wait for them. */
   readonly begin: (setup: Setup, onBoot: (node: NodeId) => void) => { readonly readiness: Readiness; readonly waits: boolean };
   readonly mask?: Mask | undefined;
+  readonly createMonitor?: CreateMonitor;
 }
 
 export function worldOfApp(hosting?: Hosting): World {
@@ -65,7 +67,7 @@ export function worldOfApp(hosting?: Hosting): World {
         plan,
         seed,
         { ...options, observer: later, budgets },
-        { begin, start, finalReads: true, listens: (node) => app?.readiness.ports.get(node)?.() !== undefined },
+        { begin, start, finalReads: true, createMonitor: hosting?.createMonitor, listens: (node) => app?.readiness.ports.get(node)?.() !== undefined },
       );
       const told = {
         ...recording,

@@ -2,6 +2,7 @@
 
 import type { Failure } from "../analysis/failure.ts";
 import type { Code } from "../codes.ts";
+import type { Scores } from "../monitoring/scores.ts";
 import type { CampaignMetrics } from "../observe/metrics.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Distinct } from "./distinct.ts";
@@ -33,6 +34,8 @@ export interface Campaign {
   /** What the limited figures came to, by the limit's name: microseconds, or messages. */
   readonly figures: Readonly<Record<string, number>>;
   readonly metrics: CampaignMetrics;
+  /** With `observe`: how each alert fared, and when clients suffered although none fired. */
+  readonly alerts?: Scores;
   readonly failures: readonly Failure[];
   /** Invariants whose monitors observed no fact, message or answer in any run; absent when there is none. */
   readonly silent?: readonly string[];

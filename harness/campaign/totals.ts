@@ -2,6 +2,7 @@
 
 import { shapeKey } from "../analysis/violation-shape.ts";
 import type { Code } from "../codes.ts";
+import { addScores, type Scores } from "../monitoring/scores.ts";
 import { type FiguresData, FigureTotals } from "../observe/figures.ts";
 import { type MetricsData, MetricsTotals } from "../observe/metrics.ts";
 import type { Prepared } from "../run/prepared.ts";
@@ -63,6 +64,7 @@ export interface TotalsData {
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
   readonly withoutExtras?: Readonly<Answers>;
+  readonly alerts?: Scores;
 }
 
 /** In how many runs a monitor observed nothing, and for which facts and messages it waited. */
@@ -91,6 +93,7 @@ export class CampaignTotals {
   /** The lowest seed that could not be judged. */
   unjudged: Unjudged | undefined;
   exceeded: Exceeded | undefined;
+  alerts: Scores | undefined;
   /** By the invariant's name. */
   private readonly silentRuns = new Map<string, SilentRuns>();
   /** Names of facts that were stated in runs with a silent monitor. */
@@ -124,6 +127,7 @@ export class CampaignTotals {
     for (const goal of run.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + 1);
     this.figures.add(run.seed, run.figures);
     this.metrics.add(run);
+    this.alerts = addScores(this.alerts, run.alerts);
     this.distinct.add(run.digest);
     this.behaviours?.add(behaviourOf(run));
     this.addDigest(digestAt(run.seed, run.digest));
@@ -154,6 +158,7 @@ export class CampaignTotals {
     for (const [goal, times] of part.goals) this.goals.set(goal, (this.goals.get(goal) ?? 0) + times);
     this.figures.merge(part.figures);
     this.metrics.merge(part.metrics);
+    this.alerts = addScores(this.alerts, part.alerts);
     this.distinct.merge(part.distinct);
     if (part.behaviours === undefined) this.behaviours = undefined;
     else this.behaviours?.merge(part.behaviours);
@@ -184,6 +189,7 @@ export class CampaignTotals {
       digest: this.digest,
       kinds: [...this.kinds],
       ...(this.notes.size > 0 && { notes: [...this.notes] }),
+      ...(this.alerts && { alerts: this.alerts }),
       ...(unjudged === undefined ? {} : { unjudged }),
       ...(exceeded === undefined ? {} : { exceeded }),
       ...(this.silentRuns.size === 0 ? {} : { silent: [...this.silentRuns], facts: [...this.facts] }),
@@ -221,6 +227,7 @@ export class CampaignTotals {
     | "exceeded"
     | "silent"
     | "notes"
+    | "alerts"
   > {
     const silent = this.silent.map(({ check }) => check);
     return {
@@ -238,6 +245,7 @@ export class CampaignTotals {
       ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
       ...(silent.length === 0 ? {} : { silent }),
       ...(this.notes.size > 0 && { notes: [...this.notes].sort() }),
+      ...(this.alerts && { alerts: this.alerts }),
     };
   }
 

@@ -1,6 +1,7 @@
 /** Whether the runs of a scenario show what the scenario expects. Pure. */
 
 import { type Code, codes } from "../codes.ts";
+import { unprovenSentence } from "../monitoring/scores.ts";
 import { limits } from "../observe/figures.ts";
 import { isPromised, type Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
@@ -175,6 +176,8 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
     const reason = `${runs} never reached the ${goals}, which the scenario is to reach`;
     return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
   }
+  const unproven = unprovenSentence(totals.alerts, scenario.observe);
+  if (unproven !== undefined) return { code: "alert-unproven", reason: unproven };
   if (scenario.explicit !== undefined || scenario.regression === true) return undefined;
   if (asked > 0 && ok === 0 && scenario.require.answeredPpm > 0)
     return { code: "not-answered", reason: `none of ${countOf(asked, "operation")} succeeded, so the runs show nothing` };

@@ -55,6 +55,40 @@ export interface Settled {
   }[];
 }
 
+/** What the monitor of `observe` did, in order. A scrape has a page or an error. The body of spans has a character for each byte. */
+export type MonitorEntry = { readonly atMs: number } & (
+  | { readonly kind: "start" }
+  | {
+      readonly kind: "scrape";
+      readonly job: number;
+      readonly node: NodeId;
+      readonly tookMs: number;
+      readonly page?: string;
+      readonly error?: string;
+    }
+  | { readonly kind: "evaluate"; readonly group: number }
+  | { readonly kind: "spans"; readonly node: NodeId; readonly isJson: boolean; readonly body: string }
+);
+
+/** When a planned fault lasted. A crash lasts until its node is back. */
+export interface FaultPeriod {
+  readonly id: string;
+  /** Its word, and its description. */
+  readonly fault: string;
+  readonly what: string;
+  readonly hadEffect: boolean;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Times are milliseconds from the start of the run, as in Prometheus. */
+export interface Monitored {
+  readonly log: readonly MonitorEntry[];
+  readonly faults: readonly FaultPeriod[];
+  /** Until when clients worked. */
+  readonly untilMs: number;
+}
+
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
   readonly history: readonly RecordedOperation[];
@@ -84,6 +118,8 @@ export interface Recording {
   readonly exceeded?: string | undefined;
   /** That the machine was too busy for a missed deadline to mean anything, in a sentence without a stop. */
   readonly overloaded?: string | undefined;
+  /** Only with `observe`. */
+  readonly monitored?: Monitored | undefined;
   readonly goals?: ReadonlySet<string>;
   /** The names of the facts that were stated. */
   readonly facts?: ReadonlySet<string>;

@@ -3,6 +3,8 @@
 import type { Suite } from "../campaign/campaign.ts";
 import { contract } from "../checkers/invariants.ts";
 import { liveness } from "../checkers/liveness.ts";
+import { alertsDemand } from "../monitoring/checker.ts";
+import { alertsCheck } from "../monitoring/settings.ts";
 import { holders } from "../observe/holders.ts";
 import { promise } from "../promises/index.ts";
 import type { Setting } from "../report/index.ts";
@@ -16,6 +18,7 @@ import { missingParts, paint } from "./terminal.ts";
 const widest = 120;
 
 function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): string | undefined {
+  if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
   const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
   const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
   const checkers = [...(workload === undefined ? [] : checkersOf(workload)), liveness(scenario.settleUs, 0), contract];

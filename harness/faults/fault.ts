@@ -11,6 +11,8 @@ import type { MomentWord } from "../sim/observe/moments.ts";
 export interface Cluster {
   readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
   readonly clients: readonly NodeId[];
+  /** The monitor of `observe`. It is neither server nor client, so only its name chooses it. */
+  readonly monitor?: NodeId | undefined;
   /** The nodes of each zone. They share a location, and so may fail together. */
   readonly zones?: Readonly<Record<string, readonly NodeId[]>>;
   /** Names of the protocol's selectors. */

@@ -11,6 +11,7 @@ import {
   checkTarget,
   drawTarget,
   explicitTarget,
+  nodeNames,
   requireValid,
   simplerNodes,
   type Target,
@@ -94,8 +95,9 @@ export function resolveLinks(links: readonly Link[], cluster: Pick<Cluster, "ser
 }
 
 /** Resolves a node name or a role to nodes, or returns an error message. */
-export function nodesOf(name: string, { servers, clients }: Pick<Cluster, "servers" | "clients">): readonly NodeId[] | string {
-  const nodes = [...servers.map(({ id }) => id), ...clients];
+export function nodesOf(name: string, cluster: Pick<Cluster, "servers" | "clients" | "monitor">): readonly NodeId[] | string {
+  const { servers } = cluster;
+  const nodes = nodeNames(cluster);
   if (nodes.includes(name)) return [name];
   const ofRole = servers.filter(({ role }) => role === name).map(({ id }) => id);
   if (ofRole.length > 0) return ofRole;
@@ -201,7 +203,7 @@ function linksOf(world: FaultTarget, nodes: readonly NodeId[], way: Direction, c
     if (done.includes(node)) continue;
     const isClient = world.clients.includes(node);
     const others = clients && !isClient ? [...world.servers, ...world.clients] : world.servers;
-    for (const other of others) {
+    for (const other of world.monitor === undefined || isClient ? others : [...others, world.monitor]) {
       if (other === node) continue;
       // An earlier node has listed both directions already, unless this is a client and its links were left out.
       if (way === "both" && done.includes(other) && (clients || !isClient)) continue;

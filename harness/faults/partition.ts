@@ -55,7 +55,9 @@ export const partition: Fault<Item, Partition> = {
 
   draw(item, cluster) {
     const way = item.direction ?? "both";
-    const sides = requireValid(parseSides(item.partition, cluster));
+    const drawnSides = requireValid(parseSides(item.partition, cluster));
+    const isPlaced = cluster.monitor === undefined || kindOf(item.partition) !== "side";
+    const sides = isPlaced ? drawnSides : drawnSides.map((drawn) => withMonitor(drawn, cluster.monitor!));
     const placement = drawPlacement({ ...item, ...defaultAppPlacement(item, cluster) }, cluster);
     if (placement === undefined) return sides.map((drawn) => buildPartition(drawn, way, new Map()));
     return fc.tuple(sides, placement).map(([drawn, clientSides]) => buildPartition(drawn, way, clientSides));
@@ -110,12 +112,18 @@ export const partition: Fault<Item, Partition> = {
       const isOtherNode = (client: NodeId): boolean => client !== node;
       const groups = [
         [...side!, ...params.with.filter(isOtherNode)],
-        [...others!, ...params.against.filter(isOtherNode)],
+        [...others!, ...params.against.filter(isOtherNode), ...(world.monitor === undefined ? [] : [world.monitor])],
       ];
       return cut(linksBetween(groups, params.direction, isClient));
     });
   },
 };
+
+/** The monitor is on the second side: with the rest, if a target is cut off. */
+function withMonitor(sides: Sides, monitor: NodeId): Sides {
+  if (!("groups" in sides) || sides.groups.flat().includes(monitor)) return sides;
+  return { groups: sides.groups.map((group, i) => (i === 1 ? [...group, monitor] : group)) };
+}
 
 /** The default sides of an app's clients. An isolated machine is cut off from them too. */
 function defaultAppPlacement(item: Item, { hasMachines, clients }: Cluster): Partial<Item> {

@@ -55,7 +55,7 @@ export function parseTarget(value: Target, cluster: Cluster, also: readonly stri
   if (typeof value === "number") return chooseCount(value, servers);
   if (typeof value !== "string") return chooseListed(value, cluster);
 
-  if (servers.includes(value) || cluster.clients.includes(value)) return chooseAll([value]);
+  if (nodeNames(cluster).includes(value)) return chooseAll([value]);
   if (cluster.selectors.includes(value)) return { select: value };
   const ofRole = cluster.servers.filter((server) => server.role === value).map((server) => server.id);
   if (ofRole.length > 0) return { pool: ofRole, min: 1, max: 1 };
@@ -100,6 +100,8 @@ export function checkTarget(value: Target, cluster: Cluster, path: Problem["path
 export function checkServers(value: Target, cluster: Cluster, word: string, why: string): readonly Problem[] {
   const choice = parseTarget(value, cluster);
   if (typeof choice === "string") return [{ path: [word], code: "unknown-name", message: choice }];
+  if ("pool" in choice && choice.pool.includes(cluster.monitor!))
+    return [{ path: [word], code: "client-or-server", message: `${cluster.monitor} is no server, and ${why}; name a server` }];
   const client = "pool" in choice ? choice.pool.find((node) => cluster.clients.includes(node)) : undefined;
   return client === undefined
     ? []
@@ -191,18 +193,21 @@ export function requireValid<T>(parsed: T | string): T {
   return parsed;
 }
 
+/** Servers, clients, and the monitor if there is one. */
+export function nodeNames({ servers, clients, monitor }: Pick<Cluster, "servers" | "clients" | "monitor">): readonly NodeId[] {
+  return [...servers.map(({ id }) => id), ...clients, ...(monitor === undefined ? [] : [monitor])];
+}
+
 /** All names that a target may be, for "did you mean". */
 function names(cluster: Cluster): string[] {
   const roles = cluster.servers.map((server) => server.role);
   const zones = Object.keys(cluster.zones ?? {});
-  return [
-    ...new Set([...cluster.servers.map((server) => server.id), ...cluster.clients, ...cluster.selectors, ...roles, ...zones]),
-  ];
+  return [...new Set([...nodeNames(cluster), ...cluster.selectors, ...roles, ...zones])];
 }
 
 /** An error message for the first unknown or duplicate node name in a list. */
 export function findNameProblem(list: readonly string[], cluster: Cluster): string | undefined {
-  const nodes = [...cluster.servers.map((server) => server.id), ...cluster.clients];
+  const nodes = nodeNames(cluster);
   const unknown = list.find((name) => !nodes.includes(name));
   if (unknown !== undefined) return `there is no node "${unknown}" in this cluster; ${didYouMean(unknown, nodes)}`;
   const twice = list.find((name, i) => list.indexOf(name) < i);

@@ -1,7 +1,7 @@
 /** Finds scenario files, reads them, and imports the registry of protocols. */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { globSync } from "tinyglobby";
 import { TextDecoding } from "../check/formats/bytes.ts";
 import { FormatError } from "../check/formats/index.ts";
@@ -27,8 +27,32 @@ import { bundleUserModules, importUserModules } from "./user-modules.ts";
 /** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
 export async function catalogueFrom(registry: string, own?: OwnFiles): Promise<Catalogue> {
   const { protocols } = (await importModule(registry)) as { readonly protocols: readonly Protocol[] };
-  const ours = { protocols, faults, workloads };
+  const ours = { protocols, faults, workloads, readBeside };
   return own === undefined ? ours : importUserModules(ours, own);
+}
+
+/** A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory. */
+function readBeside(scenarioFile: string, written: string): { readonly name: string; readonly text: string } | string {
+  const places = [...new Set([resolve(dirname(scenarioFile), written), resolve(written)])];
+  const [name = "", ...others] = places.map((place) => relative(process.cwd(), place).replaceAll(sep, "/"));
+  const found = [name, ...others].find((place) => existsSync(place));
+  if (found === undefined) return `there is no file ${written}; it was looked for at ${[name, ...others].join(" and at ")}`;
+  try {
+    return { name: found, text: readText(found) };
+  } catch (error) {
+    if (error instanceof LoadError) return error.message;
+    throw error;
+  }
+}
+
+/** Rule files and the configuration of Alertmanager lie beside the scenarios that name them. */
+function isForMonitor(file: string): boolean {
+  try {
+    const text = readText(file);
+    return /^"?(?:groups|route)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) && !/^workload:/m.test(text);
+  } catch {
+    return false;
+  }
 }
 
 /** The catalogue for these scenario files. `isLive`: apps run on real processes. @throws UserModuleError */
@@ -77,7 +101,7 @@ export function findScenarioFiles(paths: readonly string[]): string[] {
         "no-such-file",
       );
     }
-    for (const file of files) found.add(file);
+    for (const file of files) if (!isForMonitor(file)) found.add(file);
   }
   return [...found].map((file) => tidyPath(file)).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }

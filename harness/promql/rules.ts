@@ -1,7 +1,7 @@
 /** Evaluates rules as Prometheus does: records series, and takes alerts from pending to firing to resolved. */
 
 import { Evaluator, type EvaluatorOptions } from "./evaluate.ts";
-import { type Element, EvaluationError } from "./expression.ts";
+import { type Element, EvaluationError, type Expression, type Vector } from "./expression.ts";
 import { formatLabels, type Labels, noLabels, withLabels } from "./labels.ts";
 import { parse } from "./parse.ts";
 import type { Rule, RuleGroup } from "./rule-file.ts";
@@ -17,11 +17,16 @@ export interface Alert {
   firingMs?: number;
   /** The evaluation at which it was no longer active. */
   endMs?: number;
+  /** The element of the evaluation at which it fired. */
+  firedWith?: Element;
   /** The element of the last evaluation that returned it. */
   element: Element;
   /** The first evaluation without it, while `keep_firing_for` keeps it. */
   missingMs?: number | undefined;
 }
+
+/** The defaults of Prometheus' flags rules.alert.for-grace-period and rules.alert.for-outage-tolerance. */
+const [graceMs, outageToleranceMs] = [600_000, 3_600_000];
 
 export interface RuleOptions extends EvaluatorOptions {
   /** Filters the results of a rule, for a condition that its expression does not hold. */
@@ -37,6 +42,8 @@ export class RuleEvaluator {
   private readonly store: Store;
   private readonly keeps: RuleOptions["keeps"];
   private readonly active = new Map<Rule, Map<string, Alert>>();
+  /** After a restart: how long alerts had waited, by their labels. */
+  private readonly restored = new Map<string, number>();
   private readonly written = new Map<Rule, ReadonlySet<Series>>();
   /** The labels that a rule without templates gives to those of an element. */
   private readonly relabelled = new Map<Rule, WeakMap<Labels, Labels>>();
@@ -75,11 +82,27 @@ export class RuleEvaluator {
     return [...(this.active.get(rule)?.values() ?? [])];
   }
 
-  /** Prometheus has stopped, and its alerts are gone. */
-  stop(atMs: number): void {
-    for (const alerts of this.active.values()) for (const alert of alerts.values()) alert.endMs = atMs;
+  /** Prometheus stopped at `stoppedMs`, and starts again. Only alerts that wait for long keep what they have waited. */
+  restart(stoppedMs: number, atMs: number): void {
+    for (const [key, alert] of [...this.active.values()].flatMap((alerts) => [...alerts])) {
+      const { rule, pendingMs, firingMs } = alert;
+      alert.endMs = stoppedMs;
+      if (rule.forMs < graceMs || atMs - stoppedMs > outageToleranceMs) continue;
+      const waitedMs = firingMs === undefined ? Math.min(stoppedMs - pendingMs, rule.forMs - graceMs) : rule.forMs;
+      this.restored.set(key, waitedMs);
+    }
     this.active.clear();
     this.written.clear();
+  }
+
+  /** An expression that fails gives nothing. */
+  tryQuery(expression: Expression, atMs: number): Vector {
+    try {
+      return this.evaluator.vector(expression, atMs);
+    } catch (error) {
+      if (error instanceof EvaluationError) return [];
+      throw error;
+    }
   }
 
   expand(templates: Labels, { labels, value }: Element, atMs: number): Labels {
@@ -107,13 +130,15 @@ export class RuleEvaluator {
     const active = this.active.get(rule) ?? new Map<string, Alert>();
     this.active.set(rule, active);
     for (const [key, [labels, element]] of results) {
-      const alert = active.get(key) ?? { rule, labels, pendingMs: atMs, element };
+      const alert = active.get(key) ?? { rule, labels, pendingMs: atMs - (this.restored.get(key) ?? 0), element };
       if (!active.has(key)) this.alerts.push(alert);
       active.set(key, Object.assign(alert, { element, missingMs: undefined }));
     }
+    for (const key of this.restored.keys()) if (key.includes(`alertname=${JSON.stringify(rule.name)}`)) this.restored.delete(key);
     for (const [key, alert] of active) {
       if (results.has(key)) {
-        if (atMs - alert.pendingMs >= rule.forMs) alert.firingMs ??= atMs;
+        if (alert.firingMs === undefined && atMs - alert.pendingMs >= rule.forMs)
+          Object.assign(alert, { firingMs: atMs, firedWith: alert.element });
         continue;
       }
       alert.missingMs ??= atMs;

@@ -17,6 +17,7 @@ import { junitReporter } from "./reporters/junit.ts";
 import { markdownReporter } from "./reporters/markdown.ts";
 import { failureFile, summaryReporter } from "./reporters/summary.ts";
 import { tapReporter } from "./reporters/tap.ts";
+import { telemetryFiles } from "./telemetry/index.ts";
 
 /** The smallest scenario that still fails, for `seedquake replay`. */
 const counterexampleFile: RunFile = {
@@ -47,6 +48,7 @@ export const runFiles: readonly RunFile[] = [
   historyFile,
   traceFile,
   logFile,
+  ...telemetryFiles,
   htmlFile,
 ];
 

@@ -5,6 +5,7 @@ import { contract, invariants } from "../checkers/invariants.ts";
 import { liveness } from "../checkers/liveness.ts";
 import type { Recording } from "../checkers/recording.ts";
 import type { Reruns } from "../checkers/reruns.ts";
+import { observedOf } from "../monitoring/observed.ts";
 import { figuresOf } from "../observe/figures.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
@@ -36,6 +37,7 @@ export function judgeRun(
   const figures = figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs);
   const operations = { asked: plan.operations.length, ok: 0, fail: 0, info: 0 };
   for (const { id, outcome } of history) if (!id.startsWith("probe-")) operations[outcome]++;
+  const alerts = prepared.assess?.(recording)?.scoresOf(seed);
   const effects: Record<string, number> = {};
   for (const { id } of plan.faults) effects[id] = recording.effects.get(id) ?? 0;
   return {
@@ -53,6 +55,7 @@ export function judgeRun(
     operations,
     ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),
     effects,
+    ...(alerts && { alerts }),
     goals: [...goals].sort(),
     ...(notes.length > 0 && { notes }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
@@ -71,7 +74,9 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
       : [{ check: name, verdict: finding.verdict, ...withEvidence(sentence, finding.evidence) }];
   });
   const { history, trace, samples = [], states = [] } = recording;
-  return { ...run, plan, history, trace: trace.map(withShortLine), samples, states, judgements };
+  const assessment = prepared.assess?.(recording);
+  const observed = assessment && { observed: observedOf(assessment, recording) };
+  return { ...run, plan, history, trace: trace.map(withShortLine), samples, states, judgements, ...observed };
 }
 
 /** The most characters of a log line that a trace keeps. Digests and facts come from the whole line. */

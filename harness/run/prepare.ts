@@ -1,6 +1,7 @@
 /** Prepares a scenario for its runs: looks up what it names, and chooses the strategy that plans its seeds. */
 
 import { linearizability } from "../checkers/linearizable.ts";
+import { alertChecker } from "../monitoring/checker.ts";
 import { promise } from "../promises/index.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import type { Catalogue } from "../scenario/index.ts";
@@ -9,6 +10,7 @@ import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { measureLead, postponed } from "./lead.ts";
+import { assessor } from "./observing.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { enumeratedEffect, enumerates, rootSeed, scenarioOfSeed, strategyOf } from "./seeds.ts";
@@ -40,6 +42,8 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   const checkers = checkersOf(workload)
     .filter(({ name }) => scenario.check.includes(name))
     .map((checker) => (bound && checker.bounded?.(bound.most)) ?? checker);
+  const assess = scenario.observe && assessor(scenario.observe, () => prepared, catalogue);
+  if (assess !== undefined) checkers.push(alertChecker(assess));
   const drawn = (seed: number): Plan => draw(roots(rootSeed(scenario, seed)).plan, enumeratedEffect(seed));
   // Strategies plan as if the system were ready at time 0.
   let measuredUs: number | undefined;
@@ -63,6 +67,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     world,
     documents: catalogue.documents,
     checkers,
+    assess,
     linearizable: checkers.some(({ name }) => name === linearizability),
     plan: (seed) => scenario.explicit?.plan ?? postponed(aimed(prepared, plans.plan(seed), seed), leadUs()),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),

@@ -1,6 +1,8 @@
 /** A scenario with everything that it names looked up: what simulating, judging and shrinking work on. */
 
 import type { Checker } from "../checkers/checker.ts";
+import type { Recording } from "../checkers/recording.ts";
+import type { Assessment } from "../monitoring/assess.ts";
 import { promiseName } from "../promises/promise.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Setup, World } from "../worlds/world.ts";
@@ -11,6 +13,8 @@ export interface Prepared extends Setup {
   readonly world: World;
   /** Those of the workload's checkers that the scenario asks for. Invariants and liveness are always judged. */
   readonly checkers: readonly Checker[];
+  /** With `observe`: how the alerts of a run fared. */
+  readonly assess?: ((recording: Recording) => Assessment | undefined) | undefined;
   /** @deprecated Look at `checkers`. */
   readonly linearizable: boolean;
   /** The files of data that its workload names, by their paths. */

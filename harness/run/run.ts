@@ -3,6 +3,8 @@
 import type { Judgement, Violation } from "../checkers/checker.ts";
 import type { MessageFates, RecordedOperation } from "../checkers/recording.ts";
 import type { Code } from "../codes.ts";
+import type { Observed } from "../monitoring/observed.ts";
+import type { Scores } from "../monitoring/scores.ts";
 import type { Figures } from "../observe/figures.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -42,6 +44,8 @@ export interface Run {
   /** Names of the facts that were stated; only beside `silent`. */
   readonly facts?: readonly string[];
   readonly figures: Figures;
+  /** With `observe`: how each alert fared. */
+  readonly alerts?: Scores;
 }
 
 /** A run with everything kept. Its digest equals that of the bare run. */
@@ -55,6 +59,8 @@ export interface TracedRun extends Run {
   readonly states: readonly NodeState[];
   /** The findings that have evidence, in the order of the checkers. */
   readonly judgements?: readonly Judgement[];
+  /** With `observe`: the series, alerts and spans of the monitor. */
+  readonly observed?: Observed;
   /** For a report: the same run without the mutant or the planted bug, if it has one and failed. */
   readonly correct?: TracedRun;
   /** For the report of an app that failed. */

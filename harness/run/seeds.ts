@@ -18,13 +18,13 @@ export function enumeratedEffect(seed: number): number {
 }
 
 /**
- * How schedules of a scenario are searched. An explicit plan and an enumeration leave nothing to search. Limits are about what the scenario
+ * How schedules of a scenario are searched. An explicit plan and an enumeration leave nothing to search. Limits and alerts are about what the scenario
  * itself draws, so where they are judged nothing else is drawn, unless the scenario names a strategy.
  */
 export function strategyOf(scenario: Scenario): StrategyName {
   if (scenario.explicit !== undefined || enumerates(scenario)) return "random";
   const hasLimits = !scenario.limits.every(isBound) && scenario.expect.kind === "valid";
-  return scenario.strategy ?? (hasLimits ? "random" : usualStrategy);
+  return scenario.strategy ?? (hasLimits || scenario.observe !== undefined ? "random" : usualStrategy);
 }
 
 /** The scenario with the cluster that this seed draws. */

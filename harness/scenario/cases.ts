@@ -19,7 +19,17 @@ export interface Variant {
 }
 
 /** Maps that a case changes key by key. Every other value is replaced as a whole. */
-const laidKeyByKey: readonly string[] = ["options", "env", "nodes", "clients", "network", "require", "limits"];
+const laidKeyByKey: readonly string[] = [
+  "options",
+  "env",
+  "nodes",
+  "clients",
+  "network",
+  "require",
+  "limits",
+  "observe",
+  "alerts",
+];
 
 /** Each combination is a campaign of its own. */
 const mostVariants = 200;

@@ -18,6 +18,8 @@ export interface Catalogue {
   readonly documents?: Readonly<Record<string, unknown>>;
   /** Where the user's own modules come from, when there are any. */
   readonly own?: OwnFiles;
+  /** Reads a file, such as one of rules, by the path that a scenario file writes. It returns a sentence if it cannot. */
+  readonly readBeside?: (scenarioFile: string, written: string) => { readonly name: string; readonly text: string } | string;
 }
 
 /** The protocol of a loaded scenario. Loading has checked that it exists. */
@@ -40,7 +42,7 @@ export function faultOf(word: string, catalogue: Catalogue): Fault {
 
 /** The cluster of a scenario as faults see it before the run. */
 export function clusterOf(
-  scenario: Pick<Scenario, "protocol" | "servers" | "clients" | "zones" | "policy" | "options">,
+  scenario: Pick<Scenario, "protocol" | "servers" | "clients" | "zones" | "policy" | "options" | "observe">,
   catalogue: Catalogue,
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
@@ -49,6 +51,7 @@ export function clusterOf(
   return {
     servers: scenario.servers,
     clients: scenario.clients,
+    ...(scenario.observe && { monitor: scenario.observe.node }),
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
     selectors: Object.keys(selectors ?? {}),
     transport,

@@ -1,6 +1,7 @@
 /** The keys that judge a scenario's runs: check, expect, reach, out-of-reach, runs. */
 
 import { linearizability } from "../checkers/linearizable.ts";
+import { alertsCheck } from "../monitoring/settings.ts";
 import type { Protocol } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { checkersOf } from "../workloads/checkers.ts";
@@ -41,7 +42,7 @@ export function compileChecks(
   named.forEach((check, i) => {
     const path = typeof file.check === "string" ? ["check"] : ["check", i];
     if (named.indexOf(check) < i) report(path, "named-twice", `"${check}" is listed twice; list it once`);
-    if (paths.includes(check)) return;
+    if (paths.includes(check) || (check === alertsCheck && file.observe !== undefined)) return;
     if (invariants.includes(check)) {
       // "invariants" leaves lemmas out where another violation is expected, so naming one has a meaning.
       if (named.includes("invariants") && !lemmas.has(check))
@@ -133,6 +134,7 @@ export function compileExpectation(
   const judged = [
     ...checkers.filter((name) => judging.includes(name)),
     ...stated,
+    ...(file.alerts === undefined ? [] : [alertsCheck]),
     ...(stated.length > 0 ? ["invariants"] : []),
     ...["liveness", "contract", "any"],
   ];

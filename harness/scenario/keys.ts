@@ -22,6 +22,8 @@ const keys = {
   zones: "case",
   workload: "case",
   network: "case",
+  observe: "case",
+  alerts: "case",
   faults: "case",
   "longest-outage": "case",
   settle: "case",

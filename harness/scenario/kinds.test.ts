@@ -172,6 +172,18 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("require: 80%"),
     lines("require: { answered: 180% }"),
   ],
+  observe: [
+    lines("observe: { scrape: { every: 1s } }"),
+    lines("observe: { scrape: { every: 1s, timeout: 2s } }"),
+    lines("observe: { rule: ./alerts.yml }"),
+    lines("observe: { detectors: { Busy: { watch: rate(requests), above: 5 } } }"),
+  ],
+  alerts: [
+    lines("observe: { detectors: { Odd: { learn: 2 } } }", "alerts: { Odd: { when: errors above 5% for 2m }, others: silent }"),
+    lines("alerts: { others: silent }"),
+    lines("observe: { detectors: { Odd: { learn: 2 } } }", "alerts: { Od: silent }"),
+    lines("observe: { detectors: { Odd: { learn: 2 } } }", "alerts: { Odd: { when: many errors } }"),
+  ],
   limits: [
     lines("limits: { failover.p95: 2s, messages: 40 }"),
     lines("limits: { failover.p9: 2s }"),
@@ -325,6 +337,14 @@ test("every key of a file", () => {
       3:22: require.answered: expected a percentage such as 20% (0% to 100%), found the number 80; write 80%.
       3:10: require: expected a map such as { answered: 80% }, found the text "80%".
       3:22: require.answered: expected a percentage such as 20% (0% to 100%), found the text "180%".
+    observe
+      3:42: observe.scrape.timeout: expected at most the time between two scrapes, found 2s.
+      3:12: observe.rule: unknown key; did you mean "rules"?
+      3:40: observe.detectors.Busy.watch: expected a range vector in rate, found an instant vector; add a range, such as [5m].
+    alerts
+      3:1: alerts: nothing evaluates them; add "observe: { rules: ./alerts.yml }".
+      4:11: alerts.Od: "observe" has no alert "Od"; expected Odd.
+      4:24: alerts.Odd.when: expected "errors above 5% for 2m", "p99 latency above 500ms for 5m" or { fault: <name> }, found "many errors".
     limits
       3:11: limits.failover.p9: unknown key; did you mean "failover.p95"?
       3:21: limits.messages: expected a number such as 40, found the text "2s".
@@ -343,7 +363,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, faults, longest-outage, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, observe, alerts, faults, longest-outage, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

@@ -42,6 +42,7 @@ import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { compileEnvironment } from "./values/environment.ts";
 import { compileLimits } from "./values/limits.ts";
 import { compileNetwork, streamTimeout } from "./values/network.ts";
+import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
 import { compilePromises } from "./values/promises.ts";
@@ -90,6 +91,10 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     if (!reported.has(key)) problems.push(problem);
     reported.add(key);
   };
+  const reportIn: ObserveContext["reportIn"] = (other, { line, column, message }) => {
+    if (problems.length < mostProblems)
+      problems.push({ file: other, line, column, code: "rule-file", message: formatProblem([], message) });
+  };
   const stop = (): void => {
     const inOrder = problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
     if (problems.length > 0) throw new ScenarioError(inOrder);
@@ -108,7 +113,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const scenarios = forms.map(({ variant, here, form }) => {
     const { file: written, items } = form!;
     const explicit = isExplicit(written, variant.origin(["protocol"]).at(-1) === "app", here);
-    const scenario = compile(written, items, explicit, path, variant, catalogue, yaml, here);
+    const scenario = compile(written, items, explicit, path, variant, catalogue, yaml, here, reportIn);
     stop();
     if (!explicit) return scenario;
     const plan = readPlan(written, variant.data["plan"], scenario, catalogue, here);
@@ -214,6 +219,7 @@ function compile(
   catalogue: Catalogue,
   yaml: Yaml,
   report: Report,
+  reportIn: ObserveContext["reportIn"],
 ): Scenario {
   const protocol = catalogue.protocols.find(({ name }) => name === file.protocol)!;
   const [serving, settings] = Object.entries(file.workload)[0]!;
@@ -260,7 +266,17 @@ function compile(
   const everybody = [...always.map(({ id }) => id), ...cluster.clients];
   const taken = [...protocol.roles.map((role) => role.name), ...Object.keys(protocol.selectors ?? {}), ...targetNames, ...shapes];
   const zoned = compileZones(file, everybody, taken, report);
-  const placed = zoned === undefined ? cluster : { ...cluster, zones: zoned };
+  const read = (written: string) =>
+    catalogue.readBeside?.(path, written) ?? `${written} cannot be read, as this catalogue reads no files`;
+  const observe = compileObservation(file, { cluster, isApp: isWrittenAsApp, read, report, reportIn });
+  if (observe !== undefined && (worldOf(protocol).isLive === true || runs === "program"))
+    report(
+      ["observe"],
+      "does-not-go-together",
+      "the monitor is a simulated node, and this scenario runs real processes; remove the key",
+      "key",
+    );
+  const placed = { ...cluster, ...(zoned && { zones: zoned }), ...(observe && { observe }) };
   const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
@@ -280,6 +296,7 @@ function compile(
     report,
     lineOf,
   );
+  if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
   const name = scenarioName(path);
   const own = variant.name === undefined ? { name } : { name, case: variant.name };
   return {

@@ -1,6 +1,7 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
 import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
+import type { Observation } from "../monitoring/settings.ts";
 import type { PromiseShape } from "../promises/promise.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
@@ -110,6 +111,8 @@ export interface Scenario {
   readonly weather: NetworkConditions;
   /** For protocols on streams: after how long without traffic a connection breaks. */
   readonly streamTimeoutUs?: number;
+  /** The keys `observe` and `alerts`, with the rules of their files. */
+  readonly observe?: Observation;
   readonly faults: readonly FaultItem[];
   /** The search may stretch one outage of a run to this length. Absent: outages last as long as their faults say. */
   readonly longestOutageUs?: number;

@@ -12,6 +12,7 @@ import { caseKeys, type Key } from "./keys.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
+import { alerts, observe } from "./values/observe.ts";
 import { promises } from "./values/promises.ts";
 import { whenWords } from "./words.ts";
 
@@ -140,6 +141,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       maxProperties: 1,
     }),
     network: network.optional(),
+    observe: observe.optional(),
+    alerts: alerts.optional(),
     faults: doc(z.array(faultItem, { error: "expected a list of faults" }), "The faults that happen.").optional(),
     "longest-outage": doc(
       duration,

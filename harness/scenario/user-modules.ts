@@ -55,6 +55,7 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
           ...workloads.filter(({ own }) => protocol.workloads.includes(own)).map(({ workload }) => workload.name),
         ];
   return {
+    ...catalogue,
     protocols: [...catalogue.protocols, ...protocols].map((protocol) => ({
       ...protocol,
       workloads: serving(protocol),

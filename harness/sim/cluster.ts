@@ -50,6 +50,9 @@ const lookEveryUs = 20_000;
 
 export class Cluster implements FaultTarget {
   healed = false;
+  readonly monitor: NodeId | undefined;
+  /** When each fault began and ended; kept only for a monitor. One whose node is still away ends at Infinity. */
+  readonly faultPeriods = new Map<FaultId, { readonly fromUs: number; toUs: number }>();
   private readonly hasStreams: boolean;
   private readonly random: CurrentRoots;
   protected readonly loop: EventLoop;
@@ -79,7 +82,8 @@ export class Cluster implements FaultTarget {
     const recorder = new Recorder(loop, options.trace === true);
     const faultEffects = new FaultEffects(loop);
     const states = recorder.tracing && options.states !== false ? new StateHistory(recorder) : undefined;
-    const nodes = createNodes(servers, options.clients);
+    const nodes = createNodes(servers, options.clients, options.monitoring?.id);
+    recorder.exporter = options.monitoring?.exporter;
     const { watches } = this;
     const roles = new Map(servers.map(({ id, role }) => [id, role]));
     const monitors = new Monitors(
@@ -110,7 +114,7 @@ export class Cluster implements FaultTarget {
     const hasOwnClients = options.createClient !== undefined;
     const membership = new Membership({ nodes, servers, hasOwnClients, handler });
     const operations = new Operations({
-      clients: nodes.filter(({ isClient }) => isClient),
+      clients: nodes.filter(({ isClient, isMonitor }) => isClient && !isMonitor),
       loop,
       recorder,
       monitors,
@@ -184,12 +188,14 @@ export class Cluster implements FaultTarget {
       create(context, node) {
         const { createClient, policy } = options;
         if (!node.isClient) return options.create(context, node.id);
+        if (node.isMonitor) return options.monitoring!.create(context);
         return createClient === undefined
           ? (new DefaultClient(context, policy, membership.hostsFor(policy)) as Node)
           : createClient(context);
       },
     });
     this.hasStreams = options.transport === "stream";
+    this.monitor = options.monitoring?.id;
     this.random = random;
     this.loop = loop;
     this.timers = timers;
@@ -279,6 +285,15 @@ export class Cluster implements FaultTarget {
     const { recorder } = this;
     recorder.addToDigest(digestKind.call, hashText(id), phase.length);
     if (recorder.tracing) recorder.record("", 0, { kind: "fault", id, fault, phase, what });
+    if (this.monitor === undefined) return;
+    if (phase === "begin") this.faultPeriods.set(id, { fromUs: this.nowUs, toUs: Number.POSITIVE_INFINITY });
+    else if (this.faultPeriods.get(id)?.toUs === Number.POSITIVE_INFINITY) this.endPeriod(id);
+  }
+
+  /** Notes until when a fault lasts. */
+  endPeriod(id: FaultId, atUs = this.nowUs): void {
+    const period = this.faultPeriods.get(id);
+    if (period !== undefined) period.toUs = atUs;
   }
 
   /** Gives a client an operation at a time. It begins when the client is free. */
@@ -394,6 +409,12 @@ export class Cluster implements FaultTarget {
     return Math.max(this.nowUs, ...this.membership.nodes.map(({ terminating }) => terminating?.untilUs ?? 0));
   }
 
+  /** After `finish`: goes on for this long. */
+  linger(forUs: number): void {
+    this.loop.finished = false;
+    this.runUntil(this.nowUs + forUs);
+  }
+
   /** How many events are still in the queue. */
   pending(): number {
     return this.loop.queue.size;
@@ -496,7 +517,7 @@ export class Cluster implements FaultTarget {
   }
 
   private isolate(id: FaultId, node: NodeId): void {
-    for (const other of [...this.servers, ...this.clients]) {
+    for (const other of this.membership.nodes.map(({ id }) => id)) {
       if (other === node) continue;
       this.cut(id, { from: node, to: other });
       this.cut(id, { from: other, to: node });
@@ -504,10 +525,12 @@ export class Cluster implements FaultTarget {
   }
 
   crash(id: FaultId, node: NodeId, only?: ProcessOnly): boolean {
+    this.endPeriod(id, Number.POSITIVE_INFINITY);
     return only === undefined ? this.lifecycle.crash(id, this.find(node)) : this.lifecycle.kill(id, this.find(node));
   }
 
-  restart(_id: FaultId, node: NodeId, only?: ProcessOnly): boolean {
+  restart(id: FaultId, node: NodeId, only?: ProcessOnly): boolean {
+    this.endPeriod(id);
     return only === undefined ? this.lifecycle.restart(this.find(node)) : this.lifecycle.startProcess(this.find(node));
   }
 

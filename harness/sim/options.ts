@@ -8,8 +8,18 @@ import type { NetworkConditions } from "./model/fault-target.ts";
 import type { Mutation } from "./mutation/mutation.ts";
 import type { Survey } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
+import type { Exporter } from "./observe/recorder.ts";
+
+/** A further node, which is neither server nor client. */
+export interface MonitorOptions {
+  readonly id: NodeId;
+  create(ctx: Context): Node;
+  /** For protocols: keeps the metrics of each node, and answers the monitor's messages in the place of the node's own code. */
+  readonly exporter?: Exporter;
+}
 
 export interface ClusterOptions {
+  readonly monitoring?: MonitorOptions | undefined;
   /** See `hasPlainFaults` of Scenario. */
   readonly hasPlainFaults?: boolean;
   readonly roots: Roots;

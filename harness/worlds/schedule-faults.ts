@@ -26,6 +26,7 @@ export function scheduleFaults(setup: Setup, cluster: Cluster, plan: Plan): () =
       // Only a trace shows the words, and a run has hundreds of faults.
       cluster.faultRecord(id, "begin", word, cluster.isTracing ? inWords(fault.explicit(params) as object) : word);
       active.set(id, fault.begin(cluster, id, params, forUs));
+      if (fault.lasts === "moment" && fault.traits?.removesNodes !== true) cluster.endPeriod(id);
       if (fault.lasts === "moment") active.delete(id);
       else if (forUs !== undefined && fault.forFrom !== "effect") cluster.at(cluster.nowUs + forUs, end);
     };

@@ -6,6 +6,7 @@ import type { Plan } from "../scenario/scenario.ts";
 import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";
 import type { ClusterOptions } from "../sim/options.ts";
 import { countOf } from "../text/count.ts";
+import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
 import { scheduleFaults } from "./schedule-faults.ts";
 import { settle } from "./settle.ts";
 import { playScript } from "./stage.ts";
@@ -42,19 +43,28 @@ export interface Variation {
   readonly listens?: (node: NodeId) => boolean;
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
+  readonly createMonitor?: CreateMonitor | undefined;
 }
+
+/** The OpenTelemetry SDK exports its spans every five seconds. */
+const lastExportsUs = 6_000_000;
 
 /** Thrown out of the event loop in the place of the handler that `halt` names. */
 const halted = Symbol("halted");
 
 export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldOptions, variation: Variation = {}): Recording {
-  const cluster = createCluster(setup, plan, seed, options, variation.cluster);
+  const monitoring = monitoringOf(setup, (): Cluster => cluster, variation.createMonitor);
+  const cluster = createCluster(setup, plan, seed, options, monitoring, variation.cluster);
+  const recording = (settled?: ReturnType<typeof settle>): Recording => ({
+    ...recordingOf(setup, plan, cluster, settled),
+    ...(monitoring && { monitored: monitoring.resultOf(plan) }),
+  });
   const release = setup.protocol.surround?.() ?? setGuards();
   try {
     variation.begin?.(cluster);
     cluster.boot();
     variation.start?.(cluster);
-    if (options.untilReady === true) return recordingOf(setup, plan, cluster, undefined);
+    if (options.untilReady === true) return recording();
     if (plan.healAtUs < cluster.nowUs) plan = { ...plan, healAtUs: cluster.nowUs };
     const script = options.script ?? setup.workload.script?.(setup.scenario.workload.settings, plan.operations);
     if (script === undefined) for (const { id, client, atUs, op } of plan.operations) cluster.offer(atUs, client, id, op);
@@ -75,12 +85,13 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
         settled = settle(setup, cluster, variation.finalReads === true);
       }
     }
-    if (settled === undefined) return recordingOf(setup, plan, cluster, undefined);
+    if (settled === undefined) return recording();
     cluster.end(settled.unanswered.length > 0 || exceededTolerance(setup, plan, cluster) !== undefined);
-    return recordingOf(setup, plan, cluster, settled);
+    if (monitoring !== undefined && variation.createMonitor !== undefined) cluster.linger(lastExportsUs);
+    return recording(settled);
   } catch (error) {
     if (error !== halted) throw error;
-    return recordingOf(setup, plan, cluster, undefined);
+    return recording();
   } finally {
     cluster.close();
     release();
@@ -147,6 +158,7 @@ function createCluster(
   plan: Plan,
   seed: number,
   options: WorldOptions,
+  monitoring: Monitoring | undefined,
   make = (given: ClusterOptions) => new Cluster(given),
 ): Cluster {
   const { scenario, protocol, mutant } = setup;
@@ -172,6 +184,7 @@ function createCluster(
     roots: roots(seed),
     servers: scenario.servers,
     clients: scenario.clients,
+    monitoring: monitoring?.options,
     conditions: scenario.weather,
     ...(scenario.streamTimeoutUs === undefined ? {} : { streamTimeoutUs: scenario.streamTimeoutUs }),
     policy: scenario.policy,

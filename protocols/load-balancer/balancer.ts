@@ -164,6 +164,7 @@ export class Balancer implements Node<ToBalancer, Op> {
   private refuse(request: Request<Op>): void {
     this.ctx.sometimes("no worker in service");
     this.ctx.fail(request, "no worker is in service");
+    this.ctx.count("balancer_requests_total", 1, { outcome: "refused" });
   }
 
   /**
@@ -204,6 +205,7 @@ export class Balancer implements Node<ToBalancer, Op> {
   protected answer(request: Request<Op>, worker: NodeId): void {
     this.ctx.reply(request, worker);
     this.ctx.fact("answered", { request: request.id });
+    this.ctx.count("balancer_requests_total", 1, { outcome: "answered" });
   }
 
   protected isOverdue({ untilMs }: Open): boolean {

@@ -84,7 +84,7 @@ export abstract class Election<State, Op> extends Server<State, Op> {
   protected becomeFollower(term: number): void {
     const led = this.role === "leader" ? this.currentTerm : undefined;
     this.role = "follower";
-    this.leader = undefined;
+    this.noteLeader(undefined);
     this.preVotes = undefined;
     if (term > this.currentTerm) this.raiseTerm(term);
     if (led !== undefined) this.stopLeading(led);
@@ -94,7 +94,7 @@ export abstract class Election<State, Op> extends Server<State, Op> {
   protected follow(leader: NodeId): void {
     this.lastContactAt = this.ctx.elapsed();
     this.lastLeaderContactAt = this.lastContactAt;
-    this.leader = leader;
+    this.noteLeader(leader);
     this.preVotes = undefined;
   }
 
@@ -149,7 +149,7 @@ export abstract class Election<State, Op> extends Server<State, Op> {
   /** `transfer`: the leader asked for this election. */
   protected startElection(transfer = false): void {
     this.role = "candidate";
-    this.leader = undefined;
+    this.noteLeader(undefined);
     this.preVotes = undefined;
     this.currentTerm += 1;
     this.votedFor = this.ctx.id;
@@ -180,7 +180,7 @@ export abstract class Election<State, Op> extends Server<State, Op> {
    * it returns.
    */
   protected startPreVote(): void {
-    this.leader = undefined;
+    this.noteLeader(undefined);
     this.resetElectionTimer();
     this.preVotes = new Set();
     this.countPreVote(this.ctx.id);

@@ -122,10 +122,11 @@ export abstract class Replication<State, Op> extends Election<State, Op> {
 
   protected becomeLeader(): void {
     this.role = "leader";
-    this.leader = this.ctx.id;
+    this.noteLeader(this.ctx.id);
     this.followers = [];
     this.updateFollowers();
     this.ctx.fact("leader", { term: this.currentTerm });
+    this.ctx.count("raft_elections_won_total");
     if (this.log.lastTerm > 0) this.ctx.sometimes("second leader elected");
     this.ctx.cancelTimer("election");
     this.ctx.setTimer("heartbeat", this.settings.heartbeat);

@@ -113,4 +113,9 @@ export abstract class Server<State, Op> {
 
   /** Applies a request through its client's session: see clients.ts. */
   protected abstract apply(request: Request): void;
+
+  protected noteLeader(leader: NodeId | undefined): void {
+    if (leader !== this.leader) this.ctx.gauge("raft_has_leader", Number(leader !== undefined));
+    this.leader = leader;
+  }
 }

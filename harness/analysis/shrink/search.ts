@@ -1,6 +1,7 @@
 /** The state of shrinking: keeps the best candidate, tests new ones, and enforces the budgets of runs and events. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
+import { alertsCheck } from "../../monitoring/settings.ts";
 import { type Prepared, withoutPlantedBug } from "../../run/prepared.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import { type Heartbeat, record, runOnce, tracedOf } from "../../run/simulate.ts";
@@ -38,9 +39,10 @@ const longer = { times: 1.25, events: 1_500 } as const;
 /** How often a candidate is run in a world whose runs do not repeat. */
 const tries = 3;
 
-/** Two violations of the same kind: the same family and the same check. */
+/** Two violations of the same kind: the same family and the same check. Of alerts, also the same mistake of the same alert. */
 export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
-  return a !== undefined && b !== undefined && a.family === b.family && a.check === b.check;
+  if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
+  return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
 }
 
 /** The candidate as a scenario that is ready to run. */

@@ -8,6 +8,7 @@
  * continues a search that was cut short.
  */
 
+import { alertsCheck } from "../../monitoring/settings.ts";
 import { prepare } from "../../run/prepare.ts";
 import { asCounterexample, type Prepared } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
@@ -15,6 +16,7 @@ import { rootSeed, scenarioOfSeed } from "../../run/seeds.ts";
 import { runOnce, watchingRuns } from "../../run/simulate.ts";
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
+import { minimiseAlert } from "./alerts.ts";
 import { minimise } from "./passes.ts";
 import { Search, sameKind, type Watch } from "./search.ts";
 
@@ -76,7 +78,7 @@ export function shrink(
   if (!watched(() => search.accepts(original)))
     throw new Error(`seed ${seed} did not fail in the same way when it was run again`);
   const before = sizes(original.scenario, original.plan, search.run);
-  watched(() => minimise(search));
+  watched(() => (first.violation?.check === alertsCheck ? minimiseAlert(search) : minimise(search)));
   const { best, run } = search;
   const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
   return {

@@ -7,10 +7,13 @@ import { failureOfUnfinished, isUnfinished, runBatch, unlessHung } from "../../c
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
 import { metricsOf } from "../../observe/metrics.ts";
 import { readRecorded } from "../../project/load.ts";
+import { causeLines } from "../../report/cause/index.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat } from "../../report/reported-run.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
+import { alertCause, correlationLines, scoreLines } from "../../report/telemetry/index.ts";
+import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
 import { rootSeed } from "../../run/seeds.ts";
@@ -148,10 +151,14 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const why = (canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : undefined) ?? {};
     // The folder gets its own name, so that the campaign's report is not overwritten.
     const reported = { ...alone, folder: `${alone.folder}.replay`, why };
+    const alert = alertCause(traced);
+    const width = how.width ?? usualWidth;
     const shown =
-      logLevel === undefined
-        ? timeline(traced, scenario, how.words(scenario.workload.name))
-        : prettyLog(traced, logLevel, how.paint);
+      logLevel !== undefined
+        ? prettyLog(traced, logLevel, how.paint)
+        : alert !== undefined
+          ? causeLines(alert, width, how.paint)
+          : timeline(traced, scenario, how.words(scenario.workload.name));
     for (const line of shown) out(line);
     out("");
     const { violation } = bare;
@@ -165,6 +172,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       );
     for (const line of lastLinesOf(traced)) out(line);
     for (const line of whyLines(why, traced)) out(line);
+    for (const line of scoreLines(traced.alerts, width, how.paint)) out(line);
+    for (const line of correlationLines(traced, scenario)) out(`tracing   ${line}`);
     if (flags.save !== undefined) {
       if (violation === undefined)
         throw new UsageError(

@@ -4,6 +4,7 @@ import type { TracedRun } from "../../run/run.ts";
 import { partOf } from "../missing.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
+import { alertCause } from "../telemetry/alerts.ts";
 import { visible } from "../words/text.ts";
 import { type Cause, causeOf } from "./cause.ts";
 
@@ -22,7 +23,7 @@ export function causeFor({ scenario, run, folder }: ReportedRun, setting: Settin
     const words = setting.words(scenario.workload.name);
     known.set(
       run,
-      partOf(setting, `${folder}, cause`, () => causeOf(run, words, run.correct)),
+      partOf(setting, `${folder}, cause`, () => alertCause(run) ?? causeOf(run, words, run.correct)),
     );
   }
   return known.get(run);

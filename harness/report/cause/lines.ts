@@ -15,9 +15,10 @@ const narrowestSide = 20;
 
 /** The events that led to the violation, a time and a node each, and what the correct code does differently. */
 export function causeLines({ steps, departure, race, nearest }: Cause, width: number, paint: Paint): string[] {
-  const timeWidth = Math.max(0, ...steps.map(({ atUs }) => ms(atUs).length));
+  const timeOf = ({ time, atUs }: CauseStep): string => time ?? `${ms(atUs)} ms`;
+  const timeWidth = Math.max(0, ...steps.map((step) => timeOf(step).length));
   const whoWidth = Math.max(0, ...steps.map(({ who }) => who.length));
-  const hanging = " ".repeat(timeWidth + 5 + whoWidth + 2);
+  const hanging = " ".repeat(timeWidth + 2 + whoWidth + 2);
   const sideWidth = Math.max(narrowestSide, Math.floor((width - hanging.length - gap.length) / 2));
   const beside = (head: string, texts: readonly string[]): string[] => {
     const [left = [], right = []] = texts.map((text) =>
@@ -29,8 +30,8 @@ export function causeLines({ steps, departure, race, nearest }: Cause, width: nu
   };
   const racing = steps.filter(({ side }) => side !== undefined);
   const lines = steps.flatMap((step) => {
-    const { atUs, who, text, changes, weight, side } = step;
-    const head = `${ms(atUs).padStart(timeWidth)} ms  ${who.padEnd(whoWidth)}  `;
+    const { who, text, changes, weight, side } = step;
+    const head = `${timeOf(step).padStart(timeWidth)}  ${who.padEnd(whoWidth)}  `;
     if (side !== undefined && race !== undefined) {
       const rule = `${hanging}${"-".repeat(sideWidth)}-+-${"-".repeat(sideWidth)}`;
       const heading = [...beside(hanging, race).map((line) => paint("bold", line)), rule];

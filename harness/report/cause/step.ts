@@ -19,6 +19,8 @@ export interface CauseStep {
   /** The record of the trace. */
   readonly n: number;
   readonly atUs: number;
+  /** That time in words, where milliseconds would be too fine. */
+  readonly time?: string;
   readonly who: string;
   readonly text: string;
   /** What it changed in its node: "votedFor n2 -> null". */

@@ -5,6 +5,7 @@ import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { judgedTrace, type ReportedRun } from "../reported-run.ts";
 import { type LogLevel, logLevels, type Paint, type RunFile, type Style } from "../reporter.ts";
+import { traceIdsOf } from "../telemetry/correlation.ts";
 import { formatData, json, ms, visible } from "../words/text.ts";
 
 interface Entry {
@@ -48,6 +49,7 @@ function entryOf(record: TraceRecord): Entry | undefined {
 /** The log of a run from `level` on: byte-identical for the same run, as nothing of the machine or its clock is in it. */
 export function logLines(run: TracedRun, level: LogLevel = "debug"): string {
   const lines: string[] = [];
+  const traceIdOf = traceIdsOf(run);
   let nowUs = 0;
   const root = pino(
     { level, base: null, timestamp: () => `,"vt":${ms(nowUs)}`, formatters: { level: (level) => ({ level }) } },
@@ -64,7 +66,10 @@ export function logLines(run: TracedRun, level: LogLevel = "debug"): string {
     const entry = entryOf(record);
     if (entry === undefined) continue;
     nowUs = record.atUs;
-    loggerOf(record.node)[entry.level]({ n: record.n, kind: record.kind, ...entry.own }, entry.message);
+    loggerOf(record.node)[entry.level](
+      { n: record.n, kind: record.kind, trace_id: traceIdOf(record), ...entry.own },
+      entry.message,
+    );
   }
   return lines.join("");
 }

@@ -9,6 +9,7 @@ import { isSearchFault, withoutFaultIds } from "../cause/apps/unnamed.ts";
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { heading, judgedTrace, type ReportedRun, replayOf } from "../reported-run.ts";
 import { noPaint, type RunFile, type Words } from "../reporter.ts";
+import { alertCause, correlationLines } from "../telemetry/index.ts";
 import { operationWords } from "../words/operations.ts";
 import { count, cut, ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
@@ -147,9 +148,10 @@ export function story(run: TracedRun, words: Words, most = longestStory): string
 }
 
 /** The point of no return, and the parts that the failure needs. */
-function analysisLines({ why: { necessity = [], noReturn } = {}, run }: ReportedRun): string[] {
+function analysisLines({ why: { necessity = [], noReturn } = {}, run, scenario }: ReportedRun): string[] {
   const lost = noReturnSentence(noReturn, run);
   return [
+    ...correlationLines(run, scenario).flatMap((line) => [`Correlation: ${line}.`, ""]),
     ...(lost === undefined ? [] : [lost, ""]),
     ...(necessity.length === 0
       ? []
@@ -180,10 +182,8 @@ export const storyFile: RunFile = {
       `See it again: ${replayOf(reported, out)}`,
       "",
       ...analysisLines(reported),
-      "What happened, in short:",
-      "",
-      ...events,
-      "",
+      // The single events of half an hour add nothing to the story of an alert.
+      ...(alertCause(reported.run) === undefined ? ["What happened, in short:", "", ...events, ""] : []),
       ...more,
       "",
     ].join("\n");

@@ -12,8 +12,17 @@ const mostLines = 600;
 export function causePart({ headline, steps, departure, race, nearest }: Cause): PageCause {
   return {
     headline,
-    steps: steps.map(({ n, atUs, who, text, changes, weight, side }): StoryStep => {
-      return { n, atUs, who, text, weight, ...(changes.length === 0 ? {} : { changes }), ...(side !== undefined && { side }) };
+    steps: steps.map(({ n, atUs, time, who, text, changes, weight, side }): StoryStep => {
+      return {
+        n,
+        atUs,
+        ...(time !== undefined && { time }),
+        who,
+        text,
+        weight,
+        ...(changes.length === 0 ? {} : { changes }),
+        ...(side !== undefined && { side }),
+      };
     }),
     ...(departure === undefined ? {} : { departure }),
     ...(race && { race }),

@@ -46,10 +46,36 @@ export interface RunPage {
   readonly history?: PageHistory;
   readonly metrics?: RunMetrics;
   readonly samples?: readonly Sample[];
+  readonly dashboard?: PageDashboard;
+  /** Where the app loses its correlation ids, in sentences without a stop. */
+  readonly correlation?: readonly string[];
   /** The nodes that the protocol's selectors selected, over time. */
   readonly held?: readonly HolderPeriod[];
   /** Names of parts that could not be made. */
   readonly missing?: readonly string[];
+}
+
+/** The panels of dashboard.json with their values, and the alerts of the run. */
+export interface PageDashboard {
+  /** The time between two values of a series, the first of which is at 0. */
+  readonly stepUs: number;
+  readonly endUs: number;
+  readonly panels: readonly {
+    readonly title: string;
+    readonly expr: string;
+    readonly threshold?: number;
+    readonly series: readonly { readonly name: string; readonly values: readonly (number | null)[] }[];
+    /** Series that are not shown. */
+    readonly left: number;
+  }[];
+  readonly alerts: readonly { readonly name: string; readonly state: string; readonly fromUs: number; readonly toUs: number }[];
+  readonly suffered: readonly { readonly fromUs: number; readonly toUs: number }[];
+  /** Only with `observe`. */
+  readonly scores?: {
+    readonly columns: readonly string[];
+    readonly rows: readonly string[][];
+    readonly sentences: readonly string[];
+  };
 }
 
 /** Relative addresses. */
@@ -86,6 +112,8 @@ export interface StoryStep {
   /** The trace record that it describes. */
   readonly n: number;
   readonly atUs: number;
+  /** That time in words, where milliseconds would be too fine. */
+  readonly time?: string;
   /** One node, or several: "n1, n2". */
   readonly who: string;
   readonly text: string;

@@ -16,7 +16,7 @@ const shapes: Readonly<Record<Kind, readonly string[]>> = {
   connect: ["peer", "#connection"],
   disconnect: ["peer", "#connection", "why", "by"],
   order: ["order", "by", "breaks"],
-  timer: ["name", "data"],
+  timer: ["name", "data", "scheduledBy"],
   write: ["record", "value"],
   append: ["log", "#index", "value"],
   truncate: ["log", "#length"],

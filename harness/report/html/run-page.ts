@@ -10,6 +10,7 @@ import { storySteps } from "../failure/story.ts";
 import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
+import { correlationLines, dashboardPart } from "../telemetry/index.ts";
 import { endedEarly } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
@@ -41,6 +42,7 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
   };
   const cause = causeFor(reported, setting);
   const { source } = setting;
+  const correlation = correlationLines(run, scenario);
   const held = setting.holders?.(scenario, run.trace, run.virtualUs) ?? [];
   return {
     page: "run",
@@ -71,6 +73,8 @@ export function runPage(reported: ReportedRun, setting: Setting): RunPage {
     ...part("history", () => runHistory(run, words)),
     ...part("metrics", () => metricsOf(run.trace, run.history, run.samples, run.virtualUs)),
     ...(run.samples.length === 0 ? {} : { samples: run.samples }),
+    ...part("dashboard", () => dashboardPart(reported)),
+    ...(correlation.length === 0 ? {} : { correlation }),
     ...(held.length === 0 ? {} : { held }),
     ...(lacks.length === 0 ? {} : { missing: lacks }),
   };
@@ -88,7 +92,7 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
     ...(origin.mutant === undefined
       ? []
       : [["mutant", `${origin.mutant}${breaks === undefined ? "" : `: ${visible(breaks)}`}`] as [string, string]]),
-    ["checks", origin.check.join(", ")],
+    ["checks", [...new Set([...origin.check, ...(origin.observe === undefined ? [] : ["alerts"])])].join(", ")],
     [
       failure === undefined ? "size" : failure.minimal ? "shrunk" : "partly shrunk",
       [
@@ -104,6 +108,7 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
 }
 
 function describeMinimality(failure: Failure): string {
+  if (failure.minimal && failure.violation.check === "alerts") return ": no fault can be left out";
   if (failure.minimal) return ": no operation and no fault can be left out";
   return endedEarly(failure) ? ": not minimal, because the shrinking budget ran out" : "";
 }
@@ -130,7 +135,7 @@ function lanesOf(scenario: Scenario, trace: readonly TraceRecord[]): Lane[] {
   for (const { node } of trace) {
     if (node === "" || known.has(node)) continue;
     known.add(node);
-    lanes.push({ id: node, kind: "server", role: "" });
+    lanes.push({ id: node, kind: "server", role: node === scenario.observe?.node ? "monitor" : "" });
   }
   return lanes;
 }

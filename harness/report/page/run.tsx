@@ -11,6 +11,7 @@ import type { Theme } from "./draw/theme.ts";
 import { type Filter, nothingHidden } from "./filter.ts";
 import { FollowSection } from "./follow.tsx";
 import { HistorySection } from "./history.tsx";
+import { DashboardSection } from "./measures/dashboard.tsx";
 import { MeasuresSection } from "./measures/measures.tsx";
 import { EventPanel, FlightPanel, StatesPanel } from "./panels.tsx";
 import { RaceSection } from "./race.tsx";
@@ -90,6 +91,12 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   };
   const isContradiction = history?.judged?.verdict === "invalid";
   const anomaly = isContradiction && cause !== undefined ? history.judged?.anomalies?.[0] : undefined;
+  // With a monitor, the run is about what it saw.
+  const dashboard = page.dashboard && (
+    <Fold id="dashboard" title="Dashboard" isOpen={page.dashboard.scores !== undefined}>
+      <DashboardSection dashboard={page.dashboard} faults={faults} />
+    </Fold>
+  );
   return (
     <main>
       <header class={page.verdict}>
@@ -114,11 +121,15 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
             {page.demands !== undefined && `What must hold: ${page.demands}`}
           </p>
         )}
+        {page.correlation?.map((line) => (
+          <p key={line}>Correlation: {line}.</p>
+        ))}
         {page.missing !== undefined && (
           <p>seedquake could not generate these parts: {page.missing.join(", ")}. See the command's output for the reason.</p>
         )}
       </header>
       {cause?.race !== undefined && <RaceSection cause={cause} cursor={cursor} onStep={step} />}
+      {page.dashboard?.scores !== undefined && dashboard}
       {view !== undefined && axes !== undefined && (
         <div class="split">
           <StorySection page={page} steps={steps} cursor={cursor} isWhole={isWhole} onWhole={setWhole} onStep={step} />
@@ -202,6 +213,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           <MeasuresSection page={page} records={view?.records ?? []} />
         </Fold>
       )}
+      {page.dashboard?.scores === undefined && dashboard}
     </main>
   );
 }

@@ -65,7 +65,7 @@ function Step({
     <li class={weight}>
       <button type="button" aria-current={isCurrent ? "step" : undefined} onClick={() => onStep(n)}>
         <span class="number">{nth}</span>
-        <span class="time">{ms(atUs)} ms</span>
+        <span class="time">{step.time ?? `${ms(atUs)} ms`}</span>
         <span class="who">{weight === "violation" ? "" : who}</span>
         <span class="text">
           <span class="hidden">{words[weight]}: </span>

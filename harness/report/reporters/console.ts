@@ -10,6 +10,7 @@ import { needsInShort, noReturnSentence } from "../failure/lost.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, doesNotRepeat, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
+import { correlationLines, scoreLines } from "../telemetry/index.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -146,7 +147,8 @@ function storyLines(campaign: Campaign, failure: Failure, reported: ReportedRun,
 
 /** How small it is, and where else it was found. */
 function aboutLines(failure: Failure, reported: ReportedRun, { out, paint }: Setting): string[] {
-  return [...smallerLine(reported, out, paint), ...otherSeeds(failure), `size      ${sizes(failure)}`];
+  const ids = correlationLines(reported.run, reported.scenario).map((line) => `tracing   ${line}`);
+  return [...ids, ...smallerLine(reported, out, paint), ...otherSeeds(failure), `size      ${sizes(failure)}`];
 }
 
 /** The campaign's reason, if it adds anything to its failures. */
@@ -157,6 +159,10 @@ function reasonBeside({ scenario, verdict, code, reason, failures }: Campaign): 
   // In the other cases the reason only repeats the first failure, as it was before shrinking.
   if (verdict !== "violation" || failures.length === 0 || code === "limit-exceeded") return [reason];
   return scenario.expect.kind === "valid" ? [] : [`expected a violation of ${scenario.expect.check}, but found another`];
+}
+
+function scenarioJudgesAlerts({ scenario: { observe } }: Campaign): boolean {
+  return observe?.written.alerts !== undefined && observe.detectors.length === 0;
 }
 
 /** The full output for a campaign. `short` omits the stories of expected and known violations. */
@@ -177,6 +183,9 @@ export function campaignLines(
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
   lines.push(...(campaign.notes ?? []).map((note) => `  note: ${visible(note)}`));
+  // A campaign that ends at its first violation has scored too few runs to compare anything.
+  if (!expected && !(short && status === "as expected" && scenarioJudgesAlerts(campaign) && !verbose))
+    lines.push(...scoreLines(campaign.alerts, (setting.width ?? usualWidth) - 2, paint).map((line) => `  ${line}`));
   if (verbose)
     lines.push(
       ...[campaignCosts(campaign), thoroughnessSentence(campaign) ?? [], forecastSentence(campaign) ?? []]

@@ -143,6 +143,33 @@ const campaign = z.looseObject({
     .array(z.string())
     .describe("What was left untested or uncompared, such as operations of an API that never succeeded")
     .optional(),
+  alerts: z
+    .looseObject({
+      runs: count,
+      alerts: z.record(
+        z.string(),
+        z.looseObject({
+          kind: z.string().describe('"rule", or the kind of a detector'),
+          isJudged: z.boolean().describe("Whether the scenario demands something of it"),
+          due: count.describe("How often it had to fire; without a demand, how often clients suffered"),
+          missed: count,
+          late: count,
+          delayMs: count.describe("The sum of the delays of the times that it was due and fired"),
+          longestDelayMs: count,
+          fired: count,
+          falseAlarms: count,
+          unproven: count.describe("The runs that prove nothing about it"),
+          why: z.string().describe("Why they do not").optional(),
+        }),
+      ),
+      blindSpots: count.describe("How often clients suffered and nothing fired"),
+      firstBlindSpots: z.array(
+        z.looseObject({ seed: count, fromMs: count, toMs: count, harm: z.string(), faults: z.array(z.string()) }),
+      ),
+      notes: z.array(z.string()),
+    })
+    .describe("With `observe`: how each alert and detector fared over all runs")
+    .optional(),
   digest: z.string().describe("Of all runs: equal digests, equal campaigns"),
   failures: z.array(failure),
   timing: z.looseObject({ wallMs: z.number(), workers: count }).describe("The wall clock: different each time"),

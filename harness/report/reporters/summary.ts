@@ -115,6 +115,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     forecast,
     exceeded,
     notes: campaign.notes,
+    alerts: campaign.alerts && { ...campaign.alerts, alerts: Object.fromEntries(campaign.alerts.alerts) },
     digest,
     failures: failures.map((failure) => ({
       ...failureFields(failure, reported.get(failure)!, setting),

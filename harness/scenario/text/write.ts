@@ -35,6 +35,8 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("clients", explicitClients(scenario));
   lines.push("workload:", `  ${flow(name)}: ${flow(settings)}`);
   add("network", explicitNetwork(scenario.weather, scenario.streamTimeoutUs));
+  add("observe", scenario.observe?.written.observe);
+  add("alerts", scenario.observe?.written.alerts);
   add("settle", formatUs(scenario.settleUs));
   if (scenario.check.length > 0) add("check", scenario.check);
   if (scenario.promises !== undefined) list("promises", scenario.promises, lines);

@@ -45,6 +45,10 @@ export interface MachineContext extends Context {
   readonly recorded: number;
   /** See `hasPlainFaults` of Scenario. */
   readonly hasPlainFaults: boolean;
+  /** The number of the running handler's record in the trace; 0 without a trace. */
+  readonly handlerRecord: number;
+  /** Notes in the trace that the running timer does what the handler of this record scheduled. */
+  continues(record: number): void;
   drive(): Drive;
   /** States the fact that an HTTP request, such as "GET /notes", was answered. `body` is that of the request. */
   answered(request: string, status: number, body?: object): void;

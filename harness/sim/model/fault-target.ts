@@ -107,6 +107,8 @@ export interface FaultTarget {
   readonly nowUs: number;
   readonly servers: readonly NodeId[];
   readonly clients: readonly NodeId[];
+  /** The monitor of `observe`, which is neither. */
+  readonly monitor?: NodeId | undefined;
   role(node: NodeId): string;
   /** The node that a selector of the protocol names now. */
   select(selector: string): NodeId | undefined;

@@ -8,7 +8,10 @@ export interface NodeIdentity {
   /** Servers first, in the order of their declaration, then clients. */
   readonly index: number;
   readonly role: string;
+  /** Also true of the monitor, which is no server. */
   readonly isClient: boolean;
+  /** The monitor of `observe`. It performs no operations, and invariants never hear of it. */
+  readonly isMonitor?: boolean;
   /** Hash of the name. Chance is keyed by it and never by the index, which changes when nodes are removed. */
   readonly key: number;
   readonly up: boolean;

@@ -98,7 +98,8 @@ export type TraceRecord = RecordBase &
       }
     /** The node received an order from the operator. `by`: the fault that gave it. */
     | { readonly kind: "order"; readonly order: string; readonly by: string; readonly breaks?: ConnectionBreak }
-    | { readonly kind: "timer"; readonly name: string; readonly data?: unknown }
+    /** `scheduledBy`: for an app, the record of the handler that scheduled the task which now runs. */
+    | { readonly kind: "timer"; readonly name: string; readonly data?: unknown; readonly scheduledBy?: number }
     | { readonly kind: "write"; readonly record: string; readonly value: unknown }
     | { readonly kind: "append"; readonly log: string; readonly index: number; readonly value: unknown }
     | { readonly kind: "truncate"; readonly log: string; readonly length: number }

@@ -174,6 +174,16 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     return this.deps.hasPlainFaults;
   }
 
+  get handlerRecord(): number {
+    return this.deps.recorder.trace.length;
+  }
+
+  continues(scheduledBy: number): void {
+    const record = this.deps.recorder.trace.at(-1);
+    if (record?.kind === "timer" && record.node === this.node.id && record.scheduledBy === undefined)
+      Object.assign(record, { scheduledBy });
+  }
+
   drive(): Drive {
     return new MachineDrive(this, this.handler, this.deps.diskFaults, this.node);
   }

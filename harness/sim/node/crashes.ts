@@ -80,8 +80,8 @@ export class Crashes {
       const isOperation = node.isClient && event.channel === channelNumber.request;
       if (event.kind === eventKind.deliver && !isOperation) transport.drop(event, "down");
     }
-    monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
-    if (node.isClient) operations.onClientCrashed(node, record);
+    if (!node.isMonitor) monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
+    if (node.isClient && !node.isMonitor) operations.onClientCrashed(node, record);
     node.terminating?.ended(by);
   }
 
@@ -109,7 +109,7 @@ export class Crashes {
     const record = recorder.tracing
       ? recorder.record(node.id, cause, { kind: "crash", how, lost: 0, torn: 0, by, ...cut }, site)
       : 0;
-    monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
+    if (!node.isMonitor) monitors.node(node.isClient ? "onClientCrash" : "onCrash", node.id);
     return record;
   }
 

@@ -81,7 +81,7 @@ export class EffectRunner {
       switch (kinds[i]) {
         case effectKind.send: {
           const receiver = subjects[i] as SimNode;
-          if (deps.monitors.observesMessages && numbers[i] === channelNumber.message) {
+          if (deps.monitors.observesMessages && numbers[i] === channelNumber.message && !node.isMonitor) {
             deps.monitors.message(details[i], node.id, receiver.id, deps.loop.nowUs / 1000);
             if (deps.loop.stop !== undefined) return;
           }

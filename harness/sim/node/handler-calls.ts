@@ -72,7 +72,11 @@ export class HandlerCalls {
   }
 
   private receive(node: SimNode, event: ScheduledEvent): void {
-    const { watches, transport } = this.deps;
+    const { watches, transport, recorder } = this.deps;
+    if (recorder.exporter !== undefined && event.from?.isMonitor === true) {
+      this.answerScrape(node, event);
+      return;
+    }
     if (watches.none) {
       this.handleMessage(node, event);
       return;
@@ -84,6 +88,17 @@ export class HandlerCalls {
       this.handleMessage(node, event);
       watches.trigger(node, "after", "receive", name);
     } else transport.arrive(event);
+  }
+
+  /** The node is awake and free, so it serves its metrics. Its own code knows nothing of that. */
+  private answerScrape(node: SimNode, { from, subject: message, hash, cause }: ScheduledEvent): void {
+    const { recorder, transport, loop } = this.deps;
+    loop.events++;
+    recorder.addToDigest(digestKind.deliver, linkHash(from!, node), hash);
+    const n = recorder.tracing
+      ? recorder.record(node.id, cause, { kind: "deliver", channel: "message", from: from!.id, message })
+      : 0;
+    transport.transmit(node, from!, channelNumber.message, recorder.exporter!.answer(node, message), hash, n, undefined);
   }
 
   /** A message, a request or an answer. */
@@ -99,7 +114,7 @@ export class HandlerCalls {
       const cause = recorder.tracing
         ? recorder.record(node.id, event.cause, { kind: "deliver", channel: "message", from: from.id, message: subject })
         : 0;
-      const afterwards = monitors.observesReceipts ? this.announce(node, event) : undefined;
+      const afterwards = monitors.observesReceipts && !node.isMonitor ? this.announce(node, event) : undefined;
       handler.begin(node, handlerKind.message, subject);
       let result: unknown;
       try {

@@ -72,7 +72,7 @@ export class Lifecycle {
     recorder.addToDigest(isBoot ? digestKind.start : digestKind.restart, node.key, node.incarnation);
     const cause = recorder.tracing ? recorder.record(node.id, 0, { kind: isBoot ? "start" : "restart" }) : 0;
     if (!node.isClient) monitors.node(isBoot ? "onStart" : "onRestart", node.id);
-    else if (!isBoot) monitors.node("onClientRestart", node.id);
+    else if (!isBoot && !node.isMonitor) monitors.node("onClientRestart", node.id);
     handler.kind = handlerKind.start;
     enterHandler();
     try {
@@ -165,7 +165,7 @@ export class Lifecycle {
     node.killed = false;
     recorder.addToDigest(digestKind.restart, node.key, node.incarnation);
     if (recorder.tracing) recorder.record(node.id, 0, { kind: "restart" });
-    monitors.node(node.isClient ? "onClientRestart" : "onRestart", node.id);
+    if (!node.isMonitor) monitors.node(node.isClient ? "onClientRestart" : "onRestart", node.id);
     this.queueOrder(node, { order: "start", meaning: "start", by: undefined });
     return true;
   }

@@ -12,10 +12,11 @@ export interface ServerSetup {
 }
 
 /** Servers first, in the order of their declaration. */
-export function createNodes(servers: readonly ServerSetup[], clients: readonly NodeId[]): readonly SimNode[] {
+export function createNodes(servers: readonly ServerSetup[], clients: readonly NodeId[], monitor?: NodeId): readonly SimNode[] {
   return [
     ...servers.map(({ id, role }, i) => new SimNode(id, i, role, false)),
     ...clients.map((id, i) => new SimNode(id, servers.length + i, "client", true)),
+    ...(monitor === undefined ? [] : [new SimNode(monitor, servers.length + clients.length, "monitor", true)]),
   ];
 }
 
@@ -51,7 +52,7 @@ export class Membership {
     this.servers = Object.freeze(servers.map(({ id }) => id));
     this.members = Object.freeze(servers.filter(({ spare }) => spare !== true).map(({ id }) => id));
     this.spares = Object.freeze(servers.filter(({ spare }) => spare === true).map(({ id }) => id));
-    this.clients = Object.freeze(nodes.filter(({ isClient }) => isClient).map(({ id }) => id));
+    this.clients = Object.freeze(nodes.filter(({ isClient, isMonitor }) => isClient && !isMonitor).map(({ id }) => id));
     this.byName = new Map(nodes.map((node) => [node.id, node]));
   }
 

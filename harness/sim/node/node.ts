@@ -64,6 +64,7 @@ export class SimNode implements NodeIdentity {
   readonly index: number;
   readonly role: string;
   readonly isClient: boolean;
+  readonly isMonitor: boolean;
   readonly key: number;
   readonly disk = new SimDisk();
   readonly clock = new NodeClock();
@@ -108,6 +109,7 @@ export class SimNode implements NodeIdentity {
     this.index = index;
     this.role = role;
     this.isClient = isClient;
+    this.isMonitor = isClient && role === "monitor";
     this.key = hashText(id);
   }
 

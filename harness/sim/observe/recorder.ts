@@ -41,7 +41,14 @@ export const digestKind = {
 /** A trace record without the fields that the recorder fills in. */
 type BareRecord<R> = R extends TraceRecord ? Omit<R, "n" | "atUs" | "node" | "cause" | "site"> : never;
 
+/** Keeps the metrics of nodes for a monitor that scrapes them. */
+export interface Exporter {
+  add(node: NodeIdentity, sample: Pick<Sample, "kind" | "name" | "value" | "labels">): void;
+  answer(node: NodeIdentity, scrape: unknown): object;
+}
+
 export class Recorder {
+  exporter: Exporter | undefined = undefined;
   readonly trace: TraceRecord[] = [];
   readonly samples: Sample[] = [];
   /** Whether a trace is kept. It changes nothing else. */
@@ -72,6 +79,7 @@ export class Recorder {
 
   /** Keeps one value of a metric beside a trace. Metrics are not part of the digest. */
   sample(node: NodeIdentity, kind: Sample["kind"], name: string, value: number, labels?: Labels): void {
+    this.exporter?.add(node, labels === undefined ? { kind, name, value } : { kind, name, value, labels });
     if (!this.tracing) return;
     const { nowUs } = this.loop;
     this.samples.push({ atUs: nowUs, node: node.id, kind, name, value, ...(labels === undefined ? {} : { labels }) });

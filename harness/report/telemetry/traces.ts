@@ -1,0 +1,106 @@
+/** traces.json: each operation of a client as a trace in OTLP JSON, with the messages, statements and writes that it caused. */
+
+import { epochMs } from "../../monitoring/settings.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { ReportedRun } from "../reported-run.ts";
+import type { Words } from "../reporter.ts";
+import { isBookkeeping, messageName } from "../words/messages.ts";
+import { causalityOf } from "./causality.ts";
+import { hexId, traceIdsOf } from "./correlation.ts";
+import { exportedSpans } from "./exported.ts";
+
+const kinds = { internal: 1, server: 2, client: 3, producer: 4 } as const;
+const errorStatus = 2;
+/** Of a longer run, only the last operations are kept. */
+const mostOperations = 5_000;
+
+interface Span {
+  readonly name: string;
+  readonly kind: number;
+  readonly endUs?: number;
+  readonly attributes?: Readonly<Record<string, string | undefined>>;
+  readonly error?: string | undefined;
+}
+
+const nanos = (us: number): string => String((BigInt(epochMs) * 1_000n + BigInt(Math.round(us))) * 1_000n);
+
+function attributesOf(values: Readonly<Record<string, string | undefined>>): readonly object[] {
+  return Object.entries(values).flatMap(([key, text]) => (text === undefined ? [] : [{ key, value: { stringValue: text } }]));
+}
+
+export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
+  const { trace, history, digest, observed } = run;
+  const { operations, parents } = causalityOf(trace);
+  const traceIdOf = traceIdsOf(run);
+  const kept = new Map(history.slice(-mostOperations).map((operation) => [operation.id, operation]));
+  /** By the number of a send: its first delivery or drop. */
+  const arrivals = new Map<number, TraceRecord>();
+  for (const record of trace)
+    if ((record.kind === "deliver" || record.kind === "drop") && !arrivals.has(record.cause)) arrivals.set(record.cause, record);
+
+  const spanOf = (record: TraceRecord): Span | undefined => {
+    switch (record.kind) {
+      case "invoke": {
+        const { input, output, outcome, reason, returnedAtUs, infoAtUs = returnedAtUs } = kept.get(record.op)!;
+        const described = words.describe(input, outcome === "ok" ? output : undefined);
+        const attributes = { "seedquake.operation": record.op, "seedquake.description": described, "seedquake.outcome": outcome };
+        const error = outcome === "ok" ? undefined : (reason ?? "no answer");
+        return { name: input.f, kind: kinds.client, endUs: Math.min(infoAtUs, run.virtualUs), attributes, error };
+      }
+      case "send": {
+        if (isBookkeeping(record) && record.fate === "sent") return undefined;
+        const arrival = arrivals.get(record.n);
+        const fate = arrival?.kind === "drop" ? `dropped: ${arrival.why}` : record.fate;
+        const error = arrival?.kind === "drop" || fate === "lost" || fate === "cut" ? fate : undefined;
+        const attributes = { "messaging.destination.name": record.to, "seedquake.faults": record.by?.join(", ") };
+        return {
+          name: `${messageName(record)} to ${record.to}`,
+          kind: kinds.producer,
+          endUs: arrival?.atUs ?? record.atUs,
+          attributes,
+          error,
+        };
+      }
+      case "statement":
+        return { name: record.verb, kind: kinds.server, attributes: { "db.query.text": record.text }, error: record.error };
+      case "write":
+      case "append":
+        return { name: `${record.kind} ${"log" in record ? record.log : record.record}`, kind: kinds.internal };
+      case "sync":
+        return { name: `sync ${record.of ?? ""}`.trim(), kind: kinds.internal };
+      default:
+        return undefined;
+    }
+  };
+
+  const byNode = new Map<string, object[]>();
+  /** By the number of a record: its span, or else the nearest one that led to it. */
+  const spanIds = new Map<number, string | undefined>();
+  for (const record of trace) {
+    if (!kept.has(operations.get(record.n)?.op ?? "")) continue;
+    const parentSpanId = spanIds.get(parents.get(record.n) ?? 0);
+    const span = spanOf(record);
+    const spanId = span && `${hexId(digest, 1)}${record.n.toString(16).padStart(8, "0")}`;
+    spanIds.set(record.n, spanId ?? parentSpanId);
+    if (span === undefined) continue;
+    const { name, kind, endUs = record.atUs, attributes, error } = span;
+    if (!byNode.has(record.node)) byNode.set(record.node, []);
+    byNode.get(record.node)!.push({
+      traceId: traceIdOf(record),
+      spanId,
+      parentSpanId,
+      name,
+      kind,
+      startTimeUnixNano: nanos(record.atUs),
+      endTimeUnixNano: nanos(endUs),
+      attributes: attributesOf({ ...attributes, "seedquake.source": record.site }),
+      ...(error !== undefined && { status: { code: errorStatus, message: error } }),
+    });
+  }
+  const own = [...byNode].map(([node, spans]) => {
+    const role = scenario.servers.find(({ id }) => id === node)?.role ?? "client";
+    const resource = { attributes: attributesOf({ "service.name": role, "service.instance.id": node }) };
+    return { resource, scopeSpans: [{ scope: { name: "seedquake" }, spans }] };
+  });
+  return { resourceSpans: [...own, ...(observed?.exports ?? []).flatMap(exportedSpans)] };
+}

@@ -1,0 +1,13 @@
+description: a crash loop is reported only after an hour
+app: ../shop/shop.app.ts
+clients: 2
+workload: { requests: { operations: 30, within: 90m } }
+observe: { scrape: { every: 1m }, rules: ./crash-loop-after-an-hour.yml }
+faults: [{ name: loop, kill: api, every: 3m..4m, back-after: 10s }]
+runs: 3
+cases:
+  mistake:
+    alerts: { CrashLooping: { when: { fault: loop, for: 10m }, fires-within: 20m } }
+    expect: { violation: alerts, within: 3 runs }
+  corrected:
+    alerts: { CrashLoopingCorrected: { when: { fault: loop, for: 10m }, fires-within: 20m } }

@@ -1,0 +1,12 @@
+description: requests that clients cancel on purpose are counted as errors
+app: ../shop/shop.app.ts
+clients: 2
+workload: { requests: { operations: 200, within: 10m, keys: 4 } }
+observe: { rules: ./every-code-but-ok.yml }
+runs: 3
+cases:
+  mistake:
+    alerts: { FailedRequests: { when: errors above 5% for 2m } }
+    expect: { violation: alerts, within: 3 runs }
+  corrected:
+    alerts: { FailedRequestsCorrected: { when: errors above 5% for 2m } }

@@ -1,0 +1,15 @@
+description: the failed scrapes of a crash loop start the wait of an alert again and again
+app: ../shop/shop.app.ts
+clients: 2
+workload: { requests: { operations: 200, within: 20m } }
+observe: { rules: ./failed-scrapes-restart-for.yml }
+faults:
+  - { name: outage, kill: store, at: 3m..4m, back-after: 12m }
+  - { kill: api, every: 2m..3m, back-after: 30s }
+runs: 3
+cases:
+  mistake:
+    alerts: { StoreUnreachable: { when: { fault: outage, for: 5m }, fires-within: 8m } }
+    expect: { violation: alerts, within: 3 runs }
+  corrected:
+    alerts: { StoreUnreachableCorrected: { when: { fault: outage, for: 5m }, fires-within: 8m } }
