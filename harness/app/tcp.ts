@@ -84,10 +84,6 @@ export class TcpStack implements Stack {
     return this.listeners.has(port);
   }
 
-  get ports(): readonly number[] {
-    return [...this.listeners.keys()].filter((port) => typeof port === "number");
-  }
-
   unlisten(port: number | string): void {
     this.listeners.delete(port);
     for (const connection of this.unaccepted) if (connection.localPort === port) connection.reset();

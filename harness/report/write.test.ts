@@ -47,13 +47,16 @@ describe("writing reports", () => {
       "junit.xml",
       ...[
         "counterexample.yaml",
+        "dashboard.json",
         "failure.json",
         "history.jsonl",
+        "metrics.om",
         "report.html",
         "run.log",
         "story.txt",
         "timeline.txt",
         "trace.jsonl",
+        "traces.json",
       ].map((name) => `${folder}/${name}`),
       "summary.json",
       "summary.md",
@@ -93,12 +96,15 @@ describe("writing reports", () => {
     const path = writeRun(out, reportedRun(scenario, { ...rest, verdict: "valid" }), setting);
     expect(path).toBe(join(out, folder));
     expect(readdirSync(path).sort()).toEqual([
+      "dashboard.json",
       "history.jsonl",
+      "metrics.om",
       "report.html",
       "run.log",
       "story.txt",
       "timeline.txt",
       "trace.jsonl",
+      "traces.json",
     ]);
   });
 });

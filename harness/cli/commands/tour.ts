@@ -61,6 +61,12 @@ export const stops: readonly Stop[] = [
     status: exit.asExpected,
     needs: { [pglite.name]: pglite.version, pg: "8" },
   },
+  {
+    title: "An alert is put to the test",
+    says: "A monitor scrapes a load balancer and its workers, and evaluates Prometheus rules. The alert on dead workers is meant to tell that clients suffer. It fires when one worker crashes, although the others answer every request.",
+    args: ["run", "scenarios/alerts/load-balancer.yaml", "--case", "on-workers", "--seed", "1"],
+    status: exit.asExpected,
+  },
 ];
 
 export const add: Add = (cli, end) => {

@@ -20,7 +20,7 @@ seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 421.953 ms  n1     appended {index: 1, term: 1, request: null}, on RequestVoteResponse from n4 (server.ts:72)
 424.953 ms  n4     appended {index: 1, term: 1, request: null}, on AppendEntries from n1 (server.ts:72)
 424.953 ms  n2     appended {index: 1, term: 1, request: null}, on AppendEntries from n1 (server.ts:72)
-427.953 ms  n1     committed {index: 1, term: 1}, on AppendEntriesResponse from n4 (replication.ts:179)
+427.953 ms  n1     committed {index: 1, term: 1}, on AppendEntriesResponse from n4 (replication.ts:180)
 427.953 ms  n1     applied {index: 1, term: 1, request: null}, on AppendEntriesResponse from n4 (server.ts:109)
 500.000 ms  fault  lonely-leader begins: hold: leader, clients: keep
 600.000 ms  c2     invokes write y = 14
@@ -30,11 +30,11 @@ seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 890.135 ms  n4     leader {term: 2}, on RequestVoteResponse from n2 (replication.ts:128)
 890.135 ms  n4     appended {index: 2, term: 2, request: null}, on RequestVoteResponse from n2 (server.ts:72)
 893.135 ms  n2     appended {index: 2, term: 2, request: null}, on AppendEntries from n4 (server.ts:72) (the first of 2)
-896.135 ms  n4     committed {index: 2, term: 2}, on AppendEntriesResponse from n2 (replication.ts:179)
+896.135 ms  n4     committed {index: 2, term: 2}, on AppendEntriesResponse from n2 (replication.ts:180)
 896.135 ms  n4     applied {index: 1, term: 1, request: null}, on AppendEntriesResponse from n2 (server.ts:109) (the first of 2)
 909.000 ms  n4     appended {index: 3, term: 2, request: c2#1}, on request write from c2 (server.ts:72)
 912.000 ms  n2     applied {index: 1, term: 1, request: null}, on AppendEntries from n4 (server.ts:109) (the first of 2)
-915.000 ms  n4     committed {index: 3, term: 2}, on AppendEntriesResponse from n2 (replication.ts:179)
+915.000 ms  n4     committed {index: 3, term: 2}, on AppendEntriesResponse from n2 (replication.ts:180)
 915.000 ms  n4     applied {index: 3, term: 2, request: c2#1}, on AppendEntriesResponse from n2 (server.ts:109)
 918.000 ms  c2     write y = 14 -&gt; ok, from n4
 928.000 ms  c1     read y -&gt; null, from n1 (after 6.000 ms)

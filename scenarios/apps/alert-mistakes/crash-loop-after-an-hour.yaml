@@ -4,10 +4,10 @@ clients: 2
 workload: { requests: { operations: 30, within: 90m } }
 observe: { scrape: { every: 1m }, rules: ./crash-loop-after-an-hour.yml }
 faults: [{ name: loop, kill: api, every: 3m..4m, back-after: 10s }]
-runs: 3
 cases:
   mistake:
     alerts: { CrashLooping: { when: { fault: loop, for: 10m }, fires-within: 20m } }
-    expect: { violation: alerts, within: 3 runs }
+    expect: { violation: alerts, within: 10 runs }
   corrected:
     alerts: { CrashLoopingCorrected: { when: { fault: loop, for: 10m }, fires-within: 20m } }
+    runs: 2

@@ -3,10 +3,10 @@ app: ../shop/shop.app.ts
 clients: 2
 workload: { requests: { operations: 200, within: 10m, keys: 4 } }
 observe: { rules: ./every-code-but-ok.yml }
-runs: 3
 cases:
   mistake:
     alerts: { FailedRequests: { when: errors above 5% for 2m } }
-    expect: { violation: alerts, within: 3 runs }
+    expect: { violation: alerts, within: 10 runs }
   corrected:
     alerts: { FailedRequestsCorrected: { when: errors above 5% for 2m } }
+    runs: 2

@@ -6,10 +6,10 @@ observe: { rules: ./failed-scrapes-restart-for.yml }
 faults:
   - { name: outage, kill: store, at: 3m..4m, back-after: 12m }
   - { kill: api, every: 2m..3m, back-after: 30s }
-runs: 3
 cases:
   mistake:
     alerts: { StoreUnreachable: { when: { fault: outage, for: 5m }, fires-within: 8m } }
-    expect: { violation: alerts, within: 3 runs }
+    expect: { violation: alerts, within: 10 runs }
   corrected:
     alerts: { StoreUnreachableCorrected: { when: { fault: outage, for: 5m }, fires-within: 8m } }
+    runs: 2

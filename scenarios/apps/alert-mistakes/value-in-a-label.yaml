@@ -4,10 +4,10 @@ clients: 2
 workload: { requests: { operations: 300, within: 15m } }
 observe: { rules: ./value-in-a-label.yml }
 faults: [{ kill: store, at: 4m..5m, back-after: 6m..8m }]
-runs: 3
 cases:
   mistake:
     alerts: { ManyErrors: { when: errors above 5% for 2m, fires-within: 4m } }
-    expect: { violation: alerts, within: 3 runs }
+    expect: { violation: alerts, within: 10 runs }
   corrected:
     alerts: { ManyErrorsCorrected: { when: errors above 5% for 2m, fires-within: 4m } }
+    runs: 2

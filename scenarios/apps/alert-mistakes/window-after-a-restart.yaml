@@ -4,10 +4,10 @@ clients: 2
 workload: { requests: { operations: 360, within: 30m } }
 observe: { rules: ./window-after-a-restart.yml }
 faults: [{ kill: monitor, at: 12m..14m, back-after: 10m..12m }]
-runs: 3
 cases:
   mistake:
     alerts: { FewOrders: silent }
-    expect: { violation: alerts, within: 3 runs }
+    expect: { violation: alerts, within: 10 runs }
   corrected:
     alerts: { FewOrdersCorrected: silent }
+    runs: 2

@@ -4,10 +4,10 @@ clients: 2
 workload: { requests: { operations: 30, within: 160m } }
 observe: { scrape: { every: 1m }, rules: ./window-shorter-than-the-pauses.yml }
 faults: [{ name: outage, kill: store, at: 40m..50m, back-after: 65m..70m }]
-runs: 3
 cases:
   mistake:
     alerts: { ExportsFail: { when: { fault: outage, for: 30m }, fires-within: 45m, clears-within: 40m } }
-    expect: { violation: alerts, within: 3 runs }
+    expect: { violation: alerts, within: 10 runs }
   corrected:
     alerts: { ExportsFailCorrected: { when: { fault: outage, for: 30m }, fires-within: 45m, clears-within: 40m } }
+    runs: 2

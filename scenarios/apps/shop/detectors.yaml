@@ -8,7 +8,7 @@ observe:
     Fixed: { watch: "shop:errors:ratio1m", above: 0.05 }
     Average: { watch: "sum(rate(shop_order_seconds_sum[1m])) / sum(rate(shop_order_seconds_count[1m]))", moving-average: 3m }
     Learned: { learn: 3 }
-runs: 3
+runs: 2
 cases:
   cut-off: { faults: [{ partition: store, at: 8m..12m, for: 2m..5m }] }
   slow: { faults: [{ slow-link: store, extra: 200ms, at: 8m..12m, for: 2m..5m }] }

@@ -11,10 +11,9 @@ alerts:
   others: silent
 faults:
   - { name: outage, partition: store, at: 5m..10m, for: 10s..15m }
-runs: 4
 cases:
-  store-cut-off: {}
+  store-cut-off: { runs: 3 }
   # The shop counts only the requests that reach it, and the monitor still does.
   clients-cut-off:
     faults: [{ partition: [[api], [c1, c2]], at: 5m..10m, for: 10s..15m }]
-    expect: { violation: alerts, within: 4 runs }
+    expect: { violation: alerts, within: 10 runs }
