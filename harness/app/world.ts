@@ -67,7 +67,13 @@ export function worldOfApp(hosting?: Hosting): World {
         plan,
         seed,
         { ...options, observer: later, budgets },
-        { begin, start, finalReads: true, createMonitor: hosting?.createMonitor, listens: (node) => app?.readiness.ports.get(node)?.() !== undefined },
+        {
+          begin,
+          start,
+          finalReads: true,
+          createMonitor: hosting?.createMonitor,
+          listens: (node) => app?.readiness.ports.get(node)?.() !== undefined,
+        },
       );
       const told = {
         ...recording,
