@@ -13,7 +13,10 @@ const groups = [
   { name: "browser", include: ["harness/testing/browser.ts"] },
   // These three install from npm.
   { name: "package", include: ["harness/testing/installed.ts"] },
-  { name: "apps", include: ["harness/testing/npm-apps.ts", "harness/testing/npm-telemetry.ts", "harness/testing/npm-databases.ts"] },
+  {
+    name: "apps",
+    include: ["harness/testing/npm-apps.ts", "harness/testing/npm-telemetry.ts", "harness/testing/npm-databases.ts"],
+  },
   { name: "nodes", include: ["harness/testing/nodes.ts"], testTimeout: 600_000, hookTimeout: 600_000 },
 ];
 

@@ -10,6 +10,7 @@ import { watchActs } from "./acts.ts";
 import { withSenders } from "./databases/senders.ts";
 import { type Mask, masked } from "./starting/env-files.ts";
 import { longestStartMs, type Readiness } from "./starting/readiness.ts";
+import { withRequestLines } from "./telling/request-lines.ts";
 import { withTranscript } from "./telling/transcript.ts";
 
 const connections = "an app uses connections, which deliver every byte once and in order";
@@ -79,7 +80,7 @@ export function worldOfApp(hosting?: Hosting): World {
         ...recording,
         restarts: boots.filter(({ node }, i) => boots.findIndex((boot) => boot.node === node) < i),
         ...(readyAtUs !== undefined && { readyAtUs }),
-        trace: options.trace === true ? withSenders(withTranscript(recording.trace)) : [],
+        trace: options.trace === true ? withSenders(withRequestLines(withTranscript(recording.trace))) : [],
         mutationSeen: seen?.(),
       };
       return hosting?.mask === undefined ? told : masked(told, hosting.mask);

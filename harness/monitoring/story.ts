@@ -181,7 +181,9 @@ class Teller {
     if (held !== undefined) return [...pending, this.says(this.inRun(held.fromMs), `${name} fires, and ${held.obstacle}`)];
     const ended = this.active.filter(({ firingMs, endMs }) => firingMs === undefined && endMs !== undefined);
     if (ended.length === 0) return pending;
-    const longest = formatTime(greatest(ended.map(({ pendingMs, endMs }) => endMs! - pendingMs)));
+    const longest = formatTime(
+      greatest(ended.map(({ pendingMs, endMs }) => endMs! - pendingMs)) - this.assessment.observation.evaluateMs,
+    );
     const restless = Object.keys(first.rule.labels).find((label) => new Set(ended.map(({ labels }) => labels[label])).size > 2);
     const times = `${name} is pending ${countOf(ended.length, "time")}, for ${longest} at most; ${waits}`;
     const renamed = `its label "${restless}" changes, and each new value is a new alert`;
@@ -233,6 +235,7 @@ class Teller {
 
   /** A counter that first appears above 0 has not increased. */
   births(): readonly AlertStep[] {
+    if (this.active.length > 0) return [];
     const born = this.counters().filter(({ times, values }) => this.overlaps(this.inRun(times[0]!)) && values[0]! > 0);
     return born.slice(0, 1).map(({ labels, times, values }) => {
       const text = `${formatLabels(shortLabels(labels))} first appears, already at ${figure(values[0]!)}: that is no increase`;

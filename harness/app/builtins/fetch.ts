@@ -1,6 +1,7 @@
 /** The global fetch: Node's own, with a dispatcher that speaks through the process's node:http. */
 
 import { Readable } from "node:stream";
+import { noteRequest } from "../telling/request-lines.ts";
 import type { HttpModule } from "./http.ts";
 
 const realFetch = globalThis.fetch;
@@ -140,7 +141,9 @@ export function makeFetch(http: () => HttpModule): typeof fetch {
       return true;
     },
   };
-  const simulated = (input: string | URL | Request, init?: RequestInit): Promise<Response> =>
-    realFetch(input as string, { ...init, dispatcher } as unknown as RequestInit);
+  const simulated = (input: string | URL | Request, init?: RequestInit): Promise<Response> => {
+    noteRequest();
+    return realFetch(input as string, { ...init, dispatcher } as unknown as RequestInit);
+  };
   return simulated as unknown as typeof fetch;
 }

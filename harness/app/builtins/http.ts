@@ -7,6 +7,7 @@ import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
 import { permit } from "../escapes.ts";
+import { noteRequest } from "../telling/request-lines.ts";
 import { callable, like, type OwnOnDemand, ownOnDemand, standingFor, withLazy } from "./like.ts";
 import { type NetModule, owner } from "./net.ts";
 
@@ -137,6 +138,7 @@ class Agent extends http.Agent {
 
 class ClientRequest extends http.ClientRequest {
   constructor(...args: Parameters_) {
+    noteRequest();
     super(...(readRequest(modules.get(currentProcess()!)!["globalAgent"], args) as [never, never]));
   }
 }

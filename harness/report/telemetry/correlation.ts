@@ -60,7 +60,8 @@ export function correlationLines({ trace }: TracedRun, { observe }: Pick<Scenari
     const expected = received?.id ?? (received !== undefined || id === undefined ? first?.id : undefined);
     // The id of another operation means that this one has only freed a lock or a connection for it.
     if (expected === undefined || id === expected || (id !== undefined && owners.get(id) !== op)) continue;
-    const place = record.site === undefined ? `on ${record.node}` : `in ${shortSite(record.site)}`;
+    const { line: site = record.site } = record.message as { readonly line?: string };
+    const place = site === undefined ? `on ${record.node}` : `in ${shortSite(site)}`;
     const key = `the id is ${id === undefined ? "lost" : "replaced"} ${first?.id === expected ? "at the retry " : ""}${place}`;
     const example = `${record.node} sends ${line} to ${record.to} ${id === undefined ? "without" : "with another"} ${header}`;
     const { ops } = breaks.get(key) ?? breaks.set(key, { example, ops: new Set() }).get(key)!;
