@@ -121,7 +121,11 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
   const usual = prepared.world.runs === "app" ? futuresOfApps : fewFutures;
-  const lost = isBare ? undefined : noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures));
+  // Judging one future of a scripted run takes many runs, so those are played only on request.
+  const lost =
+    isBare || (prepared.workload.script !== undefined && futures === undefined)
+      ? undefined
+      : noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures));
   return {
     necessity: phase(() => necessity(prepared, catalogue, traced.violation!)),
     ...(lost === undefined ? {} : { noReturn: lost }),

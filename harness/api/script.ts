@@ -22,7 +22,10 @@ export function scriptOf(settings: Settings, operations: readonly PlannedOperati
       const firstUs = Math.min(...step.map(({ atUs }) => atUs));
       stage.wait(Math.max(firstUs - stage.nowUs, stage.nowUs === 0 ? 0 : pauseUs));
       const outcomes = session.sendAll(step.map((one) => ({ ...sendingOf(one), afterUs: one.atUs - firstUs })));
-      if (outcomes.some((outcome) => answerIn(outcome)?.status === 202)) stage.wait(stage.settleUs);
+      if (!outcomes.some((outcome) => answerIn(outcome)?.status === 202)) continue;
+      // Work that is still queued would overlap all later requests, and faults may hold it up for as long as they last.
+      stage.awaitHeal();
+      stage.wait(stage.settleUs);
     }
     stage.awaitHeal();
     settle(stage, longerUs);
@@ -31,9 +34,13 @@ export function scriptOf(settings: Settings, operations: readonly PlannedOperati
       // The client has had all the time to settle before it asked.
       return [{ client: one.client, asking: describeCall(callOf(one)), sinceUs: 0 }];
     }
-    return [];
+    // Where a fault took the answer that all other requests build on, any answer still shows that the app has recovered.
+    if (session.isAnswered || operations.length === 0 || sendLast(session, anyRequest) !== "silent") return [];
+    return [{ client: stage.clients[0]!, asking: describeCall(anyRequest.call), sinceUs: 0 }];
   };
 }
+
+const anyRequest: Sending = { id: "probe-root-0", call: { f: "GET /", url: "/", last: true } };
 
 const sendingOf = (one: PlannedOperation): Sending => ({ id: one.id, client: one.client, call: callOf(one) });
 

@@ -48,6 +48,11 @@ export class Session {
     this.port = port;
   }
 
+  /** Whether any request has had an answer. */
+  get isAnswered(): boolean {
+    return this.answers.size > 0;
+  }
+
   /** Sends the requests at once, each after its delay, and waits for all. */
   sendAll(all: readonly Sending[]): Outcome[] {
     const hosts = this.hosts();

@@ -1,6 +1,7 @@
 /** Prepares a scenario for its runs: looks up what it names, and chooses the strategy that plans its seeds. */
 
 import { linearizability } from "../checkers/linearizable.ts";
+import { formatLink } from "../faults/links.ts";
 import { alertChecker } from "../monitoring/checker.ts";
 import { promise } from "../promises/index.ts";
 import { worldOf } from "../scenario/catalogue.ts";
@@ -125,7 +126,19 @@ function aimed({ scenario, workload, faults }: Prepared, plan: Plan, seed: numbe
   const timed = plan.faults.filter(({ fault, moment }) => moment === undefined && faults.get(fault)?.ordinary !== true);
   const chance = new Chance("aim", seed);
   const times = timed.map(({ atUs }) => atUs).sort((a, b) => a - b);
-  return { ...plan, operations: workload.aim(plan.operations, times, (most) => chance.between(0, most)) };
+  const operations = workload.aim(plan.operations, times, (most) => chance.between(0, most));
+  const { clients, servers, policy } = scenario;
+  if (!faults.has("bias") || clients.length < 2 || !chance.odds(60)) return { ...plan, operations };
+  // The slowest delays differ least, so requests that are sent together arrive together, and meet in a window of microseconds.
+  const asked = servers.filter(({ role }) => role === (policy.role ?? servers[0]!.role));
+  const ways = clients.flatMap((client) =>
+    asked.flatMap(({ id }) => [
+      { from: client, to: id },
+      { from: id, to: client },
+    ]),
+  );
+  const together = { id: "together", fault: "bias", atUs: 0, params: { links: ways.map(formatLink), toward: "late" } };
+  return { ...plan, operations, faults: [together, ...plan.faults] };
 }
 
 /**

@@ -49,6 +49,9 @@ export function shrinkBudget(expected: boolean): number {
   return expected ? 1_500 : 4_000;
 }
 
+/** A scripted plan is short, and judging one of its runs takes many others. Each candidate is charged for this many. */
+const runsPerJudgement = 40;
+
 export function sizes(scenario: Scenario, plan: Plan, run: Run): Sizes {
   return {
     nodes: scenario.servers.length,
@@ -73,7 +76,8 @@ export function shrink(
 ): Shrunk {
   const networkSeed = rootSeed(prepared.scenario, seed);
   const original = { scenario: scenarioOfSeed(prepared.scenario, seed), plan: prepared.plan(seed), networkSeed };
-  const search = new Search(prepared, catalogue, original, first, budget, watch);
+  const most = prepared.workload.script === undefined ? budget : Math.ceil(budget / runsPerJudgement);
+  const search = new Search(prepared, catalogue, original, first, most, watch);
   const watched = <T>(work: () => T): T => watchingRuns({ beat: watch.beat }, work);
   if (!watched(() => search.accepts(original)))
     throw new Error(`seed ${seed} did not fail in the same way when it was run again`);

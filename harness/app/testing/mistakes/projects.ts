@@ -4,6 +4,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 
+/** The projects are not compiled, so a benchmark in dist/ takes them from the sources. */
+const here = import.meta.dirname.replace(/dist[\\/](?=harness[\\/]app)/, "");
+
 /** Each project's mistake. */
 export const mistakes = {
   signup: "checks that a name is free, then inserts it (PostgreSQL)",
@@ -24,11 +27,11 @@ export type Mistake = keyof typeof mistakes;
 
 /** Installs the packages of all projects into `folder`, and links this seedquake and its database engines. @throws if npm fails */
 export function installPackages(folder: string): void {
-  cpSync(join(import.meta.dirname, "package.json"), join(folder, "package.json"));
+  cpSync(join(here, "package.json"), join(folder, "package.json"));
   const args = ["install", "--no-audit", "--no-fund", "--ignore-scripts", "--omit=optional", "--legacy-peer-deps"];
   const { status, stderr } = spawnSync("npm", args, { cwd: folder, encoding: "utf8" });
   if (status !== 0) throw new Error(stderr);
-  const root = join(import.meta.dirname, "../../../..");
+  const root = join(here, "../../../..");
   mkdirSync(join(folder, "node_modules"), { recursive: true });
   symlinkSync(root, join(folder, "node_modules/seedquake"), "junction");
   for (const scope of ["@electric-sql", "@sqlite.org"])
@@ -38,7 +41,7 @@ export function installPackages(folder: string): void {
 /** Copies a project, or its corrected twin, into `folder`. Returns the path of the copy. */
 export function copyProject(name: Mistake, twin: "wrong" | "fixed", folder: string): string {
   const copy = join(folder, `${name}-${twin}`);
-  cpSync(join(import.meta.dirname, name), copy, { recursive: true });
-  if (twin === "fixed") cpSync(join(import.meta.dirname, `${name}.fixed`), copy, { recursive: true });
+  cpSync(join(here, name), copy, { recursive: true });
+  if (twin === "fixed") cpSync(join(here, `${name}.fixed`), copy, { recursive: true });
   return copy;
 }

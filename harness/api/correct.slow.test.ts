@@ -1,0 +1,24 @@
+/** Correct apps whose answers depend on time, chance and faults: as-if-serial must explain every run. `npm run bench:api` takes more seeds. */
+
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { inMacrotask } from "../app/drain.ts";
+import { prepareFile } from "../app/testing/project.ts";
+import { runOnce } from "../run/simulate.ts";
+import { correct, writeApp } from "./testing/apps.ts";
+
+const root = mkdtempSync(join(tmpdir(), "api-"));
+symlinkSync(join(import.meta.dirname, "../../node_modules"), join(root, "node_modules"), "junction");
+afterAll(() => rmSync(root, { recursive: true }));
+
+it.each(Object.entries(correct))("an app with %s holds", { timeout: 600_000 }, async (_name, app) => {
+  const prepared = await prepareFile(writeApp(mkdtempSync(join(root, "app-")), app));
+  for (let seed = 1; seed <= 8; seed++) {
+    const { verdict, violation, unknown, operations, notes = [] } = await inMacrotask(() => runOnce(prepared, seed));
+    expect(`${seed}: ${violation?.sentence ?? unknown ?? verdict}`).toBe(`${seed}: valid`);
+    expect(operations.ok).toBeGreaterThan(2);
+    expect(notes.filter((note) => note.includes("never answered"))).toEqual([]);
+  }
+});
