@@ -108,6 +108,12 @@ export function idempotencyKeyOf({ headers, body }: Call): unknown {
   )?.[1];
 }
 
+/** Whether two requests are the same, and have an idempotency key. */
+export function isRepetition(one: Call, other: Call): boolean {
+  const textOf = ({ group: _, server: __, ...call }: Call): string => JSON.stringify(call);
+  return idempotencyKeyOf(one) !== undefined && textOf(one) === textOf(other);
+}
+
 /** "POST /orders/7/pay {amount: 5} as ann". */
 export function describeCall(call: Call, width = 90): string {
   const payload = call.body ?? call.form ?? call.text;

@@ -1,7 +1,7 @@
 /** The course of a run: requests one by one or in overlapping groups, then the end of all faults, settling, and the last requests. */
 
 import type { PlannedOperation, Script, Stage } from "../checkers/reruns.ts";
-import { type Call, describeCall, isRead } from "./call.ts";
+import { type Call, describeCall, isRead, isRepetition } from "./call.ts";
 import { answerIn, type Outcome, type Sending, Session } from "./session.ts";
 import type { Settings } from "./settings.ts";
 
@@ -18,10 +18,15 @@ export const callOf = ({ op }: PlannedOperation): Call => op as Call;
 export function scriptOf(settings: Settings, operations: readonly PlannedOperation[], longerUs = 0): Script {
   return (stage) => {
     const session = new Session(stage, settings);
+    let lost: readonly Call[] = [];
     for (const step of stepsOf(operations.filter((one) => callOf(one).last !== true))) {
+      // A lost write may take effect between any two later ones, which multiplies the orders. So only its repetition still follows.
+      if (lost.length > 0 && !step.every((one) => lost.some((call) => isRepetition(callOf(one), call)))) continue;
       const firstUs = Math.min(...step.map(({ atUs }) => atUs));
       stage.wait(Math.max(firstUs - stage.nowUs, stage.nowUs === 0 ? 0 : pauseUs));
       const outcomes = session.sendAll(step.map((one) => ({ ...sendingOf(one), afterUs: one.atUs - firstUs })));
+      const isLost = (outcome: Outcome): boolean => outcome === "silent" || (answerIn(outcome)?.status ?? 0) >= 500;
+      lost = [...lost, ...step.map(callOf).filter((call, i) => !isRead(call) && isLost(outcomes[i]!))];
       if (!outcomes.some((outcome) => answerIn(outcome)?.status === 202)) continue;
       // Work that is still queued would overlap all later requests, and faults may hold it up for as long as they last.
       stage.awaitHeal();

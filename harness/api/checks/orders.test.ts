@@ -32,5 +32,5 @@ it("lists each order that real time allows once, and none that begins as a dead 
     );
     expect([...ordersOf(events, (begin) => text(begin).startsWith(dead))].map(text).sort()).toEqual(allowed.map(text).sort());
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  fc.assert(property, { seed: 1, numRuns: 80 });
 });

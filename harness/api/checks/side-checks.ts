@@ -5,7 +5,17 @@ import { type Checker, type Finding, valid } from "../../checkers/checker.ts";
 import type { RecordedOperation, Recording } from "../../checkers/recording.ts";
 import type { Reruns } from "../../checkers/reruns.ts";
 import { cut, formatData } from "../../text/data.ts";
-import { type Call, describeAnswer, describeCall, idempotencyKeyOf, isRead, isRecord, isSuccess, referencesIn } from "../call.ts";
+import {
+  type Call,
+  describeAnswer,
+  describeCall,
+  idempotencyKeyOf,
+  isRead,
+  isRecord,
+  isRepetition,
+  isSuccess,
+  referencesIn,
+} from "../call.ts";
 import type { Api, Schema } from "../requests/openapi.ts";
 import { apiOf } from "../requests/survey.ts";
 import type { Settings } from "../settings.ts";
@@ -131,11 +141,10 @@ export const idempotent = sideCheck(
   "repeated-effects",
   (recording, reruns) => {
     const observed = observe(recording, reruns.operations);
-    const keyOf = ({ group: _, server: __, ...call }: Call): string => JSON.stringify(call);
     const done = observed.requests
       .filter(({ answer, fate }) => fate === "read" || isSuccess(answer))
       .sort((a, b) => a.guessUs - b.guessUs);
-    const firstOf = (call: Call) => done.find((other) => keyOf(other.call) === keyOf(call))!;
+    const firstOf = (call: Call) => done.find((other) => isRepetition(other.call, call))!;
     const repeat = done.find((one) => !isRead(one.call) && idempotencyKeyOf(one.call) !== undefined && firstOf(one.call) !== one);
     if (repeat === undefined || recording.settled === undefined) return undefined;
     const reads = observed.last.filter(({ call }) => isRead(call) && referencesIn(call).every(([id]) => id !== repeat.id));
