@@ -98,11 +98,7 @@ export function explanationOf(
   const withIt = attempts.find(
     ({ order, mismatch }) => mismatch.differences.length > 0 && lost.some((one) => order.includes(one)),
   );
-  if (
-    without !== undefined &&
-    withIt !== undefined &&
-    raced.every((one) => groupOf(one).filter(({ answer }) => isSuccess(answer)).length < 2)
-  ) {
+  if (without !== undefined && withIt !== undefined) {
     const cause = lost.find((one) => withIt.order.includes(one))!;
     const told = ({
       mismatch: {
