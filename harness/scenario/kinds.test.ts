@@ -921,7 +921,7 @@ describe("every workload", () => {
   const wrong = ["{ within: 0s, operations: 5 }", "{ within: 5 }", "{ within: 5s, operatoins: 5 }", "many"];
   const given = { ...catalogue, workloads, protocols: [{ ...all, workloads: workloads.map(({ name }) => name) }] };
   test.each(workloads.map(({ name }) => name))("%s", (name) => {
-    const count = name === "bank" ? "transfers" : "operations";
+    const count = { bank: "transfers", api: "groups" }[name] ?? "operations";
     expect(complaints(lines(`workload: { ${name}: { ${count}: 5, within: 5s } }`), given)).toContain("loaded: ");
     for (const settings of wrong) {
       const messages = complaints(lines(`workload: { ${name}: ${settings} }`), given);
