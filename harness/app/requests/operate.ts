@@ -75,5 +75,8 @@ async function sentOf(request: Request): Promise<Sent> {
   const { pathname, search } = new URL(request.url);
   const headers = Object.fromEntries(request.headers);
   const text = await request.text();
+  // Without a header `fetch` calls every string plain text, which a server's parser of JSON passes over.
+  if (headers["content-type"] === "text/plain;charset=UTF-8" && /^\s*[[{]/.test(text))
+    headers["content-type"] = "application/json";
   return { f: `${request.method} ${pathname}`, url: pathname + search, headers, ...(text !== "" && { text }) };
 }
