@@ -16,10 +16,17 @@ import { survives, swappedValueArbitrary } from "./testing/nonsense.ts";
 const catalogue: Catalogue = { protocols, workloads, faults };
 const schema = jsonSchema(catalogue);
 const folder = new URL("../../scenarios/", import.meta.url);
-const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
-  // Apps are bundled before they can be read: harness/app/testing/ has tests of them.
-  (file) => file.endsWith(".yaml") && !file.startsWith("apps"),
-);
+const all = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".yaml"));
+// Apps and programs are bundled before they can be read, and have tests of their own.
+const isBundled = (file: string): boolean => /^(?:apps|live|maelstrom)\b/.test(file);
+const files = all.filter((file) => !isBundled(file));
+
+test("an editor accepts the scenarios of apps and programs", () => {
+  const written = all.filter(isBundled).map((file) => [file, parse(readFileSync(new URL(file, folder), "utf8"))] as const);
+  const scenarios = written.filter(([, data]) => "workload" in data);
+  expect(scenarios.length).toBeGreaterThan(20);
+  expect(scenarios.filter(([, data]) => !accepts(schema, data)).map(([file]) => file)).toEqual([]);
+});
 
 describe.each(files)("%s", (file) => {
   const text = readFileSync(new URL(file, folder), "utf8");

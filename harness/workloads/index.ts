@@ -53,4 +53,4 @@ export const workloads: readonly Workload[] = [
   wordCount,
   znodes,
   ...maelstromWorkloads,
-];
+].sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { OptionSpec, Protocol } from "../../protocol.ts";
 import { patterns } from "../../text/units.ts";
 import type { Catalogue } from "../catalogue.ts";
+import { checkerNames } from "../judge.ts";
 import { noMutant } from "../load.ts";
 import { mutantNames } from "../mutant-names.ts";
 import { envelope, faultSchema, wholeSchema } from "../schema.ts";
@@ -36,9 +37,9 @@ export function jsonSchema(catalogue: Catalogue): Json {
     ...schema,
     title: "seedquake scenario",
     required: (schema["required"] as readonly string[]).filter((key) => key !== "protocol"),
-    anyOf: [{ required: ["protocol"] }, { required: ["app"] }],
+    anyOf: [{ required: ["protocol"] }, { required: ["app"] }, { required: ["program"] }],
     properties: { ...properties, protocol, cases: { ...cases, additionalProperties: one } },
-    allOf: catalogue.protocols.map(protocolSchema),
+    allOf: catalogue.protocols.map((one) => protocolSchema(one, catalogue)),
   };
 }
 
@@ -49,9 +50,10 @@ function withOwnWorkloads(properties: Keys): Keys {
 }
 
 /** What the choice of a protocol allows: its mutants, options, workloads, invariants and goals. */
-function protocolSchema({ name, mutants, options, workloads, invariants, goals }: Protocol): Json {
+function protocolSchema({ name, mutants, options, workloads, invariants, goals }: Protocol, catalogue: Catalogue): Json {
+  const checkers = checkerNames(catalogue.workloads.filter((workload) => workloads.includes(workload.name)));
   const specs = Object.entries(options ?? {}).map(([option, spec]) => [option, optionSchema(spec)] as const);
-  const check = oneOfOrPath(["linearizable", "invariants", ...invariants.map(({ name }) => name)]);
+  const check = oneOfOrPath([...checkers, "invariants", ...invariants.map(({ name }) => name)]);
   const properties = {
     mutant: oneOf([...mutantNames(mutants), ...mutants.flatMap(({ aliases = [] }) => aliases), noMutant]),
     options: { properties: Object.fromEntries(specs), additionalProperties: false },
