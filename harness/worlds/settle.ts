@@ -35,6 +35,10 @@ export function settle(
   );
   let isLast = false;
   let tookUs = 0;
+  /** By client: how long its reads before the first write took. They are there for the story, so they do not count against the time to settle. */
+  const creditsUs = new Map<NodeId, number>();
+  const isAdded = (ops: readonly Op[], at: number): boolean =>
+    readsFirst && !isLast && workload.finalReads === undefined && at < ops.findIndex((op) => !onlyReads(op));
   const sendProbe = (client: NodeId): void => {
     const state = waiting.get(client)!;
     cluster.offer(
@@ -54,6 +58,8 @@ export function settle(
     const state = waiting.get(client);
     if (state === undefined || !operation.id.startsWith("probe-")) return;
     if (operation.outcome === "ok") {
+      if (isAdded(state.ops, state.at))
+        creditsUs.set(client, (creditsUs.get(client) ?? 0) + cluster.nowUs - operation.invokedAtUs);
       state.at++;
       if (state.at === state.ops.length) {
         waiting.delete(client);
@@ -70,6 +76,8 @@ export function settle(
   for (const client of waiting.keys()) sendProbe(client);
   const endUs = cluster.graceEndsUs + scenario.settleUs;
   if (waiting.size > 0 || cluster.judgesEnd || lastReads.length > 0) cluster.runUntil(endUs);
+  const creditUs = Math.max(0, ...[...waiting.keys()].map((client) => creditsUs.get(client) ?? 0));
+  if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
   if (waiting.size === 0 && lastReads.length > 0 && cluster.stop === undefined) {
     isLast = true;
     const role = scenario.policy.role ?? scenario.servers[0]?.role;
