@@ -5,7 +5,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
-import { decode, encode } from "@jridgewell/sourcemap-codec";
+import { decode } from "@jridgewell/sourcemap-codec";
 import { build, type Plugin } from "esbuild";
 import { entries, loaderFile } from "./entries.ts";
 
@@ -44,7 +44,7 @@ export async function bundleProgram(): Promise<readonly string[]> {
       js: "(function (module, require, __import, __url, __addressOf) { const __addressOfLibrary = (name) => __addressOf(name + '.js');",
     },
     footer: { js: "})" },
-    plugins: [importsByLoader, ownAddresses, lazyLibraries, unmappedLibraries],
+    plugins: [importsByLoader, ownAddresses, lazyLibraries, englishOnly, unmappedLibraries],
   });
   writeLineTable();
   await build({ ...common, entryPoints: ["harness/build/loader.ts"], outfile: loaderFile });
@@ -92,6 +92,14 @@ const lazyLibraries: Plugin = {
   },
 };
 
+/** Leaves out zod's translations, which are a twentieth of the bundle. It imports its English messages by another path. */
+const englishOnly: Plugin = {
+  name: "english-only",
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: "export {};" }));
+  },
+};
+
 /** Gives each file of a library an empty source map. Nobody looks up their lines, and without them ours is read in a fraction of the time. */
 const unmappedLibraries: Plugin = {
   name: "unmapped-libraries",
@@ -111,12 +119,15 @@ const unmappedLibraries: Plugin = {
 function writeLineTable(): void {
   const map = readFileSync("dist/bundle/seedquake.js.map", "utf8");
   const { sources, mappings } = JSON.parse(map) as { readonly sources: readonly string[]; readonly mappings: string };
-  const lines = decode(mappings).map((all) => {
+  const lines = decode(mappings).map((all, at) => {
     const segments = all.filter((segment) => segment.length !== 1);
     // No line comes from two files.
     const source = segments[0]?.[1];
     if (source === undefined || sources[source]!.includes("node_modules/")) return 0;
-    return [source, encode([segments.map(([column, , line, from]) => [column, 0, line, from])])];
+    // Distances repeat where places would not, which makes the table small. Exact columns would triple it.
+    const shifts = segments.map(([column, , line, from]) => [column, line - at, from - column] as const);
+    const changes = shifts.filter(([, down], i) => down !== shifts[i - 1]?.[1]);
+    return [source, ...changes.flat()];
   });
   writeFileSync("dist/bundle/seedquake.lines.json", JSON.stringify({ sources, lines }));
 }

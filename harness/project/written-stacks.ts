@@ -1,7 +1,7 @@
 /** Makes stack traces name the source files instead of the bundle, by its source map. */
 
 import { readFileSync } from "node:fs";
-import { findSourceMap, SourceMap } from "node:module";
+import { findSourceMap, type SourceMapping } from "node:module";
 import { dirname, resolve } from "node:path";
 import { mapStacks } from "../sim/contract/sites.ts";
 
@@ -11,31 +11,40 @@ const ourBundle = /[\\/]dist[\\/]bundle[\\/]seedquake\.js$/;
 /** Kept, as Node's functions are watched while a run that cannot be repeated is played again. */
 const read = readFileSync;
 
-/** For each line of the bundle the source that it comes from, and a source map of its own; 0 for lines of libraries. */
+/**
+ * For each line of the bundle the source that it comes from; 0 for lines of libraries. Three numbers follow for each stretch of the line: the
+ * column at which it begins, and how many lines further down and columns further right it begins in the source. So lines
+ * are exact, and columns are off by the types that stand before them.
+ */
 interface Lines {
   readonly sources: readonly string[];
-  readonly lines: readonly (readonly [source: number, mappings: string] | 0)[];
+  readonly lines: readonly (readonly [source: number, ...stretches: number[]] | 0)[];
 }
 let ours: Lines | undefined;
 
 /** Where the code at this place of a bundle was written. Lines and columns count from 0. */
-function entryAt(file: string, line: number, column: number): ReturnType<SourceMap["findEntry"]> | undefined {
+function entryAt(file: string, line: number, column: number): Partial<SourceMapping> | undefined {
   if (file.endsWith("/own.mjs")) return findSourceMap(file)?.findEntry(line, column);
   if (!ourBundle.test(file)) return undefined;
   ours ??= JSON.parse(read(file.replace(/js$/, "lines.json"), "utf8")) as Lines;
   const own = ours.lines[line] ?? 0;
   if (own === 0) return undefined;
-  const sources = [ours.sources[own[0]]!];
-  const map = { version: 3, file, sourceRoot: "", names: [], sourcesContent: [], sources, mappings: own[1] };
-  return new SourceMap(map).findEntry(0, column);
+  const [source, ...stretches] = own;
+  let at = stretches.length - 3;
+  while (at > 0 && stretches[at]! > column) at -= 3;
+  return {
+    originalSource: ours.sources[source]!,
+    originalLine: line + stretches[at + 1]!,
+    originalColumn: Math.max(column, stretches[at]!) + stretches[at + 2]!,
+  };
 }
 
 /** A frame in a bundle as one in the file that somebody wrote. */
 function asWritten(frame: NodeJS.CallSite): NodeJS.CallSite {
   const bundle = frame.getFileName() ?? "";
   const entry = entryAt(bundle, frame.getLineNumber()! - 1, frame.getColumnNumber()! - 1);
-  if (entry === undefined || !("originalSource" in entry)) return frame;
-  const { originalSource, originalLine: line, originalColumn: column } = entry;
+  const { originalSource, originalLine: line = 0, originalColumn: column = 0 } = entry ?? {};
+  if (originalSource === undefined) return frame;
   const file = /^[a-z]+:/.test(originalSource) ? originalSource : resolve(dirname(bundle), originalSource);
   const place = `${file}:${line + 1}:${column + 1}`;
   const name = frame.getFunctionName();

@@ -22,8 +22,8 @@ const catalogue: Catalogue = { protocols, workloads, faults };
 const schema = jsonSchema(catalogue);
 const folder = new URL("../../scenarios/", import.meta.url);
 const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
-  // Apps are bundled before they can be read: harness/app/testing/ has tests of them.
-  (file) => file.endsWith(".yaml") && !file.startsWith("apps"),
+  // Apps and programs are bundled before they can be read, and have tests of their own.
+  (file) => file.endsWith(".yaml") && !/^(?:apps|live|maelstrom)\b/.test(file),
 );
 
 describe.each(files.map((file, i) => [file, i + 1] as const))("%s", (file, seed) => {

@@ -84,7 +84,9 @@ describe("crash-points", () => {
   });
 
   it("tries another effect in each run, of the same run", () => {
-    const prepared = prepare({ ...read("abd-register-harsh.yaml")[0]!, strategy: "crash-points" }, catalogue);
+    const { fewest: _, ...five } = read("abd-register-harsh.yaml")[0]!;
+    const { impatientPpm: __, ...policy } = five.policy;
+    const prepared = prepare({ ...five, policy, strategy: "crash-points" }, catalogue);
     const points = Array.from({ length: 40 }, (_, i) => prepared.plan(i + 1));
     const places = points.map(({ faults: list }) => {
       const { moment, atUs } = list.find(({ id }) => id.startsWith("point."))!;

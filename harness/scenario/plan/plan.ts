@@ -11,6 +11,7 @@ import type { PlannedOperation } from "../../workloads/workload.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "../catalogue.ts";
 import type { FaultItem, Plan, RangeUs, Scenario } from "../scenario.ts";
 import { randomFrom } from "./random.ts";
+import { withMembers } from "./sizes.ts";
 
 /** Plans as a fast-check arbitrary, always drawn without bias. It shrinks any plan, also one from a file, by removing parts. */
 export function planArbitrary(scenario: Scenario, catalogue: Catalogue): fc.Arbitrary<Plan> {
@@ -104,7 +105,8 @@ function createDrawer(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns)
   const { settings } = scenario.workload;
   const withinUs = workload.withinUs(settings);
   const operations = workload.draw(settings, scenario.clients, reruns);
-  const cluster = clusterOf(scenario, catalogue);
+  // Where the size is still open, the plan must fit whichever is drawn.
+  const cluster = clusterOf(withMembers(scenario, scenario.fewest ?? {}), catalogue);
   const items = scenario.faults.map((item) => prepareFault(item, faultOf(item.fault, catalogue), cluster));
 
   return (random, index = 1) => {
