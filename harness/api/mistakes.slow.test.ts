@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { installPackages } from "../app/testing/mistakes/projects.ts";
-import { initialised, tryProject } from "./testing/projects.ts";
+
+// `init` makes its trial run in a worker thread, which needs the built files.
+const built = new URL("../../dist/harness/api/testing/projects.js", import.meta.url).href;
+const { initialised, tryProject }: typeof import("./testing/projects.ts") = await import(built);
 
 const root = mkdtempSync(join(tmpdir(), "api-"));
 beforeAll(() => installPackages(root), 600_000);
