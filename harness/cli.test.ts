@@ -107,6 +107,9 @@ describe("seedquake", () => {
     expect(readdirSync(join(folder, report)).sort()).toEqual(
       [
         "counterexample.yaml",
+        "dashboard.json",
+        "metrics.om",
+        "traces.json",
         "failure.json",
         "history.jsonl",
         "report.html",
