@@ -137,7 +137,7 @@ export function keptLine(subject: unknown): string | undefined {
   return askers.get(subject as object);
 }
 
-/** Does `work` for a line of the user's, whoever has called. */
+/** Does `work` for a line of the user's, regardless of the caller. */
 export function withLine<Result>(line: string | undefined, work: () => Result): Result {
   const before = carried;
   carried = { line };

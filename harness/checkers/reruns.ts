@@ -34,7 +34,7 @@ export interface Stage {
   jumpClocks(byUs: number): void;
 }
 
-/** Directs the clients of a run, where an operation depends on earlier answers. Returns those that waited in vain after the heal. */
+/** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no answer after the heal. */
 export type Script = (stage: Stage) => Settled["unanswered"];
 
 /** What comes of a rerun depends on its arguments and the scenario alone, so a checker that makes them is still pure. */

@@ -13,7 +13,7 @@ export interface Event {
 /**
  * Every order of the events, and of each choice among the optional ones, that keeps what ended before another began in front of it. An order
  * comes after all that depart less often from the likeliest (limited discrepancy search, Harvey and Ginsberg 1995). No order is listed that
- * begins as one which `isDead` rejects; that is asked anew at each step, so it may learn from the orders listed so far.
+ * begins as one which `isDead` rejects; that is asked again at each step, so it may learn from the orders listed so far.
  */
 export function* ordersOf<T extends Event>(
   events: readonly T[],

@@ -125,7 +125,7 @@ export class Search {
   }
 }
 
-/** A number or a name may be drawn anew in each run. A word such as "declined" says what happened. */
+/** A number or a name may differ in each run. A word such as "declined" says what happened. */
 function isVolatile({ kind, found, expected }: Difference): boolean {
   const isWord = (value: unknown): boolean =>
     typeof value === "string" && /^(?:[a-z_ -]*[aeiou][a-z_ -]*|[A-Z_]{7,})$/.test(value);

@@ -66,7 +66,7 @@ export function recipesOf(takes: Takes, known: readonly (Recipe | undefined)[] =
   return recipes;
 }
 
-/** A request that is made anew gets an idempotency key of its own. */
+/** Each new request gets an idempotency key of its own. */
 function withKey(call: Call, word: number): Call {
   const name = Object.keys(call.headers ?? {}).find(isIdempotencyKey);
   if (name === undefined) return call;

@@ -1,4 +1,4 @@
-/** A role's `envFile`. Its values are read anew in each thread, so that they are in no bundle, and are masked in what runs record. */
+/** A role's `envFile`. Each thread reads its values itself, so that they are in no bundle, and are masked in what runs record. */
 
 import { readFileSync } from "node:fs";
 import { parseEnv } from "node:util";

@@ -46,7 +46,7 @@ const seedquake = (folder: string, line: string, env?: object) =>
 
 async function until(holds: () => boolean, what: () => string): Promise<void> {
   for (let waitedMs = 0; !holds(); waitedMs += 50) {
-    if (waitedMs > 240_000) throw new Error(`waited in vain for ${what()}`);
+    if (waitedMs > 240_000) throw new Error(`timed out waiting for ${what()}`);
     await sleep(50);
   }
 }
