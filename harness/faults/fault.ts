@@ -155,3 +155,13 @@ export interface Fault<Item = unknown, P extends Params = Params> {
   prepare?(world: FaultTarget, params: P): void;
   begin(world: FaultTarget, id: string, params: P, forUs?: number): () => void;
 }
+
+/** Whether the fault stops nodes once, with no more disk damage than an ordinary crash. */
+export function isCrash({ stopsNode, destroysState }: Traits): boolean {
+  return stopsNode === "once" && destroysState !== true;
+}
+
+/** Whether a node is down, cut off or heard late meanwhile. */
+export function hindersNode(traits: Traits): boolean {
+  return isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
+}

@@ -50,7 +50,7 @@ function sharedOf({ scenario, workload }: Setup) {
   const all: Clients = { workload: workload.name, names, asked: new Map(), committed: new Map() };
   const createClient: NonNullable<Protocol["createClient"]> = (ctx, _options, _settings, policy) =>
     new MaelstromClient(ctx, policy, all);
-  /** Names the server that each client waits for in vain. */
+  /** Names the server that each client still waits for. */
   const named = ({ settled, ...recording }: Recording): Recording => ({
     ...recording,
     settled: settled && {

@@ -12,7 +12,7 @@ import type { Links, Rewrite } from "./links.ts";
 /** Below the ports that systems hand out to outgoing connections, so that none is taken while its server is down. */
 const range = { from: 20_000, blocks: 190, size: 64 };
 
-/** Free ports that no other run takes: whoever listens on the first port of a block has all of it. */
+/** Free ports that no other run takes: the run that listens on the first port of a block has all of it. */
 export async function claimPorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   const first = Math.floor(Math.random() * range.blocks);

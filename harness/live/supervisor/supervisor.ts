@@ -44,7 +44,7 @@ export class Supervisor {
   add(id: string, launch: Launch): Child {
     const child = new Child(id, this.marked(launch), (given) => {
       const news = this.hooks?.filter(given) ?? given;
-      // Whoever starts an app tells of a failed start.
+      // The code that starts an app reports a failed start.
       if (news.kind !== "exit" || news.isDone || this.hasStarted || this.hooks === undefined) this.tell(news);
     });
     this.children.set(id, child);

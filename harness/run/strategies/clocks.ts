@@ -1,9 +1,10 @@
 /** What the search does to clocks beyond the drawn plan: wall clocks that jump, and drift at its bounds. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
+import { isCrash } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { findRepeatingItems, isCrash } from "./deviations.ts";
+import { findRepeatingItems } from "./deviations.ts";
 import { itemOf, withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 

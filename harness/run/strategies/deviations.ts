@@ -2,6 +2,7 @@
 
 import { atBegin } from "../../faults/crash.ts";
 import type { Params, PlannedFault, Traits } from "../../faults/fault.ts";
+import { isCrash } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { FaultItem, Plan } from "../../scenario/scenario.ts";
 import { effectKind, momentOf, type Observer } from "../../sim/index.ts";
@@ -168,11 +169,6 @@ function durationField(forUs: number | undefined): Pick<PlannedFault, "forUs"> {
 /** The fault items that may crash a node at any time. */
 function crashItems(site: Site): readonly FaultItem[] {
   return findRepeatingItems(site, isCrash);
-}
-
-/** Whether the fault stops nodes once, with no more disk damage than an ordinary crash. */
-export function isCrash({ stopsNode, destroysState }: Traits): boolean {
-  return stopsNode === "once" && destroysState !== true;
 }
 
 /** The fault items by which messages on a link may wait at any time. */

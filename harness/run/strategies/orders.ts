@@ -1,9 +1,10 @@
 /** Adds orders of an operator, where the protocol states that its servers may get them at any time. */
 
 import type { PlannedFault } from "../../faults/fault.ts";
+import { isCrash } from "../../faults/fault.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { findRepeatingItems, isCrash } from "./deviations.ts";
+import { findRepeatingItems } from "./deviations.ts";
 import { withFaults } from "./groups.ts";
 import type { Site } from "./strategy.ts";
 

@@ -4,10 +4,11 @@
  */
 
 import type { PlannedFault } from "../../faults/fault.ts";
+import { isCrash } from "../../faults/fault.ts";
 import { isOutage } from "../../scenario/index.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { findRepeatingItems, isCrash } from "./deviations.ts";
+import { findRepeatingItems } from "./deviations.ts";
 import { groupFaults, withFaults } from "./groups.ts";
 import { givesOrders } from "./orders.ts";
 import type { Site } from "./strategy.ts";

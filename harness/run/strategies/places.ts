@@ -3,27 +3,23 @@
  * times.
  */
 
-import type { Params, PlannedFault, PlannedMoment, Traits } from "../../faults/fault.ts";
+import type { Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
+import { hindersNode } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Plan } from "../../scenario/scenario.ts";
 import type { Chance } from "./chance.ts";
-import { isCrash } from "./deviations.ts";
 import { type Group, groupFaults, withFaults } from "./groups.ts";
 import { type Cut, drawMoment, type Kind, type Profile } from "./profile.ts";
 import type { Site, Strategy } from "./strategy.ts";
-
-/** Whether it may begin at any event. Clock faults may not: how far clocks differ at one time is part of what a protocol tolerates. */
-function mayBeginAnywhere(traits: Traits): boolean {
-  return isCrash(traits) || traits.isolatesNode === true || traits.delaysMessages === true;
-}
 
 export const places: Strategy = (site) => (plan, chance) => placeFaults(site, plan, chance);
 
 export function placeFaults(site: Site, plan: Plan, chance: Chance, percent = chance.pick([30, 50])): Plan {
   const profile = site.profile();
   const { groups, rest } = groupFaults(site, plan);
+  // Only these may begin at any event. Clock faults may not: how far clocks differ at one time is part of what a protocol tolerates.
   const faults = groups.flatMap((group) =>
-    mayBeginAnywhere(site.traits(group.item.fault))
+    hindersNode(site.traits(group.item.fault))
       ? group.faults.map((fault) => (chance.odds(percent) ? place(site, profile, group, fault, chance) : fault))
       : group.faults,
   );

@@ -1,6 +1,6 @@
 /** The key `longest-outage`, which lets the search go beyond the durations of a scenario's faults. */
 
-import type { Traits } from "../../faults/fault.ts";
+import { hindersNode, type Traits } from "../../faults/fault.ts";
 import { parseDuration } from "../../text/units.ts";
 import { type Catalogue, faultOf } from "../catalogue.ts";
 import type { Report } from "../problems/problems.ts";
@@ -8,9 +8,8 @@ import type { FaultItem, Scenario } from "../scenario.ts";
 import type { ScenarioFile } from "../schema.ts";
 
 /** Whether a fault with these traits keeps a node out of reach for a time, and may be moved by the search. */
-export function isOutage({ stopsNode, isolatesNode, delaysMessages, keepsSchedule, destroysState }: Traits = {}): boolean {
-  const isCrash = stopsNode === "once" && destroysState !== true;
-  return keepsSchedule !== true && (isCrash || isolatesNode === true || delaysMessages === true);
+export function isOutage(traits: Traits = {}): boolean {
+  return traits.keepsSchedule !== true && hindersNode(traits);
 }
 
 export function longestOutage(

@@ -12,14 +12,14 @@ export const isAppTrace = (trace: readonly TraceRecord[]): boolean => trace.some
 export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, string> {
   const owners = new Map<number, string>();
   const open = new Map<string, string | undefined>();
-  /** For whom data last came on each connection. An answer is for them, whoever has released the lock that it waited for. */
+  /** For whom data last came on each connection. An answer is for them, no matter who released the lock that it waited for. */
   const askers = new Map<number, string | undefined>();
   const ownerOf = (record: TraceRecord): string | undefined => {
     if (record.kind === "invoke") open.set(record.node, record.op);
     if (record.kind === "deliver") {
       const owner = owners.get(record.cause);
       if (record.tcp === "data" && connectionOf(record) > 0) askers.set(connectionOf(record), owner);
-      // The end of a connection concerns whoever used it last.
+      // The end of a connection concerns its last user.
       return record.tcp === "end" || record.tcp === "reset" ? askers.get(Math.abs(connectionOf(record))) : owner;
     }
     if (open.has(record.node)) {
