@@ -10,14 +10,14 @@ const groups = [
   { name: "fast", include: named(".test.ts"), exclude: ["**/node_modules/**", ...named(".slow.test.ts")] },
   // Takes many seconds, or needs a program such as a database server.
   { name: "slow", include: named(".slow.test.ts"), testTimeout: 600_000 },
-  { name: "browser", include: ["harness/testing/browser.ts"] },
+  { name: "browser", include: ["harness/dev/testing/browser.ts"] },
   // These three install from npm.
-  { name: "package", include: ["harness/testing/installed.ts"] },
+  { name: "package", include: ["harness/dev/testing/installed.ts"] },
   {
     name: "apps",
-    include: ["harness/testing/npm-apps.ts", "harness/testing/npm-telemetry.ts", "harness/testing/npm-databases.ts"],
+    include: ["harness/dev/testing/npm-apps.ts", "harness/dev/testing/npm-telemetry.ts", "harness/dev/testing/npm-databases.ts"],
   },
-  { name: "nodes", include: ["harness/testing/nodes.ts"], testTimeout: 600_000, hookTimeout: 600_000 },
+  { name: "nodes", include: ["harness/dev/testing/nodes.ts"], testTimeout: 600_000, hookTimeout: 600_000 },
 ];
 
 export default defineConfig({

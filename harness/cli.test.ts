@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { command, environment, processOf, type Said, type } from "./testing/command.ts";
+import { command, environment, processOf, type Said, type } from "./dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-cli-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

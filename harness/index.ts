@@ -4,15 +4,15 @@ import type { Campaign } from "./campaign/campaign.ts";
 import { runFiles } from "./campaign/files.ts";
 import type { InProcessOptions } from "./campaign/in-process.ts";
 
-export { type Shrunk, shrink } from "./analysis/shrink/shrink.ts";
 export type { Campaign, Failure, Suite } from "./campaign/campaign.ts";
 export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
 export { exitStatus } from "./campaign/verdict.ts";
 export * from "./check/index.ts";
+export { type BreachCode, type PromiseShape, type PromiseWording, promise, type Sighting } from "./check/invariants/index.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
-export { type BreachCode, type PromiseShape, type PromiseWording, promise, type Sighting } from "./promises/index.ts";
 export * from "./protocol.ts";
+export { type Shrunk, shrink } from "./run/failure/shrink/shrink.ts";
 export { prepare } from "./run/prepare.ts";
 export type { Prepared } from "./run/prepared.ts";
 export type { RecordedOperation, Run, TracedRun, Violation } from "./run/run.ts";

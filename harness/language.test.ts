@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { processOf, type } from "./testing/command.ts";
+import { processOf, type } from "./dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-language-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { writeFiles } from "./app/testing/project.ts";
-import { type } from "./testing/command.ts";
-import { correctedServer, readmeExample } from "./testing/examples-in-docs.ts";
+import { type } from "./dev/testing/command.ts";
+import { correctedServer, readmeExample } from "./dev/testing/examples-in-docs.ts";
+import { writeFiles } from "./worlds/app/testing/project.ts";
 
 const file = join(import.meta.dirname, "..", "README.md");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-readme-"));

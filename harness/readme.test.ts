@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { command, type } from "./testing/command.ts";
-import { protocolExample } from "./testing/examples-in-docs.ts";
+import { command, type } from "./dev/testing/command.ts";
+import { protocolExample } from "./dev/testing/examples-in-docs.ts";
 
 const file = join(import.meta.dirname, "..", "README.md");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-readme-"));

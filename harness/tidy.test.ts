@@ -34,74 +34,95 @@ const harness = sources("harness");
 const protocols = sources("protocols");
 const shipped = [...harness, ...protocols].filter((source) => !isTest(source));
 
-/** The upper rooms, from the lowest. Each may import those before it. */
-const floors = ["observe", "run", "analysis", "project", "campaign", "studies", "report", "cli", "bench"];
+/** The upper layers, from the lowest. Each may import those before it. */
+const upper = [
+  "run/metrics",
+  "run",
+  "run/failure",
+  "campaign/project",
+  "campaign",
+  "campaign/studies",
+  "report",
+  "cli",
+  "dev/bench",
+];
 const lower = [
-  "promises",
+  "check/invariants",
   "scenario",
   "worlds",
-  "monitoring",
+  "alerts/monitoring",
   "workloads",
-  "api",
-  "checkers",
+  "check/checkers",
   "faults",
   "check",
-  "promql",
+  "alerts/promql",
   "sim",
   "compat",
   "text",
   "protocol.ts",
 ];
-/** The upper rooms that bundle apps or start their runs. The others know an app only as a world. */
-const hosting = ["project", "campaign", "cli", "bench"];
+/** The upper layers that bundle apps or start their runs. The others know an app only as a world. */
+const hosting = ["campaign/project", "campaign", "cli", "dev/bench"];
+const hosted = ["worlds/app", "worlds/live", "worlds/maelstrom"];
 
-/** Folders, with the folders and files that each may import. */
+/** Layers, with the layers and files that each may import. A file belongs to the longest layer that contains it. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   text: [],
   compat: [],
-  promises: ["protocol.ts"],
-  build: [],
+  "check/invariants": ["protocol.ts"],
+  "dev/build": [],
   check: ["text"],
-  promql: ["text"],
+  "alerts/promql": ["text"],
   sim: ["text", "protocol.ts"],
   faults: ["sim", "text", "protocol.ts"],
-  checkers: ["check", "sim", "text", "protocol.ts"],
-  monitoring: ["checkers", "promql", "sim", "text", "protocol.ts"],
-  // The list of workloads has the one of api/, which is written against their interface.
-  api: ["workloads/workload.ts", "workloads/timed.ts", "checkers", "sim/model/trace.ts", "text", "protocol.ts"],
-  workloads: ["api/workload.ts", "checkers", "check", "text", "protocol.ts"],
+  "check/checkers": ["check", "sim", "text", "protocol.ts"],
+  "alerts/monitoring": ["check/checkers", "alerts/promql", "sim", "text", "protocol.ts"],
+  workloads: ["check/checkers", "check", "sim/model/trace.ts", "text", "protocol.ts"],
   // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
-  worlds: ["scenario/scenario.ts", "monitoring", "workloads", "checkers", "faults", "sim", "text", "protocol.ts"],
+  worlds: ["scenario/scenario.ts", "alerts/monitoring", "workloads", "check/checkers", "faults", "sim", "text", "protocol.ts"],
   scenario: lower,
-  app: ["worlds", "monitoring", "sim", "text", "protocol.ts"],
-  live: ["app", "scenario/scenario.ts", "worlds", "checkers", "sim", "text", "protocol.ts"],
-  maelstrom: ["live", "app", "scenario/scenario.ts", "worlds", "workloads", "checkers", "check", "sim", "text", "protocol.ts"],
+  "worlds/app": ["worlds", "workloads/api/http.ts", "alerts/monitoring", "sim", "text", "protocol.ts"],
+  "worlds/live": ["worlds/app", "scenario/scenario.ts", "worlds", "check/checkers", "sim", "text", "protocol.ts"],
+  "worlds/maelstrom": [
+    ...hosted,
+    "scenario/scenario.ts",
+    "worlds",
+    "workloads",
+    "check/checkers",
+    "check",
+    "sim",
+    "text",
+    "protocol.ts",
+  ],
   ...Object.fromEntries(
-    floors.map((room, i) => [
-      room,
-      [...floors.slice(0, i), ...(hosting.includes(room) ? ["app", "live", "maelstrom"] : []), ...lower],
-    ]),
+    upper.map((layer, i) => [layer, [...upper.slice(0, i), ...(hosting.includes(layer) ? hosted : []), ...lower]]),
   ),
 };
 
+/** The layer of a path below harness/. */
+const layerOf = (path: string): string | undefined =>
+  Object.keys(mayImport)
+    .filter((layer) => path.startsWith(`${layer}/`))
+    .sort((a, b) => b.length - a.length)[0];
+
 /** What runs or judges. Reports draw findings, and take only types from these. */
 const runsOrJudges =
-  /^harness\/(?:worlds\/|checkers\/|sim\/|check\/(?:index|linearizable|judge-recorded|search|forms)\b|run\/(?:simulate|prepare|judge)\.)/;
+  /^harness\/(?:worlds\/|sim\/|check\/(?:checkers|index|linearizable|judge-recorded|search|closed-forms)\b|run\/(?:simulate|prepare|judge)\.)/;
 
 /** More files side by side than a reader takes in. These folders have one file for each fault, closed form, format, or module of Node. */
 const mostFiles = 22;
-const lists = ["harness/faults", "harness/check/forms", "harness/check/formats", "harness/app/builtins"];
+const lists = ["harness/faults", "harness/check/closed-forms", "harness/check/formats", "harness/worlds/app/builtins"];
 
 /** The simulator's subfolders, each with those that it may import. Files directly in sim/ may import all of them. */
 const simMayImport: Readonly<Record<string, readonly string[]>> = {
   model: [],
   core: ["model"],
   contract: ["core", "model"],
-  observe: ["contract", "core", "model"],
-  network: ["observe", "contract", "core", "model"],
-  node: ["network", "observe", "contract", "core", "model"],
-  mutation: ["node", "observe", "contract", "core", "model"],
-  clients: ["node", "observe", "contract", "core", "model"],
+  trace: ["contract", "core", "model"],
+  network: ["trace", "contract", "core", "model"],
+  node: ["network", "trace", "contract", "core", "model"],
+  mutation: ["node", "trace", "contract", "core", "model"],
+  clients: ["node", "trace", "contract", "core", "model"],
 };
 
 /** The browser code of the HTML reports. It may use the DOM, but nothing that is banned elsewhere. */
@@ -132,16 +153,16 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/executors/this-thread.ts": "macrotasks",
   "harness/campaign/executors/threads.ts": "threads",
   "harness/campaign/executors/worker.ts": "threads",
-  "harness/project/documents.ts": "files",
-  "harness/project/load.ts": "files",
-  "harness/project/foreign-code.ts": "bounds the time of users' code, and keeps it from ending the process",
-  "harness/project/user-modules.ts": "files",
-  "harness/project/written-stacks.ts": "source maps",
-  "harness/project/file-places.ts": "files",
+  "harness/campaign/project/documents.ts": "files",
+  "harness/campaign/project/load.ts": "files",
+  "harness/campaign/project/foreign-code.ts": "bounds the time of users' code, and keeps it from ending the process",
+  "harness/campaign/project/user-modules.ts": "files",
+  "harness/campaign/project/written-stacks.ts": "source maps",
+  "harness/campaign/project/file-places.ts": "files",
   "harness/campaign/files.ts": "files",
-  "harness/project/histories.ts": "files",
+  "harness/campaign/project/histories.ts": "files",
   "harness/campaign/journal/journal.ts": "files",
-  "harness/analysis/nondeterminism-probe.ts": "watches what protocol code reads from outside",
+  "harness/run/failure/nondeterminism-probe.ts": "watches what protocol code reads from outside",
   "harness/report/write.ts": "files",
 };
 
@@ -161,7 +182,7 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
       ),
       "harness/campaign/forecast.ts",
       // Functions that a user's rule calls.
-      "harness/promql/functions.ts",
+      "harness/alerts/promql/functions.ts",
     ],
   },
   {
@@ -171,8 +192,8 @@ const banned: readonly { readonly what: RegExp; readonly instead: string; readon
     allowed: [
       "harness/sim/contract/guards.ts",
       "harness/protocol.ts",
-      "harness/promql/functions.ts",
-      "harness/promql/template-functions.ts",
+      "harness/alerts/promql/functions.ts",
+      "harness/alerts/promql/template-functions.ts",
     ],
   },
   { what: /\bperformance\b/, instead: "virtual time", allowed: ["harness/sim/contract/guards.ts"] },
@@ -253,21 +274,18 @@ describe("the source tree", () => {
   it("imports run one way", () => {
     const wrong: string[] = [];
     for (const source of harness.filter((other) => !isTest(other))) {
-      const [, room, file] = source.path.split("/");
-      if (file === undefined) continue;
+      if (source.path.split("/").length === 2) continue;
+      const room = layerOf(source.path.slice("harness/".length));
       for (const from of source.imports) {
         if (!from.startsWith("harness/")) {
-          if (from.startsWith("protocols/") && room !== "bench")
+          if (from.startsWith("protocols/") && room !== "dev/bench")
             wrong.push(`${source.path} imports ${from}: harness/ knows no protocol by name`);
           continue;
         }
         const target = from.slice("harness/".length);
         if (target.startsWith(browser) && !source.path.startsWith(`harness/${browser}`))
           wrong.push(`${source.path} imports ${from}: what runs in the browser is bundled, and no part of the rest`);
-        const allowed =
-          target === bottom ||
-          target.startsWith(`${room}/`) ||
-          mayImport[room!]!.some((other) => target === other || target.startsWith(`${other}/`));
+        const allowed = [bottom, room, ...mayImport[room!]!].some((other) => other === target || other === layerOf(target));
         if (!allowed)
           wrong.push(`${source.path} imports ${from}: ${room} may import ${mayImport[room!]!.join(", ") || "no other folder"}`);
       }
@@ -278,7 +296,7 @@ describe("the source tree", () => {
       for (const from of source.imports) {
         if (
           from === "harness/protocol.ts" ||
-          from === "harness/promises/index.ts" ||
+          from === "harness/check/invariants/index.ts" ||
           from.startsWith(`${folder}/`) ||
           /^protocols\/[^/]+\/index\.ts$/.test(from)
         )
@@ -305,6 +323,11 @@ describe("the source tree", () => {
     expect(wrong).toEqual([]);
   });
 
+  it("has at most 14 folders in harness/", () => {
+    const folders = readdirSync(join(root, "harness"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    expect(folders.length).toBeLessThanOrEqual(14);
+  });
+
   it("keeps about twenty files side by side", () => {
     const folders = harness.filter((source) => !isTest(source)).map(({ path }) => dirname(path));
     const crowded = [...new Set(folders)].filter((folder) => folders.filter((other) => other === folder).length > mostFiles);
@@ -316,11 +339,11 @@ describe("the source tree", () => {
     for (const { path, lines } of shipped) {
       if (
         path in doors ||
-        path.startsWith("harness/app/") ||
-        path.startsWith("harness/live/") ||
-        path.startsWith("harness/maelstrom/") ||
-        path.startsWith("harness/bench/") ||
-        path.startsWith("harness/build/") ||
+        path.startsWith("harness/worlds/app/") ||
+        path.startsWith("harness/worlds/live/") ||
+        path.startsWith("harness/worlds/maelstrom/") ||
+        path.startsWith("harness/dev/bench/") ||
+        path.startsWith("harness/dev/build/") ||
         path.startsWith("harness/cli/")
       )
         continue;

@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { harshScenario, mutantScenarios } from "../harness/campaign/studies/mutants.ts";
 import { faults } from "../harness/faults/index.ts";
 import { prepareSharing } from "../harness/run/prepare.ts";
 import type { Prepared } from "../harness/run/prepared.ts";
@@ -10,7 +11,6 @@ import { runOnce } from "../harness/run/simulate.ts";
 import { relay } from "../harness/run/testing/relay.ts";
 import { type Catalogue, loadScenarios } from "../harness/scenario/index.ts";
 import type { Scenario } from "../harness/scenario/scenario.ts";
-import { harshScenario, mutantScenarios } from "../harness/studies/mutants.ts";
 import { workloads } from "../harness/workloads/index.ts";
 import { protocols } from "./index.ts";
 

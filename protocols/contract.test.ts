@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { harshScenario } from "../harness/campaign/studies/mutants.ts";
 import { faults } from "../harness/faults/index.ts";
 import type { Protocol } from "../harness/protocol.ts";
 import { prepare } from "../harness/run/prepare.ts";
@@ -10,7 +11,6 @@ import { runOnce, runTraced } from "../harness/run/simulate.ts";
 import { relay } from "../harness/run/testing/relay.ts";
 import { type Catalogue, loadScenario } from "../harness/scenario/index.ts";
 import type { Scenario } from "../harness/scenario/scenario.ts";
-import { harshScenario } from "../harness/studies/mutants.ts";
 import { workloads } from "../harness/workloads/index.ts";
 import { protocols } from "./index.ts";
 

@@ -1,9 +1,9 @@
 /** The result of all runs of a scenario, with its failures, and of a whole suite. Plain data. */
 
-import type { Failure } from "../analysis/failure.ts";
+import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Code } from "../codes.ts";
-import type { Scores } from "../monitoring/scores.ts";
-import type { CampaignMetrics } from "../observe/metrics.ts";
+import type { Failure } from "../run/failure/failure.ts";
+import type { CampaignMetrics } from "../run/metrics/metrics.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { Distinct } from "./distinct.ts";
 

@@ -3,7 +3,7 @@
  * synchronous driver (in-process.ts) and an asynchronous one (run-campaign.ts).
  */
 
-import type { FailureTask, FoundFailure } from "../analysis/failure.ts";
+import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
 import type { Run } from "../run/run.ts";
 import type { Tally } from "./executors/executor.ts";
 import type { BatchTask } from "./executors/task-runner.ts";

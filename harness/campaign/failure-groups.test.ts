@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
-import { kindOf } from "../analysis/violation-shape.ts";
 import { faults } from "../faults/index.ts";
+import { kindOf } from "../run/failure/violation-shape.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { type Catalogue, loadScenario } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";

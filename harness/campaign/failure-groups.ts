@@ -1,6 +1,6 @@
 /** Which failing runs of a campaign are shrunk, and which shrunk failures are reported as one bug. */
 
-import { kindOf } from "../analysis/violation-shape.ts";
+import { kindOf } from "../run/failure/violation-shape.ts";
 import type { Failure } from "./campaign.ts";
 import { type FailureGroup, mostSeeds } from "./totals.ts";
 

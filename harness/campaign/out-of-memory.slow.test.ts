@@ -2,7 +2,7 @@
 
 import { rmSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
-import { environment, processOf } from "../testing/command.ts";
+import { environment, processOf } from "../dev/testing/command.ts";
 import { appThat, projectOf } from "./testing/toys.ts";
 
 const eats = 'if (n === 3) { console.log("loading all"); for (const all = []; ; ) all.push(new Array(100000).fill(n)); }';

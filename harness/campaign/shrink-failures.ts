@@ -1,7 +1,7 @@
 /** The second half of the campaign loop: shrinks the failures, and puts those of one bug together. */
 
-import type { Failure } from "../analysis/failure.ts";
-import { shrinkBudget } from "../analysis/shrink/shrink.ts";
+import type { Failure } from "../run/failure/failure.ts";
+import { shrinkBudget } from "../run/failure/shrink/shrink.ts";
 import type { Run } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Dispatch, type Steps, wait } from "./dispatch.ts";

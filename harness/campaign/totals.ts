@@ -1,10 +1,10 @@
 /** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
 
-import { shapeKey } from "../analysis/violation-shape.ts";
+import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
 import type { Code } from "../codes.ts";
-import { addScores, type Scores } from "../monitoring/scores.ts";
-import { type FiguresData, FigureTotals } from "../observe/figures.ts";
-import { type MetricsData, MetricsTotals } from "../observe/metrics.ts";
+import { shapeKey } from "../run/failure/violation-shape.ts";
+import { type FiguresData, FigureTotals } from "../run/metrics/figures.ts";
+import { type MetricsData, MetricsTotals } from "../run/metrics/metrics.ts";
 import type { Prepared } from "../run/prepared.ts";
 import type { Run } from "../run/run.ts";
 import { itemOf } from "../run/strategies/groups.ts";

@@ -1,7 +1,7 @@
 /** Runs that the user's code keeps from ending: it loops, runs out of memory, or throws outside a handler. They are violations of the contract. */
 
-import type { FailureTask, FoundFailure } from "../analysis/failure.ts";
-import { untracedFailure } from "../analysis/unfinished.ts";
+import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
+import { untracedFailure } from "../run/failure/unfinished.ts";
 import type { Run } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";

@@ -1,8 +1,8 @@
 /** Whether the runs of a scenario show what the scenario expects. Pure. */
 
+import { unprovenSentence } from "../alerts/monitoring/scores.ts";
 import { type Code, codes } from "../codes.ts";
-import { unprovenSentence } from "../monitoring/scores.ts";
-import { limits } from "../observe/figures.ts";
+import { limits } from "../run/metrics/figures.ts";
 import { isPromised, type Prepared } from "../run/prepared.ts";
 import type { Run, Violation } from "../run/run.ts";
 import { enumerates, strategyOf } from "../run/seeds.ts";

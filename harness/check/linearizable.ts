@@ -1,9 +1,9 @@
 /** The checker of linearizability: a history and a model in, a verdict and its reason out. */
 
 import { countOf } from "../text/count.ts";
-import type { Form } from "./forms/form.ts";
-import { groupByKey, judgeClosed } from "./forms/judge.ts";
-import { formOf } from "./forms/registry.ts";
+import type { Form } from "./closed-forms/form.ts";
+import { groupByKey, judgeClosed } from "./closed-forms/judge.ts";
+import { formOf } from "./closed-forms/registry.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 import { plainModel } from "./plain-model.ts";

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { type } from "../testing/command.ts";
+import { type } from "../dev/testing/command.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 const page = (name: string): string => readFileSync(join(root, "docs", name), "utf8");

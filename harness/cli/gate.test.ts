@@ -5,10 +5,10 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { command, environment, type Said, type } from "../dev/testing/command.ts";
 import { baselineText } from "../report/baseline.ts";
 import { reporters } from "../report/index.ts";
 import { scenario } from "../report/testing/sample.ts";
-import { command, environment, type Said, type } from "../testing/command.ts";
 import { Gate } from "./run/baseline.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-gate-"));

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { environment, type Said, type } from "../testing/command.ts";
+import { environment, type Said, type } from "../dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-messages-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -4,7 +4,7 @@ import { readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { appThat, projectOf, protocolThat, scenarioOf } from "../campaign/testing/toys.ts";
-import { environment, processOf, type } from "../testing/command.ts";
+import { environment, processOf, type } from "../dev/testing/command.ts";
 
 const invariant = (hook: string, more = ""): string =>
   `export const invariant = { name: "mine", states: "", ${more} monitor: (_, fail) => ({ facts: { ${hook} } }) };`;

@@ -7,8 +7,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { type } from "../dev/testing/command.ts";
 import { source } from "../scenario/testing/source.ts";
-import { type } from "../testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-mistyped-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { globSync } from "tinyglobby";
-import { catalogueFor, findScenarioFiles, LoadError, readScenario } from "../project/load.ts";
+import { catalogueFor, findScenarioFiles, LoadError, readScenario } from "../campaign/project/load.ts";
 import { argument } from "../report/words/names.ts";
 import { type Catalogue, isCase, type Scenario } from "../scenario/index.ts";
 import { closest } from "../text/suggest.ts";

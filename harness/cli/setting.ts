@@ -1,13 +1,13 @@
 /** What reports need from the command line: the catalogue, the output folder, colours. */
 
+import { alertsDemand } from "../alerts/monitoring/checker.ts";
+import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Suite } from "../campaign/campaign.ts";
-import { contract } from "../checkers/invariants.ts";
-import { liveness } from "../checkers/liveness.ts";
-import { alertsDemand } from "../monitoring/checker.ts";
-import { alertsCheck } from "../monitoring/settings.ts";
-import { holders } from "../observe/holders.ts";
-import { promise } from "../promises/index.ts";
+import { contract } from "../check/checkers/invariants.ts";
+import { liveness } from "../check/checkers/liveness.ts";
+import { promise } from "../check/invariants/index.ts";
 import type { Setting } from "../report/index.ts";
+import { holders } from "../run/metrics/holders.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { pageParts } from "./page-parts.ts";

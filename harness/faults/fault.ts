@@ -5,7 +5,7 @@ import type { z } from "zod";
 import type { Code } from "../codes.ts";
 import type { Byzantine, NodeId, Tolerance } from "../protocol.ts";
 import type { CutPlace, FaultTarget } from "../sim/model/fault-target.ts";
-import type { MomentWord } from "../sim/observe/moments.ts";
+import type { MomentWord } from "../sim/trace/moments.ts";
 
 /** The cluster as it is known before a run: what targets and shapes are drawn from. */
 export interface Cluster {

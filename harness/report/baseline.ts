@@ -4,10 +4,10 @@
  */
 
 import { z } from "zod";
-import { kindOf } from "../analysis/violation-shape.ts";
 import type { Campaign, Failure } from "../campaign/campaign.ts";
 import { isExpected } from "../campaign/verdict.ts";
 import { CodedError } from "../codes.ts";
+import { kindOf } from "../run/failure/violation-shape.ts";
 import { limitName } from "../scenario/index.ts";
 import { fullName } from "../scenario/scenario.ts";
 

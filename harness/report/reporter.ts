@@ -1,7 +1,7 @@
 /** What a report is: a pure function from what happened to text. One file = one reporter or one file of a failure's folder. */
 
 import type { Campaign, Failure, Suite } from "../campaign/campaign.ts";
-import type { HolderPeriod } from "../observe/holders.ts";
+import type { HolderPeriod } from "../run/metrics/holders.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import type { Workload } from "../workloads/workload.ts";

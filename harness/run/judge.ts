@@ -1,15 +1,15 @@
 /** Judges a recording with a scenario's checkers: its violation, or why there can be no verdict, and the figures that reports need. */
 
-import type { Checker, Evidence, Finding, Judgement } from "../checkers/checker.ts";
-import { contract, invariants } from "../checkers/invariants.ts";
-import { liveness } from "../checkers/liveness.ts";
-import type { Recording } from "../checkers/recording.ts";
-import type { Reruns } from "../checkers/reruns.ts";
-import { observedOf } from "../monitoring/observed.ts";
-import { figuresOf } from "../observe/figures.ts";
+import { observedOf } from "../alerts/monitoring/observed.ts";
+import type { Checker, Evidence, Finding, Judgement } from "../check/checkers/checker.ts";
+import { contract, invariants } from "../check/checkers/invariants.ts";
+import { liveness } from "../check/checkers/liveness.ts";
+import type { Recording } from "../check/checkers/recording.ts";
+import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
+import { figuresOf } from "./metrics/figures.ts";
 import type { Prepared } from "./prepared.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { givesOrders } from "./strategies/orders.ts";

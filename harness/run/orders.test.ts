@@ -1,10 +1,10 @@
 /** Orders and spares from the file to the counterexample: a register moves to a spare when it is told to. */
 
 import { expect, it } from "vitest";
-import { shrink } from "../analysis/shrink/shrink.ts";
 import { faults } from "../faults/index.ts";
 import { type Catalogue, loadScenario, writeExplicit } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { shrink } from "./failure/shrink/shrink.ts";
 import { prepare } from "./prepare.ts";
 import { runOnce, runTraced } from "./simulate.ts";
 import { ends, handover } from "./testing/handover.ts";

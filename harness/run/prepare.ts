@@ -1,17 +1,17 @@
 /** Prepares a scenario for its runs: looks up what it names, and chooses the strategy that plans its seeds. */
 
-import { linearizability } from "../checkers/linearizable.ts";
+import { alertChecker } from "../alerts/monitoring/checker.ts";
+import { linearizability } from "../check/checkers/linearizable.ts";
+import { promise } from "../check/invariants/index.ts";
 import { formatLink } from "../faults/links.ts";
-import { alertChecker } from "../monitoring/checker.ts";
-import { promise } from "../promises/index.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import { clusterOf, isBound, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
+import { assessor } from "./alerts.ts";
 import { measureLead, postponed } from "./lead.ts";
-import { assessor } from "./observing.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { enumeratedEffect, enumerates, rootSeed, scenarioOfSeed, strategyOf } from "./seeds.ts";

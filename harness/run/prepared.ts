@@ -1,9 +1,9 @@
 /** A scenario with everything that it names looked up: what simulating, judging and shrinking work on. */
 
-import type { Checker } from "../checkers/checker.ts";
-import type { Recording } from "../checkers/recording.ts";
-import type { Assessment } from "../monitoring/assess.ts";
-import { promiseName } from "../promises/promise.ts";
+import type { Assessment } from "../alerts/monitoring/assess.ts";
+import type { Checker } from "../check/checkers/checker.ts";
+import type { Recording } from "../check/checkers/recording.ts";
+import { promiseName } from "../check/invariants/promise.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Setup, World } from "../worlds/world.ts";
 import type { Violation } from "./run.ts";

@@ -1,7 +1,7 @@
 /** Makes the further runs that a checker or a workload asks for, and keeps what was computed from them. */
 
-import type { Recording } from "../checkers/recording.ts";
-import type { Reruns } from "../checkers/reruns.ts";
+import type { Recording } from "../check/checkers/recording.ts";
+import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Latency } from "../sim/index.ts";
 import type { WorldOptions } from "../worlds/world.ts";

@@ -1,14 +1,14 @@
 /** The result of one run: its verdict, its digest, and what happened in it. Plain data. */
 
-import type { Judgement, Violation } from "../checkers/checker.ts";
-import type { MessageFates, RecordedOperation } from "../checkers/recording.ts";
+import type { Observed } from "../alerts/monitoring/observed.ts";
+import type { Scores } from "../alerts/monitoring/scores.ts";
+import type { Judgement, Violation } from "../check/checkers/checker.ts";
+import type { MessageFates, RecordedOperation } from "../check/checkers/recording.ts";
 import type { Code } from "../codes.ts";
-import type { Observed } from "../monitoring/observed.ts";
-import type { Scores } from "../monitoring/scores.ts";
-import type { Figures } from "../observe/figures.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
 import type { NodeState, Sample, TraceRecord } from "../sim/model/trace.ts";
+import type { Figures } from "./metrics/figures.ts";
 
 export type { MessageFates, RecordedOperation, Violation };
 

@@ -1,6 +1,6 @@
 /** Makes one run of a scenario: its world runs the seed's plan, and its checkers judge the recording. */
 
-import type { Recording } from "../checkers/recording.ts";
+import type { Recording } from "../check/checkers/recording.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { Mutation, MutationSeen, Observer } from "../sim/index.ts";
 import type { Heartbeat, WorldOptions } from "../worlds/world.ts";

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { faults } from "../faults/index.ts";
-import { FigureTotals } from "../observe/figures.ts";
 import { asExplicit, loadScenario, writeExplicit } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { FigureTotals } from "./metrics/figures.ts";
 import { prepare } from "./prepare.ts";
 import { runOnce, runTraced } from "./simulate.ts";
 

@@ -1,10 +1,10 @@
 /** A protocol on streams, from the file to the verdict: its faults, its time-out, and what may not be asked of it. */
 
 import { describe, expect, it } from "vitest";
-import { shrink } from "../analysis/shrink/shrink.ts";
 import { faults } from "../faults/index.ts";
 import { asExplicit, type Catalogue, loadScenario, ScenarioError, writeExplicit } from "../scenario/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { shrink } from "./failure/shrink/shrink.ts";
 import { prepare } from "./prepare.ts";
 import { runOnce, runTraced } from "./simulate.ts";
 import { handover } from "./testing/handover.ts";

@@ -1,7 +1,7 @@
 /** The keys that judge a scenario's runs: check, expect, reach, out-of-reach, runs. */
 
-import { linearizability } from "../checkers/linearizable.ts";
-import { alertsCheck } from "../monitoring/settings.ts";
+import { alertsCheck } from "../alerts/monitoring/settings.ts";
+import { linearizability } from "../check/checkers/linearizable.ts";
 import type { Protocol } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { checkersOf } from "../workloads/checkers.ts";

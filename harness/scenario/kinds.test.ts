@@ -1,10 +1,10 @@
 /** Every element of a scenario: one valid file and three invalid ones each, with all their error messages. */
 
 import { describe, expect, test } from "vitest";
-import { hostedWorld } from "../app/world.ts";
 import { faults } from "../faults/index.ts";
 import type { Protocol } from "../protocol.ts";
 import { workloads } from "../workloads/index.ts";
+import { hostedWorld } from "../worlds/app/world.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { caseKeys, topLevelKeys } from "./keys.ts";
 import { loadScenarios } from "./load.ts";

@@ -1,8 +1,8 @@
 /** Loads scenarios from YAML text, or reports everything that is wrong with it. Pure: the caller reads the file. */
 
+import { promise } from "../check/invariants/index.ts";
 import { shapes } from "../faults/sides.ts";
 import { targetNames } from "../faults/target.ts";
-import { promise } from "../promises/index.ts";
 import type { Mutant } from "../protocol.ts";
 import { operators, parseMutation } from "../sim/index.ts";
 import { closest } from "../text/suggest.ts";

@@ -1,8 +1,8 @@
 /** A loaded scenario: checked against the catalogue, with durations in microseconds and all defaults filled in. Plain JSON. */
 
+import type { Observation } from "../alerts/monitoring/settings.ts";
+import type { PromiseShape } from "../check/invariants/promise.ts";
 import type { Params, PlannedFault, PlannedMoment } from "../faults/fault.ts";
-import type { Observation } from "../monitoring/settings.ts";
-import type { PromiseShape } from "../promises/promise.ts";
 import type { ClientPolicy, NodeId, Options, OptionValue } from "../protocol.ts";
 import type { NetworkConditions } from "../sim/model/fault-target.ts";
 import type { PlannedOperation } from "../workloads/workload.ts";

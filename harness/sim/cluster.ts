@@ -38,12 +38,12 @@ import { Lifecycle } from "./node/lifecycle.ts";
 import { createNodes, Membership } from "./node/membership.ts";
 import type { SimNode } from "./node/node.ts";
 import { Timers } from "./node/timers.ts";
-import { FaultEffects } from "./observe/fault-effects.ts";
-import { type Moment, Watches } from "./observe/moments.ts";
-import { Monitors, type SilentCheck } from "./observe/monitors.ts";
-import { digestKind, Recorder } from "./observe/recorder.ts";
-import { StateHistory } from "./observe/states.ts";
 import type { ClusterOptions } from "./options.ts";
+import { FaultEffects } from "./trace/fault-effects.ts";
+import { type Moment, Watches } from "./trace/moments.ts";
+import { Monitors, type SilentCheck } from "./trace/monitors.ts";
+import { digestKind, Recorder } from "./trace/recorder.ts";
+import { StateHistory } from "./trace/states.ts";
 
 /** How often it is checked whether monitors still wait for something. */
 const lookEveryUs = 20_000;

@@ -14,5 +14,5 @@ export { type Mutation, mutationId, operators, parseMutation } from "./mutation/
 export type { MutationSeen } from "./mutation/mutator.ts";
 export { Survey, type Way } from "./mutation/survey.ts";
 export { epochUs as wallClockAtStartUs } from "./node/clock.ts";
-export { type MomentWord, momentOf } from "./observe/moments.ts";
-export { Monitors, type SilentCheck } from "./observe/monitors.ts";
+export { type MomentWord, momentOf } from "./trace/moments.ts";
+export { Monitors, type SilentCheck } from "./trace/monitors.ts";

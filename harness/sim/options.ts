@@ -8,7 +8,7 @@ import type { NetworkConditions } from "./model/fault-target.ts";
 import type { Mutation } from "./mutation/mutation.ts";
 import type { Survey } from "./mutation/survey.ts";
 import type { ServerSetup } from "./node/membership.ts";
-import type { Exporter } from "./observe/recorder.ts";
+import type { Exporter } from "./trace/recorder.ts";
 
 /** A further node, which is neither server nor client. */
 export interface MonitorOptions {

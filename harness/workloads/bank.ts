@@ -2,9 +2,9 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
+import { anomalyChecker } from "../check/checkers/consistency.ts";
 import type { Model } from "../check/model.ts";
 import { checkBankTotal } from "../check/weak/bank.ts";
-import { anomalyChecker } from "../checkers/consistency.ts";
 import { checkTimed, drawTimed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 

@@ -2,11 +2,11 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
+import { anomalyChecker } from "../check/checkers/consistency.ts";
+import { converges, onRequest, staleness } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { counter as model } from "../check/models/counters.ts";
 import { checkCounterBounds } from "../check/weak/replicas.ts";
-import { anomalyChecker } from "../checkers/consistency.ts";
-import { converges, onRequest, staleness } from "../checkers/weak.ts";
 import { json } from "../text/data.ts";
 import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";

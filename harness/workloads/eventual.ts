@@ -1,11 +1,11 @@
 /** The workloads of Jepsen and Maelstrom for systems that promise only that nothing is lost in the end. */
 
+import type { Checker } from "../check/checkers/checker.ts";
+import { anomalyChecker, type Describe } from "../check/checkers/consistency.ts";
+import type { RecordedOperation } from "../check/checkers/recording.ts";
+import { converges } from "../check/checkers/weak.ts";
 import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
-import type { Checker } from "../checkers/checker.ts";
-import { anomalyChecker, type Describe } from "../checkers/consistency.ts";
-import type { RecordedOperation } from "../checkers/recording.ts";
-import { converges } from "../checkers/weak.ts";
 import { simpleWorkload } from "./simple.ts";
 import { probeNumber, type Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";

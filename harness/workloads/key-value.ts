@@ -2,9 +2,9 @@
 
 import * as fc from "fast-check";
 import { z } from "zod";
+import { converges, onRequest, registerCheckers, staleness } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { keyValue as model } from "../check/models.ts";
-import { converges, onRequest, registerCheckers, staleness } from "../checkers/weak.ts";
 import { common, drawPlan, probeOps, type Settings as Shared, settings } from "./read-write-cas.ts";
 import { checkTimed, drawTimed, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";

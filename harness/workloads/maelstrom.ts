@@ -1,10 +1,10 @@
 /** Maelstrom's workloads under its names, where seedquake has none of the same name. Broadcast, g-counter and kafka are in eventual.ts. */
 
 import { Anomalies, show } from "../check/anomaly.ts";
+import { anomalyChecker } from "../check/checkers/consistency.ts";
+import { converges } from "../check/checkers/weak.ts";
 import { fingerprint } from "../check/search/fingerprint.ts";
 import { resultOf } from "../check/weak/shared.ts";
-import { anomalyChecker } from "../checkers/consistency.ts";
-import { converges } from "../checkers/weak.ts";
 import { judgedBy, setFull } from "./eventual.ts";
 import { keyValue } from "./key-value.ts";
 import { listAppend, rwRegister } from "./transactions.ts";

@@ -1,9 +1,9 @@
 /** register: all clients read, write and compare-and-set one value. */
 
 import { z } from "zod";
+import { registerCheckers } from "../check/checkers/weak.ts";
 import type { Model } from "../check/model.ts";
 import { casRegister } from "../check/models.ts";
-import { registerCheckers } from "../checkers/weak.ts";
 import { common, drawPlan, probeOps, type Settings, settings } from "./read-write-cas.ts";
 import type { Workload } from "./workload.ts";
 

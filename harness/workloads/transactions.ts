@@ -3,8 +3,8 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import { show } from "../check/anomaly.ts";
+import { isolationCheckers } from "../check/checkers/consistency.ts";
 import type { TransactionModel, TransactionStep } from "../check/transactions/steps.ts";
-import { isolationCheckers } from "../checkers/consistency.ts";
 import { checkTimed, drawTimed, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 

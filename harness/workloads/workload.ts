@@ -2,10 +2,10 @@
 
 import type * as fc from "fast-check";
 import type { z } from "zod";
+import type { Checker } from "../check/checkers/checker.ts";
+import type { Op } from "../check/checkers/recording.ts";
+import type { PlannedOperation, Reruns, Script } from "../check/checkers/reruns.ts";
 import type { Model } from "../check/model.ts";
-import type { Checker } from "../checkers/checker.ts";
-import type { Op } from "../checkers/recording.ts";
-import type { PlannedOperation, Reruns, Script } from "../checkers/reruns.ts";
 import type { Code } from "../codes.ts";
 import type { NodeId } from "../protocol.ts";
 

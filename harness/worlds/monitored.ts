@@ -1,8 +1,8 @@
 /** Adds the monitor node of `observe` to a simulated cluster, and gives the recording what it noted. */
 
-import type { FaultPeriod, Monitored } from "../checkers/recording.ts";
-import { answerTo, type MonitorRun, ProtocolMonitor } from "../monitoring/monitor.ts";
-import { Registry } from "../monitoring/registry.ts";
+import { answerTo, type MonitorRun, ProtocolMonitor } from "../alerts/monitoring/monitor.ts";
+import { Registry } from "../alerts/monitoring/registry.ts";
+import type { FaultPeriod, Monitored } from "../check/checkers/recording.ts";
 import type { Context, Node } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { Cluster } from "../sim/index.ts";

@@ -1,6 +1,6 @@
 /** The end of a run: after the heal every client must get answers again, within the time that the scenario gives. */
 
-import type { Settled } from "../checkers/recording.ts";
+import type { Settled } from "../check/checkers/recording.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";

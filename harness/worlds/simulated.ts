@@ -1,6 +1,6 @@
 /** The simulator as a world: start, faults, heal, settle. Pure and synchronous: the same seed gives the same run. */
 
-import type { Op, RecordedOperation, Recording } from "../checkers/recording.ts";
+import type { Op, RecordedOperation, Recording } from "../check/checkers/recording.ts";
 import type { ClusterView, NodeId } from "../protocol.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import { type ClientOperation, Cluster, roots, setGuards } from "../sim/index.ts";

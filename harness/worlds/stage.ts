@@ -1,7 +1,7 @@
 /** The simulator under the direction of a script, in the place of operations at fixed times. */
 
-import type { RecordedOperation, Settled } from "../checkers/recording.ts";
-import type { Script, Stage } from "../checkers/reruns.ts";
+import type { RecordedOperation, Settled } from "../check/checkers/recording.ts";
+import type { Script, Stage } from "../check/checkers/reruns.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import type { Setup } from "./world.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { type } from "../testing/command.ts";
+import { type } from "../dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-worlds-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -60,7 +60,7 @@ describe("a checker that a workload names", () => {
   write(
     "small.ts",
     `import { workloads } from "seedquake";`,
-    `import { staysSmall } from ${source("../checkers/testing/toy.ts")};`,
+    `import { staysSmall } from ${source("../check/checkers/testing/toy.ts")};`,
     `export const workload = { ...workloads.find(({ name }) => name === "counter"), checkers: [staysSmall] };`,
   );
   const small = counting.replace("counter", "./small.ts");

@@ -1,7 +1,7 @@
 /** What a world is: it runs a plan and returns a recording. Everything above it works the same in every world. */
 
-import type { Recording } from "../checkers/recording.ts";
-import type { Script } from "../checkers/reruns.ts";
+import type { Recording } from "../check/checkers/recording.ts";
+import type { Script } from "../check/checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";

@@ -1,6 +1,6 @@
 /** Cassandra: replicated storage on a ring, without a leader. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { Context, Node, Protocol } from "../../harness/protocol.ts";
 import { Coordinator } from "./coordinator.ts";
 import type { Message } from "./messages.ts";

@@ -1,6 +1,6 @@
 /** Chain replication: a linearizable key-value store on a chain of servers, which a master on Raft repairs. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { NodeId, Protocol, Selector } from "../../harness/protocol.ts";
 import { raftLeader } from "../raft/index.ts";
 import type { Configuration } from "./messages.ts";

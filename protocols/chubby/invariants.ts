@@ -1,6 +1,6 @@
 /** The properties that Chubby guarantees. Every server states the facts of the log, so the first statement of each counts. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, Monitor, Ms, NodeId, Selector } from "../../harness/protocol.ts";
 import type {
   AcceptedFact,

@@ -1,6 +1,6 @@
 /** What clients cannot see of the file system: whether its replicas agree, and whether there are enough of them. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, NodeId } from "../../harness/protocol.ts";
 
 interface Defined {

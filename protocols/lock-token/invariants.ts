@@ -1,6 +1,6 @@
 /** The properties of the token lock, in addition to those of every lock. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, NodeId } from "../../harness/protocol.ts";
 import { mutualExclusion, noLostWrite, type Owner, tokensGrow } from "../locking/index.ts";
 import { lemmas } from "./lemmas.ts";

@@ -1,6 +1,6 @@
 /** The five properties of Figure 3, and the promises behind them, as monitors; and the selector `leader`. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, Monitor, NodeId, Selector } from "../../harness/protocol.ts";
 import { lemmas } from "./lemmas.ts";
 import { type Fact, type InstalledFact, type Log, name, type Recovered, withLogs } from "./logs-of-facts.ts";

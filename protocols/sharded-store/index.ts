@@ -1,6 +1,6 @@
 /** A sharded store: several Raft groups, shards that move between them, and transactions across them by two-phase commit. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { Node, NodeId, Protocol, Selector, Sending } from "../../harness/protocol.ts";
 import { options } from "./layout.ts";
 import { mutants } from "./mutants.ts";

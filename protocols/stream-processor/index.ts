@@ -1,6 +1,6 @@
 /** A stream processor like Flink, with one job: a running sum for each key, written exactly once. */
 
-import { promise } from "../../harness/promises/index.ts";
+import { promise } from "../../harness/check/invariants/index.ts";
 import type { Protocol } from "../../harness/protocol.ts";
 import { mutants } from "./mutants.ts";
 import { create } from "./nodes.ts";

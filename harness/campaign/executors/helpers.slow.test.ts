@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { processOf } from "../../testing/command.ts";
+import { processOf } from "../../dev/testing/command.ts";
 
 const root = join(import.meta.dirname, "../../..");
 

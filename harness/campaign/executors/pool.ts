@@ -1,10 +1,10 @@
 /** The executor of worker threads: jobs are handed out in order, and a watchdog ends a worker whose handler does not return or eats the memory. */
 
 import { getHeapStatistics } from "node:v8";
-import { describeForeignError } from "../../project/foreign-code.ts";
 import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
+import { describeForeignError } from "../project/foreign-code.ts";
 import { makeBoardMemory } from "./board.ts";
 import { type Executor, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
 import { beatAt, positionOf } from "./heartbeat.ts";

@@ -3,10 +3,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { whileSharing } from "../../analysis/sharing.ts";
-import { catalogueFor, readScenario } from "../../project/load.ts";
+import { whileSharing } from "../../run/failure/sharing.ts";
 import type { Run } from "../../run/run.ts";
 import { stream } from "../../sim/core/chance.ts";
+import { catalogueFor, readScenario } from "../project/load.ts";
 import { projectOf, protocolThat, scenarioOf } from "../testing/toys.ts";
 import { boardIn, makeBoardMemory } from "./board.ts";
 import { type Board, Speculation } from "./speculation.ts";

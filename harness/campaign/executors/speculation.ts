@@ -4,7 +4,7 @@
  * the search from the shared results. A result counts only if no guess went into it.
  */
 
-import type { Sharing } from "../../analysis/sharing.ts";
+import type { Sharing } from "../../run/failure/sharing.ts";
 import type { Run } from "../../run/run.ts";
 
 /** The runs of one analysis, as all its threads see them. */

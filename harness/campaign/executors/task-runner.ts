@@ -7,12 +7,12 @@ import {
   failure,
   tracedForReport,
   why,
-} from "../../analysis/failure.ts";
-import { checkRepetition } from "../../analysis/forensics.ts";
-import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../analysis/mutation.ts";
-import { whileSharing } from "../../analysis/sharing.ts";
-import type { Watch } from "../../analysis/shrink/search.ts";
-import { type UnfinishedTask, unfinishedFailure } from "../../analysis/unfinished.ts";
+} from "../../run/failure/failure.ts";
+import { checkRepetition } from "../../run/failure/forensics.ts";
+import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../run/failure/mutation.ts";
+import { whileSharing } from "../../run/failure/sharing.ts";
+import type { Watch } from "../../run/failure/shrink/search.ts";
+import { type UnfinishedTask, unfinishedFailure } from "../../run/failure/unfinished.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run, TracedRun } from "../../run/run.ts";

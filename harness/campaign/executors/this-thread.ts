@@ -1,10 +1,10 @@
 /** The executor that works in the calling thread, without a watchdog. Every worker has one too, so all tasks start here. */
 
-import { inMacrotask } from "../../app/drain.ts";
-import { withoutExit } from "../../project/foreign-code.ts";
 import type { Run } from "../../run/run.ts";
 import type { Catalogue } from "../../scenario/index.ts";
 import { type Breach, lateBreaches } from "../../sim/index.ts";
+import { inMacrotask } from "../../worlds/app/drain.ts";
+import { withoutExit } from "../project/foreign-code.ts";
 import type { Executor } from "./executor.ts";
 import { type BatchTask, type ResultOf, type Task, type TaskObserver, TaskRunner } from "./task-runner.ts";
 

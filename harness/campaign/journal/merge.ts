@@ -1,6 +1,6 @@
 /** Journals of several machines put together: whether they belong together, and what they hold of each campaign. Pure. */
 
-import { LoadError } from "../../project/load.ts";
+import { LoadError } from "../project/load.ts";
 import type { Asked, JournalFile } from "./journal.ts";
 import { askedOtherwise } from "./journal.ts";
 import type { Entry } from "./slices.ts";

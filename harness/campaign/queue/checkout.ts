@@ -4,12 +4,12 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { catalogueFor, readScenarios } from "../../project/load.ts";
 import type { Run } from "../../run/run.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import type { Catalogue, Scenario } from "../../scenario/index.ts";
 import type { Executor } from "../executors/executor.ts";
 import { campaignKey, withoutHash } from "../journal/journal.ts";
+import { catalogueFor, readScenarios } from "../project/load.ts";
 import { runBatch } from "../unfinished-runs.ts";
 import type { Announcement, Installation, Sample } from "./messages.ts";
 

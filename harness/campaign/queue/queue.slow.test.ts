@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, describe, expect, it } from "vitest";
-import { command, environment } from "../../testing/command.ts";
+import { command, environment } from "../../dev/testing/command.ts";
 import { appThat, projectOf, protocolThat, scenarioOf } from "../testing/toys.ts";
 
 const isThere = ["redis-server", "openssl"].every((program) => spawnSync(program, ["--version"]).error === undefined);

@@ -3,7 +3,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { type } from "../../testing/command.ts";
+import { type } from "../../dev/testing/command.ts";
 import type { Tally } from "../executors/executor.ts";
 import { paceOfQueue } from "../pace.ts";
 import { projectOf } from "../testing/toys.ts";

@@ -1,8 +1,8 @@
 /** Explains an invalid part of a history: the reason, the first wrong return, an order of all before it, and the core. */
 
 import { countOf } from "../../text/count.ts";
-import { type Columns, type Form, type Invalid, invalid, type SubsetSearch } from "../forms/form.ts";
-import { locate } from "../forms/judge.ts";
+import { type Columns, type Form, type Invalid, invalid, type SubsetSearch } from "../closed-forms/form.ts";
+import { locate } from "../closed-forms/judge.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
 import { formatOperation, listStates } from "../sentences.ts";

@@ -1,7 +1,7 @@
 /** Finds an order within real time that explains a whole valid history. Computed on request. */
 
-import type { Form, SubsetSearch } from "../forms/form.ts";
-import { findVerifiedOrder } from "../forms/judge.ts";
+import type { Form, SubsetSearch } from "../closed-forms/form.ts";
+import { findVerifiedOrder } from "../closed-forms/judge.ts";
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
 import { Frontier, type Limits } from "./frontier.ts";

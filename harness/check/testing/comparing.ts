@@ -1,7 +1,7 @@
 /** Compares closed forms, their explanations, and each pruning of the search with brute force. */
 
-import { judgeClosed } from "../forms/judge.ts";
-import { formOf } from "../forms/registry.ts";
+import { judgeClosed } from "../closed-forms/judge.ts";
+import { formOf } from "../closed-forms/registry.ts";
 import type { Operation } from "../history.ts";
 import { checkLinearizable } from "../linearizable.ts";
 import type { Model } from "../model.ts";

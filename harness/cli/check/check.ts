@@ -1,14 +1,14 @@
 /** seedquake check: judges recorded histories. */
 
 import { InvalidArgumentError, Option } from "commander";
+import { withinTime } from "../../campaign/project/foreign-code.ts";
+import { HistoryFileError, importModel, isModelFile, readHistory } from "../../campaign/project/histories.ts";
+import { anomalyEvidence } from "../../check/checkers/consistency.ts";
+import { judgementOf, linearizability } from "../../check/checkers/linearizable.ts";
 import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role, roles } from "../../check/formats/index.ts";
 import { HistoryError, type LinearizabilityBudget, type Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
-import { anomalyEvidence } from "../../checkers/consistency.ts";
-import { judgementOf, linearizability } from "../../checkers/linearizable.ts";
-import { withinTime } from "../../project/foreign-code.ts";
-import { HistoryFileError, importModel, isModelFile, readHistory } from "../../project/histories.ts";
 import type { RecordedHistory as DrawnHistory } from "../../report/html/recorded-page.ts";
 import { visible } from "../../text/data.ts";
 import { didYouMean } from "../../text/suggest.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { codes } from "../../codes.ts";
-import { type } from "../../testing/command.ts";
+import { type } from "../../dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-explain-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,6 +1,6 @@
 /** seedquake list: the scenarios of a folder, and all protocols, workloads and faults, as tables with the user's own first. */
 
-import { catalogueFor, readScenarios } from "../../project/load.ts";
+import { catalogueFor, readScenarios } from "../../campaign/project/load.ts";
 import type { Protocol } from "../../protocol.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";

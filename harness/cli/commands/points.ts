@@ -1,8 +1,8 @@
 /** seedquake points: lists the moments of a run that a fault can name under when, before and after. */
 
 import { Option } from "commander";
-import { pointLines, points } from "../../analysis/points.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
+import { pointLines, points } from "../../run/failure/points.ts";
 import { type Add, registry } from "../command.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, usualSeed } from "../options.ts";

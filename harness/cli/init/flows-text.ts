@@ -1,6 +1,6 @@
 /** Begins the flows and the log-in of an app without a schema, from the routes in its code. */
 
-import { isRead } from "../../api/call.ts";
+import { isRead } from "../../workloads/api/call.ts";
 import type { Route } from "./survey/routes.ts";
 
 const [mostFlows, mostReads] = [8, 8];

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { writeFiles } from "../../app/testing/project.ts";
+import { writeFiles } from "../../worlds/app/testing/project.ts";
 import { namedServer } from "./init-app.ts";
 
 const cli = join(import.meta.dirname, "../../../dist/harness/cli.js");

@@ -1,12 +1,12 @@
 /** seedquake diff: runs one seed with the correct protocol and a mutant, or with two scenarios, and shows where the runs start to differ. */
 
 import { Option } from "commander";
-import { difference } from "../../analysis/diff.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { catalogueFor, readCases, readScenario } from "../../project/load.ts";
+import { catalogueFor, readCases, readScenario } from "../../campaign/project/load.ts";
 import { compared, diffLines, type Side } from "../../report/failure/diff.ts";
 import { folderName, inFolder, traceLines } from "../../report/index.ts";
 import { ensureWritable, writePage } from "../../report/write.ts";
+import { difference } from "../../run/failure/diff.ts";
 import { type Catalogue, findMutant, fullName, type Scenario, suggestMutant } from "../../scenario/index.ts";
 import { type Add, registry } from "../command.ts";
 import { openScenario, requireRepeating, scenarioDoc } from "../open-scenario.ts";

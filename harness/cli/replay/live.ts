@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";
+import { catalogueFor } from "../../campaign/project/load.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { catalogueFor } from "../../project/load.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { story } from "../../report/failure/story.ts";
 import { inFolder, reportedRun } from "../../report/index.ts";

@@ -3,8 +3,8 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { command, type } from "../../testing/command.ts";
-import { firstStop } from "../../testing/debugger.ts";
+import { command, type } from "../../dev/testing/command.ts";
+import { firstStop } from "../../dev/testing/debugger.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..");
 const replay = ["replay", "scenarios/two-phase-commit-calm.yaml", "--seed", "3"];

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { readText, writeText } from "../../project/load.ts";
+import { readText, writeText } from "../../campaign/project/load.ts";
 import {
   type BaselineEntry,
   baselineText,

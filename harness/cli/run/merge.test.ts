@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Said, type } from "../../testing/command.ts";
+import { type Said, type } from "../../dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-merge-"));
 const text = `

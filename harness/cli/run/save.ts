@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
+import { readText, writeText } from "../../campaign/project/load.ts";
 import { isExpected } from "../../campaign/verdict.ts";
-import { readText, writeText } from "../../project/load.ts";
 import { folderName } from "../../report/index.ts";
 import type { Run, Violation } from "../../run/run.ts";
 import { type Catalogue, flow, fullName, type Scenario, withRegression, writeExplicit } from "../../scenario/index.ts";

@@ -1,11 +1,11 @@
 /** seedquake run --suggest: prints promises that held in every run, ready to paste into the scenario. */
 
-import { inMacrotask } from "../../app/drain.ts";
 import type { Campaign } from "../../campaign/campaign.ts";
+import { freshRuns, suggest } from "../../campaign/studies/suggest/suggest.ts";
 import { prepare } from "../../run/prepare.ts";
 import { type Catalogue, flow, fullName } from "../../scenario/index.ts";
-import { freshRuns, suggest } from "../../studies/suggest/suggest.ts";
 import { countOf } from "../../text/count.ts";
+import { inMacrotask } from "../../worlds/app/drain.ts";
 
 /** Prints YAML for each campaign; what is no promise is a comment. */
 export async function printSuggestions(

@@ -1,15 +1,15 @@
 /** seedquake mutants --compare: measures every strategy on every mutant in many campaigns. An interrupted comparison can be continued. */
 
 import { join } from "node:path";
-import { shrinkBudget } from "../../analysis/shrink/shrink.ts";
 import { type Executor, UnfinishedRunError } from "../../campaign/executors/executor.ts";
 import type { FindTask } from "../../campaign/executors/task-runner.ts";
-import { bundleUserModules } from "../../project/user-modules.ts";
+import { bundleUserModules } from "../../campaign/project/user-modules.ts";
+import { type Cell, type CellName, cellsOf, firstSeedOf, mutantLabel } from "../../campaign/studies/compare.ts";
+import type { MutantJob } from "../../campaign/studies/mutants.ts";
 import { plot, table } from "../../report/studies/compare.ts";
 import { writePage } from "../../report/write.ts";
+import { shrinkBudget } from "../../run/failure/shrink/shrink.ts";
 import type { StrategyName } from "../../scenario/index.ts";
-import { type Cell, type CellName, cellsOf, firstSeedOf, mutantLabel } from "../../studies/compare.ts";
-import type { MutantJob } from "../../studies/mutants.ts";
 import { exit, out } from "../terminal.ts";
 import { digestOf, type Study, type StudyFlags } from "./runner.ts";
 

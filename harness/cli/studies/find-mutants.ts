@@ -2,11 +2,19 @@
 
 import { existsSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { catalogueFor, catalogueFrom, findScenarioFiles, inOrder, LoadError, readCases, readText } from "../../project/load.ts";
-import { titlesOfUserProtocols } from "../../project/user-modules.ts";
+import {
+  catalogueFor,
+  catalogueFrom,
+  findScenarioFiles,
+  inOrder,
+  LoadError,
+  readCases,
+  readText,
+} from "../../campaign/project/load.ts";
+import { titlesOfUserProtocols } from "../../campaign/project/user-modules.ts";
+import { caseFor, harshScenario, type MutantJob, mutantScenarios, mutantsAgainst } from "../../campaign/studies/mutants.ts";
 import type { Mutant, Protocol } from "../../protocol.ts";
 import { type Catalogue, fullName, protocolOf, readSuite, type Scenario } from "../../scenario/index.ts";
-import { caseFor, harshScenario, type MutantJob, mutantScenarios, mutantsAgainst } from "../../studies/mutants.ts";
 import { closest } from "../../text/suggest.ts";
 import { registry } from "../command.ts";
 import { isYaml } from "../open-scenario.ts";

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readReport } from "../../project/load.ts";
+import { readReport } from "../../campaign/project/load.ts";
 import type { Detection, MeasuredOn, Scored } from "../../report/reporters/confidence.ts";
 import { writePage } from "../../report/write.ts";
 import { ourPackage } from "../package.ts";

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { type Said, type } from "../../testing/command.ts";
+import { type Said, type } from "../../dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-mutants-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,12 +1,12 @@
 /** seedquake mutants: runs every mutant and reports how many runs it takes to find it. */
 
 import { Option } from "commander";
+import { firstSeedOf } from "../../campaign/studies/compare.ts";
+import type { MutantJob } from "../../campaign/studies/mutants.ts";
 import { extent } from "../../campaign/verdict.ts";
 import { type Detection, detections } from "../../report/reporters/confidence.ts";
 import { isFound, type MutantRow, mutantHead, mutantLine, mutantSum } from "../../report/studies/mutants.ts";
 import { fullName, type StrategyName } from "../../scenario/index.ts";
-import { firstSeedOf } from "../../studies/compare.ts";
-import type { MutantJob } from "../../studies/mutants.ts";
 import { closest } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
 import {

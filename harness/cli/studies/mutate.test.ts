@@ -4,7 +4,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { processOf, type Said, type } from "../../testing/command.ts";
+import { processOf, type Said, type } from "../../dev/testing/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-mutate-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,15 +3,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InvalidArgumentError, Option } from "commander";
-import type { SurveyResult } from "../../analysis/mutation.ts";
-import { unlessHung } from "../../campaign/unfinished-runs.ts";
-import { codeOf, extent } from "../../campaign/verdict.ts";
-import { catalogueFor, readReport } from "../../project/load.ts";
-import { folderName, inFolder, replayCommand } from "../../report/index.ts";
-import { scoreJson, scoreLines, scoreMarkdown, scoreSentence, scoreVersion } from "../../report/studies/mutate.ts";
-import { writePage } from "../../report/write.ts";
-import { prepare } from "../../run/prepare.ts";
-import { fullName, type Scenario } from "../../scenario/scenario.ts";
+import { catalogueFor, readReport } from "../../campaign/project/load.ts";
 import {
   actLines,
   endlessTrial,
@@ -24,7 +16,15 @@ import {
   type Score,
   sumOf,
   verdictOf,
-} from "../../studies/mutate.ts";
+} from "../../campaign/studies/mutate.ts";
+import { unlessHung } from "../../campaign/unfinished-runs.ts";
+import { codeOf, extent } from "../../campaign/verdict.ts";
+import { folderName, inFolder, replayCommand } from "../../report/index.ts";
+import { scoreJson, scoreLines, scoreMarkdown, scoreSentence, scoreVersion } from "../../report/studies/mutate.ts";
+import { writePage } from "../../report/write.ts";
+import type { SurveyResult } from "../../run/failure/mutation.ts";
+import { prepare } from "../../run/prepare.ts";
+import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { nearShares } from "../../text/near-miss.ts";
 import { parseShare } from "../../text/units.ts";
 import { type Add, registry } from "../command.ts";

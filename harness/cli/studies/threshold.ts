@@ -2,7 +2,8 @@
 
 import { Option } from "commander";
 import type { Campaign } from "../../campaign/campaign.ts";
-import { readText } from "../../project/load.ts";
+import { readText } from "../../campaign/project/load.ts";
+import { search } from "../../campaign/studies/threshold.ts";
 import { folderName, inFolder, reportedFailures } from "../../report/index.ts";
 import { replayOf } from "../../report/reported-run.ts";
 import {
@@ -26,7 +27,6 @@ import {
   spread,
   withAmount,
 } from "../../scenario/index.ts";
-import { search } from "../../studies/threshold.ts";
 import type { Add } from "../command.ts";
 import { loadNamed, scenarioDoc } from "../open-scenario.ts";
 import { caseOption, count, outOption, seed, usualSeed, workersOption } from "../options.ts";

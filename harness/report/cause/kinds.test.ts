@@ -15,7 +15,7 @@ import { excerptLines, excerptsOf } from "./excerpts.ts";
 import { causeLines } from "./lines.ts";
 
 const catalogue = { protocols, workloads, faults };
-const kept = join(import.meta.dirname, "..", "..", "testing", "released", "counterexamples");
+const kept = join(import.meta.dirname, "../../dev/testing/released/counterexamples");
 const source = (site: string) => ({ first: Math.max(1, Number(site.split(":")[1]) - 1), lines: ["before", "here", "after"] });
 
 /** The headline, the steps and the correct code as one line, and the places in the source. */

@@ -1,6 +1,6 @@
 /** Finds where a mutant's run first differs from the correct code's run, and what each does there. */
 
-import { places } from "../../analysis/diff.ts";
+import { places } from "../../run/failure/diff.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { eventWords, occasionText } from "../words/events.ts";

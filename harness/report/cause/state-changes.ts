@@ -1,6 +1,6 @@
 /** What each event changed in the state of its node, and which earlier event had set what it changed. */
 
-import { places } from "../../analysis/diff.ts";
+import { places } from "../../run/failure/diff.ts";
 import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
 import { cut, formatData, visible } from "../words/text.ts";
 

@@ -1,6 +1,6 @@
 /** Compares two runs: where they diverge, what led there, and how each ended. */
 
-import { type Difference, places } from "../../analysis/diff.ts";
+import { type Difference, places } from "../../run/failure/diff.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { judgedTrace } from "../reported-run.ts";

@@ -1,7 +1,7 @@
 /** Describes a failing run's point of no return, and which parts the failure needs. */
 
-import type { Need } from "../../analysis/necessity.ts";
-import type { NoReturn, Share } from "../../analysis/no-return.ts";
+import type { Need } from "../../run/failure/necessity.ts";
+import type { NoReturn, Share } from "../../run/failure/no-return.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { isAppTrace } from "../cause/apps/owners.ts";

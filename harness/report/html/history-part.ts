@@ -1,6 +1,6 @@
 /** The history of a run or of a file as a page draws it: bars, the order that explains them, and what cannot be explained. */
 
-import type { Judgement } from "../../checkers/checker.ts";
+import type { Judgement } from "../../check/checkers/checker.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { visible } from "../words/text.ts";

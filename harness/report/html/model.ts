@@ -1,8 +1,8 @@
 /** The data of an HTML page: plain JSON, written by the reports and read in the browser. Parts that a page may lack are optional. */
 
 import type { Anomaly } from "../../check/anomaly.ts";
-import type { HolderPeriod } from "../../observe/holders.ts";
-import type { CampaignMetrics, RunMetrics } from "../../observe/metrics.ts";
+import type { HolderPeriod } from "../../run/metrics/holders.ts";
+import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import type { Departure } from "../cause/right-code.ts";
 

@@ -1,10 +1,10 @@
 /** The page of a recorded history: what `seedquake check --html` draws of files that others wrote. */
 
 import { describe, expect, it } from "vitest";
+import { judgementOf } from "../../check/checkers/linearizable.ts";
 import { HistoryReader } from "../../check/formats/index.ts";
 import { checkLinearizable } from "../../check/index.ts";
 import { models } from "../../check/models/registry.ts";
-import { judgementOf } from "../../checkers/linearizable.ts";
 import type { RunPage } from "./model.ts";
 import { recordedPage } from "./recorded-page.ts";
 

@@ -1,10 +1,10 @@
 /** The page of a recorded history, whoever recorded it: its operations, its verdict, and its nemesis's lines as bands. */
 
+import type { Judgement } from "../../check/checkers/checker.ts";
 import type { FileOperation, RecordedFault } from "../../check/formats/index.ts";
 import { faultIntervals } from "../../check/formats/nemesis.ts";
 import type { Model } from "../../check/model.ts";
 import { describeOperation } from "../../check/sentences.ts";
-import type { Judgement } from "../../checkers/checker.ts";
 import { count, cut, formatData, visible } from "../words/text.ts";
 import { pageJudgement } from "./history-part.ts";
 import { type FaultBand, type PageHistory, type PageOperation, pageFormat, type RunPage } from "./model.ts";

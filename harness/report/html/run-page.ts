@@ -1,7 +1,7 @@
 /** The data for the page of one run. */
 
 import type { Failure } from "../../campaign/campaign.ts";
-import { metricsOf } from "../../observe/metrics.ts";
+import { metricsOf } from "../../run/metrics/metrics.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { causeFor } from "../cause/index.ts";

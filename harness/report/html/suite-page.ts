@@ -1,7 +1,7 @@
 /** The page of a suite: every scenario with its result, and a link to each failure's page. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import { amount } from "../../observe/figures.ts";
+import { amount } from "../../run/metrics/figures.ts";
 import { limitName } from "../../scenario/index.ts";
 import { fullName, type Limit, type Scenario } from "../../scenario/scenario.ts";
 import { headlineFor } from "../cause/index.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { RunMetrics } from "../../observe/metrics.ts";
+import type { RunMetrics } from "../../run/metrics/metrics.ts";
 import { valid } from "../testing/sample.ts";
 import { campaignCosts, runCosts } from "./costs.ts";
 

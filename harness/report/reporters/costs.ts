@@ -1,8 +1,8 @@
 /** One line on what runs cost in virtual time: how long answers took, how long there were none, how many messages. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
-import type { Quantiles } from "../../observe/histogram.ts";
-import type { CampaignMetrics, RunMetrics } from "../../observe/metrics.ts";
+import type { Quantiles } from "../../run/metrics/histogram.ts";
+import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import { count, percent } from "../words/text.ts";
 
 /** "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.4 s; 12.3 messages per answer, 2% lost, 1% cut" */

@@ -1,7 +1,7 @@
 /** Machine-readable results: summary.json for an invocation, and failure.json for one failure. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import { metricsOf } from "../../observe/metrics.ts";
+import { metricsOf } from "../../run/metrics/metrics.ts";
 import { strategyOf } from "../../run/seeds.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { headlineFor } from "../cause/index.ts";

@@ -1,7 +1,7 @@
 /** Strategies against mutants, as a table in Markdown and as a plot: how many runs it takes to find each. */
 
+import { type Cell, type CellTotals, sumCells } from "../../campaign/studies/compare.ts";
 import type { StrategyName } from "../../scenario/index.ts";
-import { type Cell, type CellTotals, sumCells } from "../../studies/compare.ts";
 import { type Element, xml } from "../reporters/xml.ts";
 import { count } from "../words/text.ts";
 

@@ -1,7 +1,7 @@
 /** The table of mutants: how many runs find each, which check fires, and how small the story gets. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
-import type { MutantJob } from "../../studies/mutants.ts";
+import type { MutantJob } from "../../campaign/studies/mutants.ts";
 import { count } from "../words/text.ts";
 
 export interface MutantRow extends MutantJob {

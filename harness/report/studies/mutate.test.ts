@@ -1,7 +1,7 @@
 /** The order in which a mutation score lists its survivors. */
 
 import { describe, expect, it } from "vitest";
-import type { Outcome, Score } from "../../studies/mutate.ts";
+import type { Outcome, Score } from "../../campaign/studies/mutate.ts";
 import { scoreLines, scoreMarkdown } from "./mutate.ts";
 
 const outcome = (operator: Outcome["operator"], place: string, name = ""): Outcome => ({

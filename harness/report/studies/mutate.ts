@@ -1,7 +1,7 @@
 /** The score of a scenario in words: the share that it catches, and every survivor by file and line. */
 
+import { byPlace, type Outcome, type Score, sumOf } from "../../campaign/studies/mutate.ts";
 import { fullName } from "../../scenario/scenario.ts";
-import { byPlace, type Outcome, type Score, sumOf } from "../../studies/mutate.ts";
 import { replayCommand, shellQuote } from "../words/names.ts";
 import { count, cut, json, percent, visible } from "../words/text.ts";
 

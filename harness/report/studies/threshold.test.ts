@@ -1,7 +1,7 @@
 /** The summary of a threshold search claims a threshold only if there is one. */
 
 import { describe, expect, it } from "vitest";
-import { search } from "../../studies/threshold.ts";
+import { search } from "../../campaign/studies/threshold.ts";
 import { type ThresholdReport, type Trial, thresholdSentences } from "./threshold.ts";
 
 const s = 1_000_000;

@@ -1,7 +1,7 @@
 /** What a search for a threshold found: a sentence, the table of everything that was tried, and how to see it again. */
 
+import type { Threshold } from "../../campaign/studies/threshold.ts";
 import { type Amount, formatAmount } from "../../scenario/index.ts";
-import type { Threshold } from "../../studies/threshold.ts";
 import { count, json } from "../words/text.ts";
 
 /** How many ranges of equal outcome are shown at each end of a long list. */

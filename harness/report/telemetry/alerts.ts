@@ -1,8 +1,8 @@
 /** Alerts in words: the story of one that went wrong, and the table of how all fared. */
 
-import type { AlertScore, Scores } from "../../monitoring/scores.ts";
-import { alertsCheck } from "../../monitoring/settings.ts";
-import { formatTime } from "../../monitoring/story.ts";
+import type { AlertScore, Scores } from "../../alerts/monitoring/scores.ts";
+import { alertsCheck } from "../../alerts/monitoring/settings.ts";
+import { formatTime } from "../../alerts/monitoring/story.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Cause } from "../cause/cause.ts";
 import type { Paint } from "../reporter.ts";

@@ -1,7 +1,7 @@
 /** dashboard.json: a Grafana dashboard for the metrics of a run, with its faults and alerts as annotations. */
 
-import { formatMs } from "../../promql/numbers.ts";
-import { templateFunctions } from "../../promql/template-functions.ts";
+import { formatMs } from "../../alerts/promql/numbers.ts";
+import { templateFunctions } from "../../alerts/promql/template-functions.ts";
 import { fullName } from "../../scenario/scenario.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import { metricsOfRun } from "./metrics.ts";

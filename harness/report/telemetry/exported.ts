@@ -1,6 +1,6 @@
 /** The spans that an app has exported with OTLP, from JSON or protobuf, as OTLP JSON. */
 
-import type { MonitorEntry } from "../../checkers/recording.ts";
+import type { MonitorEntry } from "../../check/checkers/recording.ts";
 
 /** The fields of a message by their numbers: a name and a type. A type that ends with [] repeats. */
 type Fields = Readonly<Record<number, readonly [name: string, type: string]>>;

@@ -1,9 +1,9 @@
 /** The metrics of a reported run: what the monitor stored or the nodes said, and what only the harness knows. */
 
-import { Registry } from "../../monitoring/registry.ts";
-import { exportedStartMs, scrapeMs } from "../../monitoring/settings.ts";
-import { Target } from "../../monitoring/watch.ts";
-import { append, Store } from "../../promql/store.ts";
+import { Registry } from "../../alerts/monitoring/registry.ts";
+import { exportedStartMs, scrapeMs } from "../../alerts/monitoring/settings.ts";
+import { Target } from "../../alerts/monitoring/watch.ts";
+import { append, Store } from "../../alerts/promql/store.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { Sample } from "../../sim/model/trace.ts";
 import { faultBands } from "../html/fault-bands.ts";

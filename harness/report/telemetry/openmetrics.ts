@@ -1,9 +1,9 @@
 /** metrics.om: every sample of a run in OpenMetrics, with virtual timestamps. */
 
-import { formatSeries, plainName } from "../../promql/exposition.ts";
-import { labelOf, projection } from "../../promql/labels.ts";
-import { formatFloat } from "../../promql/numbers.ts";
-import type { Series } from "../../promql/store.ts";
+import { formatSeries, plainName } from "../../alerts/promql/exposition.ts";
+import { labelOf, projection } from "../../alerts/promql/labels.ts";
+import { formatFloat } from "../../alerts/promql/numbers.ts";
+import type { Series } from "../../alerts/promql/store.ts";
 import type { RunSeries } from "./metrics.ts";
 
 /** The series of one histogram or summary differ only in these. */

@@ -1,11 +1,11 @@
 /** The panels of a run's dashboard, as queries for Grafana and as points for the report. */
 
-import { signalsOf } from "../../monitoring/detectors.ts";
-import { comparisonIn } from "../../monitoring/story.ts";
-import { formatLabels, projection } from "../../promql/labels.ts";
-import { formatMs } from "../../promql/numbers.ts";
-import { parse } from "../../promql/parse.ts";
-import { RuleEvaluator } from "../../promql/rules.ts";
+import { signalsOf } from "../../alerts/monitoring/detectors.ts";
+import { comparisonIn } from "../../alerts/monitoring/story.ts";
+import { formatLabels, projection } from "../../alerts/promql/labels.ts";
+import { formatMs } from "../../alerts/promql/numbers.ts";
+import { parse } from "../../alerts/promql/parse.ts";
+import { RuleEvaluator } from "../../alerts/promql/rules.ts";
 import type { PageDashboard } from "../html/model.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import { scoreColumns, scoreParts } from "./alerts.ts";

@@ -1,6 +1,6 @@
 /** traces.json: each operation of a client as a trace in OTLP JSON, with the messages, statements and writes that it caused. */
 
-import { exportedStartMs } from "../../monitoring/settings.ts";
+import { exportedStartMs } from "../../alerts/monitoring/settings.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { ReportedRun } from "../reported-run.ts";
 import type { Words } from "../reporter.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { judgementOf, linearizability, linearizable } from "../../check/checkers/linearizable.ts";
 import { checkLinearizable, type Model, models } from "../../check/index.ts";
-import { judgementOf, linearizability, linearizable } from "../../checkers/linearizable.ts";
 import type { RecordedOperation, TracedRun, Violation } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";

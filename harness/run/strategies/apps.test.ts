@@ -2,12 +2,12 @@
 
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { inMacrotask } from "../../app/drain.ts";
-import { catalogueFor, readAny } from "../../project/load.ts";
+import { catalogueFor, readAny } from "../../campaign/project/load.ts";
+import { inMacrotask } from "../../worlds/app/drain.ts";
 import { prepare } from "../prepare.ts";
 
 it("adds one lost segment at most to a network that loses 0.1 %, and makes no outage longer than its for", async () => {
-  const file = join(import.meta.dirname, "../../app/testing/controls/controls.yaml");
+  const file = join(import.meta.dirname, "../../worlds/app/testing/controls/controls.yaml");
   const catalogue = await catalogueFor(new URL("../../../protocols/index.ts", import.meta.url).href, [file]);
   const scenario = readAny(file, catalogue).find((one) => one.case === "pause")!;
   const { plan } = prepare({ ...scenario, weather: { ...scenario.weather, lossPpm: 1_000 } }, catalogue);

@@ -2,11 +2,11 @@
 
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../protocols/index.ts";
-import { shrink } from "../../analysis/shrink/shrink.ts";
 import { faults } from "../../faults/index.ts";
 import type { Context, Node, Protocol, Request } from "../../protocol.ts";
 import { asExplicit, loadScenario, why, writeExplicit } from "../../scenario/index.ts";
 import { workloads } from "../../workloads/index.ts";
+import { shrink } from "../failure/shrink/shrink.ts";
 import { prepare } from "../prepare.ts";
 import { runOnce, runTraced } from "../simulate.ts";
 

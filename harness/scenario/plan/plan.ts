@@ -4,7 +4,7 @@
  */
 
 import * as fc from "fast-check";
-import type { Reruns } from "../../checkers/reruns.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Cluster, Fault, Params, PlannedFault, PlannedMoment } from "../../faults/fault.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { PlannedOperation } from "../../workloads/workload.ts";

@@ -1,7 +1,7 @@
 /** Describes a scenario as an English paragraph: what happens in it, what judges it, and what it would prove. */
 
-import { linearizability } from "../../checkers/linearizable.ts";
-import { promise } from "../../promises/index.ts";
+import { linearizability } from "../../check/checkers/linearizable.ts";
+import { promise } from "../../check/invariants/index.ts";
 import type { NetworkConditions } from "../../sim/model/fault-target.ts";
 import { countOf } from "../../text/count.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";

@@ -1,7 +1,7 @@
 /** Limits on what the runs cost: latency, failover time, unavailability, messages and staleness, in virtual time. */
 
 import { z } from "zod";
-import { boundedStaleness } from "../../checkers/weak.ts";
+import { boundedStaleness } from "../../check/checkers/weak.ts";
 import { parseDuration } from "../../text/units.ts";
 import { duration } from "../../text/units-schema.ts";
 import { doc } from "../fields.ts";

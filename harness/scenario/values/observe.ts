@@ -9,12 +9,12 @@ import {
   type ScrapeJob,
   type Suffering,
   scrapeMs,
-} from "../../monitoring/settings.ts";
-import { readAlertmanagerFile } from "../../promql/alertmanager-file.ts";
-import type { ConfigProblem } from "../../promql/config-file.ts";
-import { typeOf } from "../../promql/expression.ts";
-import { ParseError, parse } from "../../promql/parse.ts";
-import { readRuleFile } from "../../promql/rule-file.ts";
+} from "../../alerts/monitoring/settings.ts";
+import { readAlertmanagerFile } from "../../alerts/promql/alertmanager-file.ts";
+import type { ConfigProblem } from "../../alerts/promql/config-file.ts";
+import { typeOf } from "../../alerts/promql/expression.ts";
+import { ParseError, parse } from "../../alerts/promql/parse.ts";
+import { readRuleFile } from "../../alerts/promql/rule-file.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { parseDuration } from "../../text/units.ts";
 import { duration } from "../../text/units-schema.ts";

@@ -1,7 +1,7 @@
 /** The key `promises`: its form, and the mistakes that a promise can have. */
 
 import { z } from "zod";
-import { type PromiseShape, perOf, promiseName, splitValue } from "../../promises/promise.ts";
+import { type PromiseShape, perOf, promiseName, splitValue } from "../../check/invariants/promise.ts";
 import type { Protocol } from "../../protocol.ts";
 import { doc } from "../fields.ts";
 import type { Path, Report } from "../problems/problems.ts";

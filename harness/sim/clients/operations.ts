@@ -7,8 +7,8 @@ import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
 import type { Completion, OperationHooks } from "../node/hooks.ts";
-import type { Monitors } from "../observe/monitors.ts";
-import { digestKind, type Recorder } from "../observe/recorder.ts";
+import type { Monitors } from "../trace/monitors.ts";
+import { digestKind, type Recorder } from "../trace/recorder.ts";
 
 /** An operation that a client has begun. The fields about its return change once. */
 export interface ClientOperation {

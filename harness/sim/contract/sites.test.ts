@@ -109,7 +109,10 @@ describe("the line of an error", () => {
     expect(of("Foo.bar (C:\\work\\mine\\queue.ts:7:1)")).toBe("mine/queue.ts:7");
     // The site is the caller's line, not the line that rejects the call.
     expect(
-      of("refused (/a/dist/harness/app/builtins/refused.js:39:13)", "Object.<anonymous> (/home/me/shop/src/server.ts:7:1)"),
+      of(
+        "refused (/a/dist/harness/worlds/app/builtins/refused.js:39:13)",
+        "Object.<anonymous> (/home/me/shop/src/server.ts:7:1)",
+      ),
     ).toBe("src/server.ts:7");
     expect(siteOf("no error")).toBeUndefined();
   });

@@ -3,7 +3,7 @@
 import { effectKind } from "../contract/effects.ts";
 import { channelNumber } from "../model/events.ts";
 import type { DiskWrite } from "../node/disk.ts";
-import { typeOf } from "../observe/moments.ts";
+import { typeOf } from "../trace/moments.ts";
 
 /**
  * What a mutation changes. Each operator stands for a mistake that real implementations have made: a forgotten line, or two lines in the

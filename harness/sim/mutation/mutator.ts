@@ -7,8 +7,8 @@ import { channelNumber, eventKind, type ScheduledEvent } from "../model/events.t
 import { Damaged, type DiskWrite } from "../node/disk.ts";
 import type { MutationHooks } from "../node/hooks.ts";
 import type { SimNode } from "../node/node.ts";
-import { typeOf } from "../observe/moments.ts";
-import type { Recorder } from "../observe/recorder.ts";
+import { typeOf } from "../trace/moments.ts";
+import type { Recorder } from "../trace/recorder.ts";
 import { type ActWord, actOf, actOfOperator, type Mutation, matchesAct } from "./mutation.ts";
 
 /** What a mutation changed in one run. */

@@ -3,7 +3,7 @@
 import { Effects } from "../contract/effects.ts";
 import { handlerKind } from "../contract/handler-kinds.ts";
 import { callPath } from "../contract/sites.ts";
-import { typeOf } from "../observe/moments.ts";
+import { typeOf } from "../trace/moments.ts";
 import { type ActWord, actOf } from "./mutation.ts";
 
 /** One kind of effect, and one path of calls that led to it. Plain data. */

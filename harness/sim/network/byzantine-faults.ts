@@ -5,8 +5,8 @@ import type { EventLoop } from "../core/loop.ts";
 import { channelNumber, type ScheduledEvent } from "../model/events.ts";
 import type { FaultId, Lie } from "../model/fault-target.ts";
 import type { NodeIdentity } from "../model/node-identity.ts";
-import type { FaultEffects } from "../observe/fault-effects.ts";
-import { linkHash } from "../observe/recorder.ts";
+import type { FaultEffects } from "../trace/fault-effects.ts";
+import { linkHash } from "../trace/recorder.ts";
 import { falsifyMessage } from "./falsify.ts";
 
 /** What a fault did to a message that a node sends. */

@@ -6,7 +6,7 @@
 import { mix } from "../core/chance.ts";
 import type { EventLoop } from "../core/loop.ts";
 import type { ScheduledEvent } from "../model/events.ts";
-import type { FaultEffects } from "../observe/fault-effects.ts";
+import type { FaultEffects } from "../trace/fault-effects.ts";
 import { countOvertaken, isBlocked, pushedOut, shuffle, shuffleBurst } from "./gates.ts";
 import type { Network } from "./network.ts";
 

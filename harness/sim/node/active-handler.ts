@@ -7,7 +7,7 @@ import { enterHandler, leaveHandler } from "../contract/guards.ts";
 import { handlerLabel } from "../contract/handler-kinds.ts";
 import type { EventLoop } from "../core/loop.ts";
 import { lastLines } from "../model/budgets.ts";
-import type { Recorder } from "../observe/recorder.ts";
+import type { Recorder } from "../trace/recorder.ts";
 import type { MutationHooks } from "./hooks.ts";
 import type { SimNode } from "./node.ts";
 

@@ -2,8 +2,8 @@
 
 import type { EventLoop } from "../core/loop.ts";
 import type { Clocks, FaultId } from "../model/fault-target.ts";
-import type { FaultEffects } from "../observe/fault-effects.ts";
-import { digestKind, type Recorder } from "../observe/recorder.ts";
+import type { FaultEffects } from "../trace/fault-effects.ts";
+import { digestKind, type Recorder } from "../trace/recorder.ts";
 import { standsStill } from "./clock.ts";
 import type { SimNode } from "./node.ts";
 import type { Timers } from "./timers.ts";

@@ -7,7 +7,7 @@ import type { Drive, MachineContext } from "../contract/machine.ts";
 import { below, finish, mix } from "../core/chance.ts";
 import { channelNumber } from "../model/events.ts";
 import type { Statement } from "../model/trace.ts";
-import type { Recorder } from "../observe/recorder.ts";
+import type { Recorder } from "../trace/recorder.ts";
 import type { ActiveHandler } from "./active-handler.ts";
 import type { ClockFaults } from "./clock-faults.ts";
 import { ContextChecks } from "./context-checks.ts";

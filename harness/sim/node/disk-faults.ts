@@ -5,9 +5,9 @@ import { type CurrentRoots, drawForFault, finish, mix } from "../core/chance.ts"
 import type { EventLoop } from "../core/loop.ts";
 import type { DiskFault, FaultId } from "../model/fault-target.ts";
 import { completeTolerance } from "../model/tolerance.ts";
-import type { FaultEffects } from "../observe/fault-effects.ts";
-import type { Monitors } from "../observe/monitors.ts";
-import { digestKind, type Recorder } from "../observe/recorder.ts";
+import type { FaultEffects } from "../trace/fault-effects.ts";
+import type { Monitors } from "../trace/monitors.ts";
+import { digestKind, type Recorder } from "../trace/recorder.ts";
 import { Damaged, type DiskWrite, type Loss } from "./disk.ts";
 import type { SimNode } from "./node.ts";
 

@@ -4,7 +4,7 @@ import type { EventLoop } from "../core/loop.ts";
 import { eventKind, type ScheduledEvent } from "../model/events.ts";
 import type { ConnectionNews } from "../network/connections.ts";
 import type { Transport } from "../network/transport.ts";
-import type { FaultEffects } from "../observe/fault-effects.ts";
+import type { FaultEffects } from "../trace/fault-effects.ts";
 import type { EffectRunner } from "./effect-runner.ts";
 import type { HandlerCalls } from "./handler-calls.ts";
 import type { SimNode, Timer } from "./node.ts";

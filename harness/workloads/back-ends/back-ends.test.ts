@@ -3,11 +3,11 @@
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { inMacrotask } from "../../app/drain.ts";
-import type { RecordedOperation } from "../../checkers/recording.ts";
-import { catalogueFor, readScenario } from "../../project/load.ts";
+import { catalogueFor, readScenario } from "../../campaign/project/load.ts";
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import { prepare } from "../../run/prepare.ts";
 import { runOnce } from "../../run/simulate.ts";
+import { inMacrotask } from "../../worlds/app/drain.ts";
 import type { Op, Workload } from "../workload.ts";
 import { jobs } from "./jobs.ts";
 import { resources } from "./resources.ts";

@@ -1,8 +1,8 @@
 /** jobs: clients submit jobs, which the app does when it likes, but each exactly once. */
 
 import { Anomalies, type ConsistencyResult, show } from "../../check/anomaly.ts";
-import { anomalyChecker } from "../../checkers/consistency.ts";
-import type { Recording } from "../../checkers/recording.ts";
+import { anomalyChecker } from "../../check/checkers/consistency.ts";
+import type { Recording } from "../../check/checkers/recording.ts";
 import type { Timed } from "../timed.ts";
 import type { Workload } from "../workload.ts";
 import { inBursts } from "./bursts.ts";

@@ -3,7 +3,7 @@
  * are shared by all runs, so no seed tells what they show.
  */
 
-import type { RecordedOperation } from "../../checkers/recording.ts";
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { programsIn, type World } from "../world.ts";
 

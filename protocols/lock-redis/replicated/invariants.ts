@@ -1,6 +1,6 @@
 /** The properties of a lock in a primary with replicas, in addition to those of every lock. */
 
-import { promise } from "../../../harness/promises/index.ts";
+import { promise } from "../../../harness/check/invariants/index.ts";
 import type { Invariant } from "../../../harness/protocol.ts";
 import type { AcquiredFact } from "../../locking/index.ts";
 import { mutualExclusion, noLostWrite } from "../../locking/index.ts";

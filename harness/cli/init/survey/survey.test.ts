@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { writeFiles } from "../../../app/testing/project.ts";
+import { writeFiles } from "../../../worlds/app/testing/project.ts";
 import { readCodebase } from "./codebase.ts";
 import { missingIn } from "./environment.ts";
 import { type Survey, surveyProject } from "./survey.ts";

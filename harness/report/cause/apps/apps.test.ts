@@ -4,18 +4,18 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { tracedForReport } from "../../../analysis/failure.ts";
-import { inMacrotask } from "../../../app/drain.ts";
-import { writeFiles } from "../../../app/testing/project.ts";
-import { catalogueFor, readScenario } from "../../../project/load.ts";
+import { catalogueFor, readScenario } from "../../../campaign/project/load.ts";
+import { tracedForReport } from "../../../run/failure/failure.ts";
 import { prepare } from "../../../run/prepare.ts";
+import { inMacrotask } from "../../../worlds/app/drain.ts";
+import { writeFiles } from "../../../worlds/app/testing/project.ts";
 import { story } from "../../failure/story.ts";
 import { noPaint } from "../../reporter.ts";
 import { causeOf } from "../cause.ts";
 import { causeLines } from "../lines.ts";
 
 const registry = new URL("../../../../protocols/index.ts", import.meta.url).href;
-const released = join(import.meta.dirname, "../../../testing/released/apps");
+const released = join(import.meta.dirname, "../../../dev/testing/released/apps");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-stories-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

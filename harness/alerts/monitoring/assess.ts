@@ -1,0 +1,185 @@
+/** Assesses every alert of one run against what really happened: its breaches, its score, and the blind spots. */
+
+import type { Recording } from "../../check/checkers/recording.ts";
+import type { Held } from "../promql/alertmanager.ts";
+import { labelOf } from "../promql/labels.ts";
+import type { Rule } from "../promql/rule-file.ts";
+import { type Breach, type Conduct, groundsOf, type Interval, judgeDemand, type Truth, united } from "./demands.ts";
+import type { Detecting } from "./detectors.ts";
+import { attemptsOf, type Episode, episodesOf, isBad, usualSuffering } from "./harm.ts";
+import { Provability } from "./provable.ts";
+import type { AlertScore, Scores } from "./scores.ts";
+import { type Demand, expectationOf, type Observation, type Suffering, scrapeMs } from "./settings.ts";
+import { type Watched, watch } from "./watch.ts";
+
+/** All rules of one name. */
+export interface AssessedAlert extends Conduct {
+  readonly name: string;
+  readonly rules: readonly Rule[];
+  /** Undefined if it is only scored, or must stay silent. */
+  readonly demand: Demand | undefined;
+  /** Only those that violate the scenario. */
+  readonly breaches: readonly Breach[];
+  readonly score: AlertScore;
+}
+
+export interface Assessment {
+  readonly observation: Observation;
+  readonly detecting: Detecting;
+  readonly watched: Watched;
+  /** The alerts that reached Alertmanager. Undefined without its configuration. */
+  readonly held: readonly Held[] | undefined;
+  readonly provability: Provability;
+  readonly truth: Truth;
+  /** What counts as harm where nothing is demanded, and when it happened. */
+  readonly usual: Suffering;
+  readonly suffered: readonly Episode[];
+  readonly alerts: readonly AssessedAlert[];
+  scoresOf(seed: number): Scores;
+}
+
+/** How long after a harm an alert without a demand still belongs to it, in multiples of the least duration of a harm. */
+const usualPatience = 15;
+
+/** When clients began. */
+export function readyMsOf({ history }: Recording): number {
+  return history.reduce((first, { invokedAtUs }) => (invokedAtUs >= 0 ? Math.min(first, invokedAtUs / 1_000) : first), Infinity);
+}
+
+export function assess(observation: Observation, detecting: Detecting, recording: Recording): Assessment {
+  const { log, faults, untilMs } = recording.monitored!;
+  const { originMs, evaluateMs, detectors } = observation;
+  const everyMs = scrapeMs(observation);
+  const readyMs = readyMsOf(recording);
+  const watched = watch(observation, log, Math.min(readyMs, everyMs, faults[0]?.fromMs ?? everyMs), detecting);
+  const lagMs = Math.max(
+    evaluateMs,
+    ...watched.groups.map(({ intervalMs = evaluateMs, queryOffsetMs }) => intervalMs + queryOffsetMs),
+  );
+  const startedMs = (Number.isFinite(readyMs) ? readyMs : 0) + 2 * everyMs + lagMs;
+  const provability = new Provability(watched, originMs, startedMs);
+  const truth: Truth = { attempts: attemptsOf(recording.history), faults, untilMs, scrapeMs: everyMs };
+  const usual = usualSuffering(truth.attempts, everyMs);
+  const patienceMs = usualPatience * usual.forMs;
+  const usualDemand: Demand = { when: usual, text: "", firesWithinMs: patienceMs, clearsWithinMs: patienceMs };
+  const suffered = episodesOf(truth.attempts, usual, usual.forMs / 2, faults).filter(
+    ({ fromMs, toMs }) => toMs - fromMs >= usual.forMs,
+  );
+  const usualGrounds = { ...groundsOf(usualDemand, truth), must: suffered, mustMs: usual.forMs };
+
+  const alerting = watched.groups.flatMap(({ rules }) => rules).filter(({ kind }) => kind === "alert");
+  const obstacles = new Map(alerting.map((rule) => [rule, provability.obstacleOf(rule, untilMs)]));
+  const proven = new Set(alerting.filter((rule) => obstacles.get(rule) === undefined));
+  // What fires only because the simulation lacks a series, or has just begun, must not inhibit or delay another alert.
+  const warm = new Map([...proven].map((rule) => [rule, provability.warmMs(rule)]));
+  const held = watched.hold(
+    ({ rule, pendingMs, endMs = Infinity }) =>
+      proven.has(rule) && (pendingMs - originMs > startedMs || endMs - originMs > warm.get(rule)!),
+  );
+  const inRun = (fromMs: number, toMs = Number.POSITIVE_INFINITY) => ({ fromMs: fromMs - originMs, toMs: toMs - originMs });
+  const firings = new Map<string, Interval[]>();
+  const fired =
+    held?.map(({ labels, pagedMs, toMs }) => ({ labels, firingMs: pagedMs, endMs: toMs })) ??
+    watched.rules.alerts.filter(({ rule }) => proven.has(rule));
+  for (const { labels, firingMs, endMs } of fired) {
+    const name = labelOf(labels, "alertname");
+    if (!firings.has(name)) firings.set(name, []);
+    if (firingMs !== undefined) firings.get(name)!.push(inRun(firingMs, endMs));
+  }
+  const mayStandIn = new Set(alerting.filter((rule) => !proven.has(rule) && provability.standsUntilMs(rule) === 0));
+  const standIns = watched.rules.alerts.flatMap(({ rule, firingMs, endMs }) =>
+    !mayStandIn.has(rule) || firingMs === undefined ? [] : [{ name: rule.name, ...inRun(firingMs, endMs) }],
+  );
+  const byName = new Map<string, Rule[]>();
+  for (const rule of alerting) byName.set(rule.name, [...(byName.get(rule.name) ?? []), rule]);
+  for (const { name } of detectors) byName.set(name, byName.get(name) ?? []);
+
+  const alerts = [...byName].map(([name, all]): AssessedAlert => {
+    const rules = all.filter((rule) => proven.has(rule));
+    const expectation = expectationOf(observation, name);
+    const demand = typeof expectation === "string" ? undefined : expectation;
+    const most = (figure: (rule: Rule) => number): number => Math.max(0, ...rules.map(figure));
+    const conduct: Conduct = {
+      firings: united(firings.get(name) ?? []),
+      reachMs: most((rule) => provability.reachMs(rule)),
+      keptMs: most((rule) => rule.keepFiringForMs),
+      warmMs: most((rule) => warm.get(rule)!),
+      blindMs: most((rule) => Math.max(2 * everyMs, provability.blindMs(rule))),
+      standIns: standIns.filter((one) => one.name === name),
+    };
+    const kind = detectors.find((detector) => detector.name === name)?.kind ?? "rule";
+    const isProven = rules.length > 0;
+    const shown = conduct.firings.filter(({ fromMs, toMs }) => Math.max(fromMs, conduct.warmMs) < Math.min(toMs, untilMs));
+    const { due, delaysMs, breaches } =
+      !isProven || expectation === "silent"
+        ? { due: 0, delaysMs: [], breaches: [] }
+        : demand !== undefined
+          ? judgeDemand(demand, conduct, truth)
+          : judgeDemand({ ...usualDemand, firesWithinMs: 0 }, conduct, truth, usualGrounds);
+    const noise = shown.map((firing): Breach => ({ code: "alert-false", atMs: Math.max(firing.fromMs, conduct.warmMs), firing }));
+    const count = (code: Breach["code"]): number => breaches.filter((breach) => breach.code === code).length;
+    const score: AlertScore = {
+      kind,
+      isJudged: expectation !== "ignored",
+      ...(demand !== undefined && { when: demand.text }),
+      due,
+      missed: count("alert-missed"),
+      late: demand === undefined ? 0 : count("alert-late"),
+      delayMs: delaysMs.reduce((sum, ms) => sum + Math.round(ms), 0),
+      longestDelayMs: Math.round(Math.max(0, ...delaysMs)),
+      fired: shown.length,
+      falseAlarms: expectation === "silent" ? noise.length : count("alert-false"),
+      unproven: Number(!isProven),
+      ...(!isProven && { why: obstacles.get(all[0]!) ?? "healthy runs had no metric to learn from" }),
+    };
+    const violations = demand !== undefined ? breaches : expectation === "silent" ? noise : [];
+    return { ...conduct, name, rules, demand, breaches: violations, score };
+  });
+
+  const blind = suffered.filter(({ fromMs, toMs }) => {
+    const telling = alerts.flatMap(({ rules, firings }) => {
+      // An alert that always fires, such as a watchdog, tells of no harm.
+      const stands = fromMs > startedMs && rules.every((rule) => provability.standsUntilMs(rule) >= untilMs);
+      return stands ? [] : firings;
+    });
+    // The run may have ended before an alert could fire.
+    const isCutShort = watched.rules.alerts.some(
+      ({ pendingMs, firingMs = Infinity, endMs = Infinity }) =>
+        toMs + usual.forMs > untilMs && pendingMs - originMs >= fromMs && Math.min(firingMs, endMs) - originMs > untilMs,
+    );
+    return !isCutShort && ![...telling, ...standIns].some((one) => one.toMs > fromMs && one.fromMs <= toMs + patienceMs);
+  });
+  const notes = [
+    ...[...watched.mute]
+      .filter(([role]) => watched.store.all.length === 0 || observation.jobs.some((job) => job.role === role && !job.isGuessed))
+      .map(([role, error]) => `no scrape of ${role} succeeded: ${error}`),
+    ...[...watched.rules.failures].map(([rule, { message }]) => `the rule ${rule.name} could not be evaluated: ${message}`),
+  ];
+  const scoresOf = (seed: number): Scores => ({
+    runs: 1,
+    alerts: alerts.map(({ name, score }) => [name, score]),
+    blindSpots: blind.length,
+    firstBlindSpots: blind.map((episode) => ({
+      seed,
+      fromMs: Math.round(episode.fromMs),
+      toMs: Math.round(episode.toMs),
+      harm: describeHarm(truth, usual, episode),
+      faults: [
+        ...new Set(faults.filter((one) => one.fromMs <= episode.toMs && one.toMs >= episode.fromMs).map(({ what }) => what)),
+      ],
+    })),
+    notes,
+  });
+  return { observation, detecting, watched, held, provability, truth, usual, suffered, alerts, scoresOf };
+}
+
+/** "96% of 130 operations failed" */
+export function describeHarm({ attempts }: Truth, suffering: Suffering, { fromMs, toMs }: Interval): string {
+  const within = attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+  const bad = within.filter((attempt) => isBad(suffering, attempt));
+  const failed = suffering.countsErrors ? bad.filter(({ error }) => error !== undefined).length : 0;
+  const slow = `took over ${Math.round(suffering.slowerThanMs ?? 0)} ms`;
+  const how =
+    !suffering.countsErrors || (failed === 0 && bad.length > 0) ? slow : failed < bad.length ? `failed or ${slow}` : "failed";
+  return `${bad.length} of ${within.length} operations ${how}`;
+}

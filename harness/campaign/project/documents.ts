@@ -1,0 +1,75 @@
+/** The files of data that the workload `api` names: an OpenAPI document, with the files that it refers to, and a browser's recording. */
+
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { parseDocument } from "yaml";
+import { TextDecoding } from "../../check/formats/bytes.ts";
+import { readYaml } from "../../scenario/text/yaml.ts";
+import { entriesOfHar } from "../../workloads/api/requests/har.ts";
+import { whyNoOpenApi } from "../../workloads/api/requests/openapi.ts";
+
+/** The message is a whole sentence that begins with the file. */
+export class DocumentError extends Error {}
+
+type Kind = "openapi" | "har";
+
+/** The paths of such files in a scenario's text, as written. */
+export function documentPaths(text: string): ReadonlyMap<string, Kind> {
+  const found = new Map<string, Kind>();
+  const walk = (value: unknown, within: string): void => {
+    if (typeof value !== "object" || value === null) return;
+    for (const [key, field] of Object.entries(value)) {
+      if (within === "api" && (key === "openapi" || key === "har") && /^\.{1,2}\//.test(String(field))) found.set(field, key);
+      walk(field, key);
+    }
+  };
+  const yaml = /\b(?:openapi|har)\b/.test(text) ? readYaml(text) : {};
+  if ("data" in yaml) walk(yaml.data, "");
+  return found;
+}
+
+/** `name`: what messages call the file. @throws DocumentError */
+export async function readDocument(name: string, path: string, kind: Kind): Promise<unknown> {
+  const data = readData(name, path);
+  if (kind === "har") {
+    const entries = entriesOfHar(data);
+    if (typeof entries === "string") throw new DocumentError(`${name}: ${entries}`);
+    return entries;
+  }
+  const why = whyNoOpenApi(data);
+  if (why !== undefined) throw new DocumentError(`${name}: ${why}`);
+  if (!/"\$ref":"[^#]/.test(JSON.stringify(data))) return data;
+  const { bundle } = await import("@apidevtools/json-schema-ref-parser");
+  try {
+    return await bundle(resolve(path), data as object, { resolve: { http: false } });
+  } catch (error) {
+    const reason = (error as Error).message.split("\n")[0];
+    throw new DocumentError(`${name}: a $ref leads nowhere (${reason}); only files are followed, by their path from this one`);
+  }
+}
+
+/** JSON or YAML, in UTF-8 or UTF-16. @throws DocumentError */
+function readData(name: string, path: string): unknown {
+  let text: string;
+  try {
+    const decoding = new TextDecoding();
+    text = decoding.decode(readFileSync(path)) + decoding.end();
+  } catch (error) {
+    throw new DocumentError(`${name}: expected a file of text, found an error (${(error as Error).message})`);
+  }
+  try {
+    return JSON.parse(text);
+  } catch {
+    const document = parseDocument(text, { merge: true, uniqueKeys: false });
+    const [flaw] = document.errors;
+    if (flaw !== undefined) {
+      const reason = flaw.message.replace(/ at line \d+.*/s, "");
+      throw new DocumentError(`${name}:${flaw.linePos?.[0].line ?? 1}: expected JSON or YAML, found a mistake: ${reason}`);
+    }
+    try {
+      return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 })));
+    } catch {
+      throw new DocumentError(`${name}: its aliases refer to themselves, or are too many; use $ref in their place`);
+    }
+  }
+}

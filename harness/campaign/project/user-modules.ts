@@ -1,0 +1,362 @@
+/** Bundles and imports the user's own files, which scenarios name by path. Only this file reads them, and every thread imports the same bundle. */
+
+import { createHash } from "node:crypto";
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { BuildFailure, Plugin } from "esbuild";
+import { CodedError } from "../../codes.ts";
+import type { Fault } from "../../faults/fault.ts";
+import type { Invariant, Protocol, Selector } from "../../protocol.ts";
+import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../../scenario/index.ts";
+import { programPaths } from "../../scenario/user-files.ts";
+import { importing } from "../../sim/index.ts";
+import type { Workload } from "../../workloads/workload.ts";
+import type { App } from "../../worlds/app/define.ts";
+import type { PreparedApp } from "../../worlds/app/prepare.ts";
+import { DocumentError, documentPaths, readDocument } from "./documents.ts";
+import { filePlaces, preludeFor } from "./file-places.ts";
+import { finishedImport } from "./foreign-code.ts";
+import { importModule } from "./import-module.ts";
+import { findShapeError } from "./shapes.ts";
+import { writeStacks } from "./written-stacks.ts";
+
+/** Something about the user's own code; the message is a whole sentence that begins with the file. */
+export class UserModuleError extends CodedError {}
+
+/** What a file may export, by the names of its exports. */
+interface OwnModule {
+  readonly protocol?: Protocol;
+  readonly workload?: Workload;
+  readonly fault?: Fault;
+  readonly selector?: Selector;
+  readonly invariant?: Invariant;
+  readonly document?: unknown;
+}
+const kinds = ["protocol", "workload", "fault", "selector", "invariant"] as const;
+
+/** Bundles everything that these scenario files name by path; undefined when they name nothing. `isLive`: apps run on real processes. @throws UserModuleError */
+export async function bundleUserModules(files: readonly string[], isLive = false): Promise<OwnFiles | undefined> {
+  const names: Record<string, Record<string, string>> = {};
+  const found = new Map<string, string>();
+  const documents = new Map<string, string>();
+  for (const file of files) {
+    const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+    const texts = textsOf(text);
+    notByPath(file, texts);
+    const own = programPaths(text);
+    const bare = own.find((one) => !/^\.{0,2}\//.test(one));
+    if (bare !== undefined)
+      throw new UserModuleError(
+        `${file}: expected the path of a program from this scenario, found ${bare}; write ./${bare}`,
+        "own-file",
+      );
+    const data = documentPaths(text);
+    for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one) || data.has(one))) {
+      // A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory.
+      const places = [resolve(dirname(file), written), resolve(written)];
+      // A program that is not built yet is missed only when it is to run.
+      const path =
+        places.find((candidate) => existsSync(candidate)) ?? (ownPath.test(written) || data.has(written) ? undefined : places[0]);
+      if (path === undefined) {
+        const line = text.slice(0, text.indexOf(written)).split("\n").length;
+        const looked = [...new Set(places.map(canonical))].join(" and at ");
+        const isExplicit = /^format:/m.test(text);
+        const todo = isExplicit ? "Run the counterexample in the folder where it was found" : "Correct the path";
+        throw new UserModuleError(
+          `${file}:${line}: there is no file ${written}; it was looked for at ${looked}. ${todo}`,
+          "own-file",
+        );
+      }
+      const name = canonical(path);
+      found.set(name, own.includes(written) ? `${asProgram}${path}` : path);
+      if (data.has(written) && !documents.has(realpathSync(path))) {
+        const document = await readDocument(name, path, data.get(written)!).catch((error: unknown) => {
+          throw error instanceof DocumentError ? new UserModuleError(error.message, "own-file") : error;
+        });
+        documents.set(realpathSync(path), `export const document = JSON.parse(${JSON.stringify(JSON.stringify(document))});`);
+      }
+      names[file] = { ...names[file], [written]: name };
+    }
+  }
+  if (found.size === 0) return undefined;
+  const apps = await prepareApps(
+    new Map([...found].filter(([, path]) => !existsSync(path) || !documents.has(realpathSync(path)))),
+    isLive,
+  );
+  const bundled = await bundle(
+    [...found].sort(([a], [b]) => (a < b ? -1 : 1)),
+    new Map([...documents, ...[...apps].map(([path, { module }]) => [path, module] as const)]),
+  );
+  // The bundle imports seedquake by its address, which differs from one checkout to the next.
+  const code = bundled.code.replaceAll(new URL("../../../", import.meta.url).href, "");
+  return { url: keep(bundled, apps), sha256: createHash("sha256").update(code).digest("hex"), names };
+}
+
+/** A file of code that is there, and is named in another way: by itself, or from the root. @throws UserModuleError */
+function notByPath(file: string, texts: readonly string[]): void {
+  const folder = dirname(file);
+  const found = texts.find((one) => /\.(?:ts|mts|js|mjs)$/.test(one) && !ownPath.test(one) && existsSync(resolve(folder, one)));
+  if (found === undefined) return;
+  const near = relative(folder, resolve(folder, found)).replaceAll("\\", "/");
+  const path = near.startsWith("../") ? near : `./${near}`;
+  throw new UserModuleError(
+    `${file}: expected a file of your own by its path from this scenario, found ${found}; write ${path}`,
+    "own-file",
+  );
+}
+
+/** Before the path of a program, which is no module itself. */
+const asProgram = "seedquake:program ";
+
+const kept: string[] = [];
+
+/**
+ * A module needs a file of its own, or its stack traces lead nowhere. It lies there until the process ends, with the programs of hosted
+ * apps beside it.
+ */
+function keep({ code, map }: Bundle, apps: Apps = new Map()): string {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-"));
+  if (kept.length === 0) process.on("exit", () => kept.forEach((path) => void rmSync(path, { recursive: true, force: true })));
+  kept.push(folder);
+  const file = join(folder, "own.mjs");
+  const prelude = preludeFor(process.cwd());
+  const shifted = { ...map, mappings: ";".repeat(prelude.split("\n").length - 1) + map.mappings };
+  const url = `data:application/json;base64,${Buffer.from(JSON.stringify(shifted)).toString("base64")}`;
+  for (const { programs } of apps.values()) for (const { name, text } of programs) writeFileSync(join(folder, name), text);
+  writeFileSync(file, `${prelude}${code}\n//# sourceMappingURL=${url}\n`);
+  return pathToFileURL(file).href;
+}
+
+/** From the working directory, whatever the scenario's folder: the same file has one name. */
+function canonical(path: string): string {
+  const near = relative(process.cwd(), path).replaceAll("\\", "/");
+  return near.startsWith("../") ? near : `./${near}`;
+}
+
+interface Bundle {
+  readonly code: string;
+  readonly map: { readonly sources: readonly string[]; readonly mappings: string };
+}
+
+type Apps = ReadonlyMap<string, PreparedApp>;
+
+/** The apps among these files, by their paths. */
+async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean): Promise<Apps> {
+  // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
+  const { definesApp, prepareApp } = await import("../../worlds/app/prepare.ts");
+  const { BundleError } = await import("../../worlds/app/modules/bundle.ts");
+  const apps = new Map<string, PreparedApp>();
+  for (const [name, path] of files) {
+    const isProgram = path.startsWith(asProgram);
+    if (!isProgram && !definesApp(path)) continue;
+    const live = async (app?: App) => (await import("../../worlds/live/prepare.ts")).prepareLive(name, path, app);
+    try {
+      if (isProgram) {
+        const { prepareProgram } = await import("../../worlds/maelstrom/prepare.ts");
+        apps.set(path, await prepareProgram(name, path.slice(asProgram.length), isLive));
+        continue;
+      }
+      // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
+      apps.set(realpathSync(path), await (isLive ? live() : prepareApp(name, path, live)));
+    } catch (error) {
+      throw error instanceof BundleError ? new UserModuleError(error.message, "own-file") : error;
+    }
+  }
+  return apps;
+}
+
+/** `modules`: the text that stands in the place of a file, by its real path. */
+async function bundle(
+  found: readonly (readonly [name: string, path: string])[],
+  modules: ReadonlyMap<string, string> = new Map(),
+): Promise<Bundle> {
+  const contents = [
+    'import "seedquake:begin";',
+    ...found.map(
+      ([name, path], i) => `import ${JSON.stringify(`seedquake:next ${name}`)}; import * as m${i} from ${JSON.stringify(path)};`,
+    ),
+    `export const own = { ${found.map(([name], i) => `${JSON.stringify(name)}: m${i}`).join(", ")} };`,
+    'import { importing } from "seedquake:guards";',
+    "importing(false);",
+  ];
+  // Only here: whoever names no file of his own does not wait for it.
+  const { build, transform } = await import("esbuild");
+  try {
+    const { outputFiles } = await build({
+      stdin: { contents: contents.join("\n"), resolveDir: process.cwd(), sourcefile: "own.js" },
+      bundle: true,
+      write: false,
+      format: "esm",
+      platform: "node",
+      target: "node20",
+      sourcemap: "external",
+      outfile: "own.mjs",
+      // Otherwise esbuild reports paths relative to the working directory at the time when it was first loaded.
+      absWorkingDir: process.cwd(),
+      logLevel: "silent",
+      plugins: [standIns(modules), ourselves, filePlaces(transform)],
+    });
+    const code = outputFiles.find(({ path }) => path.endsWith(".mjs"))!.text;
+    const map = JSON.parse(outputFiles.find(({ path }) => path.endsWith(".map"))!.text) as Bundle["map"];
+    // Relative paths would lead from where the bundle lies.
+    return { code, map: { ...map, sources: map.sources.map((source) => pathToFileURL(resolve(source)).href) } };
+  } catch (error) {
+    const [first] = (error as Partial<BuildFailure>).errors ?? [];
+    if (first === undefined) throw error;
+    const { location, text } = first;
+    const place = location === null ? "" : `${location.file}:${location.line}:${location.column + 1}: `;
+    throw new UserModuleError(`${place}this cannot be bundled: ${text.charAt(0).toLowerCase()}${text.slice(1)}`, "own-file");
+  }
+}
+
+/** One file of the user's, bundled and imported: TypeScript too, where Node cannot. @throws UserModuleError */
+export async function importBundled(path: string): Promise<Readonly<Record<string, unknown>>> {
+  const name = canonical(resolve(path));
+  return (await importBundle<Readonly<Record<string, unknown>>>(keep(await bundle([[name, resolve(path)]]))))[name]!;
+}
+
+/** Under this key of globalThis a bundle notes each file before it is evaluated. */
+const nextFile = Symbol.for("seedquake.importing");
+
+/** What the files of a bundle export, by their names. @throws UserModuleError when the import does not finish, else what it throws */
+async function importBundle<Exports>(url: string): Promise<Readonly<Record<string, Exports>>> {
+  try {
+    const bundled = (await finishedImport(() => importModule(url))) as { readonly own: Record<string, Exports> } | undefined;
+    if (bundled !== undefined) return bundled.own;
+    throw new UserModuleError(
+      `${Reflect.get(globalThis, nextFile)}: its import did not finish: it, or a file that it imports, awaits something at the top level that does not come; remove that await`,
+      "own-file",
+    );
+  } finally {
+    importing(false);
+    Reflect.deleteProperty(globalThis, nextFile);
+  }
+}
+
+/** In the place of an app's file: the module that makes a protocol of it. In that of a file of data: one that exports it. */
+function standIns(modules: ReadonlyMap<string, string>): Plugin {
+  return {
+    name: "seedquake-apps",
+    setup({ onResolve, onLoad }) {
+      const nameOf = (path: string): string => canonical(path.slice(asProgram.length));
+      onResolve({ filter: new RegExp(`^${asProgram}`) }, ({ path }) => ({
+        path: nameOf(path),
+        namespace: "program",
+        pluginData: path,
+      }));
+      onLoad({ filter: /./, namespace: "program" }, ({ pluginData }) => ({ contents: modules.get(pluginData)! }));
+      onLoad({ filter: /./, namespace: "file" }, ({ path }) => {
+        const contents = modules.get(path);
+        return contents === undefined ? undefined : { contents, loader: "js" };
+      });
+    },
+  };
+}
+
+/** The libraries that must be the same for the user's code as for ours. */
+const ourselves: Plugin = {
+  name: "seedquake",
+  setup({ onResolve, onLoad }) {
+    const entry = import.meta.url.endsWith(".ts") ? "ts" : "js";
+    const ours = (file: string): { path: string; external: true } => ({
+      path: new URL(`../../${file}.${entry}`, import.meta.url).href,
+      external: true,
+    });
+    onResolve({ filter: /^seedquake$/ }, () => ours("index"));
+    onResolve({ filter: /^seedquake\/protocol$/ }, () => ours("protocol"));
+    onResolve({ filter: /^seedquake:app$/ }, () => ours("worlds/app/host"));
+    onResolve({ filter: /^seedquake:live$/ }, () => ours("worlds/live/host"));
+    onResolve({ filter: /^seedquake:program$/ }, () => ours("worlds/maelstrom/host"));
+    // The first module of a bundle: all the others are evaluated behind it, and none of them may be another one in another process.
+    onResolve({ filter: /^seedquake:guards$/ }, () => ours("sim/contract/guards"));
+    onResolve({ filter: /^seedquake:begin$/ }, () => ({ path: "begin", namespace: "seedquake" }));
+    onLoad({ filter: /./, namespace: "seedquake" }, () => ({
+      contents: 'import { importing } from "seedquake:guards"; importing(true);',
+    }));
+    onResolve({ filter: /^seedquake:next / }, ({ path }) => ({ path: path.slice(path.indexOf(" ") + 1), namespace: "next" }));
+    onLoad({ filter: /./, namespace: "next" }, ({ path }) => ({
+      contents: `globalThis[Symbol.for(${JSON.stringify(nextFile.description)})] = ${JSON.stringify(path)};`,
+    }));
+    onResolve({ filter: /^(zod|fast-check)$/ }, ({ path }) => ({ path: import.meta.resolve(path), external: true }));
+  },
+};
+
+/** The catalogue with what the bundle exports, imported into this thread. @throws UserModuleError */
+export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Promise<Catalogue> {
+  process.setSourceMapsEnabled(true);
+  writeStacks();
+  let modules: Readonly<Record<string, OwnModule>>;
+  try {
+    modules = await importBundle(own.url);
+  } catch (error) {
+    if (error instanceof UserModuleError) throw error;
+    throw new UserModuleError(`a file that a scenario names could not be imported: ${formatErrorWithPlace(error)}`, "own-file");
+  }
+  for (const [name, module] of Object.entries(modules)) {
+    const here = kinds.filter((kind) => module[kind] !== undefined);
+    for (const kind of here) {
+      const wrong = findShapeError(kind, module[kind]);
+      if (wrong !== undefined) throw new UserModuleError(`${name}: ${wrong}`, "own-export");
+    }
+    if (here.length > 0 || module.document !== undefined) continue;
+    const source = existsSync(name) ? readFileSync(name, "utf8") : "";
+    // A file without exports is bundled as if it had a default one.
+    const exported = Object.keys(module).filter((key) => key !== "default" || source.includes("export default"));
+    const what = exported.length === 0 ? "no exports" : `only ${exported.join(", ")}`;
+    throw new UserModuleError(
+      `${name}: expected an export named ${kinds.slice(0, -1).join(", ")} or ${kinds.at(-1)}, found ${what}${suggestExport(source)}`,
+      "own-export",
+    );
+  }
+  const whole = withOwn(catalogue, own, modules);
+  for (const [name, { workload }] of Object.entries(modules)) {
+    if (workload === undefined || whole.protocols.some(({ workloads }) => workloads.includes(name))) continue;
+    throw new UserModuleError(
+      `${name}: no protocol serves its workload "${workload.name}"; ${whoCouldServe(modules, name)}`,
+      "workload-not-served",
+    );
+  }
+  return whole;
+}
+
+/** What to do so that a protocol serves the workload of this file. */
+function whoCouldServe(modules: Readonly<Record<string, OwnModule>>, name: string): string {
+  const protocols = Object.values(modules).flatMap(({ protocol }) => protocol ?? []);
+  const [only] = protocols;
+  if (only === undefined) {
+    const hint = suggestExport(existsSync(name) ? readFileSync(name, "utf8") : "");
+    return `no file of this scenario exports a protocol${hint}`;
+  }
+  const written = protocols.length === 1 ? `, which currently lists ${only.workloads.join(", ") || "none"}` : "";
+  return `add it to the protocol's \`workloads\`${written}`;
+}
+
+/** The end of the sentence when the file has what is needed, but does not export it by its name. */
+function suggestExport(source: string): string {
+  const kind = kinds.find((one) => new RegExp(`^(?:const|let|var) ${one}\\b`, "m").test(source));
+  if (kind !== undefined) return `; write \`export const ${kind}\``;
+  // A protocol has roles too, and an app nothing that it tolerates.
+  if (/^export default\b/m.test(source) && /\boperate\b|\broles\b/.test(source) && !/\btolerates\b/.test(source))
+    return '; an app is written as `export default defineApp({ roles, operate })`, with defineApp imported from "seedquake/app"';
+  return /^export default\b/m.test(source) ? "; write for example `export const protocol =` instead of `export default`" : "";
+}
+
+/** What the user's own protocols call themselves, by the names that they have here, which are their paths. */
+export async function titlesOfUserProtocols({ url }: OwnFiles): Promise<ReadonlyMap<string, string>> {
+  const { own } = (await importModule(url)) as { readonly own: Readonly<Record<string, OwnModule>> };
+  return new Map(Object.entries(own).flatMap(([path, { protocol }]) => (protocol === undefined ? [] : [[path, protocol.name]])));
+}
+
+/** The message, and the first place outside of this file. */
+function formatErrorWithPlace(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const places = [...(error.stack ?? "").matchAll(/((?:file:\/\/)?\/[^\s()]+):(\d+):(\d+)/g)];
+  const ourselves = fileURLToPath(import.meta.url);
+  for (const [, where, line, column] of places) {
+    const path = where!.startsWith("file:") ? fileURLToPath(where!) : where!;
+    if (path !== ourselves) return `${canonical(path)}:${line}:${column}: ${error.message}`;
+  }
+  return error.message;
+}

@@ -1,0 +1,139 @@
+/** Collects which facts and fields of state occur in runs, and lists the promises that can be written about them. */
+
+import type { PromiseShape } from "../../../check/invariants/promise.ts";
+import { textOf } from "../../../check/invariants/sightings.ts";
+import type { Invariant } from "../../../protocol.ts";
+
+interface Field {
+  readonly first: string;
+  /** A constant keeps every promise, and tells nothing. */
+  varies: boolean;
+  isNumber: boolean;
+  /** Times and large data make keys that never meet again. */
+  isKey: boolean;
+  isNested: boolean;
+}
+type Fields = Map<string, Field>;
+
+/** The candidates grow with the cube of a fact's fields and the square of the facts. */
+const mostFields = 10;
+const mostFacts = 40;
+
+export class Vocabulary {
+  private readonly facts = new Map<string, Fields>();
+  private readonly state: Fields = new Map();
+  /** The facts that more than one node could state. That at most one node states any other is no promise. */
+  private readonly shared = new Set<string>();
+
+  /** An invariant that only listens. */
+  listener(readsState: boolean): Invariant {
+    return {
+      name: "vocabulary",
+      states: "",
+      monitor: ({ nodes, role }) => ({
+        onFact: (name, data, { node }) => {
+          note(this.facts.get(name) ?? this.facts.set(name, new Map()).get(name)!, data);
+          if (nodes.filter((other) => role(other) === role(node)).length !== 1) this.shared.add(name);
+        },
+        ...(readsState && { onState: (state: unknown) => note(this.state, state) }),
+      }),
+    };
+  }
+
+  candidates(): readonly PromiseShape[] {
+    const facts = [...this.facts].slice(0, mostFacts);
+    const ofFacts = facts.flatMap(([fact, fields]) => [
+      ...aboutFact(fact, fields, this.shared.has(fact)),
+      ...facts.flatMap(([next, others]) => (next === fact ? [] : aboutPair(fact, fields, next, others, this.shared.has(next)))),
+    ]);
+    return [...ofFacts, ...aboutState(this.state)];
+  }
+}
+
+const isPlainKey = (value: unknown): boolean => typeof value === "string" || Number.isInteger(value);
+
+/** Such as a ballot, which is a round and a node. */
+function isPair(value: unknown): boolean {
+  const parts = typeof value === "object" && value !== null ? Object.values(value) : [];
+  return parts.length === 2 && parts.every(isPlainKey);
+}
+
+function note(fields: Fields, data: unknown): void {
+  if (typeof data !== "object" || data === null) return;
+  for (const [name, value] of Object.entries(data)) {
+    if (value === undefined || value === null || name.includes(".") || name === "") continue;
+    const field = fields.get(name) ?? { first: textOf(value), varies: false, isNumber: true, isKey: true, isNested: false };
+    fields.set(name, field);
+    field.varies ||= textOf(value) !== field.first;
+    // That time goes on is no promise of the system.
+    const isTime = /(?:Ms|Us|At)$/.test(name);
+    field.isNumber &&= !isTime && typeof value === "number";
+    field.isKey &&= !isTime && (isPlainKey(value) || isPair(value));
+    field.isNested ||= typeof value === "object";
+  }
+}
+
+const namesOf = (fields: Fields, test: (field: Field) => boolean): string[] =>
+  [...fields].flatMap(([name, field]) => (field.varies && test(field) ? [name] : [])).slice(0, mostFields);
+
+const per = (keys: readonly string[]) => (keys.length === 0 ? {} : { per: keys.length === 1 ? keys[0]! : keys });
+
+/** No key, each key, and each two. */
+const upToTwo = (keys: readonly string[]): string[][] => [
+  [],
+  ...keys.flatMap((key, i) => [[key], ...keys.slice(i + 1).map((other) => [key, other])]),
+];
+
+function aboutFact(fact: string, fields: Fields, isShared: boolean): PromiseShape[] {
+  const keys = namesOf(fields, ({ isKey }) => isKey);
+  const withNode = [...new Set(["node", ...keys])];
+  return [
+    ...(isShared ? upToTwo(keys).map((some) => ({ "at-most-one": fact, ...per(some) })) : []),
+    ...upToTwo(withNode).map((some) => ({ "at-most-one": fact, ...per(some), once: true })),
+    ...namesOf(fields, () => true).flatMap((field) =>
+      upToTwo(withNode.filter((key) => key !== field)).map((some) => ({ agree: `${fact}.${field}`, ...per(some) })),
+    ),
+    ...namesOf(fields, ({ isNumber }) => isNumber).flatMap((field) =>
+      [[], ...keys.filter((key) => key !== field).map((key) => [key])].flatMap((some) =>
+        ([{ within: "cluster" }, {}, { within: "incarnation" }] as const).flatMap((within) =>
+          [{ strictly: true }, {}].map((how) => ({ "only-grows": `${fact}.${field}`, ...per(some), ...within, ...how })),
+        ),
+      ),
+    ),
+  ];
+}
+
+/** `isShared`: whether several nodes could state the other fact. */
+function aboutPair(fact: string, fields: Fields, other: string, others: Fields, isShared: boolean): PromiseShape[] {
+  const keys = namesOf(fields, ({ isKey }) => isKey).filter((key) => others.has(key));
+  const sets = [...upToTwo(keys).slice(1), ...(keys.length > 2 ? [keys] : [])];
+  const before = { before: fact, always: other };
+  return [
+    ...keys.flatMap((key) => [{ once: true }, {}].map((once) => ({ after: fact, eventually: other, per: key, ...once }))),
+    ...sets.flatMap((some): PromiseShape[] => [
+      { ...before, ...per(some) },
+      ...(isShared && !some.includes("node")
+        ? [
+            { ...before, ...per(["node", ...some]) },
+            { ...before, ...per(some), by: "majority" as const },
+          ]
+        : []),
+    ]),
+  ];
+}
+
+function aboutState(fields: Fields): PromiseShape[] {
+  const counters = namesOf(fields, ({ isNumber, isKey }) => isNumber && isKey);
+  return namesOf(fields, ({ isNested }) => !isNested).flatMap((field): PromiseShape[] => {
+    const keys = counters.filter((key) => key !== field);
+    return [
+      ...(counters.includes(field) ? [{ "only-grows": field }, { "only-grows": field, within: "incarnation" } as const] : []),
+      { "survives-restart": field },
+      ...keys.flatMap((key) => [
+        { "survives-restart": field, per: key },
+        { agree: field, per: key },
+        { agree: field, per: ["node", key] },
+      ]),
+    ];
+  });
+}

@@ -1,0 +1,84 @@
+/** What a checker is: it judges a recording, and returns a finding with its evidence. One file = one checker. */
+
+import type { Code } from "../../codes.ts";
+import type { ViolationData } from "../../protocol.ts";
+import type { Anomaly } from "../anomaly.ts";
+import type { Op, Recording } from "./recording.ts";
+import type { Reruns } from "./reruns.ts";
+
+/** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
+export interface Violation {
+  /**
+   * "contract": the protocol broke the rules of protocol.ts (threw, returned a Promise, sent a Map, never ended). "checker": any
+   * checker that has no family of its own.
+   */
+  readonly family: "linearizable" | "invariant" | "liveness" | "contract" | "checker";
+  /** The checker's name, "contract", or the invariant's name ("election safety"). */
+  readonly check: string;
+  /** The whole story in one sentence. */
+  readonly sentence: string;
+  /** What went wrong within the check ("two-leaders"), however it is worded; absent for an invariant that gives none. */
+  readonly code?: string;
+  /** The values that the sentence names. */
+  readonly data?: ViolationData;
+  readonly atUs: number;
+}
+
+/** What a finding rests on, for reports to draw. Plain data; operations are indexes into the history. */
+export interface Evidence {
+  /** The model that judged the history, and the part (key) that is invalid or unknown. */
+  readonly model?: string;
+  readonly part?: string;
+  /** The operation whose answer nothing explains. */
+  readonly culprit?: number;
+  /** The answers that the culprit could have given instead, if they are known. */
+  readonly expected?: readonly unknown[];
+  /** The fewest operations that show the violation. */
+  readonly core: readonly number[];
+  /** An order that explains everything, or all that returned before the culprit; with the model's state after each. */
+  readonly order?: readonly { readonly operation: number; readonly atUs: number; readonly state: string }[];
+  /** What a checker found that looks for anomalies, and not for an order. */
+  readonly anomalies?: readonly Anomaly[];
+}
+
+export type Finding = {
+  /** What the user should know whatever the verdict, such as what was left untested. Sentences without a stop. */
+  readonly notes?: readonly string[];
+  /** Called only for a run that is reported, since evidence may cost more than the verdict. */
+  readonly evidence?: () => Evidence;
+  /** How old the reads had to be allowed to be, in microseconds, where that was measured. */
+  readonly stalenessUs?: number;
+} & (
+  | { readonly verdict: "valid"; readonly sentence?: string }
+  | { readonly verdict: "invalid"; readonly violation: Violation }
+  /** `code` is what `seedquake explain` explains. */
+  | { readonly verdict: "unknown"; readonly sentence: string; readonly code: Code }
+);
+
+/** A checker is pure: the same subject gives the same finding on every machine, so its budgets are counted and never timed. */
+export interface Checker<Subject = Recording> {
+  /** Its word under `check:` and `expect:`. */
+  readonly name: string;
+  /** What it demands, in a sentence. */
+  readonly demands: string;
+  /** It also judges the scenarios that name this other checker. */
+  readonly comesWith?: string;
+  /** It judges only scenarios that name it under `check:`. */
+  readonly onRequest?: true;
+  /** What is asked of each server once the time to settle is over, given the workload's settings. Each gets the field `replica`. */
+  lastReads?(settings: unknown): readonly Op[];
+  /** The same checker for a scenario that bounds the figure which it measures, in microseconds. */
+  bounded?(mostUs: number): Checker<Subject>;
+  /** `reruns` is given with the recording of a scenario's run. */
+  judge(subject: Subject, reruns?: Reruns): Finding;
+}
+
+/** A finding as a traced run keeps it. Plain data. */
+export interface Judgement {
+  readonly check: string;
+  readonly verdict: Finding["verdict"];
+  readonly sentence: string;
+  readonly evidence: Evidence;
+}
+
+export const valid: Finding = { verdict: "valid" };

@@ -1,0 +1,63 @@
+/** Makes a checker of a function that looks for anomalies in a history. */
+
+import type { Anomaly, ConsistencyResult } from "../anomaly.ts";
+import { checkTransactions } from "../transactions/isolation.ts";
+import { anomalyNames, forbids, isolationLevels } from "../transactions/levels.ts";
+import type { TransactionModel } from "../transactions/steps.ts";
+import type { Checker, Evidence } from "./checker.ts";
+import type { Op, Recording } from "./recording.ts";
+
+/** How a workload words an operation. */
+export type Describe = (op: Op, result: unknown) => string;
+
+/** The gravest anomaly is the violation, and its name the violation's code. */
+export function anomalyChecker(
+  about: Omit<Checker, "judge">,
+  describe: Describe,
+  check: (recording: Recording) => ConsistencyResult,
+): Checker {
+  return {
+    ...about,
+    judge(recording) {
+      const { history, endUs } = recording;
+      const { verdict, reason, anomalies, figures } = check(recording);
+      const stalenessMs = figures?.["stalenessMs"];
+      const measured = stalenessMs === undefined ? {} : { stalenessUs: Math.round(stalenessMs * 1_000) };
+      const evidence = (): Evidence => anomalyEvidence(anomalies);
+      if (verdict === "valid") return { verdict, sentence: reason, evidence, ...measured };
+      if (verdict === "unknown") return { verdict, sentence: reason, code: "not-answered", evidence };
+      const { name, sentence, operations } = anomalies[0]!;
+      const named = operations.map((place) => history[place]!);
+      const who = named.map(({ client, input, output, outcome }, i) => {
+        return `T${i + 1} is ${client}'s "${describe(input, outcome === "ok" ? output : undefined)}"`;
+      });
+      const atUs = Math.min(endUs, Math.max(...named.map(({ returnedAtUs }) => returnedAtUs)));
+      const told = `${name}: ${sentence} ${who.join("; ")}.`;
+      return {
+        verdict,
+        violation: { family: "checker", check: about.name, sentence: told, code: name, data: { anomaly: name }, atUs },
+        evidence,
+        ...measured,
+      };
+    },
+  };
+}
+
+export function anomalyEvidence(anomalies: readonly Anomaly[]): Evidence {
+  return { core: anomalies[0]?.operations ?? [], anomalies };
+}
+
+/** One checker for each isolation level. A scenario that names none is judged by the strongest. */
+export function isolationCheckers(model: TransactionModel, describe: Describe): readonly Checker[] {
+  return isolationLevels.map((level) =>
+    anomalyChecker(
+      {
+        name: level,
+        demands: `The transactions show none of these anomalies: ${anomalyNames.filter((name) => forbids(level, name)).join(", ")}.`,
+        ...(level !== "strict-serializable" && { onRequest: true }),
+      },
+      describe,
+      ({ history }) => checkTransactions(history, model, level, { initial: () => null }),
+    ),
+  );
+}

@@ -1,0 +1,47 @@
+/** Liveness: after the heal every client must be answered again. */
+
+import { formatUs } from "../../text/units.ts";
+import { type Checker, valid } from "./checker.ts";
+import type { Settled } from "./recording.ts";
+
+/** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
+export function liveness(settleUs: number, timeoutMs: number): Checker {
+  const describe = ({ unanswered }: Settled, healAtUs: number): string => {
+    const who = unanswered
+      .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
+      .join(", ");
+    const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
+    // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
+    const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - healAtUs > settleUs / 2);
+    if (short === undefined) return sentence;
+    const { client, sinceUs } = short;
+    const when = sinceUs === undefined ? "never got to ask" : `asked only ${formatUs(sinceUs - healAtUs)} after the heal`;
+    return `${sentence}; but ${client} ${when}, as it waited for an operation from before it: clients wait up to ${formatUs(timeoutMs * 1_000)}, so \`settle\` should be clearly longer`;
+  };
+  return {
+    name: "liveness",
+    demands: "Once all faults are over, every client is answered within the stated time.",
+    judge({ settled, exceeded, healAtUs, endUs }) {
+      if (settled === undefined || settled.unanswered.length === 0) return valid;
+      const sentence = describe(settled, healAtUs);
+      const node = settled.unanswered[0]!.server;
+      if (exceeded === undefined)
+        return {
+          verdict: "invalid",
+          violation: {
+            family: "liveness",
+            check: "liveness",
+            sentence,
+            code: "liveness",
+            atUs: endUs,
+            ...(node && { data: { node } }),
+          },
+        };
+      return {
+        verdict: "unknown",
+        sentence: `${sentence}; but ${exceeded}: nothing can be said about liveness`,
+        code: "beyond-what-it-bears",
+      };
+    },
+  };
+}

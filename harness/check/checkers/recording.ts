@@ -1,0 +1,130 @@
+/** The recording of one run: what a world returns, and all that checkers see. Plain data. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Stop } from "../../sim/model/budgets.ts";
+import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
+import type { MutationSeen } from "../../sim/mutation/mutator.ts";
+import type { SilentCheck } from "../../sim/trace/monitors.ts";
+import type { Operation } from "../history.ts";
+
+/** Every operation says what it is in `f`; the rest is the workload's own, plain JSON. */
+export interface Op {
+  readonly f: string;
+  readonly [field: string]: unknown;
+}
+
+/** A recorded operation: what the checkers judge, with what reports want to know beside it. */
+export interface RecordedOperation extends Operation<Op, unknown> {
+  /** Its id in the plan, or "probe-c1-0". */
+  readonly id: string;
+  readonly client: NodeId;
+  readonly invokedAtUs: number;
+  /** Infinity when it never returned; then `infoAtUs` is when the client gave up, if it did. */
+  readonly returnedAtUs: number;
+  readonly infoAtUs?: number;
+  /** The position of that moment among the invocations and returns. */
+  readonly infoAt?: number;
+  /** Why a `fail` or an `info`. */
+  readonly reason?: string;
+  /** The client gave up because no answer came in time. */
+  readonly timedOut?: true;
+}
+
+/** How many messages, requests and answers were sent, and what became of them. A held or doubled one is sent once. */
+export interface MessageFates {
+  readonly sent: number;
+  readonly delivered: number;
+  /** By the ordinary network or by a fault. */
+  readonly lost: number;
+  /** By a partition, a broken connection, or because the receiver was down. */
+  readonly cut: number;
+}
+
+/** How the clients fared after the heal. */
+export interface Settled {
+  /** From the heal until the last client was answered; absent when not all were. */
+  readonly tookUs?: number;
+  /** Clients without an answer, each with the operation that it waits for. */
+  readonly unanswered: readonly {
+    readonly client: NodeId;
+    readonly asking: string;
+    /** The server that it asks, where that is known. */
+    readonly server?: NodeId | undefined;
+    /** When it sent its first operation after the heal; undefined when it still waited for an older one. */
+    readonly sinceUs: number | undefined;
+  }[];
+}
+
+/** What the monitor of `observe` did, in order. A scrape has a page or an error. The body of spans has a character for each byte. */
+export type MonitorEntry = { readonly atMs: number } & (
+  | { readonly kind: "start" }
+  | {
+      readonly kind: "scrape";
+      readonly job: number;
+      readonly node: NodeId;
+      readonly tookMs: number;
+      readonly page?: string;
+      readonly error?: string;
+    }
+  | { readonly kind: "evaluate"; readonly group: number }
+  | { readonly kind: "spans"; readonly node: NodeId; readonly isJson: boolean; readonly body: string }
+);
+
+/** When a planned fault lasted. A crash lasts until its node is back. */
+export interface FaultPeriod {
+  readonly id: string;
+  /** Its word, and its description. */
+  readonly fault: string;
+  readonly what: string;
+  readonly hadEffect: boolean;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Times are milliseconds from the start of the run, as in Prometheus. */
+export interface Monitored {
+  readonly log: readonly MonitorEntry[];
+  readonly faults: readonly FaultPeriod[];
+  /** Until when clients worked. */
+  readonly untilMs: number;
+}
+
+/** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
+export interface Recording {
+  readonly history: readonly RecordedOperation[];
+  /** A world whose runs repeat may leave the trace, the samples and the states empty unless it is asked for them. */
+  readonly trace: readonly TraceRecord[];
+  readonly samples?: readonly Sample[];
+  readonly states?: readonly NodeState[];
+  /** By the planned fault's id: how often it had an effect, and when it first did. */
+  readonly effects: ReadonlyMap<string, number>;
+  readonly firstEffectsUs?: ReadonlyMap<string, number>;
+  /** 16 hex digits over everything that happened, in order. */
+  readonly digest: string;
+  readonly events: number;
+  readonly messages?: MessageFates;
+  /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
+  readonly readyAtUs?: number;
+  /** When all faults ended. */
+  readonly healAtUs: number;
+  readonly endUs: number;
+  /** Absent if the run did not come to the heal. */
+  readonly settled?: Settled | undefined;
+  /** When a program was started again, after a fault or by its machine. */
+  readonly restarts?: readonly { readonly node: NodeId; readonly atUs: number }[];
+  /** What ended the run early: an invariant, a breach of the contract, or a budget. */
+  readonly stop?: Stop | undefined;
+  /** That more durable state was destroyed than the system tolerates, in a sentence without a stop. */
+  readonly exceeded?: string | undefined;
+  /** That the machine was too busy for a missed deadline to mean anything, in a sentence without a stop. */
+  readonly overloaded?: string | undefined;
+  /** Only with `observe`. */
+  readonly monitored?: Monitored | undefined;
+  readonly goals?: ReadonlySet<string>;
+  /** The names of the facts that were stated. */
+  readonly facts?: ReadonlySet<string>;
+  /** Invariants whose monitors observed nothing. */
+  readonly silent?: readonly SilentCheck[];
+  /** Whether the run reached the bug that was planted in it. */
+  readonly mutationSeen?: MutationSeen | undefined;
+}

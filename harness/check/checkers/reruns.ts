@@ -1,0 +1,58 @@
+/** Further runs of the system under test, which a checker or a workload may ask for, and the scripts that direct them. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Op, RecordedOperation, Recording, Settled } from "./recording.ts";
+
+/** One operation of a plan. Plain JSON. */
+export interface PlannedOperation {
+  /** Unique in the plan, stable when others are removed: "o17". */
+  readonly id: string;
+  readonly client: NodeId;
+  /** Earliest virtual time; later when the client is still busy. */
+  readonly atUs: number;
+  readonly op: Op;
+}
+
+/** A run as its script sees it. Each call lets virtual time pass until it is done. If the run ends early, the call does not return. */
+export interface Stage {
+  readonly nowUs: number;
+  /** How many events the run has had. */
+  readonly events: number;
+  /** The time that the scenario gives the system to settle. */
+  readonly settleUs: number;
+  readonly clients: readonly NodeId[];
+  /** Waits until one or all of the servers that clients ask take requests, for 30 s at most. Returns those that do. */
+  awaitServers(which: "one" | "all"): readonly NodeId[];
+  /** Has clients perform these operations, and returns them when all have ended. One that never began is undefined. */
+  perform(operations: readonly PlannedOperation[]): readonly (RecordedOperation | undefined)[];
+  wait(forUs: number): void;
+  /** Waits until all faults have ended. */
+  awaitHeal(): void;
+  /** Kills the process of a node, and starts it again. */
+  restart(node: NodeId): void;
+  /** Sets the wall clocks of all servers ahead. */
+  jumpClocks(byUs: number): void;
+}
+
+/** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no answer after the heal. */
+export type Script = (stage: Stage) => Settled["unanswered"];
+
+/** What comes of a rerun depends on its arguments and the scenario alone, so a checker that makes them is still pure. */
+export interface Reruns {
+  /** The settings of the scenario's workload. */
+  readonly settings: unknown;
+  /** The operations of the plan that is judged; none while plans are drawn. */
+  readonly operations: readonly PlannedOperation[];
+  /** Whether the plan is as the workload drew it, and not from a file or from shrinking. */
+  readonly isDrawn: boolean;
+  /** When a fault of the plan first had an effect in this recording; Infinity if none had. Delays that the network may have anyway do not count. */
+  firstFaultUs(recording: Recording): number;
+  /** Runs a script on the same cluster without faults, on a network with constant delays. */
+  calm(script: Script, options: { readonly seed: number; readonly trace?: boolean }): Recording;
+  /** Runs a script with the faults, the network and the seed of the run that is judged. */
+  again(script: Script): Recording;
+  /** What `compute` returns, kept for this cluster and these settings. It may depend on `key` and on calm runs only. */
+  keep<T>(key: string, compute: () => T): T;
+  /** The contents of a file of data that the settings name, such as an OpenAPI document. */
+  document(name: string): unknown;
+}

@@ -1,0 +1,50 @@
+/** Turns a promise into an invariant. Scenarios and protocols both use it. */
+
+import type { Invariant, ReportViolation } from "../../protocol.ts";
+import { type BreachCode, monitorOf } from "./monitors.ts";
+import { type PromiseShape, perOf, promiseName, promiseSentence } from "./promise.ts";
+import { describeSighting, type Sighting } from "./sightings.ts";
+
+export type { BreachCode, PromiseShape, Sighting };
+
+/** What an invariant may say in its own words. `Data` is the data of the fact. */
+export interface PromiseWording<Data> extends Partial<Pick<Invariant, "name" | "states" | "lemma">> {
+  /** The sentence, code and data of a violation, from the two events that contradict each other. */
+  tell?(earlier: Sighting<Data>, later: Sighting<Data>, code: BreachCode): Parameters<ReportViolation>;
+}
+
+/** The invariant that checks a promise: `promise({ "at-most-one": "leader", per: "term" })`. */
+export function promise<Data = Readonly<Record<string, unknown>>>(
+  shape: PromiseShape,
+  { tell, ...wording }: PromiseWording<Data> = {},
+): Invariant {
+  return {
+    name: promiseName(shape),
+    states: promiseSentence(shape),
+    ...("never" in shape && { never: true }),
+    ...wording,
+    monitor: (cluster, fail) =>
+      monitorOf(shape, cluster, {
+        kept() {},
+        broken(code, earlier, later) {
+          if (tell !== undefined) fail(...tell(earlier as Sighting<Data>, later as Sighting<Data>, code));
+          else fail(sentenceOf(shape, code, earlier, later), code, { node: later.node, other: earlier.node });
+        },
+      }),
+  };
+}
+
+function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
+  const first = describeSighting(earlier);
+  if (code === "stated") return `${first}.`;
+  if (code === "missing" && "after" in shape)
+    return `${first}, but no "${shape.eventually}" for it followed, although all faults have ended.`;
+  if ("before" in shape) {
+    const same = perOf(shape).length === 0 ? "" : ` with the same ${perOf(shape).join(" and ")}`;
+    const who = earlier === later ? "no node" : "no majority";
+    const last = earlier === later ? "" : `; last, ${first}`;
+    return `${describeSighting(later)}, when ${who} had stated "${shape.always}"${same}${last}.`;
+  }
+  if (code === "forgotten") return `${first} and sent a message, but after a restart ${describeSighting(later)}.`;
+  return `${first}, and then ${describeSighting(later)}.`;
+}

@@ -1,0 +1,34 @@
+/**
+ * npm run bench:api [-- wrong|fixed|correct] [names]: what as-if-serial finds in twelve small projects with only the files that `init` writes,
+ * and whether their corrected twins and other correct apps hold. Installs the projects' packages.
+ */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { correct, writeApp } from "../../workloads/api/testing/apps.ts";
+import { initialised, tryProject } from "../../workloads/api/testing/projects.ts";
+import { usual } from "../../workloads/api/testing/usual-apps.ts";
+import { installPackages, type Mistake, mistakes } from "../../worlds/app/testing/mistakes/projects.ts";
+
+const [only, ...names] = process.argv.slice(2);
+const isAsked = (kind: string, name: string): boolean => (only ?? kind) === kind && (names.length === 0 || names.includes(name));
+const root = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
+process.on("exit", () => rmSync(root, { recursive: true, force: true }));
+installPackages(root);
+
+async function report(name: string, scenario: string, isWrong: boolean): Promise<void> {
+  const { runs, cpuSeconds, failed } = await tryProject(scenario, isWrong ? { cpuSeconds: 60 } : { seeds: 50 });
+  const verdict = failed === undefined ? (isWrong ? "MISSED" : "holds") : isWrong ? "found" : "FAILS";
+  console.log(
+    `${name.padEnd(44)} ${verdict.padEnd(6)} ${String(runs).padStart(4)} runs ${cpuSeconds.toFixed(1).padStart(5)} s  ${failed ?? ""}`,
+  );
+  if (!isWrong && failed !== undefined) process.exitCode = 1;
+}
+
+for (const twin of ["wrong", "fixed"] as const) {
+  for (const name of Object.keys(mistakes) as Mistake[])
+    if (isAsked(twin, name)) await report(`${name} (${twin})`, await initialised(name, twin, root), twin === "wrong");
+}
+for (const [name, app] of Object.entries({ ...correct, ...usual }))
+  if (isAsked("correct", name)) await report(name, writeApp(mkdtempSync(join(root, "app-")), app), false);

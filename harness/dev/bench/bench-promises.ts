@@ -1,0 +1,70 @@
+/**
+ * How many of every fourth mutant the general scenarios find without the protocols' own invariants: with the free checks alone, and with
+ * what `--suggest` prints for the correct protocol. Arguments name protocols; default: all.
+ */
+
+import { existsSync } from "node:fs";
+import { protocols } from "../../../protocols/index.ts";
+import { readCases } from "../../campaign/project/load.ts";
+import { harshScenario } from "../../campaign/studies/mutants.ts";
+import { freshRuns, suggest } from "../../campaign/studies/suggest/suggest.ts";
+import { faults } from "../../faults/index.ts";
+import { prepare } from "../../run/prepare.ts";
+import { isPromised } from "../../run/prepared.ts";
+import type { Run } from "../../run/run.ts";
+import { runOnce } from "../../run/simulate.ts";
+import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { workloads } from "../../workloads/index.ts";
+import { row } from "./common.ts";
+
+const catalogue: Catalogue = { protocols, workloads, faults };
+const runs = 100;
+const furtherRuns = 300;
+const named = process.argv.slice(2);
+
+function firstFailure(scenario: Scenario, from: number, count: number): Run | undefined {
+  const prepared = prepare(scenario, catalogue);
+  for (let seed = from; seed < from + count; seed++) {
+    const run = runOnce(prepared, seed);
+    if (run.verdict === "invalid") return run;
+  }
+  return undefined;
+}
+
+const chosen = protocols.flatMap(({ mutants }) => mutants).filter((_, i) => i % 4 === 0);
+const total = { mutants: 0, free: 0, promised: 0, protocols: 0, alarms: 0 };
+for (const protocol of protocols) {
+  const file = `scenarios/${harshScenario(protocol.name)}`;
+  if ((named.length > 0 && !named.includes(protocol.name)) || !existsSync(file)) continue;
+  const { promises: _, ...general } = readCases(file, catalogue).find(({ mutant }) => mutant === undefined)!;
+  const own = ["invariants", ...protocol.invariants.map(({ name }) => name)];
+  const free = { ...general, check: general.check.filter((check) => !own.includes(check)) };
+  const search = suggest(prepare(free, catalogue), 1, runs, freshRuns);
+  let step = search.next();
+  while (step.done !== true) step = search.next();
+  const promised = { ...free, promises: step.value.suggestions.map(({ shape }) => shape) };
+  const mutants = protocol.mutants.filter((mutant) => chosen.includes(mutant));
+  // Promises change no run, so the free checks need runs of their own only where a promise found the mutant first.
+  const finds = mutants.map(({ name }) => firstFailure({ ...promised, mutant: name }, 1, runs));
+  const left = mutants.filter((_, i) => finds[i] === undefined);
+  const missed = mutants.filter(({ name }, i) => {
+    const run = finds[i];
+    if (run === undefined || !isPromised(promised, run.violation!.check)) return run === undefined;
+    return firstFailure({ ...free, mutant: name }, run.seed, runs + 1 - run.seed) === undefined;
+  });
+  const alarm = step.value.failed ?? firstFailure(promised, 1 + runs + step.value.fresh, furtherRuns);
+  total.mutants += mutants.length;
+  total.free += mutants.length - missed.length;
+  total.promised += mutants.length - left.length;
+  total.protocols++;
+  if (alarm !== undefined) total.alarms++;
+  const note = alarm === undefined ? "" : `; false alarm at seed ${alarm.seed}: ${alarm.violation!.check}`;
+  row(
+    protocol.name,
+    `${mutants.length - missed.length}, ${mutants.length - left.length} of ${mutants.length}`,
+    `${promised.promises.length} promises after ${step.value.fresh} fresh seeds${note}${left.length === 0 ? "" : `; missed: ${left.map(({ name }) => name).join(", ")}`}`,
+  );
+}
+row("found by the free checks", `${total.free} of ${total.mutants}`);
+row("found with the suggested promises", `${total.promised} of ${total.mutants}`);
+row(`protocols with a false alarm in ${furtherRuns} seeds`, `${total.alarms} of ${total.protocols}`);

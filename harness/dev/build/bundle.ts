@@ -1,0 +1,136 @@
+/**
+ * Bundles the program and its libraries into one script, dist/bundle/seedquake.js. Node then starts with three files instead of several
+ * hundred, and so does every worker. It is a script and no ES module, because V8 can save the compiled code of a script (loader.ts).
+ */
+
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { relative } from "node:path";
+import { decode } from "@jridgewell/sourcemap-codec";
+import { build, type Plugin } from "esbuild";
+import { entries, loaderFile } from "./entries.ts";
+
+/** Loaded from node_modules, and only when they are needed. */
+const external = ["esbuild", "pino", "vitest"];
+/** Libraries that most commands never call, each with the one function or method that we call. Loading them takes a sixth of the start-up. */
+const lazy: Readonly<Record<string, string>> = {
+  pino: "pino",
+  tinyglobby: "globSync",
+  "@prometheus-io/lezer-promql": "parser.parse",
+};
+
+/** Returns the paths of the files that went into it. */
+export async function bundleProgram(): Promise<readonly string[]> {
+  // With the code cache, which belongs to the old bundle.
+  rmSync("dist/bundle", { recursive: true, force: true });
+  const common = { bundle: true, format: "cjs", platform: "node", target: "node20", logLevel: "warning" } as const;
+  // Each entry point is a function, so that only the modules that it needs are evaluated.
+  const table = entries.map(({ source }) => `"${source}": () => require("${source}")`);
+  const { metafile } = await build({
+    ...common,
+    stdin: { contents: `module.exports = {\n${table.join(",\n")}\n};`, resolveDir: ".", sourcefile: "entries.js" },
+    outfile: "dist/bundle/seedquake.js",
+    // The ES modules of libraries have no wrapper around each file.
+    conditions: ["import", "module"],
+    mainFields: ["module", "main"],
+    // For a debugger in a checkout. The package has no sources, and so not this map.
+    sourcemap: true,
+    sourcesContent: false,
+    metafile: true,
+    external,
+    // A script has neither import() nor import.meta. The loader passes what stands in for them.
+    supported: { "dynamic-import": false },
+    define: { "import.meta.url": "__url", "import.meta.resolve": "__addressOfLibrary" },
+    banner: {
+      js: "(function (module, require, __import, __url, __addressOf) { const __addressOfLibrary = (name) => __addressOf(name + '.js');",
+    },
+    footer: { js: "})" },
+    plugins: [importsByLoader, ownAddresses, lazyLibraries, englishOnly, unmappedLibraries],
+  });
+  writeLineTable();
+  await build({ ...common, entryPoints: ["harness/dev/build/loader.ts"], outfile: loaderFile });
+  // Each is a process of its own in every live run, which would take longer to load all of seedquake.
+  const helpers = { supervisor: "supervisor/main", preload: "inside/preload", client: "inside/client" };
+  const entryPoints = Object.entries(helpers).map(([name, path]) => ({
+    in: `harness/worlds/live/${path}.ts`,
+    out: `live-${name}`,
+  }));
+  await build({ ...common, entryPoints, outdir: "dist/bundle", outExtension: { ".js": ".cjs" } });
+  return Object.keys(metafile.inputs);
+}
+
+/** Replaces the one module that calls import() with a computed address. */
+const importsByLoader: Plugin = {
+  name: "imports-by-loader",
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]project[\\/]import-module\.ts$/ }, () => ({ contents: "export const importModule = __import;" }));
+  },
+};
+
+/** A source finds the files beside it by `import.meta.url`, so it gets the address of its own place in dist/, not that of the bundle. */
+const ownAddresses: Plugin = {
+  name: "own-addresses",
+  setup({ onLoad }) {
+    onLoad({ filter: /\.ts$/, namespace: "file" }, ({ path }) => {
+      const source = readFileSync(path, "utf8");
+      if (!source.includes("import.meta.url")) return undefined;
+      const place = `../${relative(".", path).replaceAll("\\", "/").slice(0, -".ts".length)}.js`;
+      // In the first line, so that all lines keep their numbers. A "#!" there becomes a comment.
+      const declaration = `const __url = __addressOf(${JSON.stringify(place)});${source.startsWith("#!") ? "//" : ""}`;
+      return { loader: "ts", contents: declaration + source };
+    });
+  },
+};
+
+/** Replaces each lazy library by a function that loads it at its first call. */
+const lazyLibraries: Plugin = {
+  name: "lazy-libraries",
+  setup({ onResolve, onLoad }) {
+    const filter = new RegExp(`^(?:${Object.keys(lazy).join("|")})$`);
+    onResolve({ filter, namespace: "file" }, ({ path }) => ({ path, namespace: "lazy" }));
+    onLoad({ filter, namespace: "lazy" }, ({ path }) => {
+      const [name, method] = lazy[path]!.split(".");
+      const call = `(...args) => require("${path}").${lazy[path]}(...args)`;
+      return { contents: `export const ${name} = ${method === undefined ? call : `{ ${method}: ${call} }`};`, resolveDir: "." };
+    });
+  },
+};
+
+/** Leaves out zod's translations, which are a twentieth of the bundle. It imports its English messages by another path. */
+const englishOnly: Plugin = {
+  name: "english-only",
+  setup({ onLoad }) {
+    onLoad({ filter: /[\\/]zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({ contents: "export {};" }));
+  },
+};
+
+/** Gives each file of a library an empty source map. Nobody looks up their lines, and without them ours is read in a fraction of the time. */
+const unmappedLibraries: Plugin = {
+  name: "unmapped-libraries",
+  setup({ onLoad }) {
+    const empty = Buffer.from('{"version":3,"sources":["library"],"names":[],"mappings":"AAAA"}').toString("base64");
+    onLoad({ filter: /[\\/]node_modules[\\/].*\.[cm]?js$/ }, ({ path }) => ({
+      contents: `${readFileSync(path, "utf8")}\n//# sourceMappingURL=data:application/json;base64,${empty}`,
+      loader: "js",
+    }));
+  },
+};
+
+/**
+ * Writes where each line of the bundle comes from, for the places that traces and stacks name (project/written-stacks.ts). Each line can be
+ * decoded on its own: a stack needs a few, and the whole source map would take Node the better part of a second.
+ */
+function writeLineTable(): void {
+  const map = readFileSync("dist/bundle/seedquake.js.map", "utf8");
+  const { sources, mappings } = JSON.parse(map) as { readonly sources: readonly string[]; readonly mappings: string };
+  const lines = decode(mappings).map((all, at) => {
+    const segments = all.filter((segment) => segment.length !== 1);
+    // No line comes from two files.
+    const source = segments[0]?.[1];
+    if (source === undefined || sources[source]!.includes("node_modules/")) return 0;
+    // Distances repeat where places would not, which makes the table small. Exact columns would triple it.
+    const shifts = segments.map(([column, , line, from]) => [column, line - at, from - column] as const);
+    const changes = shifts.filter(([, down], i) => down !== shifts[i - 1]?.[1]);
+    return [source, ...changes.flat()];
+  });
+  writeFileSync("dist/bundle/seedquake.lines.json", JSON.stringify({ sources, lines }));
+}

@@ -1,0 +1,587 @@
+/**
+ * The HTML pages in a real browser: Debian's chromium, driven by playwright-core. `npm run test:browser`. It opens the pages of kept
+ * counterexamples of many kinds, a recorded history, a suite and a run of more than 10,000 events, and leaves screenshots in reports/browser/.
+ */
+
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { protocols } from "../../../protocols/index.ts";
+import { runInProcess } from "../../campaign/in-process.ts";
+import { judgementOf } from "../../check/checkers/linearizable.ts";
+import { HistoryReader } from "../../check/formats/index.ts";
+import { checkLinearizable } from "../../check/index.ts";
+import { models } from "../../check/models/registry.ts";
+import { setting } from "../../cli/setting.ts";
+import { faults } from "../../faults/index.ts";
+import { historyHtml } from "../../report/html/index.ts";
+import { reportedRun } from "../../report/index.ts";
+import { writePage, writeReports, writeRun } from "../../report/write.ts";
+import { prepare } from "../../run/prepare.ts";
+import { runTraced } from "../../run/simulate.ts";
+import { type Catalogue, loadScenario } from "../../scenario/index.ts";
+import { workloads } from "../../workloads/index.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const shots = join(root, "reports", "browser");
+const folder = mkdtempSync(join(tmpdir(), "seedquake-pages-"));
+const executable = process.env["SEEDQUAKE_CHROMIUM"] ?? "/usr/bin/chromium";
+const missing = existsSync(executable)
+  ? undefined
+  : `there is no ${executable} here (apt-get install chromium, or SEEDQUAKE_CHROMIUM)`;
+if (missing !== undefined) console.warn(`skipped: ${missing}`);
+
+const catalogue: Catalogue = { protocols, workloads, faults };
+/** Kept counterexamples, of most kinds of violations and faults; the first five are looked at closely. */
+const examples = [
+  "mutants-raft-vote-not-persisted-50",
+  "mutants-raft-half-is-a-quorum-1",
+  "mutants-raft-figure-8-2",
+  "mutants-raft-late-answers-59",
+  "mutants-raft-truncation-not-synced-120",
+  "abd-register-disks.from-a-backup-2",
+  "ben-or-lies.equivocates-2",
+  "chubby-late-write.lock-delay-too-short-1",
+  "claims-asynchronous-backup-loses-nothing-6",
+  "claims-raft-leader-may-read-alone.reads-alone-23",
+  "claims-redis-setnx-is-a-lock-7",
+  "lock-redis-nap.as-in-the-article-7",
+  "lock-token-holder-dies.as-in-the-article-1",
+  "load-balancer-articles.ring-of-the-dead-1",
+  "multi-paxos-lease.no-lease-at-all-1",
+  "mutants-floodset-one-round.one-delay-a-round-1",
+  "paxos-slow-links.never-waits-longer-1",
+  "primary-backup-alone.syncs-that-lie-2",
+  "redlock-clock-jump.wall-clock-1",
+  "two-phase-commit-dies-knowing.tells-before-it-logs-1",
+] as const;
+const [vote, quorum, figure8, late, truncation] = examples;
+const kept = join(import.meta.dirname, "released", "counterexamples");
+
+/** The failure's page of each mutant, and the suite's. */
+const pages = new Map<string, string>();
+let browser: Browser;
+
+function write(): void {
+  const [script, style] = ["page.js", "page.css"].map((name) =>
+    readFileSync(join(root, "dist", "harness", "report", "page", name), "utf8"),
+  );
+  const page = { script: script!, style: style! };
+  const campaigns = examples.map((name) => {
+    const scenario = loadScenario(readFileSync(join(kept, `${name}.yaml`), "utf8"), `scenarios/${name}.yaml`, catalogue);
+    return runInProcess(scenario, catalogue, { bail: true, shrinkBudget: 0 });
+  });
+  const out = join(folder, "reports");
+  writeReports(out, { campaigns, baseSeed: 1, interrupted: false }, { ...setting(catalogue, "reports", campaigns), page });
+  pages.set("suite", join(out, "index.html"));
+  for (const name of examples) {
+    const own = readdirSync(out).find((entry) => entry.startsWith(name));
+    pages.set(name, join(out, own!, "report.html"));
+  }
+  const long = loadScenario(longRun, "scenarios/long.yaml", catalogue);
+  const told = reportedRun(long, runTraced(prepare(long, catalogue), 1));
+  pages.set("long", join(writeRun(out, told, { ...setting(catalogue, "reports"), page }), "report.html"));
+
+  const reader = new HistoryReader({ format: "jsonl", model: "cas-register" });
+  reader.feed(recorded);
+  const { operations, faults: nemesis } = reader.end();
+  const model = models["cas-register"]!;
+  const result = checkLinearizable(operations, model);
+  const html = historyHtml(
+    {
+      file: "recorded.jsonl",
+      model,
+      operations,
+      faults: nemesis,
+      judgement: judgementOf(operations, model, result),
+      engine: result.engine,
+    },
+    page,
+  );
+  pages.set("recorded", writePage(join(out, "recorded.html"), html));
+}
+
+const longRun = `
+description: a long run with a few faults
+protocol: raft
+nodes: 5
+clients: 3
+workload: { key-value: { operations: 400, within: 8s, keys: 3 } }
+faults:
+  - { partition: leader, at: 2s..3s, for: 1s..2s }
+  - { crash: any, at: 5s..6s, back-after: 500ms..1s }
+settle: 3s
+runs: 5
+`;
+
+const recorded = [
+  { process: 0, type: "invoke", f: "write", value: 1, time: 1e6 },
+  { process: 0, type: "ok", f: "write", value: 1, time: 3e6 },
+  { process: "nemesis", type: "info", f: "start-partition", value: "n1", time: 4e6 },
+  { process: 1, type: "invoke", f: "write", value: 2, time: 5e6 },
+  { process: 1, type: "ok", f: "write", value: 2, time: 8e6 },
+  { process: 0, type: "invoke", f: "read", value: null, time: 9e6 },
+  { process: 0, type: "ok", f: "read", value: 1, time: 11e6 },
+  { process: "nemesis", type: "info", f: "stop-partition", value: "n1", time: 12e6 },
+  { process: 1, type: "invoke", f: "read", value: null, time: 13e6 },
+  { process: 1, type: "ok", f: "read", value: 2, time: 14e6 },
+]
+  .map((event) => `${JSON.stringify(event)}\n`)
+  .join("");
+
+interface Opened {
+  readonly page: Page;
+  /** How long the page's own thread has worked since it was opened, in ms: waiting for a busy machine does not count. */
+  readonly worked: () => Promise<number>;
+  /** What the console and the network said; nothing is to be said. */
+  readonly complaints: string[];
+}
+
+interface How {
+  readonly dark?: boolean;
+  readonly phone?: boolean;
+  /** What stands behind "#" in the address. */
+  readonly at?: string;
+}
+
+async function open(name: string, how: How = {}): Promise<Opened> {
+  const page = await browser.newPage({
+    viewport: how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 900 },
+    colorScheme: how.dark === true ? "dark" : "light",
+  });
+  const complaints: string[] = [];
+  // What this file does with a canvas is no doing of the page.
+  page.on("console", (message) => {
+    if (!message.text().startsWith("Canvas2D: Multiple readback")) complaints.push(`console: ${message.text()}`);
+  });
+  page.on("pageerror", (error) => complaints.push(`error: ${error.message}`));
+  page.on("request", (request) => {
+    if (request.url().split("#")[0] !== pathToFileURL(pages.get(name)!).href && !request.url().startsWith("data:"))
+      complaints.push(`asked for ${request.url()}`);
+  });
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  const worked = async (): Promise<number> => {
+    const { metrics } = await session.send("Performance.getMetrics");
+    return metrics.find((metric) => metric.name === "TaskDuration")!.value * 1000;
+  };
+  await page.goto(`${pathToFileURL(pages.get(name)!).href}${how.at ?? ""}`);
+  await page.locator("h1").waitFor();
+  if (name !== "suite") await page.locator("canvas[data-window]").first().waitFor();
+  return { page, complaints, worked };
+}
+
+const diagram = (page: Page) => page.locator("#diagram canvas");
+const windowOf = async (page: Page, where = "#diagram"): Promise<[number, number]> => {
+  const [from, to] = (await page.locator(`${where} canvas`).getAttribute("data-window"))!.split(" ").map(Number);
+  return [from!, to!];
+};
+/** Remembers what is drawn. */
+const keep = async (page: Page): Promise<void> => {
+  await settled(page);
+  await page.evaluate(`window.kept = (${pixels})()`);
+};
+/** How many pixels look different now; shades that the eye does not tell apart do not count. */
+const changed = async (page: Page): Promise<number> => {
+  await settled(page);
+  return page.evaluate(`{
+    const now = (${pixels})();
+    now.length === kept.length ? now.reduce((sum, value, i) => sum + (Math.abs(value - kept[i]) > 40 ? 1 : 0), 0) : now.length;
+  }`);
+};
+const pixels = `() => {
+  const canvas = document.querySelector("#diagram canvas");
+  return canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height).data;
+}`;
+/** Where words stand on a canvas: the middle, half the width and height, and the angle. */
+interface Box {
+  readonly text: string;
+  readonly x: number;
+  readonly y: number;
+  readonly w: number;
+  readonly h: number;
+  readonly angle: number;
+}
+/** Pairs of words on a canvas of which one covers the other, by their upright or turned rectangles. */
+const coveredLabels = async (page: Page, where: string): Promise<string[]> => {
+  await settled(page);
+  const boxes = (await page.evaluate(`document.querySelector("${where} canvas")?.labels ?? []`)) as Box[];
+  return boxes.flatMap((a, i) => boxes.slice(i + 1).flatMap((b) => (cornersMeet(a, b) ? [`${a.text} / ${b.text}`] : [])));
+};
+/** Whether a point of one lies in the other: enough for rectangles of words, which are never a cross of two bars without one. */
+function cornersMeet(a: Box, b: Box): boolean {
+  const holds = (box: Box, x: number, y: number): boolean => {
+    const [dx, dy, cos, sin] = [x - box.x, y - box.y, Math.cos(box.angle), Math.sin(box.angle)];
+    return Math.abs(dx * cos + dy * sin) < box.w - 1 && Math.abs(dy * cos - dx * sin) < box.h - 1;
+  };
+  const points = ({ x, y, w, h, angle }: Box): [number, number][] =>
+    [-1, -0.5, 0, 0.5, 1].flatMap((along) =>
+      [-1, 0, 1].map((across): [number, number] => {
+        const [dx, dy] = [w * along, h * across];
+        return [x + dx * Math.cos(angle) - dy * Math.sin(angle), y + dx * Math.sin(angle) + dy * Math.cos(angle)];
+      }),
+    );
+  return points(a).some(([x, y]) => holds(b, x, y)) || points(b).some(([x, y]) => holds(a, x, y));
+}
+const settled = (page: Page): Promise<unknown> =>
+  page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
+
+/** What a page costs its own thread, with the whole run in view. */
+interface PageCost {
+  readonly name: string;
+  readonly openMs: number;
+  /** The median of the steps of a zoom. */
+  readonly zoomMs: number;
+  /** Painted in one step. */
+  readonly shapes: number;
+}
+
+const formatCost = ({ name, openMs, zoomMs, shapes }: PageCost): string =>
+  `${name}: ${openMs.toFixed(0)} ms of work to open; ${zoomMs.toFixed(1)} ms and ${shapes} shapes for each step of the zoom`;
+
+const countShapes = `{
+  window.shapes = 0;
+  const pen = CanvasRenderingContext2D.prototype;
+  for (const name of ["fill", "stroke", "fillRect", "strokeRect", "fillText", "strokeText"]) {
+    const paint = pen[name];
+    pen[name] = function (...args) { window.shapes++; paint.apply(this, args); };
+  }
+}`;
+
+async function measurePage(name: string): Promise<PageCost> {
+  const { page, complaints, worked } = await open(name);
+  await settled(page);
+  const openMs = await worked();
+  await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+  await diagram(page).focus();
+  await settled(page);
+  const zoom = async (key: string): Promise<number> => {
+    const before = await worked();
+    await page.keyboard.press(key);
+    await settled(page);
+    return (await worked()) - before;
+  };
+  const steps: number[] = [];
+  for (let i = 0; i < 21; i++) steps.push(await zoom(i % 2 === 0 ? "+" : "-"));
+  await page.evaluate(countShapes);
+  await zoom("-");
+  const shapes = (await page.evaluate("shapes")) as number;
+  await page.screenshot({ path: join(shots, `whole-${name}.png`) });
+  expect(complaints).toEqual([]);
+  await page.close();
+  return { name, openMs, zoomMs: steps.sort((a, b) => a - b)[10]!, shapes };
+}
+
+describe.skipIf(missing !== undefined)("the pages in chromium", () => {
+  beforeAll(async () => {
+    rmSync(shots, { recursive: true, force: true });
+    mkdirSync(shots, { recursive: true });
+    write();
+    browser = await chromium.launch({ executablePath: executable, args: ["--no-sandbox"] });
+  }, 300_000);
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it.each(examples)("tells why %s failed, in less than 250 kB, and no word covers another", async (name) => {
+    const { page, complaints } = await open(name);
+    expect(await page.locator("header strong").innerText()).toMatch(/is violated\.$/);
+    expect(await page.locator(".steps li").count()).toBeGreaterThan(2);
+    expect(await page.locator(".steps li").last().innerText()).toContain("is violated");
+    for (const part of await page.locator("details.fold").all())
+      await part.evaluate((element) => element.setAttribute("open", ""));
+    await settled(page);
+    for (const where of ["#diagram", "#history"]) {
+      expect(await coveredLabels(page, where)).toEqual([]);
+      if ((await page.locator(`${where} canvas`).count()) === 0) continue;
+      await page.locator(where).getByRole("button", { name: "all", exact: true }).click();
+      expect(await coveredLabels(page, where)).toEqual([]);
+    }
+    await page.evaluate("scrollTo(0, 0)");
+    await page.screenshot({ path: join(shots, `${name}.png`) });
+    expect(complaints).toEqual([]);
+    expect(statSync(pages.get(name)!).size).toBeLessThan(250_000);
+    await page.close();
+  });
+
+  it("shows a step in the diagram, the states and the source, and leaves the story where it is", async () => {
+    const { page } = await open(vote);
+    const step = page.locator(".steps li.fault button").first();
+    const before = await step.boundingBox();
+    await step.click();
+    await settled(page);
+    expect(await step.getAttribute("aria-current")).toBe("step");
+    const at = (await step.locator(".time").innerText()).replace(/\.?0* ms$/, "");
+    expect(await page.locator("#event-title").innerText()).toContain(at);
+    expect(await page.locator("#states-title").innerText()).toContain(at);
+    const [from, to] = await windowOf(page);
+    expect(to).toBeGreaterThan(from);
+    expect(await step.boundingBox()).toEqual(before);
+    await page.locator(".beside button").or(page.locator("#beside button")).first().click();
+    expect(await page.locator("#beside .source .marked").count()).toBe(2);
+    await page.close();
+  });
+
+  it("opens at the moment that its address names, with filter, zoom and followed operation", async () => {
+    const { page } = await open(late);
+    await page.locator(".steps button").nth(1).click();
+    await page.getByText("nodes, messages and events that are shown").click();
+    await page.getByRole("group", { name: "also", exact: true }).getByRole("button", { name: "timers" }).click();
+    await page.locator("#diagram").getByLabel("zoom in").click();
+    await expect
+      .poll(() => page.evaluate("location.hash"), { timeout: 10_000 })
+      .toMatch(/event=\d+.*from=\d+&to=\d+.*without-kind=timers/);
+    await page.waitForTimeout(300);
+    const hash = String(await page.evaluate("location.hash"));
+    const seen = [await page.locator("#event-title").innerText(), await windowOf(page)] as const;
+    const again = await open(late, { at: hash });
+    await settled(again.page);
+    expect(await again.page.locator("#event-title").innerText()).toBe(seen[0]);
+    const [from, to] = await windowOf(again.page);
+    expect(Math.abs(from - seen[1][0]) + Math.abs(to - seen[1][1])).toBeLessThan(2);
+    const chip = again.page.getByRole("group", { name: "also", exact: true }).getByRole("button", { name: "timers" });
+    expect(await chip.getAttribute("aria-pressed")).toBe("false");
+    expect(again.complaints).toEqual([]);
+    await again.page.close();
+    await page.close();
+  });
+
+  it("leads from failure to failure, and back to all", async () => {
+    const { page } = await open(quorum);
+    const ways = page.locator(".ways a");
+    expect(await ways.allInnerTexts()).toEqual(["all reports", "previous failure", "next failure"]);
+    for (const way of await ways.all()) {
+      const address = new URL((await way.getAttribute("href"))!, pathToFileURL(pages.get(quorum)!));
+      expect(existsSync(address)).toBe(true);
+    }
+    await page.close();
+  });
+
+  it("zooms and moves by buttons, keys, wheel and mouse", async () => {
+    const { page } = await open(late);
+    const width = async (): Promise<number> => {
+      await settled(page);
+      const [from, to] = await windowOf(page);
+      return to - from;
+    };
+    const first = await width();
+    await page.locator("#diagram").getByLabel("zoom in").click();
+    const second = await width();
+    expect(second).toBeLessThan(first);
+    await diagram(page).focus();
+    await page.keyboard.press("+");
+    const third = await width();
+    expect(third).toBeLessThan(second);
+    await diagram(page).hover();
+    await page.keyboard.down("Control");
+    await page.mouse.wheel(0, -200);
+    await page.keyboard.up("Control");
+    expect(await width()).toBeLessThan(third);
+    const [before] = await windowOf(page);
+    const box = (await diagram(page).boundingBox())!;
+    await page.mouse.move(box.x + 600, box.y + 100);
+    await page.mouse.down();
+    await page.mouse.move(box.x + 800, box.y + 100, { steps: 4 });
+    await page.mouse.up();
+    await settled(page);
+    expect((await windowOf(page))[0]).toBeLessThan(before);
+    await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+    expect(await width()).toBeGreaterThan(first - 1);
+    await page.close();
+  });
+
+  it("zooms in when two fingers part, and out when they meet", async () => {
+    const { page } = await open(late);
+    const width = async (): Promise<number> => {
+      await settled(page);
+      const [from, to] = await windowOf(page);
+      return to - from;
+    };
+    await diagram(page).scrollIntoViewIfNeeded();
+    const box = (await diagram(page).boundingBox())!;
+    const fingers = await page.context().newCDPSession(page);
+    /** Two fingers, so far left and right of the middle, one place after the other. */
+    const pinch = async (...apart: number[]): Promise<void> => {
+      for (const [i, far] of apart.entries()) {
+        const at = (id: number, x: number): { id: number; x: number; y: number } => ({
+          id,
+          x: box.x + box.width / 2 + x,
+          y: box.y + 100,
+        });
+        const touchPoints = [at(0, -far), at(1, far)];
+        await fingers.send("Input.dispatchTouchEvent", { type: i === 0 ? "touchStart" : "touchMove", touchPoints });
+      }
+      await fingers.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+    };
+    const first = await width();
+    await pinch(60, 90, 130, 180);
+    const second = await width();
+    expect(second).toBeLessThan(first * 0.6);
+    await pinch(180, 130, 90, 60);
+    expect(await width()).toBeGreaterThan(second * 1.5);
+    await page.close();
+  });
+
+  it("leaves out nodes, messages and kinds of events, and shows them again", async () => {
+    const { page } = await open(quorum);
+    await page.getByText("nodes, messages and events that are shown").click();
+    await keep(page);
+    for (const [group, chip] of [
+      ["messages", /^AppendEntries \d/],
+      ["nodes", /^n1$/],
+      ["also", /^timers$/],
+    ] as const) {
+      const button = page.getByRole("group", { name: group, exact: true }).getByRole("button", { name: chip });
+      await button.click();
+      expect(await button.getAttribute("aria-pressed")).toBe("false");
+      expect(await changed(page)).toBeGreaterThan(50);
+      await page.getByRole("button", { name: "all of it" }).click();
+      expect(await changed(page)).toBe(0);
+    }
+    await page.close();
+  });
+
+  it("steps through the story and the events, by buttons and keys, and marks what changed", async () => {
+    const { page } = await open(vote);
+    await page.locator(".steps button").first().click();
+    const title = page.locator("#event-title");
+    const at = await title.innerText();
+    await page.getByRole("button", { name: "next step of the story" }).click();
+    expect(await title.innerText()).not.toBe(at);
+    await diagram(page).focus();
+    let marked = 0;
+    for (let i = 0; i < 40 && marked === 0; i++) {
+      await page.keyboard.press("ArrowRight");
+      marked = await page.locator(".states .changed").count();
+    }
+    expect(marked).toBeGreaterThan(0);
+    expect(await page.locator(".states .changed del").first().innerText()).not.toBe("");
+    await page.keyboard.press("[");
+    await page.screenshot({ path: join(shots, "step.png") });
+    await page.close();
+  });
+
+  it("shows contents under the pointer, pins an event by a click, and lights up what it has to do with", async () => {
+    const { page } = await open(vote);
+    await diagram(page).scrollIntoViewIfNeeded();
+    await keep(page);
+    const box = (await diagram(page).boundingBox())!;
+    // Along the lanes there is always something.
+    let found = false;
+    for (let x = 60; x < box.width && !found; x += 4) {
+      await page.mouse.move(box.x + x, box.y + box.height * 0.45);
+      found = (await page.locator(".tip").count()) > 0;
+      if (found) await page.mouse.click(box.x + x, box.y + box.height * 0.45);
+    }
+    expect(found).toBe(true);
+    expect(await page.locator("#event-title").innerText()).toContain("pinned");
+    expect(await changed(page)).toBeGreaterThan(50);
+    await page.screenshot({ path: join(shots, "pinned.png") });
+    await diagram(page).focus();
+    await page.keyboard.press("Escape");
+    expect(await page.locator("#event-title").innerText()).not.toContain("pinned");
+    await page.close();
+  });
+
+  it("copies the command and the scenario", async () => {
+    const { page } = await open(figure8);
+    const command = page.getByLabel("replay this run", { exact: true });
+    await page.getByRole("button", { name: "copy: replay this run" }).click();
+    expect(await command.inputValue()).toMatch(/^npx seedquake replay \S+counterexample\.yaml$/);
+    await expect.poll(() => page.getByRole("button", { name: "copy: replay this run" }).innerText()).toMatch(/copied|selected/);
+    expect(await page.evaluate("getSelection().toString() || document.activeElement.value")).toBeTruthy();
+    await page.getByText("This run", { exact: true }).click();
+    expect(await page.getByLabel("the scenario", { exact: true }).inputValue()).toContain("format: 1");
+    await page.close();
+  });
+
+  it("follows one operation through the cluster", async () => {
+    const { page } = await open(figure8);
+    await page.getByRole("heading", { name: "Follow one operation" }).click();
+    await keep(page);
+    await page.locator("#follow select").selectOption({ index: 1 });
+    expect(await page.locator("#follow p").first().innerText()).toMatch(/\d+ messages, \d+ disk writes/);
+    expect(await page.locator(".followed li").count()).toBeGreaterThan(4);
+    expect(await changed(page)).toBeGreaterThan(50);
+    await page.locator("#diagram").screenshot({ path: join(shots, "followed.png") });
+    await expect.poll(() => page.evaluate("location.hash")).toContain("operation=");
+    await page.close();
+  });
+
+  it("draws the history with what no order explains", async () => {
+    const { page } = await open(late);
+    await page.getByRole("button", { name: "what cannot be explained" }).click();
+    expect(await page.locator("#history .panel").innerText()).toContain("no order explains its answer");
+    await page.locator("#history").screenshot({ path: join(shots, "history.png") });
+    await page.close();
+  });
+
+  it("draws a recorded history with its nemesis's lines, and leaves out what it does not have", async () => {
+    const { page, complaints } = await open("recorded");
+    expect(await page.locator("h1").innerText()).toContain("not linearizable");
+    for (const absent of ["#story", "#diagram", "#follow"]) expect(await page.locator(absent).count()).toBe(0);
+    await page.screenshot({ path: join(shots, "recorded.png"), fullPage: true });
+    expect(complaints).toEqual([]);
+    await page.close();
+  });
+
+  it("lists a suite, searches it, and leads to each failure", async () => {
+    const { page, complaints } = await open("suite");
+    expect(await page.locator(".suite tbody tr").count()).toBe(examples.length);
+    expect(await page.locator("h2").first().innerText()).toMatch(/^raft \d+ as expected$/);
+    expect(await page.locator("#others li").count()).toBe(1);
+    await page.getByLabel("search").fill("figure-8");
+    expect(await page.locator(".suite tbody tr").count()).toBe(1);
+    await page.screenshot({ path: join(shots, "suite.png"), fullPage: true });
+    const link = await page.locator(".failure a").first().getAttribute("href");
+    expect(existsSync(join(folder, "reports", link!))).toBe(true);
+    expect(complaints).toEqual([]);
+    await page.close();
+  });
+
+  it("is dark where the system is, or where the reader says so", async () => {
+    const background = (page: Page): Promise<string> => page.evaluate("getComputedStyle(document.body).backgroundColor");
+    const { page } = await open(truncation, { dark: true });
+    const dark = await background(page);
+    await page.screenshot({ path: join(shots, "dark.png"), fullPage: true });
+    await page.getByLabel("colours").selectOption("light");
+    const light = await background(page);
+    expect(light).not.toBe(dark);
+    await page.getByLabel("colours").selectOption("dark");
+    expect(await background(page)).toBe(dark);
+    await page.close();
+  });
+
+  it.each([quorum, "suite", "recorded"])("fits a phone: %s", async (name) => {
+    const { page } = await open(name, { phone: true });
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(390);
+    await page.screenshot({ path: join(shots, `phone-${name}.png`), fullPage: true });
+    await page.close();
+  });
+
+  it.each([late, "suite"])("has a name for everything that can be pressed or chosen: %s", async (name) => {
+    const { page } = await open(name);
+    const nameless = await page.evaluate(`[...document.querySelectorAll("button, select, input, textarea, a, canvas")]
+      .filter((one) => !(one.getAttribute("aria-label") || one.textContent?.trim() || one.labels?.length))
+      .map((one) => one.outerHTML.slice(0, 120))`);
+    expect(nameless).toEqual([]);
+    await page.close();
+  });
+
+  it("draws more than 10,000 events with fewer shapes than events, for little more work than a short run takes", async () => {
+    const short = await measurePage(quorum);
+    const long = await measurePage("long");
+    const figures = [short, long].map(formatCost).join("\n");
+    console.log(figures);
+    writeFileSync(join(shots, "measures.txt"), `${figures}\n`);
+    expect(long.shapes).toBeGreaterThan(short.shapes);
+    expect(long.shapes).toBeLessThan(10_000);
+    // Milliseconds depend on the machine, so the long run is compared with the short one.
+    expect(long.openMs / short.openMs).toBeLessThan(5);
+    expect(long.zoomMs / short.zoomMs).toBeLessThan(4);
+  });
+});

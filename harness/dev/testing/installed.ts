@@ -1,0 +1,200 @@
+/** What a new user gets: the package, packed, installed in an empty folder by `seedquake init`, and used. `npm run test:package`. */
+
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, posix } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { entries } from "../build/entries.ts";
+import { protocolExample } from "./examples-in-docs.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const folder = mkdtempSync(join(tmpdir(), "seedquake-package-"));
+const project = join(folder, "first steps");
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const env: Record<string, string | undefined> = { ...process.env, NO_COLOR: "1" };
+// Nothing of the test run that this one is started from; what leads to the registry stays.
+const ours = /^(?:npm_(?!config_)|npm_config_local_prefix$|INIT_CWD$|VITEST|TEST$|NODE_ENV$|FORCE_COLOR$|SEEDQUAKE_)/;
+for (const name of Object.keys(env)) if (ours.test(name)) delete env[name];
+
+function type(cwd: string, command: string, ...args: string[]): { status: number | null; out: string } {
+  const shell = process.platform === "win32";
+  const { status, stdout, stderr } = spawnSync(command, args, { cwd, encoding: "utf8", env, shell });
+  return { status, out: `${stdout}${stderr}` };
+}
+
+/** Why nothing could be fetched; undefined when it could. */
+const unreachable = /\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ENETUNREACH|ENOTCACHED|ERR_SOCKET_TIMEOUT)\b/;
+
+describe("the package", () => {
+  const { out } = type(root, "npm", "pack", "--ignore-scripts", "--json", "--pack-destination", folder);
+  const [packed] = JSON.parse(out.slice(out.indexOf("["), out.lastIndexOf("]") + 1)) as {
+    readonly filename: string;
+    readonly size: number;
+    readonly files: readonly { readonly path: string }[];
+  }[];
+  const files = packed!.files.map(({ path }) => path);
+
+  it("holds what it needs, and neither tests nor tools", () => {
+    for (const path of [
+      "README.md",
+      "LICENSE",
+      "schema.json",
+      "scenarios/README.md",
+      "CHANGELOG.md",
+      ...entries.map(({ file }) => file),
+      "dist/harness/index.d.ts",
+      "dist/summary.schema.json",
+    ])
+      expect(files).toContain(path);
+    const template = files.filter((path) => path.startsWith("dist/harness/cli/init/template/"));
+    expect(template).toContain("dist/harness/cli/init/template/scenarios/mirror.test.ts");
+    const rest = files.filter((path) => !template.includes(path));
+    expect(rest.filter((path) => /\.test\.|\/testing\/|\/bench\/|vitest\.config|tsbuildinfo|^harness\//.test(path))).toEqual([]);
+  });
+
+  it("is smaller than 3 MB, and has its code once and no source maps", () => {
+    expect(packed!.size).toBeLessThan(3_000_000);
+    const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
+    const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/worlds/app/define.js", "harness/report/page/page.js"];
+    others.push(...["client", "preload", "supervisor"].map((name) => `bundle/live-${name}.cjs`));
+    expect(code.sort()).toEqual([...entries.map(({ file }) => file), ...others.map((path) => `dist/${path}`)].sort());
+  });
+
+  it("has the licence of every package in its bundles", () => {
+    expect(files).toContain("dist/THIRD-PARTY-NOTICES.txt");
+    const notices = readFileSync(join(root, "dist/THIRD-PARTY-NOTICES.txt"), "utf8").split(/\n-{80}\n\n/);
+    // Found without the build's help: esbuild names each file in a comment. The page's script has no comments.
+    const named = readFileSync(join(root, "dist/bundle/seedquake.js"), "utf8").matchAll(
+      /^\/\/ .*node_modules\/((?:@[^/]+\/)?[^/]+)\//gm,
+    );
+    const bundled = new Set(["preact", ...[...named].map(([, name]) => name!)]);
+    expect(bundled).toContain("zod");
+    for (const name of bundled)
+      expect(
+        notices.find((notice) => notice.startsWith(`${name} `)),
+        name,
+      ).toMatch(/copyright/i);
+  });
+
+  it("has every file that its pages link to", () => {
+    const dead = files
+      .filter((path) => path.endsWith(".md") && !path.includes("/template/"))
+      .flatMap((page) => {
+        const prose = readFileSync(join(root, page), "utf8")
+          .replaceAll(/^```.*?^```/gms, "")
+          .replaceAll(/`[^`\n]*`/g, "");
+        return [...prose.matchAll(/(?:\]\(|<img[^>]* src=")(?![a-z]+:|#)([^)#"\s]+)/g)]
+          .map(([, link]) => posix.join(posix.dirname(page), link!).replace(/\/$/, ""))
+          .filter((target) => !files.some((path) => path === target || path.startsWith(`${target}/`)))
+          .map((target) => `${page} links to ${target}`);
+      });
+    expect(dead).toEqual([]);
+  });
+
+  describe("installed by init in an empty folder", () => {
+    let missing: string | undefined;
+
+    beforeAll(() => {
+      const tarball = join(folder, packed!.filename);
+      const init = type(folder, process.execPath, join(root, "dist/harness/cli.js"), "init", "first steps", "--package", tarball);
+      expect(init).toMatchObject({ status: 0 });
+      const install = type(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund");
+      missing = install.status === 0 ? undefined : unreachable.exec(install.out)?.[0];
+      if (missing !== undefined) console.warn(`skipped: ${why()}`);
+      else expect(install).toMatchObject({ status: 0 });
+    }, 600_000);
+
+    const why = (): string => `npm could not reach its registry (${missing}), so nothing was installed`;
+
+    const promise = (name: string, check: () => void): void =>
+      it(name, (test) => {
+        if (missing !== undefined) test.skip(why()); // And says why.
+        check();
+      });
+
+    promise("runs its scenario: the right protocol holds, the wrong ones are found", () => {
+      const { status, out } = type(project, "npx", "seedquake", "run");
+      expect([status, out]).toEqual([0, expect.stringContaining("3 scenarios: 3 as expected")]);
+    });
+
+    promise("repeats what its README says", () => {
+      const [, command] = /(npx seedquake replay .*)/.exec(readFileSync(join(project, "README.md"), "utf8"))!;
+      const [first, ...args] = command!.split(" ");
+      const { status, out } = type(project, first!, ...args);
+      expect([status, out]).toEqual([0, expect.stringContaining("acknowledged is everywhere is violated")]);
+      expect(out).toContain("the digest matches");
+    });
+
+    promise("passes its tests and its types", () => {
+      expect(type(project, "npm", "test")).toMatchObject({ status: 0 });
+      expect(type(project, "npm", "run", "types")).toMatchObject({ status: 0 });
+    });
+
+    promise("has every entry point, with types that are complete", () => {
+      const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { readonly exports: object };
+      const names = Object.keys(exports).map((path) => posix.join("seedquake", path));
+      const modules = names.filter((name) => !name.endsWith(".json"));
+      // The template's own tests import seedquake/vitest, which loads only inside vitest.
+      const loads = names
+        .filter((name) => name !== "seedquake/vitest")
+        .map((name) => (modules.includes(name) ? `await import("${name}");` : `require("${name}");`));
+      writeFileSync(
+        join(project, "loads.mjs"),
+        `import { createRequire } from "node:module";\nconst require = createRequire(import.meta.url);\n${loads.join("\n")}`,
+      );
+      expect(type(project, process.execPath, "loads.mjs")).toMatchObject({ status: 0 });
+
+      writeFileSync(join(project, "entries.mts"), modules.map((name, i) => `export * as entry${i} from "${name}";`).join("\n"));
+      const compilerOptions = { strict: true, noEmit: true, module: "nodenext", types: ["node"], skipLibCheck: false };
+      writeFileSync(join(project, "entries.json"), JSON.stringify({ compilerOptions, files: ["entries.mts"] }));
+      const { out } = type(project, "npx", "tsc", "-p", "entries.json", "--listFiles");
+      expect(out).toContain("seedquake/dist/harness/protocol.d.ts");
+      // Mistakes in the declarations of other packages are not ours.
+      expect(out.split("\n").filter((line) => /error TS/.test(line) && !/^node_modules\/(?!seedquake\/)/.test(line))).toEqual([]);
+      for (const file of ["loads.mjs", "entries.mts", "entries.json"]) rmSync(join(project, file));
+    });
+
+    promise("hosts an app, finds its bug, and writes a page about it", () => {
+      const scenario = "node_modules/seedquake/scenarios/apps/counter";
+      cpSync(join(project, scenario), join(project, "counter"), { recursive: true });
+      const { status, out } = type(
+        project,
+        "npx",
+        "seedquake",
+        "run",
+        "counter/counter.yaml",
+        "--case",
+        "not-synced",
+        "--out",
+        "counter/reports",
+      );
+      expect([status, out]).toEqual([0, expect.stringContaining("1 as expected")]);
+      expect(readFileSync(join(project, "counter/reports/index.html"), "utf8")).toContain("<script");
+      rmSync(join(project, "counter"), { recursive: true });
+    });
+
+    promise("finds the schema where its scenario says it is", () => {
+      const scenario = join(project, "scenarios", "mirror.yaml");
+      const [, path] = /\$schema=(\S+)/.exec(readFileSync(scenario, "utf8"))!;
+      expect(JSON.parse(readFileSync(join(dirname(scenario), path!), "utf8"))).toMatchObject({ title: "seedquake scenario" });
+    });
+
+    promise("takes the protocol of docs/writing-a-protocol.md, types and all, and finds its bug", () => {
+      const { code, scenario } = protocolExample();
+      writeFileSync(join(project, "scenarios", "tickets.ts"), code);
+      writeFileSync(join(project, "scenarios", "tickets.yaml"), scenario);
+      expect(type(project, "npm", "run", "types")).toMatchObject({ status: 0 });
+      const { status, out } = type(project, "npx", "seedquake", "run", "scenarios/tickets.yaml");
+      expect([status, out]).toEqual([1, expect.stringContaining("unique numbers is violated")]);
+    });
+
+    promise("makes further projects by itself", () => {
+      expect(type(project, "npx", "seedquake", "init", "../second")).toMatchObject({ status: 0 });
+      const second = join(folder, "second");
+      expect(readdirSync(join(second, "vendor"))).toEqual([packed!.filename]);
+      expect(existsSync(join(second, ".github", "workflows", "ci.yml"))).toBe(true);
+    });
+  });
+});

@@ -1,0 +1,32 @@
+/**
+ * The digest of a run of every scenario file. A change here breaks somebody's saved seed, so it is made knowingly: SEEDQUAKE_UPDATE=1
+ * rewrites the digests.
+ */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { catalogueFor, findScenarioFiles, inOrder, readAny } from "../../campaign/project/load.ts";
+import { prepare } from "../../run/prepare.ts";
+import { runOnce } from "../../run/simulate.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const released = join(import.meta.dirname, "released");
+const registry = new URL("../../../protocols/index.ts", import.meta.url).href;
+// Apps and programs came later, and have tests of their own.
+const files = findScenarioFiles([join(root, "scenarios")]).filter((file) => !/scenarios\/(?:apps|live|maelstrom)\//.test(file));
+const catalogue = await catalogueFor(registry, files);
+
+describe("a seed is a seed", () => {
+  it("runs every scenario file as it was pinned", () => {
+    const pins = join(released, "digests.json");
+    const digests: Record<string, string> = {};
+    for (const file of inOrder(files)) {
+      // Its first case: the failures of the others are pinned by their counterexamples.
+      const [scenario] = readAny(file, catalogue);
+      digests[file.slice(file.lastIndexOf("scenarios/"))] = runOnce(prepare(scenario!, catalogue), 1).digest;
+    }
+    if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(pins, `${JSON.stringify(digests, null, 2)}\n`);
+    expect(digests).toEqual(JSON.parse(readFileSync(pins, "utf8")));
+  }, 600_000);
+});

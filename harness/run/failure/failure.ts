@@ -1,0 +1,145 @@
+/** Turns a failing run into a failure: shrunk, traced and explained, with everything that its report draws. */
+
+import { alertsCheck } from "../../alerts/monitoring/settings.ts";
+import { asExplicit, type Catalogue } from "../../scenario/index.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import { prepare } from "../prepare.ts";
+import { asCounterexample, type Prepared } from "../prepared.ts";
+import type { Run, TracedRun, Violation } from "../run.ts";
+import { rootSeed } from "../seeds.ts";
+import { runTraced, tracedOf } from "../simulate.ts";
+import { stoppable } from "../stoppable.ts";
+import { withNearest } from "./nearest.ts";
+import { type Need, necessity } from "./necessity.ts";
+import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
+import { phase } from "./sharing.ts";
+import type { Watch } from "./shrink/search.ts";
+import { type Sizes, shrink, sizes } from "./shrink/shrink.ts";
+import { signature } from "./signature.ts";
+import { violationShape } from "./violation-shape.ts";
+
+/** One failure of a campaign, shrunk. */
+export interface Failure {
+  readonly seed: number;
+  /** Digest of the run of that seed as it was found, before anything was taken away. */
+  readonly foundDigest: string;
+  readonly violation: Violation;
+  /** The explicit scenario (format 1) that replays it: the minimal one, or the original plan when shrinking was off. */
+  readonly scenario: Scenario;
+  readonly run: TracedRun;
+  readonly before: Sizes;
+  readonly after: Sizes;
+  /** Runs that shrinking took, and whether it came to its end (1-minimal) or its budget ran out. */
+  readonly shrinkRuns: number;
+  readonly minimal: boolean;
+  /** Whether the budget ended the search for fewer parts: no single one can go where `minimal` is true, and several together may. */
+  readonly cutShort?: boolean;
+  /** What becomes of the violation without each part that is left; absent when nothing was taken away. */
+  readonly necessity?: readonly Need[];
+  /** From when on it was lost; absent when nothing was taken away, or nothing led to it. */
+  readonly noReturn?: NoReturn;
+  /** Equal for failures that are the same bug, as far as their stories tell. */
+  readonly signature: string;
+  /** Other seeds of this campaign with the same bug, ascending; the lowest thousand. */
+  readonly otherSeeds: readonly number[];
+  /** How many more there are. */
+  readonly moreSeeds?: number;
+}
+
+export interface FailureTask {
+  readonly kind: "failure";
+  readonly scenario: Scenario;
+  readonly run: Run;
+  /** Runs that shrinking may take; 0 leaves the plan as it is. */
+  readonly budget: number;
+  /** How many futures are played from each side of the point of no return, instead of the usual number. */
+  readonly futures?: number | undefined;
+  /** Shrinking ends at this time, in ms since 1970. */
+  readonly untilMs?: number | undefined;
+}
+
+export type FailureAnalysis = Pick<Failure, "necessity" | "noReturn">;
+export type FoundFailure = Omit<Failure, "otherSeeds">;
+
+export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureTask, watch: Watch): FoundFailure {
+  const { run, budget, futures } = task;
+  const violation = run.violation!;
+  // What is not repeatable, or happened after the run, cannot be searched for.
+  if (budget === 0 || violation.check === "determinism" || violation.check === "async") {
+    const plan = prepared.plan(run.seed);
+    const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
+    const scenario = asCounterexample(prepared, explicit, violation);
+    const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
+    return asFound(run, scenario, traced);
+  }
+  const small = phase(() => shrink(prepared, catalogue, run.seed, run, budget, watch));
+  const left = prepare(small.scenario, catalogue);
+  const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));
+  if (traced.digest !== small.run.digest)
+    throw new Error(`the shrunk run of seed ${run.seed} gave different digests with and without a trace`);
+  return {
+    seed: run.seed,
+    foundDigest: run.digest,
+    violation: traced.violation!,
+    scenario: small.scenario,
+    run: stoppable(watch.interrupted, () => withNearest(left, traced)) ?? traced,
+    before: small.before,
+    after: small.after,
+    shrinkRuns: small.runs,
+    minimal: small.minimal,
+    cutShort: small.cutShort,
+    // After an interrupt the failure is reported as it is, without further runs.
+    ...stoppable(watch.interrupted, () => why(left, catalogue, traced, futures)),
+    signature: signature(small.scenario, traced),
+  };
+}
+
+/** A failure from which nothing was taken away. `scenario` is the explicit one of `traced`. */
+export function asFound(run: Run, scenario: Scenario, traced: TracedRun): FoundFailure {
+  const violation = run.violation!;
+  const size = sizes(scenario, traced.plan, run);
+  return {
+    seed: run.seed,
+    foundDigest: run.digest,
+    violation,
+    scenario,
+    run: traced,
+    before: size,
+    after: size,
+    shrinkRuns: 0,
+    minimal: false,
+    signature: violationShape(violation),
+  };
+}
+
+/** `traced` is the run of this prepared explicit scenario; without a violation, or if it does not repeat, there is nothing to say. */
+export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun, futures: number | undefined): FailureAnalysis {
+  if (traced.violation === undefined || !prepared.world.repeats) return {};
+  // An alert goes wrong over minutes of traffic: no single operation or moment decides it.
+  if (traced.violation.check === alertsCheck) return {};
+  const { operations, faults } = prepared.plan(traced.seed);
+  // Where nothing is left, nothing decided it: it fails always.
+  const isBare = operations.length === 0 && faults.length === 0;
+  const usual = prepared.world.runs === "app" ? futuresOfApps : fewFutures;
+  // Judging one future of a scripted run takes many runs, so those are played only on request.
+  const lost =
+    isBare || (prepared.workload.script !== undefined && futures === undefined)
+      ? undefined
+      : noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures));
+  return {
+    necessity: phase(() => necessity(prepared, catalogue, traced.violation!)),
+    ...(lost === undefined ? {} : { noReturn: lost }),
+  };
+}
+
+/** A seed's run with everything that its report draws. */
+export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number): TracedRun {
+  return withNearest(prepared, withCorrectRun(prepared, catalogue, runTraced(prepared, seed)));
+}
+
+/** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */
+function withCorrectRun(prepared: Prepared, catalogue: Catalogue, run: TracedRun): TracedRun {
+  const { mutant, mutation, ...right } = prepared.scenario;
+  if (run.violation === undefined || (mutant ?? mutation) === undefined || !prepared.world.repeats) return run;
+  return { ...run, correct: runTraced(prepare(right, catalogue), run.seed, { plan: run.plan }) };
+}

@@ -1,0 +1,85 @@
+/** When a seed does not repeat: the first event that differs between two runs of it, what led to it, and what was touched from outside. */
+
+import type { NodeState, TraceRecord } from "../../sim/model/trace.ts";
+import { formatUs } from "../../text/units.ts";
+import type { Prepared } from "../prepared.ts";
+import type { Run } from "../run.ts";
+import { runTraced } from "../simulate.ts";
+import { difference } from "./diff.ts";
+import { recordOutsideReads } from "./nondeterminism-probe.ts";
+
+/**
+ * Runs the seed twice with its trace, and describes the first difference. If there is none, it runs the seed again after some neighbouring
+ * seeds, because what one run leaves behind may only matter to another seed. Undefined when no difference is found.
+ */
+export function describeDivergence(prepared: Prepared, seed: number): string | undefined {
+  const { result, touched } = recordOutsideReads(() => {
+    const [one, other] = [runTraced(prepared, seed), runTraced(prepared, seed)];
+    if (one.digest !== other.digest) return { one, other };
+    for (const neighbour of [seed - 1, seed + 1, seed + 2]) {
+      if (neighbour < 0) continue;
+      runTraced(prepared, neighbour);
+      const third = runTraced(prepared, seed);
+      if (third.digest !== other.digest) return { one: other, other: third, after: neighbour };
+    }
+    return undefined;
+  });
+  if (result === undefined) return undefined;
+  const { one, other, after } = result;
+  const found = difference(one.trace, other.trace);
+  if (found === undefined) return undefined;
+  const { same, left, right } = found;
+  const [cause] = left === undefined ? found.causes.right : found.causes.left;
+  return [
+    ...(after === undefined ? [] : [`It differs when seed ${after} has run before it.`]),
+    `The first difference is event ${same + 1}: ${left === undefined ? "nothing" : formatRecord(left)}, the second time ${right === undefined ? "nothing" : formatRecord(right)}.`,
+    ...(cause === undefined ? [] : [`It was caused by ${formatRecord(cause)}.`]),
+    ...stateBefore(one.states, other.states, left?.n ?? right!.n),
+    touched.length === 0
+      ? "No read of anything outside the run was detected, so look for a variable at module level."
+      : `The code reads something outside the run: ${touched.slice(0, 5).join(", ")}${touched.length > 5 ? ` and ${touched.length - 5} more` : ""}.`,
+  ].join(" ");
+}
+
+/** The first field of a node that had another value before anything could be seen of it. */
+function stateBefore(one: readonly NodeState[], other: readonly NodeState[], n: number): string[] {
+  for (const [i, state] of one.entries()) {
+    if (state.n > n) return [];
+    const twin = other[i];
+    if (twin === undefined || twin.node !== state.node) return [];
+    const field = Object.keys(state.changed).find((key) => text(state.changed[key]) !== text(twin.changed[key]));
+    if (field === undefined) continue;
+    const values = [state, twin].map(({ changed }) => text(changed[field]).slice(0, 80));
+    return [`The first field that differs is ${state.node}'s "${field}": ${values.join(", the second time ")}.`];
+  }
+  return [];
+}
+
+function text(value: unknown): string {
+  return JSON.stringify(value, (_key, inner: unknown) => (typeof inner === "bigint" ? `${inner}n` : inner)) ?? "nothing";
+}
+
+function formatRecord({ n: _n, atUs, node, cause: _cause, kind, ...rest }: TraceRecord): string {
+  const details = Object.values(rest)
+    .map((value) => (typeof value === "string" ? value : text(value)))
+    .join(" ");
+  return `${kind}${node === "" ? "" : ` at ${node}`} (${formatUs(atUs)}${details === "" ? "" : `: ${details.slice(0, 160)}`})`;
+}
+
+/** The run, or the news that it cannot be repeated. */
+export function checkRepetition(prepared: Prepared, first: Run, second: Run): Run {
+  if (first.digest === second.digest) return first;
+  const where = describeDivergence(prepared, first.seed);
+  return {
+    ...first,
+    verdict: "invalid",
+    violation: {
+      family: "contract",
+      check: "determinism",
+      sentence: `seed ${first.seed} gave a different run when it was repeated in the same process. ${where ?? "Look for a variable at module level, and for values that come from outside the run."}`,
+      code: "determinism",
+      data: { seed: first.seed, digest: first.digest, other: second.digest },
+      atUs: first.virtualUs,
+    },
+  };
+}

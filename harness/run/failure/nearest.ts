@@ -1,0 +1,41 @@
+/** The run that is nearest to a failing run of an app and passes. What differs between the two is often the cause. */
+
+import type { Prepared } from "../prepared.ts";
+import type { NearestRun, TracedRun } from "../run.ts";
+import { runOnce, runTraced } from "../simulate.ts";
+import { type Candidate, preparedFor } from "./shrink/search.ts";
+
+/** Of each kind of change, so that a run that was not shrunk costs no more than a few others. */
+const mostTried = 3;
+
+/** `run` is the failing run of this prepared explicit scenario. Smaller changes are tried first. */
+export function withNearest(prepared: Prepared, run: TracedRun): TracedRun {
+  const { scenario, world } = prepared;
+  if (run.violation === undefined || world.runs !== "app" || !world.repeats || scenario.explicit === undefined) return run;
+  const { plan, seed } = scenario.explicit;
+  const whole: Candidate = { scenario, plan, networkSeed: seed };
+  const withPlan = (part: Partial<typeof plan>): Candidate => ({ ...whole, plan: { ...plan, ...part } });
+  const faults = plan.faults.filter(({ fault }) => fault !== "bias");
+  // A single client performs one operation after the other.
+  const client = scenario.clients[0]!;
+  const alone = {
+    ...withPlan({ operations: plan.operations.map((operation) => ({ ...operation, client })) }),
+    scenario: { ...scenario, clients: [client] },
+  };
+  const changes: readonly (readonly [NearestRun["change"], Candidate])[] = [
+    ...faults
+      .slice(-mostTried)
+      .reverse()
+      .map(
+        ({ id }) => [{ kind: "without-fault", id }, withPlan({ faults: plan.faults.filter((one) => one.id !== id) })] as const,
+      ),
+    ...(faults.length === 0 && scenario.clients.length > 1 ? [[{ kind: "apart" }, alone] as const] : []),
+    ...Array.from({ length: mostTried }, (_, i) => [{ kind: "delays" }, { ...whole, networkSeed: seed + i + 1 }] as const),
+  ];
+  for (const [change, candidate] of changes) {
+    const other = preparedFor(prepared, candidate);
+    if (runOnce(other, candidate.networkSeed).verdict !== "valid") continue;
+    return { ...run, nearest: { change, run: runTraced(other, candidate.networkSeed) } };
+  }
+  return run;
+}

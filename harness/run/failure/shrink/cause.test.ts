@@ -1,0 +1,55 @@
+/** Shrinking keeps the cause of a failure. */
+
+import { expect, it } from "vitest";
+import { faults } from "../../../faults/index.ts";
+import type { Context, Node, Protocol } from "../../../protocol.ts";
+import { loadScenario } from "../../../scenario/index.ts";
+import { workloads } from "../../../workloads/index.ts";
+import { prepare } from "../../prepare.ts";
+import { shrink } from "./shrink.ts";
+import { firstFailure } from "./testing/shrunk.ts";
+
+/** Shrinks the first failure of three servers that crash once. `answers`: whether a server answers a request. */
+function shrunk(answers: (ctx: Context, hasRestarted: boolean) => boolean): ReturnType<typeof shrink> {
+  const create = (ctx: Context): Node => ({
+    onStart() {
+      ctx.disk.write("starts", Number(ctx.disk.read("starts") ?? 0) + 1);
+      ctx.disk.sync();
+    },
+    onMessage() {},
+    onRequest(request) {
+      if (answers(ctx, ctx.disk.read("starts") !== 1)) ctx.reply(request, null);
+    },
+  });
+  const toy: Protocol = {
+    ...{ name: "toy", description: "", paper: "", transport: "datagram", workloads: ["register"], invariants: [], mutants: [] },
+    roles: [{ name: "server", default: 3, min: 1 }],
+    client: { target: "any", tryMs: 100, timeoutMs: 200, retry: false },
+    tolerates: () => ({ wiped: 0 }),
+    create,
+  };
+  const catalogue = { protocols: [toy], workloads, faults };
+  const crashes = ["n1", "n2", "n3"].map((node) => `{ name: ${node}-down, crash: ${node}, at: 100ms, back-after: 10ms }`);
+  const text = `protocol: toy\nstrategy: random\nclients: 1\nsettle: 1s\nworkload: { register: { operations: 2, within: 1s, mix: { read: 1 } } }\nfaults: [${crashes}]`;
+  const prepared = prepare({ ...loadScenario(text, "toy.yaml", catalogue), check: [] }, catalogue);
+  const failed = firstFailure(prepared);
+  return shrink(prepared, catalogue, failed.seed, failed);
+}
+
+it("keeps the crash that a failure needs, although a cluster of one fails without it", () => {
+  const { after } = shrunk((ctx, hasRestarted) => ctx.peers.length > 0 && !hasRestarted);
+  expect(after).toMatchObject({ nodes: 2, faults: 1 });
+});
+
+it("goes down to one server where that has the same cause", () => {
+  expect(shrunk((_ctx, hasRestarted) => !hasRestarted).after).toMatchObject({ nodes: 1, faults: 1 });
+});
+
+it("does not trade one error for another", () => {
+  const { run } = shrunk((ctx, hasRestarted) => {
+    if (ctx.peers.length < 2) throw new RangeError("too few peers");
+    if (hasRestarted) throw new TypeError("no state");
+    return true;
+  });
+  expect(run.violation?.sentence).toContain("no state");
+});

@@ -1,0 +1,251 @@
+/**
+ * The order of the steps of shrinking: large cuts first, then single parts, then other ways to fail, then times. At the end, every part is
+ * shown to be needed.
+ */
+
+import type { PlannedFault } from "../../../faults/fault.ts";
+import { fewerServers, removeClients, removeServers } from "./cluster.ts";
+import { leap } from "./leaps.ts";
+import { type List, reduceList, removeChunks, removeIrrelevantParts, removePairs, removeSingleParts } from "./lists.ts";
+import { removeNoise, replaceNoiseWithFaults } from "./noise.ts";
+import type { Candidate, Place, Search } from "./search.ts";
+import { mergeFaults, resetOptions, simplerFaults, simplerOperations, triggerFaultsEarlier, widenFaults } from "./simpler.ts";
+import { moveFaultsEarlier, pinCrashes, pinNumberedCrashes, pinTimes, removeIdleTime, tidyTimes } from "./times.ts";
+
+/** A plan up to this size is short enough: other seeds are not searched for a shorter one. */
+const short = { operations: 3, faults: 2 } as const;
+/** With more parts than this, restarting works better than escaping the local minimum. */
+const many = 10;
+/** A restart is abandoned if its large cuts leave more than this multiple of the best candidate's parts. */
+const hopeless = 2;
+/** The number of rounds of leaps, and the number of consecutive rejected leaps that ends a round. */
+const [leapRounds, maxRejectedLeaps] = [6, 80] as const;
+/** How many other seeds to try: for the whole plan, and for the reduced plan on a calm network. */
+const [firstNetworkSeeds, otherNetworkSeeds] = [16, 12] as const;
+/** How many other seeds to try for other changes. A reduced plan that passes with its own seed rarely fails with another. */
+const fewNetworkSeeds = 3;
+/** The number of runs with other seeds for one pass that tries to remove each part. */
+const partNetworkSeeds = 100;
+/** The event budget for finding a seed with a shorter run. The number of seeds stays within the bounds below. */
+const lastEvents = 2_500;
+const [fewestLast, mostLast] = [8, 64] as const;
+
+/** The event budget and the maximum number of seeds for the last attempt at a calm network. */
+const calmEvents = 10_000;
+const mostCalm = 200;
+
+/** Shares of the budget: for simplifying the remaining parts, and for the final check that none can be removed. */
+const [plainShare, endShare] = [5 / 24, 1 / 8] as const;
+
+/**
+ * Runs all phases. The early ones assume that a needed part stays needed when others are removed. The last one retests every
+ * part, and repeats after each removal. Its budget is reserved.
+ */
+export function minimise(search: Search): void {
+  const whole = search.within(1 / 3, () => descend(search));
+  // Nobody reads a story of many parts, so it is worth a longer wait.
+  if (hasMany(search)) search.allowEvents(4);
+  search.reserveBudget(plainShare + endShare, () => tryAlternatives(search, whole));
+  search.reserveBudget(endShare, () => simplifyRun(search));
+  search.allowLongRuns();
+  search.allowEvents(2);
+  for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
+    before = search.best;
+    search.forgetRejected();
+    removeSingleParts(search, "faults");
+    removeSingleParts(search, "operations");
+  }
+}
+
+/** Shrinks greedily. Returns the checkpoint at which the search for a local minimum began. */
+function descend(search: Search): Place {
+  pinNumberedCrashes(search);
+  removeIrrelevantParts(search);
+  pinTimes(search);
+  const { place } = search;
+  toLocalMinimum(search);
+  return place;
+}
+
+/** Applies large random cuts while many parts remain, alternately to the best candidate and to the whole plan. */
+function tryLeaps(search: Search, whole: Place): void {
+  for (let round = 0; round < leapRounds && hasMany(search) && !search.over; round++) {
+    const parts = partsOf(search.best);
+    search.detour(
+      () => {
+        leap(search, () => hasMany(search), maxRejectedLeaps);
+        if (partsOf(search.best) > hopeless * parts) return;
+        pinTimes(search);
+        toLocalMinimum(search);
+      },
+      round % 2 === 0 ? search.place : whole,
+    );
+  }
+}
+
+/** If the plan is still long, tries other ways to shrink the whole plan, and keeps the smallest result. */
+function tryAlternatives(search: Search, place: Place): void {
+  search.within(3 / 5, () => tryLeaps(search, place));
+  if (isLong(search)) {
+    search.within(1 / 6, () =>
+      search.detour(() => {
+        simplifyEnvironment(search, firstNetworkSeeds, firstNetworkSeeds);
+        toLocalMinimum(search);
+      }, place),
+    );
+  }
+  if (isLong(search)) search.within(1 / 12, () => search.detour(() => toLocalMinimum(search, ["operations", "faults"]), place));
+  if (hasMany(search)) search.within(1 / 4, () => restartWithOtherSeeds(search, place));
+  escapeLocalMinimum(search);
+  if (isLong(search)) search.within(1 / 4, () => restartWithOtherSeeds(search, place));
+}
+
+/** Restarts from the whole plan with other seeds. A failure that needs many parts with one seed may need few with another. */
+function restartWithOtherSeeds(search: Search, place: Place): void {
+  for (const networkSeed of deriveSeeds(place.candidate.networkSeed, firstNetworkSeeds)) {
+    if (!isLong(search) || search.over) return;
+    const parts = partsOf(search.best);
+    search.detour(() => {
+      if (!search.accepts({ ...place.candidate, networkSeed })) return;
+      search.forgetRejected();
+      removeChunks(search, "faults");
+      removeChunks(search, "operations");
+      if (partsOf(search.best) > hopeless * parts) return;
+      toLocalMinimum(search);
+      escapeLocalMinimum(search);
+    }, place);
+  }
+}
+
+/** Tries to leave a local minimum, with other seeds or with steps that first enlarge the candidate. */
+function escapeLocalMinimum(search: Search): void {
+  const tries = (candidate: Candidate): boolean => tryWithSeeds(search, candidate, countSeedsFor(candidate));
+  search.within(1 / 4, () => {
+    while (isLong(search) && !search.over) {
+      const before = search.best;
+      removeSingleParts(search, "faults", tries);
+      removeSingleParts(search, "operations", tries);
+      if (search.best === before) break;
+      toLocalMinimum(search);
+    }
+  });
+  replaceNoiseWithFaults(search, tries);
+  simplifyEnvironment(search, otherNetworkSeeds, fewNetworkSeeds);
+  search.detour(() => {
+    widenFaults(search);
+    simplifyEnvironment(search, otherNetworkSeeds, fewNetworkSeeds);
+    toLocalMinimum(search);
+  });
+  removePairs(search);
+  triggerFaultsEarlier(search);
+  toLocalMinimum(search);
+}
+
+/** Simplifies the options, network and times around the remaining parts. */
+function simplifyRun(search: Search): void {
+  // Not earlier: with a small batch or an early snapshot, a failure needs fewer operations.
+  resetOptions(search);
+  toLocalMinimum(search);
+  search.within(1 / 5, () => removeRemainingNoise(search));
+  pinCrashes(search);
+  shortenRun(search);
+  tidyTimes(search);
+  // Tidying may have made a part superfluous.
+  toLocalMinimum(search);
+}
+
+/**
+ * Tries again to remove network noise, or to replace it with faults on single messages. The smaller plan may not need it, and
+ * short runs leave budget for many seeds.
+ */
+function removeRemainingNoise(search: Search): void {
+  const { latency, lossPpm, duplicatePpm } = search.best.scenario.weather;
+  if (latency.kind === "constant" && lossPpm + duplicatePpm === 0) return;
+  const count = Math.min(mostCalm, Math.max(otherNetworkSeeds, Math.floor(calmEvents / search.run.events)));
+  const tries = (candidate: Candidate): boolean => tryWithSeeds(search, candidate, count);
+  removeNoise(search, tries);
+  replaceNoiseWithFaults(search, tries);
+}
+
+/**
+ * Tries a calm network and a smaller cluster, with several seeds. This also helps before parts are removed: with many faults most
+ * failures recur somewhere, while in a reduced plan each part depends on all the others.
+ */
+function simplifyEnvironment(search: Search, calm: number, few: number): void {
+  removeNoise(search, (candidate) => tryWithSeeds(search, candidate, calm));
+  fewerServers(search, (candidate) => tryWithSeeds(search, candidate, few));
+}
+
+/** Removes parts, simplifies the rest, and repeats, because simpler parts may allow more removals. */
+function toLocalMinimum(search: Search, order: readonly List[] = ["faults", "operations"]): void {
+  search.forgetRejected();
+  for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
+    before = search.best;
+    removeParts(search, order);
+    mergeFaults(search);
+    simplerFaults(search);
+    simplerOperations(search);
+  }
+}
+
+function removeParts(search: Search, order: readonly List[]): void {
+  for (let before: Candidate | undefined; before !== search.best && !search.over; ) {
+    before = search.best;
+    removeIrrelevantParts(search);
+    for (const which of order) reduceList(search, which);
+    removeClients(search);
+    removeServers(search);
+    removeNoise(search);
+  }
+}
+
+function partsOf({ plan }: Candidate): number {
+  return plan.operations.length + plan.faults.length;
+}
+
+function hasMany({ best }: Search): boolean {
+  return partsOf(best) > many;
+}
+
+function isLong({ best }: Search): boolean {
+  const { operations, faults } = best.plan;
+  return operations.length > short.operations || faults.length > short.faults;
+}
+
+/**
+ * Like `accepts`, but also tries `count` other seeds. A reduced plan may need different delays to fail, and the counterexample
+ * records the seed.
+ */
+function tryWithSeeds(search: Search, candidate: Candidate, count: number): boolean {
+  if (search.accepts(candidate)) return true;
+  return deriveSeeds(search.best.networkSeed, count).some((networkSeed) => search.accepts({ ...candidate, networkSeed }));
+}
+
+/** Shortens the run without removing parts: cuts idle time, and looks for a seed with fewer events. */
+function shortenRun(search: Search): void {
+  removeIdleTime(search);
+  // An event of an app costs many times as much, and most of them are segments of TCP, which no story tells.
+  const most = search.prepared.world.runs === "app" ? fewestLast : mostLast;
+  const count = Math.max(fewestLast, Math.min(most, Math.floor(lastEvents / search.run.events)));
+  for (const networkSeed of deriveSeeds(search.best.networkSeed, count)) {
+    const { events } = search.run;
+    const less = events - 1;
+    if (search.accepts({ ...search.best, networkSeed }, less)) continue;
+    // A fault that waits for a place in the code can start waiting at time 0.
+    const waits = ({ fault }: PlannedFault): boolean => search.prepared.faults.get(fault)!.pin !== undefined;
+    const early = search.best.plan.faults.map((fault) => (waits(fault) ? { ...fault, atUs: 0 } : fault));
+    if (early.some((fault, i) => fault.atUs !== search.best.plan.faults[i]!.atUs))
+      search.accepts({ ...search.with({ faults: early }), networkSeed }, less);
+  }
+  moveFaultsEarlier(search);
+  removeIdleTime(search);
+}
+
+/** The number of seeds to try for a candidate. Smaller candidates get more. */
+function countSeedsFor(candidate: Candidate): number {
+  return Math.max(fewNetworkSeeds, Math.min(otherNetworkSeeds, Math.floor(partNetworkSeeds / partsOf(candidate))));
+}
+
+function deriveSeeds(first: number, count: number): readonly number[] {
+  return Array.from({ length: count }, (_, i) => (first + (i + 1) * 1_000_003) % 2 ** 32);
+}

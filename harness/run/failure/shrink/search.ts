@@ -1,0 +1,363 @@
+/** The state of shrinking: keeps the best candidate, tests new ones, and enforces the budgets of runs and events. */
+
+import { alertsCheck } from "../../../alerts/monitoring/settings.ts";
+import type { PlannedFault } from "../../../faults/fault.ts";
+import { type Catalogue, survivesWithout } from "../../../scenario/catalogue.ts";
+import type { Plan, Scenario } from "../../../scenario/scenario.ts";
+import { defaultBudgets } from "../../../sim/index.ts";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { PlannedOperation } from "../../../workloads/workload.ts";
+import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
+import type { Run, Violation } from "../../run.ts";
+import { type Heartbeat, record, runOnce, tracedOf } from "../../simulate.ts";
+
+import { kept, sharedRun } from "../sharing.ts";
+
+/** The input of one run, which shrinking tries to reduce. */
+export interface Candidate {
+  readonly scenario: Scenario;
+  readonly plan: Plan;
+  /** Seeds network delays and losses, the nodes' random numbers, and the loss of unsynced writes. */
+  readonly networkSeed: number;
+}
+
+/** Callbacks to observe or interrupt a search. */
+export interface Watch {
+  /** Called before each event of each run. */
+  readonly beat?: Heartbeat;
+  /** Asked before each run; true ends the search with the best so far. */
+  readonly interrupted?: () => boolean;
+  /** Called after each run with the number of runs and the size of the smallest plan so far. */
+  readonly progress?: (runs: number, operations: number, faults: number) => void;
+}
+
+/** The event budget is the run budget times this number. It bounds searches whose runs are long. */
+const eventsPerRun = 1_000;
+/** A candidate's run is aborted when it exceeds the best run's event count multiplied by `times`, plus `events`. */
+const longer = { times: 1.25, events: 1_500 } as const;
+
+/** How often a candidate is run in a world whose runs do not repeat. */
+const tries = 3;
+
+/** Two violations of the same kind: the same family and the same check. Of alerts, also the same mistake of the same alert. */
+export function sameKind(a: Violation | undefined, b: Violation | undefined): boolean {
+  if (a === undefined || b === undefined || a.family !== b.family || a.check !== b.check) return false;
+  return a.check !== alertsCheck || (a.code === b.code && a.data?.["alert"] === b.data?.["alert"]);
+}
+
+/** The candidate as a scenario that is ready to run. */
+export function preparedFor(prepared: Prepared, { scenario, plan, networkSeed }: Candidate): Prepared {
+  return { ...prepared, scenario: { ...scenario, explicit: { seed: networkSeed, plan } }, plan: () => plan };
+}
+
+/** A checkpoint of the search: a candidate and its failing run. */
+export interface Place {
+  readonly candidate: Candidate;
+  readonly found: Run;
+}
+
+export class Search {
+  readonly prepared: Prepared;
+  readonly catalogue: Catalogue;
+  runs = 0;
+  private events = 0;
+  private candidate: Candidate;
+  private found: Run | undefined;
+  /** The run that failed. */
+  private readonly first: Run;
+  private budget: number;
+  private mostEvents: number;
+  private readonly watch: Watch;
+  private readonly tried = new Set<string>();
+  /** Changes rejected since the last `forgetRejected`, keyed by the change and not by the resulting candidate. */
+  private readonly rejected = new Set<string>();
+  private patient = false;
+  /** Whether a phase under `reserveBudget` ran out of budget. A larger budget may find a smaller result. */
+  cutShort = false;
+  /**
+   * The protocol without its planted bug. Undefined if none was planted, or if the original run is not valid without it either.
+   */
+  private right: Prepared | undefined;
+
+  constructor(prepared: Prepared, catalogue: Catalogue, first: Candidate, failed: Run, budget: number, watch: Watch) {
+    this.prepared = prepared;
+    this.catalogue = catalogue;
+    this.candidate = first;
+    this.first = failed;
+    this.budget = budget;
+    this.mostEvents = budget * eventsPerRun;
+    this.watch = watch;
+    const planted = prepared.mutant !== undefined || prepared.mutation !== undefined;
+    this.right = planted ? withoutPlantedBug(prepared) : undefined;
+  }
+
+  get best(): Candidate {
+    return this.candidate;
+  }
+
+  /** The run of the best candidate. */
+  get run(): Run {
+    return this.found!;
+  }
+
+  /**
+   * Whether the budget is used up or the search was interrupted. False until the failure is reproduced, so there is always a
+   * result.
+   */
+  get over(): boolean {
+    if (this.found === undefined) return false;
+    return this.runs >= this.budget || this.events >= this.mostEvents || this.watch.interrupted?.() === true;
+  }
+
+  /** Whether the candidate still fails in the same way, with no more events than `most`; then it becomes the best. */
+  accepts(candidate: Candidate, most = Number.POSITIVE_INFINITY): boolean {
+    // The first run is needed in any case: without it there is nothing to keep.
+    if (this.found !== undefined && this.over) return false;
+    const { plan } = candidate;
+    // The last operation must not move further past the heal: final checks need as much settle time as in the original run.
+    if (this.found !== undefined && lateBy(plan) > Math.max(0, lateBy(this.candidate.plan))) return false;
+    // With fewer servers the same loss may be more than any protocol survives, and the story would show no bug.
+    if (removesTooMany(this.prepared, candidate) && !removesTooMany(this.prepared, this.candidate)) return false;
+    const name = nameOf(candidate);
+    // Skip every candidate that was tried before, accepted or not, so that the search cannot cycle.
+    if (this.tried.has(name)) return false;
+    this.tried.add(name);
+    const run = this.attempt(candidate, most);
+    const { operations, faults } = this.candidate.plan;
+    this.watch.progress?.(this.runs, operations.length, faults.length);
+    if (!sameKind(run.violation, this.first.violation) || run.events > most) return false;
+    // A failure within the protocol's fault tolerance must stay within it.
+    if (run.exceeded !== undefined && this.first.exceeded === undefined) return false;
+    if (this.found !== undefined && this.hasAnotherCause(candidate, run.violation!)) return false;
+    // A failure caused by a planted bug must still depend on that bug.
+    const without = this.withoutBug(candidate);
+    if (this.found !== undefined) {
+      if (sameKind(without?.violation, run.violation)) return false;
+    } else if (without?.verdict !== "valid") this.right = undefined;
+    this.candidate = candidate;
+    this.found = run;
+    return true;
+  }
+
+  /**
+   * Whether the candidate fails for a reason that the original did not have: it breaks the contract in another way, or its smaller cluster
+   * does not work at all. That shows when it fails without the faults that the larger one needs. A wrong answer of a cluster that still has
+   * peers is not suspected, as timing alone may take the place of a fault there.
+   */
+  private hasAnotherCause(candidate: Candidate, violation: Violation): boolean {
+    const isBreach = violation.family === "contract";
+    if (isBreach && breachOf(violation) !== breachOf(this.first.violation!)) return true;
+    const [before, after] = [this.candidate.scenario.servers, candidate.scenario.servers];
+    if (after.length >= before.length) return false;
+    const isAlone = after.some(({ role }) => countIn(after, role) === 1 && countIn(before, role) > 1);
+    if (!isBreach && violation.family !== "liveness" && !isAlone) return false;
+    return this.failsWithoutFaults(candidate) && !this.failsWithoutFaults(this.candidate);
+  }
+
+  /** Not charged to the budget: it happens only when servers go. */
+  private failsWithoutFaults(candidate: Candidate): boolean {
+    if (candidate.plan.faults.length === 0) return true;
+    const plan = { ...candidate.plan, faults: [] };
+    const { violation } = sharedRun(
+      () => `calm ${nameOf(candidate)}`,
+      () => runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan }),
+    );
+    return sameKind(violation, this.first.violation);
+  }
+
+  /** Runs a candidate. Where runs do not repeat, one that passes proves little, so it gets several tries. */
+  private attempt(candidate: Candidate, most: number): Run {
+    const { repeats } = this.prepared.world;
+    if (!repeats && this.found === undefined) return this.first;
+    const options = { plan: candidate.plan, budgets: this.budgets(most) };
+    for (let left = repeats ? 1 : tries; ; ) {
+      const run = sharedRun(
+        () => `${options.budgets.events} events ${nameOf(candidate)}`,
+        () => runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options),
+      );
+      this.runs++;
+      this.events += run.events;
+      if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
+    }
+  }
+
+  hasTried(candidate: Candidate): boolean {
+    return this.tried.has(nameOf(candidate));
+  }
+
+  /** Runs the candidate without the planted bug, if there is one. Not charged to the budget: it happens once per shrink step. */
+  private withoutBug(candidate: Candidate): Run | undefined {
+    const { right } = this;
+    if (right === undefined) return undefined;
+    const { plan, networkSeed } = candidate;
+    return sharedRun(
+      () => `right ${nameOf(candidate)}`,
+      () => runOnce(preparedFor(right, candidate), networkSeed, { plan }),
+    );
+  }
+
+  /** Multiplies the event budget. The run budget does not change. */
+  allowEvents(times: number): void {
+    this.mostEvents *= times;
+  }
+
+  /** Stops aborting long runs early, and allows earlier candidates to be tried again. */
+  allowLongRuns(): void {
+    this.patient = true;
+    this.tried.clear();
+  }
+
+  /**
+   * Like `accepts`, but skips a change that was rejected before: a needed part usually stays needed after another is removed.
+   * `forgetRejected` resets this.
+   */
+  once(act: string, candidate: Candidate): boolean {
+    if (this.rejected.has(act)) return false;
+    if (this.accepts(candidate)) return true;
+    this.rejected.add(act);
+    return false;
+  }
+
+  /** True on the first call for this change since the last `forgetRejected`. */
+  firstTime(act: string): boolean {
+    const known = this.rejected.has(act);
+    this.rejected.add(act);
+    return !known;
+  }
+
+  /** Allows rejected changes to be tried again. */
+  forgetRejected(): void {
+    this.rejected.clear();
+  }
+
+  /** Runs steps that may enlarge the candidate, optionally from an earlier checkpoint. Keeps the result only if it is smaller. */
+  detour(way: () => void, from: Place = this.place): void {
+    const [place, before] = [this.place, size(this)];
+    this.place = from;
+    way();
+    if (size(this) >= before) this.place = place;
+  }
+
+  get place(): Place {
+    return { candidate: this.candidate, found: this.run };
+  }
+  private set place({ candidate, found }: Place) {
+    this.candidate = candidate;
+    this.found = found;
+  }
+
+  /** Runs `way` with at most this share of the budget. */
+  within<T>(share: number, way: () => T): T {
+    return this.withLimit((whole, used) => Math.min(whole, used + Math.ceil(whole * share)), way);
+  }
+
+  /** Runs `way` with the remaining budget, but reserves this share of the total for later phases. */
+  reserveBudget(share: number, way: () => void): void {
+    this.withLimit(
+      (whole) => Math.floor(whole * (1 - share)),
+      () => {
+        way();
+        if (this.over) this.cutShort = true;
+      },
+    );
+  }
+
+  private withLimit<T>(limit: (whole: number, used: number) => number, way: () => T): T {
+    const { budget, mostEvents } = this;
+    this.budget = limit(budget, this.runs);
+    this.mostEvents = limit(mostEvents, this.events);
+    const result = way();
+    this.budget = budget;
+    this.mostEvents = mostEvents;
+    return result;
+  }
+
+  /** The trace of the best candidate's run. Empty if the budget is used up. */
+  trace(): readonly TraceRecord[] {
+    if (this.over) return [];
+    if (!this.prepared.world.repeats) return tracedOf(this.prepared, this.run).trace;
+    this.runs++;
+    const { best } = this;
+    const options = { trace: true, plan: best.plan, sites: false, states: false };
+    return kept(
+      () => nameOf(best),
+      () => record(preparedFor(this.prepared, best), best.networkSeed, options).trace,
+    );
+  }
+
+  with(plan: Partial<Plan>, scenario: Partial<Scenario> = {}): Candidate {
+    return { ...this.best, scenario: { ...this.best.scenario, ...scenario }, plan: { ...this.best.plan, ...plan } };
+  }
+
+  fault(id: string): PlannedFault | undefined {
+    return this.best.plan.faults.find((fault) => fault.id === id);
+  }
+
+  operation(id: string): PlannedOperation | undefined {
+    return this.best.plan.operations.find((operation) => operation.id === id);
+  }
+
+  withFault(fault: PlannedFault): Candidate {
+    return this.with({ faults: this.best.plan.faults.map((other) => (other.id === fault.id ? fault : other)) });
+  }
+
+  withOperation(operation: PlannedOperation): Candidate {
+    const operations = this.best.plan.operations.map((other) => (other.id === operation.id ? operation : other));
+    return this.with({ operations: operations.sort((a, b) => a.atUs - b.atUs) });
+  }
+
+  private budgets(most: number): typeof defaultBudgets {
+    if (this.found === undefined) return defaultBudgets;
+    const patience = this.patient ? defaultBudgets.events : this.found.events * longer.times + longer.events;
+    return { ...defaultBudgets, events: Math.min(defaultBudgets.events, patience, most) };
+  }
+}
+
+function countIn(servers: Scenario["servers"], role: string): number {
+  return servers.filter((server) => server.role === role).length;
+}
+
+/** How the contract was broken. The values in an error's message change with the plan, so only its class and its line count. */
+function breachOf({ code, data, sentence }: Violation): string {
+  const name = /^\w*Error\b/.exec(String(data?.["error"]));
+  return `${code} ${name} ${data?.["code"]} ${/\([^()]+:\d+\)$/.exec(sentence)}`;
+}
+
+export function nameOf({ scenario, plan, networkSeed }: Candidate): string {
+  return JSON.stringify([networkSeed, scenario.servers, scenario.clients, scenario.weather, plan]);
+}
+
+/** Whether more servers stay away for good than the protocol claims to survive without. */
+function removesTooMany({ faults, protocol, world, scenario: original }: Prepared, { scenario, plan }: Candidate): boolean {
+  const removals = plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.removesNodes);
+  // Without a claim there is no telling how small the cluster may be, so it keeps its size.
+  if (removals.some(({ params }) => world.runs === "app" || params["beyond"] === true))
+    return scenario.servers.length < original.servers.length;
+  const targets = removals.map(({ params }) => params["nodes"]);
+  const named = new Set(targets.flat());
+  // A selector may choose a server of any role.
+  const selected = targets.filter((nodes) => nodes === undefined).length;
+  const most = survivesWithout(protocol, scenario);
+  return scenario.servers.some(({ role }) => {
+    const away = scenario.servers.filter((server) => server.role === role && named.has(server.id));
+    return away.length + selected > (most[role] ?? 0);
+  });
+}
+
+/** By how much the last operation comes after everything has healed. */
+function lateBy({ operations, healAtUs }: Plan): number {
+  return (operations.at(-1)?.atUs ?? 0) - healAtUs;
+}
+
+/** Network noise weighs most, because it hides which messages mattered. */
+const weight = { planned: 2, node: 1, noise: 3 } as const;
+
+/** The size of the best candidate: its weighted parts, with the number of events as a tie-breaker. */
+export function size({ best, run }: Search): number {
+  const { scenario, plan } = best;
+  const { weather } = scenario;
+  const noise = [weather.latency.kind !== "constant", weather.lossPpm > 0, weather.duplicatePpm > 0].filter(Boolean).length;
+  const nodes = scenario.servers.length + scenario.clients.length;
+  const parts = weight.planned * (plan.faults.length + plan.operations.length) + weight.node * nodes + weight.noise * noise;
+  return parts * 1_000_000 + Math.min(run.events, 999_999);
+}

@@ -1,0 +1,109 @@
+/**
+ * Shrinks a failing run: simplifies its plan, cluster and network conditions while the same kind of violation remains. The result
+ * is 1-minimal (no single operation or fault can be removed) unless the budget runs out. The budget is counted in runs, and part
+ * of it is reserved for the final minimality check.
+ *
+ * Removing one part leaves the others in place, because each has an id and an absolute time, and randomness is keyed by name and
+ * time. Numbers shrink along fast-check's shrink streams. The result is an ordinary explicit scenario, so shrinking it again
+ * continues a search that was cut short.
+ */
+
+import { alertsCheck } from "../../../alerts/monitoring/settings.ts";
+import { asExplicit, type Catalogue } from "../../../scenario/index.ts";
+import type { Plan, Scenario } from "../../../scenario/scenario.ts";
+import { prepare } from "../../prepare.ts";
+import { asCounterexample, type Prepared } from "../../prepared.ts";
+import type { Run } from "../../run.ts";
+import { rootSeed, scenarioOfSeed } from "../../seeds.ts";
+import { runOnce, watchingRuns } from "../../simulate.ts";
+import { minimiseAlert } from "./alerts.ts";
+import { minimise } from "./passes.ts";
+import { Search, sameKind, type Watch } from "./search.ts";
+
+export { sameKind } from "./search.ts";
+
+/** What a story counts before and after shrinking. */
+export interface Sizes {
+  readonly nodes: number;
+  readonly clients: number;
+  readonly operations: number;
+  readonly faults: number;
+  readonly events: number;
+}
+
+export interface Shrunk {
+  /** The explicit scenario that is left. */
+  readonly scenario: Scenario;
+  readonly run: Run;
+  readonly runs: number;
+  /** False if the budget ran out or the search was interrupted. */
+  readonly minimal: boolean;
+  /** Whether any phase ran out of budget. Shrinking the result again may then make it smaller. */
+  readonly cutShort: boolean;
+  readonly before: Sizes;
+  readonly after: Sizes;
+}
+
+/** The maximum number of runs for shrinking one violation. An expected violation gets fewer, because it is already known. */
+export function shrinkBudget(expected: boolean): number {
+  return expected ? 1_500 : 4_000;
+}
+
+/** A scripted plan is short, and judging one of its runs takes many others. Each candidate is charged for this many. */
+const runsPerJudgement = 40;
+
+export function sizes(scenario: Scenario, plan: Plan, run: Run): Sizes {
+  return {
+    nodes: scenario.servers.length,
+    clients: scenario.clients.length,
+    operations: plan.operations.length,
+    faults: plan.faults.length,
+    events: run.events,
+  };
+}
+
+/**
+ * Shrinks the violation of `seed`. `first` is the run that failed.
+ * @throws when the run does not fail again: then it is not repeatable, and shrinking would mean nothing.
+ */
+export function shrink(
+  prepared: Prepared,
+  catalogue: Catalogue,
+  seed: number,
+  first: Run,
+  budget: number = shrinkBudget(false),
+  watch: Watch = {},
+): Shrunk {
+  const networkSeed = rootSeed(prepared.scenario, seed);
+  const original = { scenario: scenarioOfSeed(prepared.scenario, seed), plan: prepared.plan(seed), networkSeed };
+  const most = prepared.workload.script === undefined ? budget : Math.ceil(budget / runsPerJudgement);
+  const search = new Search(prepared, catalogue, original, first, most, watch);
+  const watched = <T>(work: () => T): T => watchingRuns({ beat: watch.beat }, work);
+  if (!watched(() => search.accepts(original)))
+    throw new Error(`seed ${seed} did not fail in the same way when it was run again`);
+  const before = sizes(original.scenario, original.plan, search.run);
+  watched(() => (first.violation?.check === alertsCheck ? minimiseAlert(search) : minimise(search)));
+  const { best, run } = search;
+  const explicit = asCounterexample(prepared, asExplicit(best.scenario, best.networkSeed, best.plan, catalogue), run.violation);
+  return {
+    scenario: withNeededLemmas(prepared, catalogue, explicit, run),
+    run,
+    runs: search.runs,
+    // A part that chance has kept from failing may not be needed.
+    minimal: !search.over && prepared.world.repeats,
+    cutShort: search.cutShort || search.over,
+    before,
+    after: sizes(best.scenario, best.plan, run),
+  };
+}
+
+/**
+ * A counterexample that expects a violation leaves lemmas out. But a lemma such as "caught up" keeps the run going after its last answer, and
+ * another check may fail only in that time. Such a counterexample must name the lemmas.
+ */
+function withNeededLemmas({ invariants }: Prepared, catalogue: Catalogue, explicit: Scenario, { violation }: Run): Scenario {
+  const lemmas = invariants.filter(({ name, lemma }) => lemma === true && !explicit.check.includes(name));
+  if (lemmas.length === 0) return explicit;
+  if (sameKind(runOnce(prepare(explicit, catalogue), explicit.explicit!.seed).violation, violation)) return explicit;
+  return { ...explicit, check: [...explicit.check, ...lemmas.map(({ name }) => name)] };
+}

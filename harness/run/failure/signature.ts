@@ -1,0 +1,56 @@
+/**
+ * The signature of a shrunk failure: equal for failures that are the same bug. Baselines and GitLab reports store it, so its words are data and are
+ * never reworded.
+ */
+
+import { alertsCheck } from "../../alerts/monitoring/settings.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import type { TracedRun, Violation } from "../run.ts";
+import { violationShape } from "./violation-shape.ts";
+
+/** How many events that led to the violation count. A wrong answer of a judged history counts in addition, as it says little by itself. */
+const mostCauses = 2;
+/**
+ * Made of what was violated and how, whether a node crashed, and which kinds of events led to the violation, nearest first. Names of nodes,
+ * times, counts and faults are left out: a message that is late by a hold is as late by a pause.
+ */
+export function signature({ servers, clients }: Pick<Scenario, "servers" | "clients">, run: TracedRun): string {
+  const violation = run.violation!;
+  // The mistake is in the rule, whichever fault shows it.
+  if (violation.check === alertsCheck && violation.family === "checker") return violationShape(violation);
+  const roles = new Map([...servers.map(({ id, role }) => [id, role] as const), ...clients.map((id) => [id, "client"] as const)]);
+  const crash = run.trace.some(({ kind }) => kind === "crash") ? "after a crash" : "without a crash";
+  const causes = causesOf(run.trace, violation).map((record) => labelOf(record, roles));
+  return [violationShape(violation), crash, ...(causes.length === 0 ? [] : [`led to by ${causes.join(" < ")}`])].join("; ");
+}
+
+/** What led to the violation, nearest first. A history is judged after its run: there it is what led to the wrong answer. */
+function causesOf(trace: readonly TraceRecord[], { atUs }: Violation): TraceRecord[] {
+  const violation = trace.find(({ kind }) => kind === "violation");
+  const from = violation ?? trace.findLast((record) => record.kind === "return" && record.atUs === atUs);
+  const found: TraceRecord[] = violation === undefined && from !== undefined ? [from] : [];
+  const most = mostCauses + found.length;
+  for (let n = from?.cause ?? 0; n > 0 && found.length < most; n = trace[n - 1]!.cause) {
+    const record = trace[n - 1]!;
+    // The delivery already stands for its sending.
+    if (record.kind !== "send") found.push(record);
+  }
+  return found;
+}
+
+function labelOf(record: TraceRecord, roles: ReadonlyMap<string, string>): string {
+  const role = roles.get(record.node) ?? "world";
+  switch (record.kind) {
+    case "deliver": {
+      const { type, kind } = Object(record.message) as { readonly type?: unknown; readonly kind?: unknown };
+      const name = record.channel === "message" ? type : kind;
+      return `${role} ${record.channel}${typeof name === "string" ? ` ${name}` : ""}`;
+    }
+    case "timer":
+    case "fact":
+      return `${role} ${record.kind} ${record.name}`;
+    default:
+      return `${role} ${record.kind}`;
+  }
+}

@@ -1,0 +1,73 @@
+/** The failure of a run that cannot come to its end: it is made again, and halted before the handler that did not return. */
+
+import { asExplicit, type Catalogue } from "../../scenario/index.ts";
+import type { Plan, Scenario } from "../../scenario/scenario.ts";
+import type { Prepared } from "../prepared.ts";
+import type { Run, TracedRun } from "../run.ts";
+import { rootSeed } from "../seeds.ts";
+import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../simulate.ts";
+import { asFound, type FoundFailure } from "./failure.ts";
+
+export interface UnfinishedTask {
+  readonly kind: "unfinished";
+  readonly scenario: Scenario;
+  /** The data of its violation has `event`, and `runSeed` if a run had begun: the seed's own, or that of a dry run that plans it. */
+  readonly run: Run;
+}
+
+interface Begun {
+  readonly prepared: Prepared;
+  readonly seed: number;
+  readonly plan: Plan;
+}
+
+/** `prepared` must be new, so that it makes its dry runs. */
+export function unfinishedFailure(prepared: Prepared, catalogue: Catalogue, { scenario, run }: UnfinishedTask): FoundFailure {
+  const { check, sentence, code, data, atUs } = run.violation!;
+  const event = Number(data?.["event"]);
+  const begun = data?.["runSeed"] === undefined ? undefined : findRun(prepared, run.seed, Number(data["runSeed"]), event, atUs);
+  if (begun === undefined) return untracedFailure(scenario, catalogue, run);
+  const { seed, plan } = begun;
+  // Some dry runs are made without the planted bug.
+  const { mutant: _mutant, mutation: _mutation, ...right } = scenario;
+  const own = (begun.prepared.mutant ?? begun.prepared.mutation) === undefined ? right : scenario;
+  const explicit = asExplicit(own, rootSeed(scenario, seed), plan, catalogue);
+  if (event === 0) return asFound(run, explicit, withoutTrace(run, plan));
+  const traced = { ...runTraced(begun.prepared, seed, { plan, halt: { event, check, sentence, code, data } }), seed: run.seed };
+  return asFound({ ...traced, violation: run.violation! }, explicit, traced);
+}
+
+/** The failure of a run that cannot be made again. */
+export function untracedFailure(
+  scenario: Scenario,
+  catalogue: Catalogue,
+  run: Run,
+  plan: Plan = scenario.explicit?.plan ?? { operations: [], faults: [], healAtUs: 0 },
+): FoundFailure {
+  return asFound(run, asExplicit(scenario, rootSeed(scenario, run.seed), plan, catalogue), withoutTrace(run, plan));
+}
+
+function withoutTrace(run: Run, plan: Plan): TracedRun {
+  return { ...run, plan, history: [], trace: [], samples: [], states: [] };
+}
+
+/** Of the runs that a seed takes, the one with this seed and this event at this time. Event 0 is its beginning. */
+function findRun(prepared: Prepared, seed: number, runSeed: number, event: number, atUs: number): Begun | undefined {
+  let current: Begun | undefined;
+  const watcher: RunWatcher = {
+    begins(prepared, seed, plan) {
+      current = { prepared, seed, plan };
+      if (seed === runSeed && event === 0) throw current;
+    },
+    beat(now, _node, nowUs) {
+      if (now === event && nowUs === atUs && current?.seed === runSeed) throw current;
+    },
+  };
+  try {
+    watchingRuns(watcher, () => runOnce(prepared, seed));
+    return undefined;
+  } catch (error) {
+    if (error === current) return current;
+    throw error;
+  }
+}

@@ -1,0 +1,49 @@
+/** What failures of one bug have in common before any is shrunk: which check failed and how, without names, numbers and values. */
+
+import { alertsCheck } from "../../alerts/monitoring/settings.ts";
+import { linearizability } from "../../check/checkers/linearizable.ts";
+import { releasedSentence } from "../../compat/released-sentences.ts";
+import { finish, hashText } from "../../sim/index.ts";
+import type { Violation } from "../run.ts";
+
+/** "invariant/election safety": violations of one check have one kind. */
+export function kindOf({ family, check }: Pick<Violation, "family" | "check">): string {
+  return family === check ? check : `${family}/${check}`;
+}
+
+/** Shapes of one check are counted under at most this many keys, so that a campaign's memory does not grow with a protocol's sentences. */
+const shapeKeys = 64;
+
+/** Under which key a campaign counts a failing run until it is shrunk. */
+export function shapeKey(violation: Violation): string {
+  return `${kindOf(violation)}/${finish(hashText(violationShape(violation))) % shapeKeys}`;
+}
+
+/**
+ * Equal for violations that went wrong in the same way. It is made of the violation's code; of its sentence where a user's invariant gives no
+ * code. Baselines and GitLab reports store it, so the violations of the first release keep the shape of the sentence that they had then.
+ */
+export function violationShape(violation: Violation): string {
+  const kind = kindOf(violation);
+  const { family, check, code, sentence } = violation;
+  // Every history violates linearizability in its own way, and other clients are left waiting in every run.
+  if (family === linearizability || family === "liveness") return kind;
+  // Which event differs first changes from run to run; the cause is one leak.
+  if (check === "determinism") return kind;
+  if (check === alertsCheck && family === "checker") return `${kind}: ${code} ${violation.data?.["alert"]}`;
+  if (code === undefined) return `${kind}: ${sentenceShape(sentence)}`;
+  const released = releasedSentence(violation);
+  return `${kind}: ${released === undefined ? code : sentenceShape(released)}`;
+}
+
+/** Nodes without their numbers, numbers as #, contents and quotations as dots, and a list of equal items as one item. */
+function sentenceShape(sentence: string): string {
+  const plain = withoutContents(sentence.replace(/ \([^()]*\.[jt]s:\d+[^()]*\)/g, "").replace(/"[^"]*"/g, '"."'));
+  return plain.replace(/[-+]?\d[\d.]*(?:ns|us|ms|s|m|h|%)?/g, "#").replace(/(\b[\w#]+)(?:(?:, | and )\1)+/g, "$1");
+}
+
+/** Lists and maps as a dot, from the inside out. */
+function withoutContents(text: string): string {
+  const less = text.replace(/\[[^[\]{}]+\]|\{[^[\]{}]*\}/g, (inner) => (inner === "[.]" ? inner : "."));
+  return less === text ? text : withoutContents(less);
+}

@@ -1,0 +1,252 @@
+/** One process on a simulated machine, from start to exit. The simulated builtins are built on it. */
+
+import { AsyncResource } from "node:async_hooks";
+import type { Statement } from "../../sim/model/trace.ts";
+import { drain } from "./drain.ts";
+import type { Files } from "./kernel/files.ts";
+import type { TcpStack } from "./kernel/tcp.ts";
+import type { EventLoop, Task } from "./loop.ts";
+import { lineToKeep } from "./places.ts";
+
+/** What a process may use of its machine. */
+export interface Host {
+  readonly id: string;
+  readonly isClient: boolean;
+  /** Resolves a host name to a node; undefined if there is no such host. */
+  resolve(host: string, port?: number): string | undefined;
+  /** A machine's IP address, as programs see it. */
+  address(id: string): string;
+  /** Stopwatch, in ms. */
+  elapsed(): number;
+  /** Wall clock, in ms since 1970. */
+  now(): number;
+  /** Uniform in 0..2^32-1. */
+  draw(): number;
+  readonly files: Files;
+  readonly tcp: TcpStack;
+  /** A line for the run's log. */
+  log(message: string): void;
+  /** A line that the program prints. */
+  print(line: string): void;
+  /** States a fact in the program's terms. Stories show it, and selectors and invariants use it. */
+  state(what: string, data?: object): void;
+  /** States that an HTTP request, such as "GET /notes", was answered. */
+  answered(request: string, status: number, body?: object): void;
+  /** States what a database did. */
+  statement(statement: Statement): void;
+  /** Turns a line into the facts that the app's file finds in it. */
+  match(line: () => string): void;
+  /** The process has left the simulation: the run cannot be repeated. */
+  escaped(error: Error): void;
+  /** The process has ended by itself. */
+  exited(proc: AppProcess, code: number, error?: unknown): void;
+}
+
+/** Thrown by `process.exit`, so that the code after the call does not run. */
+export const exit = Symbol("process.exit");
+
+export class AppProcess {
+  readonly host: Host;
+  readonly loop: EventLoop;
+  readonly env: Readonly<Record<string, string>>;
+  readonly startedMs: number;
+  /** Process id. */
+  readonly pid: number;
+  dead = false;
+  /** Whether it has ever listened on a port. */
+  hasListened = false;
+  /** Called when one of its servers has begun to listen. */
+  onListening: (port: number) => void = () => {};
+  /** True until its entry has been evaluated, with every top-level `await`. */
+  isLoading = true;
+  /** Its open servers and sockets. Each says whether it keeps the process alive just now. */
+  readonly handles = new Set<() => boolean>();
+  /** Emits an event on the program's `process`. Returns true if it has a listener for it. */
+  emit: (event: string, ...args: unknown[]) => boolean = () => false;
+  /** The program's `process.emitWarning`. */
+  warn: (message: string, type: string, code?: string) => void = () => {};
+  /** The program's `process.exitCode`. */
+  exitCode: () => number | undefined = () => undefined;
+  private isLeaving = false;
+  /** System calls that the thread pool has been given, and has not made yet. */
+  private readonly pool = new Set<() => void>();
+  /** The globals of the program, by name. */
+  globals: Readonly<Record<string, unknown>> = {};
+  /** Own properties of its globalThis. */
+  readonly published = new Map<PropertyKey, unknown>();
+  /** Called with an uncaught error. Returns true if the program has a listener for it. */
+  uncaught: (error: unknown, isRejection: boolean) => boolean = () => false;
+  /** The user's source line that scheduled the current work, if the work was deferred. */
+  origin: string | undefined = undefined;
+  /** Whether callbacks carry their asynchronous context. That costs time, so it begins with the first AsyncLocalStorage. */
+  hasContexts = false;
+  /** Called when the program asks for a file that is not there. */
+  missed: (kind: "file", name: string) => void = () => {};
+
+  constructor(host: Host, loop: EventLoop, env: Readonly<Record<string, string>>, pid: number) {
+    this.host = host;
+    this.loop = loop;
+    this.env = env;
+    this.pid = pid;
+    this.startedMs = host.elapsed();
+  }
+
+  /** Calls `run` later, in a turn of the event loop of its own. */
+  after(ms: number, run: () => void): Task {
+    return this.loop.after(ms, this.inContext(run));
+  }
+
+  /** Returns a function that calls `run` in the asynchronous context of this moment. */
+  inContext<Args extends unknown[]>(run: (...args: Args) => void): (...args: Args) => void {
+    if (!this.hasContexts) return run;
+    const resource = new AsyncResource("seedquake");
+    return (...args) => resource.runInAsyncScope(run, undefined, ...args);
+  }
+
+  /** Writes to the standard output. */
+  print(text: string): void {
+    if (!this.dead) for (const line of withoutStacks(text).replace(/\n$/, "").split("\n")) this.host.print(line);
+  }
+
+  /** Calls `run` after a short random delay, to simulate the thread pool. */
+  soon(run: () => void): void {
+    const origin = lineToKeep() ?? this.origin;
+    this.after(
+      0.05 + (this.host.draw() % 500) / 1000,
+      origin === undefined
+        ? run
+        : () => {
+            this.origin = origin;
+            run();
+            this.origin = undefined;
+          },
+    );
+  }
+
+  /**
+   * Makes a system call in the thread pool, and passes its result to `done`. A slow sync delays only that. The call is made even if the
+   * process exits first, as Node waits for its threads.
+   */
+  inPool<T>(call: () => T, done: (result: T) => void): void {
+    const job = (): void => void call();
+    this.pool.add(job);
+    this.soon(() => {
+      this.pool.delete(job);
+      const { result, slow } = this.host.files.withoutWaiting(call);
+      if (slow === undefined) done(result);
+      else
+        this.after(slow.ms, () => {
+          slow.finish();
+          done(result);
+        });
+    });
+  }
+
+  /** Whether anything is left that the process waits for. */
+  get isAlive(): boolean {
+    if (this.loop.isAlive) return true;
+    for (const keepsAlive of this.handles) if (keepsAlive()) return true;
+    return false;
+  }
+
+  /** Ends a process that has nothing left to do, unless a listener for `beforeExit` gives it more. */
+  endIfIdle(): void {
+    if (this.dead || this.isAlive) return;
+    this.act(() => this.emit("beforeExit", this.exitCode() ?? 0));
+    // Node's code for a top-level await that never settles is 13.
+    if (!this.isAlive) this.act(() => this.leave(this.exitCode() ?? (this.isLoading ? 13 : 0)));
+  }
+
+  /** Ends the process in order: its `exit` listeners run, and may change the code. `error`: what it dies of. */
+  leave(code: number, error?: unknown): void {
+    if (this.dead) return;
+    const before = this.exitCode();
+    if (!this.isLeaving) {
+      this.isLeaving = true;
+      this.attempt(() => this.emit("exit", code));
+      for (const job of this.pool) if (!this.dead) this.attempt(job);
+    }
+    this.host.exited(this, this.exitCode() === before ? code : (this.exitCode() ?? code), error);
+  }
+
+  /** Uniform in [0, 1). */
+  random(): number {
+    return this.bend(this.host.draw() / 4294967296);
+  }
+
+  /** Changes each result of `random`. */
+  bend: (draw: number) => number = (draw) => draw;
+
+  fill(bytes: Uint8Array): void {
+    let word = 0;
+    for (let i = 0; i < bytes.length; i++) {
+      word = i % 4 === 0 ? this.host.draw() : word >>> 8;
+      bytes[i] = word & 255;
+    }
+  }
+
+  /** Runs program code, then drains the ticks and microtasks that it queued. */
+  act(work: () => void): void {
+    if (this.dead) return;
+    const before = current;
+    current = this;
+    try {
+      this.attempt(work);
+      drain();
+    } finally {
+      current = before;
+    }
+  }
+
+  /** Runs `work`. An exception counts as an uncaught error of the program, never as an error of the harness. */
+  attempt(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.threw(error, false);
+    }
+  }
+
+  threw(error: unknown, isRejection: boolean): void {
+    if (error === exit || this.dead) return;
+    try {
+      if (this.uncaught(error, isRejection)) return;
+    } catch (another) {
+      if (another === exit) return;
+      error = another;
+    }
+    this.leave(1, error);
+  }
+
+  /** Marks the process as dead. Code of it that still runs has no effect. */
+  die(): void {
+    if (this.dead) return;
+    this.dead = true;
+    this.loop.clear();
+  }
+}
+
+/**
+ * Removes stack frames, also inside JSON. They contain the project's path, and a run must be the same on every machine.
+ */
+function withoutStacks(text: string): string {
+  return text.replace(/(?:\n|\\n)\s+at (?:[^\n"\\]|\\(?!n))*/g, "");
+}
+
+let current: AppProcess | undefined;
+
+/** The process whose code is running now. */
+export function currentProcess(): AppProcess | undefined {
+  return current;
+}
+
+/** Runs work of the harness that a process has asked for, such as compiling a module, with the real globals. */
+export function outsideProcess<T>(work: () => T): T {
+  const before = current;
+  current = undefined;
+  try {
+    return work();
+  } finally {
+    current = before;
+  }
+}

@@ -1,0 +1,101 @@
+/** PostgreSQL as a process of a simulated machine: on its TCP, its disk and its clocks. */
+
+import type { AppProcess } from "../../app-process.ts";
+import type { Files } from "../../kernel/files.ts";
+import type { Connection } from "../../kernel/tcp.ts";
+import { afterRun } from "../../leftovers.ts";
+import type { Task } from "../../loop.ts";
+import type { Server } from "../service.ts";
+import { Database } from "./database.ts";
+import type { Engine } from "./engine/engine.ts";
+import { promote, Replica } from "./replica.ts";
+import { skipSequences } from "./sequences.ts";
+import type { Frozen } from "./workshop.ts";
+
+export type Replication = "none" | "asynchronous" | "synchronous";
+
+/** Marks a disk on which a server has run. It is outside the data folder, which a fail-over sets back. */
+const usedFile = "/tmp/started";
+const keepAliveMs = 5_000;
+
+/** A run's first start is only a copy of the frozen server. */
+export function serverOf(engine: Engine, { started, image, walEnd }: Frozen, port: number, replication: Replication): Server {
+  /** By machine, so that the memory of a killed server is freed at the next start. */
+  const running = new WeakMap<Files, Database>();
+  return {
+    canFailOver: replication !== "none",
+    image,
+    skipIds: skipSequences,
+    start(proc, isPromoted) {
+      const { host } = proc;
+      const { files } = host;
+      running.get(files)?.postmaster.stop();
+      const isNew = files.find(files.split(usedFile)) === undefined;
+      if (isNew) {
+        files.create(usedFile, "file", 0o600);
+        files.sync(files.must("/tmp"));
+      }
+      promote(files, image, walEnd, isPromoted);
+      const replica = replication === "none" ? undefined : new Replica(proc, replication === "synchronous");
+      const place = {
+        files,
+        now: () => host.now(),
+        elapsed: () => host.elapsed(),
+        fill: (bytes: Uint8Array) => proc.fill(bytes),
+        print: (text: string) => proc.print(text),
+        flushed: (position: number) => replica?.send(position),
+      };
+      guarded(proc, () => {
+        const database = new Database(engine, place, isNew && !isPromoted ? started : undefined);
+        running.set(files, database);
+        afterRun(() => database.postmaster.stop());
+        listen(proc, database, port);
+      });
+    },
+  };
+}
+
+/** A server that panics or cannot start exits, as a real one does. Any other error is ours or a limit of ours, and ends the run. */
+function guarded(proc: AppProcess, work: () => void): void {
+  if (proc.dead) return;
+  try {
+    work();
+  } catch (thrown) {
+    if (typeof thrown !== "symbol") proc.host.escaped(thrown as Error);
+    proc.host.exited(proc, 1);
+  }
+}
+
+function listen(proc: AppProcess, database: Database, port: number): void {
+  const { host } = proc;
+  let timer: Task | undefined;
+  const act = (work: () => void): void =>
+    guarded(proc, () => {
+      work();
+      const nextMs = database.settle();
+      timer?.cancel();
+      // The simulator counts in whole microseconds, and a timer must not fire early.
+      if (Number.isFinite(nextMs)) timer = proc.after(Math.max(0, nextMs - host.elapsed()) + 0.002, () => act(() => {}));
+    });
+  const accept = (connection: Connection): void => {
+    const session = database.connect({
+      node: connection.peer,
+      send: (bytes) => connection.write(bytes),
+      close: () => connection.close(),
+      statement: (statement) => host.statement({ ...statement, from: connection.peer, connection: Math.abs(connection.number) }),
+    });
+    const hangUp = (): void => act(() => session.hangUp());
+    // A real server finds a client that has vanished by keep-alive too, only much later.
+    connection.keepAlive(keepAliveMs);
+    connection.end = {
+      connected() {},
+      drained() {},
+      data: (bytes) => act(() => session.receive(bytes)),
+      ended: hangUp,
+      failed: hangUp,
+    };
+  };
+  host.tcp.listen(port, { accept });
+  proc.hasListened = true;
+  proc.handles.add(() => true);
+}

@@ -1,0 +1,52 @@
+/** What a service is: a server that seedquake brings, such as a database, and that an app uses as one of its roles. */
+
+import type { AppProcess } from "../app-process.ts";
+import type { AppRole } from "../define.ts";
+import type { Image } from "../image.ts";
+import type { Bundle } from "../modules/bundle.ts";
+
+/** `Options` are what the app's file gives. `Built` is plain JSON, as it goes to every worker. */
+export interface Service<Options extends object = object, Built = unknown> {
+  /** The names of its options. */
+  readonly fields: readonly string[];
+  /**
+   * Checks the options and does what is needed only once, such as migrations. It runs before any run, and may read the project.
+   * @throws BundleError
+   */
+  build(options: Options, site: Site): Promise<{ readonly built: Built; readonly files?: readonly Bundle[] }>;
+  /** Called once in each thread. `folder` holds the `files` of the build. */
+  load(built: Built, folder: URL): Server | Promise<Server>;
+}
+
+/** Where a role is defined. */
+export interface Site {
+  /** The app's name, for messages. */
+  readonly app: string;
+  readonly role: string;
+  /** The folder of the app's file, from which its paths count, and the project's folder. */
+  readonly from: string;
+  readonly root: string;
+  /** Bundles a program as that of a role, for a step such as migrations. @throws BundleError */
+  bundle(role: AppRole): Promise<BundledRole>;
+}
+
+export interface BundledRole {
+  readonly program: Bundle;
+  /** The initial contents of its disk, and the path of its entry there. */
+  readonly disk: Bundle;
+  readonly entry: string;
+}
+
+export interface Server {
+  /** Whether it has a replica that can take over. */
+  readonly canFailOver: boolean;
+  /** Has the server at `host` leave a gap in each of its sequences. `proc` is a client's process. */
+  skipIds?(proc: AppProcess, host: string): Promise<void>;
+  /** The initial contents of its disk. Default: empty folders. */
+  readonly image?: Image;
+  /**
+   * Starts the server in a new process, at boot and at each restart. All that it may use of the world is `proc` and `proc.host`: sockets,
+   * files, clocks, timers and chance. After a fail-over it `isPromoted`, and must go on from what its replica had received.
+   */
+  start(proc: AppProcess, isPromoted: boolean): void;
+}

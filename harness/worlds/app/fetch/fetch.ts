@@ -1,0 +1,120 @@
+/**
+ * The global fetch: Node's own, with a dispatcher that speaks through the process's node:http. The two cost more than all else in a small
+ * app's run. So a client, which is not under test, sends a plain request without them, and calls Node's fetch only if the answer is not plain.
+ */
+
+import { setMaxListeners } from "node:events";
+import type { Agent } from "node:http";
+import { getDefaultHighWaterMark } from "node:stream";
+import type { HttpModule } from "../builtins/http.ts";
+import { noteRequest } from "../diagnostics/request-lines.ts";
+import { sendDirectly } from "./direct.ts";
+import { fetchInFull, type Send } from "./dispatcher.ts";
+import { exchange, type Flow, type Head, headerOf, type Receiver } from "./exchange.ts";
+import { type PlainRequest, plainRequest } from "./plain-request.ts";
+import { wholeResponse } from "./whole-response.ts";
+
+export function makeFetch(http: () => HttpModule, isClient: boolean, wrap = (send: Send) => send): typeof fetch {
+  const send = wrap((outgoing, receive) => exchange(http(), outgoing, receive));
+  return function simulated(input, init) {
+    noteRequest();
+    const plain = isClient ? plainRequest(input, init) : undefined;
+    return plain === undefined ? fetchInFull(input, init, send) : fetchPlain(plain, http().agent, send);
+  };
+}
+
+async function fetchPlain(request: PlainRequest, agent: Agent, send: Send): Promise<Response> {
+  const { url, init } = request;
+  const { signal } = init;
+  const arrival = new Arrival();
+  arrival.flow = sendDirectly(agent, request, arrival);
+  const abort = (): void => arrival.flow.abort(signal!.reason);
+  // Node's fetch allows as many, without a warning.
+  if (signal) setMaxListeners(1_500, signal);
+  signal?.addEventListener("abort", abort);
+  // What came together with the head has been received by then, because the parser reads it in one go.
+  await arrival.begun;
+  signal?.removeEventListener("abort", abort);
+  if (signal?.aborted === true) {
+    abort();
+    throw signal.reason;
+  }
+  const { kept: head, ending } = arrival;
+  if (head === undefined) throw new TypeError("fetch failed", { cause: ending });
+  if (ending !== "whole" || !isPlain(head)) return await fetchInFull(url, init, arrival.before(send));
+  const aborted = async (): Promise<Response> => {
+    const controller = new AbortController();
+    const response = await fetchInFull(url, { ...init, signal: controller.signal }, arrival.before(send));
+    controller.abort(signal!.reason);
+    return response;
+  };
+  return wholeResponse({
+    url: url.href,
+    head,
+    body: head.statusCode === 204 ? null : Buffer.concat(arrival.chunks),
+    signal,
+    aborted,
+  });
+}
+
+/** Whether fetch gives the answer to its caller as it is. */
+function isPlain(head: Head): boolean {
+  const isPlainStatus = /^(?!205|407|421)[245]\d\d$/.test(String(head.statusCode));
+  return isPlainStatus && /^[ -~]*$/.test(head.statusMessage!) && headerOf(head, "content-encoding") === undefined;
+}
+
+/** Keeps the beginning of an answer until it is known who reads it. */
+class Arrival implements Receiver {
+  flow!: Flow;
+  kept: Head | undefined;
+  readonly chunks: Buffer[] = [];
+  ending: "whole" | Error | undefined;
+  private bytes = 0;
+  private next: Receiver | undefined;
+  private begin!: () => void;
+  /** Resolves with the head or an error. */
+  readonly begun = new Promise<void>((resolve) => {
+    this.begin = resolve;
+  });
+
+  head(head: Head): void {
+    this.kept = head;
+    this.begin();
+  }
+
+  data(chunk: Buffer): void {
+    this.next?.data(chunk);
+    if (this.next !== undefined) return;
+    this.chunks.push(chunk);
+    this.bytes += chunk.length;
+    // Node's fetch takes no more until the program reads.
+    if (this.bytes >= getDefaultHighWaterMark(false)) this.flow.pause();
+  }
+
+  end(): void {
+    this.ending = "whole";
+    this.next?.end();
+  }
+
+  error(error: Error): void {
+    this.ending = error;
+    this.next?.error(error);
+    this.begin();
+  }
+
+  /** Gives this answer to the first request, in place of sending it. Those that follow a redirect are sent. */
+  before(send: Send): Send {
+    let count = 0;
+    return (outgoing, receive) => (count++ === 0 ? this.handOver(receive) : send(outgoing, receive));
+  }
+
+  private handOver(receive: (flow: Flow) => Receiver): void {
+    const { flow, ending } = this;
+    this.next = receive(flow);
+    flow.resume();
+    this.next.head(this.kept!);
+    for (const chunk of this.chunks) this.next.data(chunk);
+    if (ending === "whole") this.next.end();
+    else if (ending !== undefined) this.next.error(ending);
+  }
+}

@@ -1,0 +1,221 @@
+/** An app as a system under test: what scenarios, runs, shrinking and reports see of it. */
+
+import { readFileSync } from "node:fs";
+import { dirname, posix, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { ClientContext, Context, NodeId } from "../../protocol.ts";
+import { programsIn, type System } from "../world.ts";
+import { type Leaning, leant } from "./api-client/operate.ts";
+import { ClientMachine, type ForApi } from "./client.ts";
+import { services } from "./databases/index.ts";
+import { makeSetups } from "./databases/migration.ts";
+import type { Server } from "./databases/service.ts";
+import { ServiceMachine } from "./databases/service-machine.ts";
+import type { App, AppNode, AppRole } from "./define.ts";
+import { readDefinition } from "./describe.ts";
+import { warnOfMissed } from "./diagnostics/missed.ts";
+import { dropNotices, printNotices } from "./diagnostics/notices.ts";
+import { canDrain } from "./drain.ts";
+import { selectorOf } from "./facts.ts";
+import { learnUsualHeaders } from "./fetch/plain-request.ts";
+import { leadGlobals } from "./globals.ts";
+import { makeImage, type StartFiles } from "./image.ts";
+import type { Segment } from "./kernel/tcp.ts";
+import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
+import { loadProgram, type Program } from "./program.ts";
+import { starts } from "./restart-invariant.ts";
+import { Discovery } from "./scraper/discovery.ts";
+import { maskOf, readEnvFile } from "./startup/env-files.ts";
+import type { HostName } from "./startup/hosts.ts";
+import { isAwaited, Readiness } from "./startup/readiness.ts";
+import { type Hosting, worldOfApp } from "./world.ts";
+
+/** What is known of an app once it has been bundled: plain data, written into the bundle of the user's own files. */
+export interface HostedApp {
+  readonly name: string;
+  readonly description: string;
+  readonly timeoutMs: number;
+  /** Whether its file has `operate`. */
+  readonly operates: boolean;
+  /** The bundle of the app's definition file. It is in the same folder as the module that contains this data. */
+  readonly client: string;
+  readonly roles: readonly (HostedRole | HostedService)[];
+  /** The names of its facts. */
+  readonly facts: readonly string[];
+  readonly hosts: readonly HostName[];
+  /** The project's folder, relative to the working directory. */
+  readonly root: string;
+}
+
+export interface HostedRole {
+  readonly name: string;
+  readonly nodes: number;
+  readonly program: string;
+  /** The path of the entry file on the simulated disk. */
+  readonly entry: string;
+  /** The file with the initial contents of the role's disk. */
+  readonly files: string;
+  /** Paths from the project's folder: its `envFile`, and that one together with the .env files among its `files`. */
+  readonly envFile?: string;
+  readonly secretFiles: readonly string[];
+  /** The program that prepares that disk. */
+  readonly setup?: { readonly program: string; readonly entry: string; readonly argv: readonly string[] };
+}
+
+export interface HostedService {
+  readonly name: string;
+  readonly service: string;
+  /** What the service's build gave. */
+  readonly built: unknown;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** `folder`: the URL of the folder that contains the bundled programs. */
+export async function hostApp(hosted: HostedApp, folder: string): Promise<System> {
+  const own = hosted.roles.filter((role) => "program" in role);
+  const servers = new Map<string, Server>();
+  for (const role of hosted.roles) {
+    if ("service" in role) servers.set(role.name, await (await services[role.service]!()).load(role.built, new URL(".", folder)));
+  }
+  const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
+  const variables = new Map(
+    own.map(({ name, envFile }) => [name, envFile === undefined ? {} : readEnvFile(resolve(root, envFile))]),
+  );
+  const mask = maskOf(own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file)))));
+  let definition: App | undefined;
+  let run: (ReturnType<Hosting["begin"]> & { readonly isApi: boolean; readonly onBoot: (node: NodeId) => void }) | undefined;
+  let leaning: Leaning | undefined;
+  const discovery = new Discovery();
+  const world = worldOfApp({
+    mask,
+    createMonitor: (ctx, monitored) => discovery.createMonitor(ctx, monitored),
+    begin({ scenario, workload }, onBoot) {
+      run = { readiness: new Readiness(scenario.clients), waits: isAwaited(definition!), isApi: workload.name === "api", onBoot };
+      leaning = undefined;
+      return run;
+    },
+  });
+  const refuses = (fault: string, role: string): string | undefined =>
+    fault === "fail-over" && servers.get(role)?.canFailOver !== true
+      ? `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`
+      : world.refuses(fault, role);
+  const programs = new Map<string, Program>();
+  const programOf = (file: string): Program => {
+    const program = programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, folder)));
+    programs.set(file, program);
+    return program;
+  };
+  const images = new Map(
+    own.map(({ name, files, secretFiles }) => [
+      name,
+      makeImage(usualFolders, [
+        ...(JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
+        ...secretFiles.map((file) => [posix.join(home, file), readFileSync(resolve(root, file), "base64")] as const),
+      ]),
+    ]),
+  );
+  const afterSetup = makeSetups();
+  const empty = makeImage(usualFolders);
+  const shared = { discovery, hosts: hosted.hosts, mask };
+  /** `added`: what the scenario puts into the environment. */
+  const optionsFor = (ctx: Context, file: string, role?: AppRole, added: Environment = {}): MachineOptions => {
+    const image = images.get(ctx.role) ?? empty;
+    const env = (): Environment => ({
+      ...variables.get(ctx.role),
+      ...(typeof role?.env === "function" ? role.env(nodeOf(ctx)) : role?.env),
+      ...added,
+    });
+    return {
+      ...shared,
+      program: programOf(file),
+      env,
+      image,
+      facts: definition?.facts,
+      ...(role?.args === undefined ? {} : { argv: role.args }),
+    };
+  };
+  const forApi: ForApi = {
+    portOf: (host) => run?.readiness.ports.get(host)?.(),
+    skipIds: (proc) => Promise.all([...servers].map(([role, server]) => server.skipIds?.(proc, role))),
+    lean(toward) {
+      leaning = toward;
+    },
+  };
+  return programsIn(
+    { ...world, refuses },
+    {
+      name: hosted.name,
+      description: hosted.description,
+      roles: hosted.roles.map((role) => ({
+        name: role.name,
+        min: 1,
+        ...("nodes" in role ? { default: role.nodes } : { default: 1, max: 1 }),
+      })),
+      client: { target: "any", tryMs: hosted.timeoutMs, timeoutMs: hosted.timeoutMs, retry: false },
+      surround() {
+        if (!canDrain()) throw new Error(misplaced);
+        definition ??= readDefinition(programOf(hosted.client));
+        learnUsualHeaders();
+        dropNotices();
+        discovery.clear();
+        const release = leadGlobals();
+        return () => {
+          release();
+          printNotices(fileURLToPath(new URL(".", folder)), mask);
+        };
+      },
+      create(ctx: Context, options) {
+        const server = servers.get(ctx.role);
+        if (server !== undefined)
+          return new ServiceMachine(ctx as Context<Segment>, server, {
+            ...shared,
+            onBoot: run?.onBoot,
+            env: () => ({}),
+            image: server.image ?? empty,
+          });
+        const { program, entry, setup } = own.find(({ name }) => name === ctx.role)!;
+        const all = {
+          ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),
+          entry,
+          missed: warnOfMissed(ctx.role, root, from),
+          bend: (draw: number) => leant(draw, leaning),
+        };
+        const image = setup === undefined ? all.image : afterSetup(ctx, { ...all, ...setup, program: programOf(setup.program) });
+        const machine = new Machine(ctx as Context<Segment>, { ...all, image, onBoot: run?.onBoot });
+        run?.readiness.ports.set(ctx.id, () => machine.port);
+        if (ctx.role === hosted.roles[0]!.name && !ctx.spares.includes(ctx.id))
+          run?.readiness.servers.set(ctx.id, () => machine.isUp);
+        return machine;
+      },
+      createClient: (ctx: ClientContext, _options, _settings, policy) =>
+        new ClientMachine(
+          ctx as ClientContext<Segment>,
+          optionsFor(ctx, hosted.client),
+          {
+            ...policy,
+            role: policy.role ?? hosted.roles[0]!.name,
+          },
+          run?.waits === true ? run.readiness : undefined,
+          run?.isApi === true ? forApi : undefined,
+        ),
+      workloads: hosted.operates ? [] : ["api"],
+      invariants: [starts],
+      goals: hosted.facts,
+      // A fact named like a role gets no selector, so that the name still targets the role.
+      selectors: Object.fromEntries(
+        hosted.facts.filter((fact) => !images.has(fact) && !servers.has(fact)).map((fact) => [fact, selectorOf(fact)]),
+      ),
+    },
+  );
+}
+
+/** How long a client waits for an answer, in ms, unless the app overrides it. */
+export const defaultClientMs = 2_000;
+
+const misplaced =
+  "a run of an app was started inside a promise callback (after an await), where Node cannot run the app's own promises; start it in a setImmediate callback, or use runScenarios, which does so";
+
+function nodeOf(ctx: Context): AppNode {
+  return { id: ctx.id, role: ctx.role, peers: ctx.nodes(ctx.role), nodes: (role) => ctx.nodes(role) };
+}

@@ -1,0 +1,176 @@
+/** The globals of a hosted program. */
+
+import { isBuiltin } from "node:module";
+import nodeTimers from "node:timers";
+import type { AppProcess } from "./app-process.ts";
+import { type Fork, makeCluster } from "./builtins/cluster.ts";
+import { makeDate, makeIntl } from "./builtins/date.ts";
+import { like } from "./builtins/like.ts";
+import { makePerformance } from "./builtins/performance.ts";
+import { makeProcess } from "./builtins/process.ts";
+import { makeTimers } from "./builtins/timers.ts";
+import { makeWebSocket } from "./builtins/websocket.ts";
+import { publishing } from "./fetch/channels.ts";
+import { makeFetch } from "./fetch/fetch.ts";
+import { publish } from "./globals.ts";
+import type { Rebind } from "./modules/code.ts";
+import type { Runtime } from "./modules/loader.ts";
+import { makeModules } from "./modules/modules.ts";
+import { parameters } from "./program.ts";
+
+export interface Scope {
+  /** In the order of `parameters`. */
+  readonly values: readonly unknown[];
+}
+
+/** A WeakRef whose target is never collected, because the timing of garbage collection is not reproducible. */
+class StrongRef {
+  private readonly target: unknown;
+  constructor(target: unknown) {
+    this.target = target;
+  }
+  deref(): unknown {
+    return this.target;
+  }
+}
+class SilentRegistry {
+  register(): void {}
+  unregister(): boolean {
+    return false;
+  }
+}
+
+/** The part that a program has in node:cluster: a primary can start its worker, and a worker was forked. */
+export type ClusterPart = { readonly startWorker: (fork: Fork) => void } | Fork;
+
+export function makeScope(
+  proc: AppProcess,
+  argv: readonly string[],
+  exports: (module: object) => void,
+  part?: ClusterPart,
+): Scope {
+  const { timers, promises: timerPromises, enrolling } = makeTimers(proc);
+  const OwnDate = makeDate(proc);
+  const { process, console } = makeProcess(proc, argv);
+  const fork = part !== undefined && "join" in part ? part : undefined;
+  Object.assign((process as NodeJS.Process).env, fork?.env);
+  const asWorker = fork?.join(process as NodeJS.Process);
+  const { performance, module: perfModule } = makePerformance(proc);
+  let moduleSystem: object | undefined;
+  const { builtin, http, webCrypto } = makeModules(proc, {
+    module: () => moduleSystem,
+    timers: () => like(nodeTimers, { ...timers, ...("enroll" in nodeTimers ? enrolling() : {}), promises: timerPromises }),
+    "timers/promises": () => timerPromises,
+    process: () => process,
+    cluster: () => asWorker ?? makeCluster(proc, part !== undefined && "startWorker" in part ? part.startWorker : undefined),
+    console: () => console,
+    perf_hooks: perfModule,
+  });
+  Object.assign(process, {
+    getBuiltinModule: (name: string) => (isBuiltin(name) ? builtin(name.replace(/^node:/, "")) : undefined),
+  });
+
+  const timeoutSignal = (ms: number): AbortSignal => {
+    const controller = new AbortController();
+    timers
+      .setTimeout(() => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError")), ms)
+      .unref();
+    return controller.signal;
+  };
+  const signals = new Proxy(AbortSignal, { get: (real, name) => (name === "timeout" ? timeoutSignal : Reflect.get(real, name)) });
+
+  const globals: Record<string, unknown> = {
+    process,
+    console,
+    Date: OwnDate,
+    Math: like(Math, { random: () => proc.random() }),
+    Intl: makeIntl(proc),
+    // reflect-metadata keeps its state there.
+    Reflect: like(Reflect, {}),
+    performance,
+    crypto: webCrypto(),
+    fetch: makeFetch(http, proc.host.isClient, (send) => publishing(send, () => builtin("diagnostics_channel") as never)),
+    AbortSignal: signals,
+    WeakRef: StrongRef,
+    FinalizationRegistry: SilentRegistry,
+    WebSocket: makeWebSocket(builtin),
+    navigator: undefined,
+    EventSource: undefined,
+    BroadcastChannel: undefined,
+    MessageChannel: messageChannel(timers.setImmediate),
+  };
+  proc.globals = Object.assign(globals, timers);
+  const rebinds: Rebind[] = [];
+  const variables: Record<PropertyKey, unknown> = { ...globals };
+  const world = ownGlobal(proc, globals, (name, value) => {
+    if (!Object.hasOwn(variables, name)) return;
+    variables[name] = value;
+    for (const rebind of rebinds) rebind(name, value);
+  });
+  Object.assign(variables, { globalThis: world, global: world });
+  const runtime: Runtime = {
+    proc,
+    variables,
+    builtin,
+    offer(module, importLater) {
+      moduleSystem = module;
+      publish(proc, "__import", importLater);
+    },
+    rebindWith: (rebind) => void rebinds.push(rebind),
+    exports: (module) => proc.dead || exports(module),
+  };
+  const own: Record<string, unknown> = { __seedquake: runtime, require: (name: string) => builtin(name.replace(/^node:/, "")) };
+  return { values: parameters.map((name) => own[name] ?? variables[name]) };
+}
+
+/** The program's `globalThis`. Its properties become global variables for this process only. */
+function ownGlobal(proc: AppProcess, globals: Readonly<Record<string, unknown>>, rebind: Rebind): object {
+  const target = { ...globals };
+  // Symbol keys are not inherited. They hold Node's internal state, such as the dispatcher for the real network.
+  const isInherited = (name: PropertyKey): boolean => typeof name === "string" && !Object.hasOwn(target, name);
+  const world: object = new Proxy(target, {
+    get: (own, name) => Reflect.get(isInherited(name) || name === Symbol.toStringTag ? globalThis : own, name) as unknown,
+    has: (own, name) => (isInherited(name) ? Reflect.get(globalThis, name) !== undefined : name in own),
+    defineProperty(own, name, descriptor) {
+      if (typeof name === "string" && "value" in descriptor) {
+        publish(proc, name, descriptor.value);
+        rebind(name, descriptor.value);
+      }
+      return Reflect.defineProperty(own, name, descriptor);
+    },
+  });
+  for (const name of ["globalThis", "global"]) Object.defineProperty(target, name, { value: world, configurable: true });
+  return world;
+}
+
+/** Messages between two parts of one process. */
+function messageChannel(later: (run: () => void) => unknown): unknown {
+  class Port extends EventTarget {
+    other: Port | undefined;
+    onmessage: ((event: Event) => void) | null = null;
+    postMessage(data: unknown): void {
+      const copy: unknown = structuredClone(data);
+      later(() => {
+        const event = Object.assign(new Event("message"), { data: copy });
+        this.other?.onmessage?.(event);
+        this.other?.dispatchEvent(event);
+      });
+    }
+    on(name: string, listener: (data: unknown) => void): this {
+      this.addEventListener(name, (event) => listener((event as Event & { data: unknown }).data));
+      return this;
+    }
+    start(): void {}
+    close(): void {}
+    ref(): void {}
+    unref(): void {}
+  }
+  return class MessageChannel {
+    readonly port1 = new Port();
+    readonly port2 = new Port();
+    constructor() {
+      this.port1.other = this.port2;
+      this.port2.other = this.port1;
+    }
+  };
+}

@@ -1,0 +1,93 @@
+/** An app on real processes as a system under test: what scenarios, runs, shrinking and reports see of it. */
+
+import { fileURLToPath } from "node:url";
+import { selectorOf } from "../app/facts.ts";
+import { masked, maskOf, readEnvFile } from "../app/startup/env-files.ts";
+import { programsIn, type System, type World } from "../world.ts";
+import { ProxiedCluster } from "./cluster.ts";
+import { ClientNode, ProcessNode, starts } from "./nodes.ts";
+import type { AppFiles } from "./orders.ts";
+import { runLive } from "./run.ts";
+
+/** What is known of an app before any run: plain data, written into the bundle of the user's own files. */
+export interface LiveApp extends Omit<AppFiles, "kept"> {
+  readonly name: string;
+  readonly description: string;
+  readonly timeoutMs: number;
+  readonly roles: System["roles"];
+  /** The files whose values reports must not show. */
+  readonly envFiles: readonly string[];
+  readonly facts: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
+}
+
+/** What signals and proxies can do. */
+const offered = [
+  "partition",
+  "hold",
+  "slow-link",
+  "loss",
+  "disconnect",
+  "swizzle",
+  "kill",
+  "terminate",
+  "pause",
+  "rolling-restart",
+];
+const nearest: Readonly<Record<string, string>> = {
+  crash: "kill",
+  "crash-loop": "kill",
+  "power-cut": "kill",
+  "fail-over": "kill",
+  slow: "pause",
+  "half-open": "disconnect with heard: one",
+};
+
+/** A fault of the user's own goes by its path, and is left to do what it can. */
+function refuses(fault: string): string | undefined {
+  if (offered.includes(fault) || fault.startsWith(".")) return undefined;
+  const instead = Object.hasOwn(nearest, fault) ? `write ${nearest[fault]}` : `they can get ${offered.join(", ")}`;
+  return `real processes cannot get ${fault}; ${instead}`;
+}
+
+/** `folder`: the URL of the folder that contains the app's bundles. */
+export function hostLive(app: LiveApp, folder: string): System {
+  const { name, description, timeoutMs, roles, bundle, from, root, entries } = app;
+  const kept = fileURLToPath(new URL(".", folder));
+  const facts = Object.fromEntries(
+    Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
+  );
+  const mask = maskOf(app.envFiles.map((file) => readEnvFile(file)));
+  const world: World = {
+    runs: "app",
+    repeats: false,
+    isLive: true,
+    settleUs: 10_000_000,
+    refuses,
+    moments: ["fact"],
+    run(setup, plan, seed, options) {
+      const recording = runLive(setup, plan, seed, options, {
+        what: { bundle, from, root, kept, entries },
+        nodes: (remote) => ({
+          create: (ctx) => new ProcessNode(ctx, remote, facts),
+          createClient: (ctx, _options, _settings, policy) => new ClientNode(ctx, remote, facts, policy),
+        }),
+        cluster: (given, remote) => new ProxiedCluster(given, remote),
+      });
+      return mask === undefined ? recording : masked(recording, mask);
+    },
+  };
+  const goals = Object.keys(facts);
+  return programsIn(world, {
+    name,
+    description,
+    roles,
+    client: { target: "any", tryMs: timeoutMs, timeoutMs, retry: false },
+    // Each run brings its own. This one tells scenarios that there are such.
+    createClient: () => ({ onMessage() {} }),
+    invariants: [starts],
+    goals,
+    selectors: Object.fromEntries(
+      goals.filter((fact) => !roles.some((role) => role.name === fact)).map((fact) => [fact, selectorOf(fact)]),
+    ),
+  });
+}

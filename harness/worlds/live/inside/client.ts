@@ -1,0 +1,101 @@
+/** The process of a client: it imports the app's file, and calls `operate` for each operation that comes on its fourth descriptor. */
+
+import { Socket } from "node:net";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import type { App, Operation } from "../../app/define.ts";
+import { causes, explain } from "../../app/diagnostics/errors.ts";
+import type { Answer, Cast, Question } from "../orders.ts";
+import { writesKey } from "./guard.ts";
+
+/** How long it waits after an error before it goes on, and between two questions to `ready`, in ms. */
+const pauseMs = 50;
+const readyMs = 30_000;
+
+const [bundle, client, cast] = process.argv.slice(2) as [string, string, string];
+const { servers, asked, timeoutMs } = JSON.parse(cast) as Pick<Cast, "servers" | "asked" | "timeoutMs">;
+const nodes = (role?: string): string[] => servers.filter((one) => role === undefined || one.role === role).map(({ id }) => id);
+const common = { servers: nodes(asked), client, nodes };
+const channel = new Socket({ fd: 3 }).on("close", () => process.exit(0));
+const writes = (): number => Reflect.get(globalThis, writesKey) as number;
+const loaded = import(pathToFileURL(bundle).href).then((module: { readonly default: App }) => module.default);
+let prepared: Promise<unknown> = loaded;
+let controller = new AbortController();
+
+function say(answer: Answer): void {
+  const plain = (_key: string, value: unknown): unknown => {
+    if (value instanceof Set) return [...value];
+    return value instanceof Map ? Object.fromEntries(value) : value;
+  };
+  channel.write(`${JSON.stringify(answer, plain)}\n`);
+}
+
+async function awaitReady(app: App): Promise<void> {
+  let why = "it returned false";
+  for (const until = Date.now() + readyMs; Date.now() < until; await sleep(pauseMs)) {
+    try {
+      if ((await app.ready!({ ...common, signal: AbortSignal.timeout(timeoutMs) })) !== false) return;
+    } catch (error) {
+      why = explain(error);
+    }
+  }
+  throw new Error(`the app's \`ready\` did not succeed within ${readyMs / 1000} s; the last time, ${why}`);
+}
+
+async function prepare(isFirst: boolean, first: unknown): Promise<unknown> {
+  const app = await loaded;
+  // Node loads `fetch` at its first call, which would hold up the first operation.
+  await (await fetch("data:,")).text();
+  if (isFirst && app.ready !== undefined) await awaitReady(app);
+  return app.setup?.({ ...common, first, signal: AbortSignal.timeout(readyMs) });
+}
+
+async function operate({ id, op, only }: Question & { readonly ask: "operate" }): Promise<void> {
+  controller = new AbortController();
+  const { signal } = controller;
+  const before = writes();
+  try {
+    const [app, session] = [await loaded, await prepared];
+    // A last read is meant for one server, whichever of the list the app picks.
+    const chosen = only !== undefined && common.servers.includes(only) ? common.servers.map(() => only) : common.servers;
+    if (signal.aborted) return;
+    say({
+      id,
+      outcome: "ok",
+      output: (await app.operate!(op as Operation, { ...common, servers: chosen, signal, session })) ?? null,
+    });
+  } catch (error) {
+    // A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived.
+    const isNotDone = causes(error).some((one) => {
+      const { name, code } = one as { readonly name?: unknown; readonly code?: unknown };
+      return (code === "ECONNREFUSED" && writes() === before) || name === "NotDone";
+    });
+    await sleep(pauseMs);
+    say({ id, outcome: isNotDone ? "fail" : "info", reason: explain(error) });
+  }
+}
+
+createInterface({ input: channel }).on("line", (line) => {
+  const question = JSON.parse(line) as Question;
+  if (question.ask === "operate") void operate(question);
+  else if (question.ask === "abort") controller.abort(new DOMException("The client has given up", "TimeoutError"));
+  else {
+    prepared = prepare(question.isFirst, question.first);
+    prepared.then(
+      (session) => {
+        try {
+          say({ prepared: session ?? null });
+        } catch {
+          // A session that is no data, such as a connection, stays with its client.
+          say({ prepared: null });
+        }
+      },
+      (error: unknown) => {
+        say({ unprepared: explain(error) });
+        process.exitCode = 1;
+        channel.end();
+      },
+    );
+  }
+});

@@ -1,0 +1,185 @@
+/** The nodes that stand for real processes in a cluster: they pass on its orders, and record what the processes print and answer. */
+
+import type { ClientContext, ClientPolicy, Context, Invariant, NodeId, Request } from "../../protocol.ts";
+import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import type { Facts } from "../app/define.ts";
+import { findFacts } from "../app/facts.ts";
+import type { Answer, Question } from "./orders.ts";
+import type { Remote } from "./remote.ts";
+
+/** A process that ends by itself is started again after this long, as in the simulation. */
+const restartMs = { min: 500, max: 1_000 };
+
+/** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
+const mostDeaths = 5;
+
+export const starts: Invariant = {
+  name: "starts",
+  never: true,
+  states: "A process that was stopped by a fault can be started again.",
+  monitor({ nodes }, fail) {
+    let deaths: Map<NodeId, number> | undefined;
+    return {
+      onHeal() {
+        deaths = new Map();
+      },
+      onFact(name, data, { node }) {
+        const { code } = data as { readonly code?: number };
+        if (deaths === undefined || !nodes.includes(node) || !code || name !== exitFact(code)) return;
+        deaths.set(node, (deaths.get(node) ?? 0) + 1);
+        if (deaths.get(node) === mostDeaths)
+          fail(
+            `${node} cannot start any more: it exited ${mostDeaths} times after the heal, last with code ${code}`,
+            "cannot-start",
+            { node },
+          );
+      },
+    };
+  },
+};
+
+const exitFact = (code: number): string => `exits with code ${code}`;
+
+export class ProcessNode implements MachineNode {
+  isFinished = false;
+  protected readonly ctx: Context;
+  protected readonly remote: Remote;
+  protected state: "up" | "terminating" | "down" = "up";
+  private readonly facts: Facts;
+
+  constructor(ctx: Context, remote: Remote, facts: Facts = {}) {
+    this.ctx = ctx;
+    this.remote = remote;
+    this.facts = facts;
+  }
+
+  onMessage(_from: NodeId, _message: unknown): void {}
+
+  onOrder(_order: string, what?: MachineOrder): void {
+    const { ctx, remote } = this;
+    if (what === "start") this.start();
+    else if (what === "terminate") {
+      if (this.state === "down") this.terminated();
+      else {
+        this.state = "terminating";
+        remote.order({ kind: "terminate", node: ctx.id });
+      }
+    } else if (what !== undefined && "killAfter" in what) {
+      ctx.cancelTimer("restart");
+      remote.order({ kind: "kill", node: ctx.id });
+      this.stopped();
+    }
+  }
+
+  onTimer(name: string): void {
+    if (name === "restart") this.start();
+    for (const news of this.remote.take(this.ctx.id)) {
+      if (news.kind === "exit") this.exited(news.code, news.isDone);
+      else if (news.kind === "line") this.heard(news.text);
+      else this.print(news.text);
+    }
+  }
+
+  inspect(): unknown {
+    return { process: this.state === "down" ? "down" : "up" };
+  }
+
+  /** A line that the process wrote for us. */
+  protected heard(_line: string): void {}
+
+  protected start(): void {
+    this.ctx.cancelTimer("restart");
+    this.state = "up";
+    this.remote.order({ kind: "start", node: this.ctx.id });
+  }
+
+  protected stopped(): void {
+    this.state = "down";
+  }
+
+  /** The process has ended, although nobody told it to. */
+  protected quit(code: number, isDone: boolean): void {
+    const { ctx } = this;
+    if (code !== 0) (ctx as MachineContext).exitedWithError(code);
+    this.isFinished = isDone;
+    if (!isDone) ctx.setTimer("restart", ctx.random.integer(restartMs.min, restartMs.max));
+  }
+
+  private print(line: string): void {
+    this.ctx.log(line);
+    for (const [name, data] of findFacts(this.facts, line)) {
+      this.ctx.fact(name, data);
+      this.ctx.sometimes(name);
+    }
+  }
+
+  private exited(code: number, isDone: boolean): void {
+    const { state } = this;
+    if (state === "down") return;
+    this.stopped();
+    this.ctx.fact(exitFact(code), { code });
+    if (state === "terminating") this.terminated();
+    else this.quit(code, isDone);
+  }
+
+  /** The fault that sent SIGTERM starts the next process. */
+  private terminated(): void {
+    this.ctx.cancelTimer("restart");
+    (this.ctx as MachineContext).terminated();
+  }
+}
+
+/** A client, whose process calls the app's `operate`. */
+export class ClientNode extends ProcessNode {
+  private readonly client: ClientContext;
+  private readonly policy: ClientPolicy;
+  private request: Request | undefined;
+
+  constructor(ctx: ClientContext, remote: Remote, facts: Facts, policy: ClientPolicy) {
+    super(ctx, remote, facts);
+    this.client = ctx;
+    this.policy = policy;
+  }
+
+  onRequest(request: Request): void {
+    if (this.state === "down") {
+      this.client.fail(request, "the client's process is down");
+      return;
+    }
+    this.request = request;
+    const { replica } = request.op as { readonly replica?: NodeId };
+    this.ask({ ask: "operate", id: request.id, op: request.op, only: replica });
+    this.client.setTimer("give up", this.policy.timeoutMs);
+  }
+
+  override onTimer(name: string): void {
+    super.onTimer(name);
+    if (name !== "give up" || this.request === undefined) return;
+    this.client.giveUp(this.end(), `no answer within ${this.policy.timeoutMs} ms`, { timedOut: true });
+    this.ask({ ask: "abort" });
+  }
+
+  protected override heard(line: string): void {
+    const answer = JSON.parse(line) as Answer;
+    if (!("id" in answer) || answer.id !== this.request?.id) return;
+    if (answer.outcome === "ok") this.client.reply(this.end(), answer.output);
+    else if (answer.outcome === "fail") this.client.fail(this.end(), answer.reason);
+    else this.client.giveUp(this.end(), answer.reason);
+  }
+
+  protected override stopped(): void {
+    super.stopped();
+    if (this.request !== undefined) this.client.giveUp(this.end(), "the client's process has died");
+  }
+
+  private ask(question: Question): void {
+    this.remote.order({ kind: "write", node: this.client.id, line: JSON.stringify(question) });
+  }
+
+  private end(): Request {
+    const request = this.request!;
+    this.request = undefined;
+    this.client.cancelTimer("give up");
+    return request;
+  }
+}

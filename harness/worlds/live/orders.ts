@@ -1,0 +1,96 @@
+/** What the thread of a run and its supervisor tell each other, as lines of JSON. */
+
+import type { NodeId } from "../../protocol.ts";
+import type { Latency } from "../../sim/model/fault-target.ts";
+
+/** Where the program of a role with `entry` lies. Paths without a leading slash count from the project's folder. */
+export interface Entry {
+  /** The file that Node starts. */
+  readonly main: string;
+  /** The files of the project that each node gets a copy of. */
+  readonly files: readonly string[];
+  /** The file with the text of `main`, if that had to be translated. */
+  readonly translated?: string;
+}
+
+/** An app as the supervisor needs it. */
+export interface AppFiles {
+  /** The bundle of the app's file. */
+  readonly bundle: string;
+  /** The folder of the app's file, that of its project, and one that lasts for all runs of this command. */
+  readonly from: string;
+  readonly root: string;
+  readonly kept: string;
+  /** By role. A role's `setup` is under "<role> setup". */
+  readonly entries: Readonly<Record<string, Entry>>;
+}
+
+/** The first line that a supervisor reads. */
+export interface Cast {
+  /** An app, or one program for all servers that talks on its standard input and output. */
+  readonly what: AppFiles | { readonly command: readonly string[] };
+  readonly servers: readonly { readonly id: NodeId; readonly role: string }[];
+  readonly clients: readonly NodeId[];
+  /** The role that clients ask, and how long they wait for an answer. */
+  readonly asked: string;
+  readonly timeoutMs: number;
+  /** What the scenario adds to the environment. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** Something that makes a link slower. `by`: the fault, unless it is the ordinary network. */
+export interface Delay {
+  readonly by?: string;
+  readonly latency?: Latency | undefined;
+  readonly lossPpm?: number | undefined;
+}
+
+/** One direction between two nodes. */
+export interface LinkState {
+  /** The faults that let nothing through. */
+  readonly blockedBy: readonly string[];
+  readonly delays: readonly Delay[];
+}
+
+export type Order =
+  | { readonly kind: "start" | "kill" | "terminate" | "pause" | "resume"; readonly node: NodeId }
+  /** A line for the process: for a client, or for the standard input of a program. */
+  | { readonly kind: "write"; readonly node: NodeId; readonly line: string }
+  | ({ readonly kind: "link"; readonly from: NodeId; readonly to: NodeId } & LinkState)
+  /** Breaks the connections between two nodes. `heard`: whether `peer` learns of it before it sends again. */
+  | { readonly kind: "reset"; readonly node: NodeId; readonly peer: NodeId; readonly heard: boolean; readonly by: string };
+
+export type NodeNews =
+  /** "log": a line for people. "line": one for us. */
+  | { readonly kind: "log" | "line"; readonly node: NodeId; readonly text: string }
+  /** The process has ended, and not by the order "kill". `code` is 128 plus the number of a signal. `isDone`: it was a job. */
+  | { readonly kind: "exit"; readonly node: NodeId; readonly code: number; readonly isDone: boolean };
+
+export type News =
+  | NodeNews
+  /** Everything is ready for the first operation. */
+  | { readonly kind: "started" }
+  /** The run cannot go on, and says nothing about the system under test. */
+  | { readonly kind: "failed"; readonly sentence: string }
+  | { readonly kind: "effect"; readonly by: string };
+
+/** Every further line. The supervisor answers each with a list of news: as soon as there is any, or after `waitMs`. */
+export interface Turn {
+  readonly orders: readonly Order[];
+  readonly waitMs: number;
+  /** The run is over. The answer comes when nothing of it is left. */
+  readonly ends?: true;
+}
+
+/** What a client's process is asked. */
+export type Question =
+  | { readonly ask: "prepare"; readonly isFirst: boolean; readonly first: unknown }
+  /** `only`: the server that a last read is meant for. */
+  | { readonly ask: "operate"; readonly id: string; readonly op: unknown; readonly only?: NodeId | undefined }
+  | { readonly ask: "abort" };
+
+export type Answer =
+  | { readonly prepared: unknown }
+  | { readonly unprepared: string }
+  | { readonly id: string; readonly outcome: "ok"; readonly output: unknown }
+  | { readonly id: string; readonly outcome: "fail" | "info"; readonly reason: string };

@@ -1,0 +1,209 @@
+/** Builds a module that exports an app as a system of real processes, and finds the files that its programs need. */
+
+import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
+import { findReplacements } from "../app/add-ons/replace.ts";
+import type { App } from "../app/define.ts";
+import { defaultClientMs } from "../app/host.ts";
+import { type Bundle, BundleError, rootOf } from "../app/modules/bundle.ts";
+import { withDecoratorMetadata } from "../app/modules/translate.ts";
+import type { PreparedApp } from "../app/prepare.ts";
+import { isEnvFile } from "../app/startup/env-files.ts";
+import { helperFile } from "./helpers.ts";
+import type { LiveApp } from "./host.ts";
+import type { Entry } from "./orders.ts";
+import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
+
+const withRequire =
+  'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);';
+
+/** `name`: what the app is called, which is its path. `definition`: the app, if it has been read already. @throws BundleError */
+export async function prepareLive(name: string, path: string, definition?: App): Promise<PreparedApp> {
+  const [from, root] = [dirname(path), rootOf(path)];
+  const places = { "import.meta.url": pathToFileURL(path).href, "import.meta.dirname": from, __dirname: from };
+  const define = Object.fromEntries(Object.entries(places).map(([key, value]) => [key, JSON.stringify(value)]));
+  const own = named((await bundle(path, { format: "esm", define })).text);
+  const app = JSON.parse(definition === undefined ? readOutline(name, own) : outlineText(definition)) as Outline;
+  const roles = Object.entries(app.roles ?? {});
+  if (roles.length === 0 || app.operate !== true)
+    throw new BundleError(`${name}: expected \`export default defineApp({ roles, operate })\` with at least one role`);
+  const programs = new Map([[own.name, own]]);
+  const entries: Record<string, Entry> = {};
+  for (const [role, fields] of roles) {
+    const whose = `${name}: the role ${role}`;
+    checkRole(whose, fields);
+    const setup = fields.options?.setup ?? fields.setup;
+    const first = typeof setup === "string" ? { ...fields, entry: setup } : setup;
+    for (const [key, program] of [[role, fields] as const, [`${role} setup`, first] as const]) {
+      if (program?.entry === undefined) continue;
+      const { entry, translated } = await findEntry(whose, program, path, root);
+      entries[key] = entry;
+      if (translated !== undefined) programs.set(translated.name, translated);
+    }
+  }
+  const live: LiveApp = {
+    name,
+    description: app.description ?? "",
+    timeoutMs: app.timeoutMs ?? defaultClientMs,
+    roles: roles.map(([role, { nodes = 1, service }]) => ({ name: role, min: 1, default: nodes, ...(service && { max: 1 }) })),
+    facts: app.facts ?? {},
+    bundle: own.name,
+    // From the working directory, so that the code is the same on every machine.
+    from: relative(process.cwd(), from),
+    root: relative(process.cwd(), root),
+    entries,
+    envFiles: roles
+      .flatMap(([, { envFile, files = [] }]) => [...(envFile === undefined ? [] : [envFile]), ...files.filter(isEnvFile)])
+      .flatMap((file) => filesAt(resolve(from, file)))
+      .map((file) => relative(process.cwd(), file)),
+  };
+  const module = `import { hostLive } from "seedquake:live";\nexport const protocol = hostLive(${JSON.stringify(live)}, import.meta.url);\n`;
+  return { module, programs: [...programs.values()] };
+}
+
+function checkRole(whose: string, { entry, command, ports, service, options }: RoleOutline): void {
+  if (service !== undefined && options?.replicas)
+    throw new BundleError(`${whose} has a replica, which only the simulation brings; remove it, or run without --live`);
+  if (service === undefined && (entry === undefined) === (command === undefined))
+    throw new BundleError(
+      `${whose} has ${entry === undefined ? "neither `entry` nor" : "both `entry` and"} \`command\`; write one`,
+    );
+  if (command !== undefined && command !== true && !Array.isArray(command))
+    throw new BundleError(
+      `${whose}: expected a list of words as \`command\`, or a function that returns one, found ${JSON.stringify(command)}; write it as in (node) => ["etcd", "--name", node.id]`,
+    );
+  const isPort = (port: unknown): boolean => Number.isInteger(port) && (port as number) > 0 && (port as number) < 65_536;
+  if (ports !== undefined && (typeof ports !== "object" || Array.isArray(ports) || !Object.values(ports ?? {}).every(isPort)))
+    throw new BundleError(
+      `${whose}: expected names with a port for each as \`ports\`, found ${JSON.stringify(ports)}; write it as in { client: 2379 }`,
+    );
+}
+
+function named(text: string): Bundle {
+  return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.mjs`, text };
+}
+
+/** In a process of its own that can reach nothing, as the file may import drivers that the simulation cannot host. */
+function readOutline(name: string, { name: file, text }: Bundle): string {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-app-"));
+  try {
+    writeFileSync(join(folder, file), text);
+    const { status, output } = spawnSync(process.execPath, [helperFile("supervisor"), join(folder, file)], {
+      stdio: ["ignore", "ignore", "pipe", "pipe"],
+      encoding: "utf8",
+      timeout: 60_000,
+      killSignal: "SIGKILL",
+    });
+    if (status !== 0) throw new BundleError(`${name}: ${output[2]?.trim() || "its import did not finish"}`);
+    return output[3]!;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** JavaScript runs as it is. TypeScript, and a program with `replace`, is bundled into one file beside its entry. */
+async function findEntry(
+  whose: string,
+  { entry, files = [], modules = [], replace }: RoleOutline,
+  path: string,
+  root: string,
+): Promise<{ readonly entry: Entry; readonly translated?: Bundle }> {
+  const from = dirname(path);
+  const listed = [...files, ...modules.filter((one) => one.startsWith("."))].flatMap((one) => filesAt(resolve(from, one)));
+  const isOwn = /^[./]/.test(entry!);
+  const main = resolveEntry(whose, entry!, path);
+  const swapped = findReplacements(whose, replace, path);
+  const manifest = join(rootOf(main), "package.json");
+  const isModule = /\.m[jt]s$/.test(main) || (!/\.c[jt]s$/.test(main) && /"type"\s*:\s*"module"/.test(textOf(manifest)));
+  const { text, inputs } = isOwn ? await bundle(main, { format: isModule ? "esm" : "cjs" }, swapped) : { text: "", inputs: [] };
+  const all = [...new Set([...listed, ...inputs, join(root, "package.json"), ...(isOwn ? [manifest] : [])])].filter(existsSync);
+  const near = all.map((file) => relative(root, file));
+  const needsBundle = near.some((file) => /\.(?:[cm]?ts|[jt]sx)$/.test(file) || file.startsWith("..")) || replace !== undefined;
+  const inside = near.filter((file) => !file.startsWith(".."));
+  if (!isOwn) return { entry: { main, files: inside } };
+  if (!needsBundle) return { entry: { main: relative(root, main), files: inside } };
+  const translated = named(text);
+  const beside = `${relative(root, main).replace(/^(?:\.\.\/)+/, "")}.${isModule ? "mjs" : "cjs"}`;
+  return { entry: { main: beside, files: inside, translated: translated.name }, translated };
+}
+
+function resolveEntry(whose: string, entry: string, path: string): string {
+  try {
+    return createRequire(path).resolve(entry);
+  } catch {
+    throw new BundleError(
+      `${whose} starts "${entry}", and there is no such file or package; write its path from this file, such as "../src/server.ts"`,
+    );
+  }
+}
+
+const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
+
+function filesAt(path: string): string[] {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined) throw new BundleError(`${path}: a role lists this path, but there is no such file or folder`);
+  if (!found.isDirectory()) return [path];
+  return readdirSync(path).flatMap((name) => (name === "node_modules" ? [] : filesAt(join(path, name))));
+}
+
+/** The project's own files in one. Packages stay where they are, so their native add-ons work. */
+async function bundle(
+  path: string,
+  options: BuildOptions,
+  swapped: Readonly<Record<string, string>> = {},
+): Promise<{ readonly text: string; readonly inputs: readonly string[] }> {
+  const { build } = await import("esbuild");
+  try {
+    const { outputFiles, metafile } = await build({
+      ...options,
+      entryPoints: [path],
+      bundle: true,
+      write: false,
+      metafile: true,
+      platform: "node",
+      target: "node20",
+      conditions: [],
+      absWorkingDir: process.cwd(),
+      logLevel: "silent",
+      banner: { js: options.format === "esm" ? withRequire : "" },
+      plugins: [leavePackages(swapped, options.format === "esm")],
+    });
+    return { text: outputFiles![0]!.text, inputs: Object.keys(metafile!.inputs).map((file) => resolve(file)) };
+  } catch (error) {
+    const [first] = (error as Partial<BuildFailure>).errors ?? [];
+    if (first === undefined) throw error;
+    const place = first.location === null ? path : `${first.location.file}:${first.location.line}`;
+    throw new BundleError(`${place}: this cannot be bundled: ${first.text}`);
+  }
+}
+
+function leavePackages(swapped: Readonly<Record<string, string>>, isModule: boolean): Plugin {
+  const ending = import.meta.url.endsWith(".ts") ? "ts" : "js";
+  return {
+    name: "leave-packages",
+    setup(build) {
+      build.onLoad({ filter: /\.[cm]?ts$/ }, ({ path }) => {
+        const contents = withDecoratorMetadata(readFileSync(path, "utf8"), path, isModule);
+        return contents === undefined ? undefined : { contents, loader: "js" };
+      });
+      build.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
+        if (pluginData === true || kind === "entry-point") return undefined;
+        if (path === "seedquake/app") return { path: fileURLToPath(new URL(`../app/define.${ending}`, import.meta.url)) };
+        const found = await build.resolve(path, { importer, kind, resolveDir, pluginData: true });
+        const other = [path, found.path].map((key) => (Object.hasOwn(swapped, key) ? swapped[key] : undefined)).find(Boolean);
+        if (other !== undefined && other !== importer) return { path: other };
+        // Node says so when the program comes to it, as the import may be optional.
+        if (found.errors.length > 0 || found.external) return { path, external: true };
+        if (!found.path.includes("/node_modules/")) return { path: found.path };
+        const isImport = kind === "dynamic-import" || (isModule && kind === "import-statement");
+        return { path: isImport ? pathToFileURL(found.path).href : found.path, external: true };
+      });
+    },
+  };
+}

@@ -1,0 +1,342 @@
+/** The processes of an app in one run: how each role is started, in which order, and when it is ready. */
+
+import { mkdirSync } from "node:fs";
+import { createServer, type Socket } from "node:net";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { didYouMean } from "../../../text/suggest.ts";
+import type { App, AppNode, AppRole, CommandNode, CommandRole, PostgresOptions } from "../../app/define.ts";
+import { readEnvFile } from "../../app/startup/env-files.ts";
+import { dial, serve } from "../inside/guard.ts";
+import type { Whereabouts } from "../inside/routes.ts";
+import type { Answer, AppFiles, Cast, NodeNews, Question } from "../orders.ts";
+import type { Child, Launch } from "./child.ts";
+import { diallerAmong } from "./family.ts";
+import { copyProgram } from "./folders.ts";
+import { findProgram } from "./programs.ts";
+import { claimPorts, Proxies } from "./proxies.ts";
+import { type RealService, realPostgres, realRedis } from "./services.ts";
+import type { Supervisor } from "./supervisor.ts";
+
+type Environment = Launch["env"];
+type Role = App["roles"][string];
+
+/** How long a role may take to get ready. A program under Node that clients do not ask may never listen, and gets only a moment. */
+const patienceMs = { ready: 40_000, unasked: 1_500 };
+const lookEveryMs = 25;
+
+/** A server of the run. */
+interface Member {
+  readonly child: Child;
+  readonly role: string;
+  /** The port that programs dial and the real one, the first of which shows that it is ready. Unknown for a program under Node. */
+  readonly ports?: readonly (readonly [port: number, real: number])[];
+  readonly service?: RealService;
+  /** Whatever must be done before its first start, and after it. */
+  before?(): Promise<void>;
+  after?(): Promise<void>;
+  isReady?: boolean;
+  hasListened?: boolean;
+}
+
+export class AppRun {
+  private readonly supervisor: Supervisor;
+  private readonly app: App;
+  private readonly files: AppFiles;
+  private readonly cast: Cast;
+  private readonly members = new Map<string, Member>();
+  private readonly guarded = new Map<string, string>();
+  private readonly sessions = new Map<string, Answer>();
+  private proxies!: Proxies;
+  private ports: number[] = [];
+  private control = 0;
+
+  constructor(supervisor: Supervisor, app: App, files: AppFiles, cast: Cast) {
+    this.supervisor = supervisor;
+    this.app = app;
+    this.files = files;
+    this.cast = cast;
+  }
+
+  /** Settles when clients can begin. @throws a sentence for the user */
+  async begin(): Promise<void> {
+    const { cast, supervisor } = this;
+    await this.openPorts();
+    for (const { id, role } of cast.servers) this.members.set(id, this.memberOf(id, role, this.app.roles[role]!));
+    const { servers, asked, timeoutMs } = cast;
+    const clients = cast.clients.map((id) => {
+      const folder = supervisor.folderOf(id);
+      const args = [join(this.files.kept, this.files.bundle), id, JSON.stringify({ servers, asked, timeoutMs })];
+      const command = [process.execPath, join(__dirname, "live-client.cjs"), ...args];
+      return supervisor.add(id, { command, cwd: folder, env: this.underNode(id, folder, cast.env), talks: "fourth" });
+    });
+    for (const group of this.groups()) await Promise.all(group.map((member) => this.startFirst(member)));
+    for (const client of clients) void client.start();
+    for (const group of [clients.slice(0, 1), clients.slice(1)]) await Promise.all(group.map((client) => this.prepare(client)));
+  }
+
+  /** Starts the process of a node, for the first time or again. */
+  async start(id: string): Promise<void> {
+    const child = this.supervisor.child(id);
+    const member = this.members.get(id);
+    void child.start();
+    if (member === undefined) {
+      this.ask(child, false);
+      return;
+    }
+    const [first, ...others] = member.ports ?? [];
+    // A server may need its peers before it takes clients.
+    for (const [port, real] of others) await this.proxies.open(id, port, real);
+    if (first !== undefined && member.service === undefined) void this.openWhenListening(member, first);
+  }
+
+  stopped(id: string): void {
+    this.proxies.close(id);
+  }
+
+  /** Looks at news of a node before the run gets it. */
+  filter(news: NodeNews): NodeNews {
+    const member = this.members.get(news.node);
+    if (news.kind === "exit") {
+      this.stopped(news.node);
+      return { ...news, isDone: news.code === 0 && member !== undefined && member.hasListened !== true };
+    }
+    if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
+      this.sessions.set(news.node, JSON.parse(news.text) as Answer);
+    if (news.kind === "log" && member?.service?.isReady.test(news.text)) this.open(member, ...member.ports![0]!);
+    return news;
+  }
+
+  private async openPorts(): Promise<void> {
+    const { servers, clients } = this.cast;
+    const { roles } = this.app;
+    const needs = (role: Role): number => ("command" in role ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
+    this.ports = await claimPorts(servers.reduce((sum, { role }) => sum + needs(roles[role]!), 0));
+    const underNode = [...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id), ...clients];
+    const setups = servers.filter(({ role }) => `${role} setup` in this.files.entries && "service" in roles[role]!);
+    for (const id of [...underNode, ...setups.map(({ id }) => id)])
+      this.guarded.set(id, join(this.supervisor.folder, `${id}.routes`));
+    const firsts = Object.keys(roles).flatMap((role) =>
+      this.nodes(role)
+        .slice(0, 1)
+        .map((id) => [role, id] as const),
+    );
+    const hostsOf = (role: Role): readonly string[] => ("service" in role ? (role.options as PostgresOptions) : role).hosts ?? [];
+    this.proxies = new Proxies({
+      names: Object.fromEntries([...firsts, ...servers.map(({ id }) => [id, id] as const)]),
+      hosts: firsts.flatMap(([role, id]) => hostsOf(roles[role]!).map((host) => [host, id] as const)),
+      links: this.supervisor.links,
+      guarded: this.guarded,
+      takePort: () => this.takePort(),
+      diallerOf: (socket) => this.diallerOf(socket),
+    });
+    const control = createServer((socket) => {
+      createInterface({ input: socket })
+        .on("error", () => {})
+        .on("line", (line) => {
+          const [, id = "", port, real] = /^\["([^"]+)",(\d+),(\d+)\]$/.exec(line) ?? [];
+          const member = this.members.get(id);
+          if (member !== undefined) this.open(member, Number(port), Number(real));
+        });
+    });
+    this.control = await serve(control, 0);
+  }
+
+  private takePort(): number {
+    const port = this.ports.shift();
+    if (port === undefined) throw new Error("the commands ask for the addresses of more ports than the roles have");
+    return port;
+  }
+
+  private diallerOf({ remotePort = 0, localPort = 0 }: Socket): string | undefined {
+    const running = [...this.members.values()].filter(({ child, ports }) => child.pid !== undefined && ports !== undefined);
+    const pid = diallerAmong(
+      running.map(({ child }) => child.pid!),
+      remotePort,
+      localPort,
+    );
+    return running.find(({ child }) => child.pid === pid)?.child.id;
+  }
+
+  private nodes(role?: string): string[] {
+    return this.cast.servers.filter((server) => role === undefined || server.role === role).map(({ id }) => id);
+  }
+
+  private memberOf(id: string, role: string, fields: Role): Member {
+    const folder = this.supervisor.folderOf(id);
+    const node: AppNode = { id, role, peers: this.nodes(role), nodes: (name) => this.nodes(name) };
+    if ("service" in fields) return this.serviceOf(node, folder, fields.service, fields.options);
+    if ("command" in fields) return this.commandOf(node, folder, fields);
+    const launch = (key: string): Launch => this.launchOf(node, folder, key, fields);
+    const child = this.supervisor.add(id, launch(role));
+    const before = () => this.supervisor.run(id, launch(`${role} setup`));
+    return { child, role, ...(fields.setup !== undefined && { before }) };
+  }
+
+  private launchOf(node: AppNode, folder: string, key: string, fields: Omit<AppRole, "entry">, more: Environment = {}): Launch {
+    const main = copyProgram(this.files.entries[key]!, this.files, folder);
+    // The folders of a simulated machine.
+    const moved = (text: string): string =>
+      text.replace(/^(file:|sqlite:)?(?=\/(?:data|app|tmp)(?:\/|$))/, (scheme) => scheme + folder);
+    const env = Object.entries({ ...more, ...this.envOf(node, fields) }).map(([name, value]) => [name, value && moved(value)]);
+    const args = key === node.role || "PGHOST" in more ? (fields.args ?? []) : [];
+    const own = this.underNode(node.id, folder, { NODE_ENV: "production", ...Object.fromEntries(env) });
+    return { command: [process.execPath, main, ...args.map(moved)], cwd: join(folder, "app"), env: own };
+  }
+
+  private envOf<Node extends AppNode>(
+    node: Node,
+    fields: { readonly env?: Environment | ((node: Node) => Environment); readonly envFile?: string },
+  ): Environment {
+    const { env, envFile } = fields;
+    const filed = envFile === undefined ? {} : readEnvFile(resolve(this.files.from, envFile));
+    return { ...filed, ...(typeof env === "function" ? env(node) : env), ...this.cast.env };
+  }
+
+  /** Nothing but PATH comes from our own environment, where real credentials and proxies may be. */
+  private plainEnv(id: string, folder: string): Environment {
+    return { PATH: process.env["PATH"], HOME: folder, TMPDIR: join(folder, "tmp"), TZ: "UTC", HOSTNAME: id };
+  }
+
+  private underNode(id: string, folder: string, env: Environment): Environment {
+    for (const name of ["app", "data"]) mkdirSync(join(folder, name), { recursive: true });
+    const where: Whereabouts = { id, folder, routes: this.guarded.get(id)!, control: this.control };
+    // Simulated programs have the global WebSocket, which Node 20 has only with this flag.
+    const flags = "WebSocket" in globalThis ? "" : "--experimental-websocket";
+    const NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "live-preload.cjs"))} ${flags} ${env["NODE_OPTIONS"] ?? ""}`;
+    return { ...this.plainEnv(id, folder), ...env, NODE_OPTIONS, SEEDQUAKE_NODE: JSON.stringify(where) };
+  }
+
+  private commandOf(base: AppNode, folder: string, fields: CommandRole): Member {
+    const { id, role } = base;
+    const ports = Object.values(fields.ports ?? {}).map((port) => [port, this.takePort()] as const);
+    for (const [port] of ports) this.proxies.sharedPort(id, port);
+    const numberOf = (of: string, port: string | number | undefined): number => {
+      const other = this.app.roles[this.cast.servers.find((server) => server.id === of)!.role]!;
+      const named = ("command" in other ? other.ports : undefined) ?? {};
+      const found = typeof port === "number" ? port : port === undefined ? Object.values(named)[0] : named[port];
+      if (found !== undefined) return found;
+      const hint =
+        port === undefined || Object.keys(named).length === 0 ? "write its number" : didYouMean(String(port), Object.keys(named));
+      throw new Error(`${of} has no port ${port === undefined ? "under `ports`" : `"${port}"`}; ${hint}`);
+    };
+    const node: CommandNode = {
+      ...base,
+      folder,
+      env: this.cast.env,
+      port(name) {
+        const real = ports.find(([port]) => port === numberOf(id, name))?.[1];
+        if (real === undefined) throw new Error(`${id} has no port ${name}; list it under \`ports\``);
+        return real;
+      },
+      address: (name, port) => {
+        const of = this.nodes().includes(name) ? name : this.nodes(name)[0];
+        if (of === undefined) throw new Error(`there is no node "${name}"; ${didYouMean(name, this.nodes())}`);
+        return `127.0.0.1:${this.proxies.sharedPort(of, numberOf(of, port))}`;
+      },
+    };
+    const describe = (): Pick<Launch, "command" | "env"> => {
+      try {
+        const words = typeof fields.command === "function" ? fields.command(node) : fields.command;
+        if (!Array.isArray(words) || words.length === 0)
+          throw new Error(`expected a list of words, found ${JSON.stringify(words)}`);
+        return { command: words.map(String), env: { ...this.plainEnv(id, folder), ...this.envOf(node, fields) } };
+      } catch (error) {
+        throw new Error(`the command of the role ${role}: ${(error as Error).message}`);
+      }
+    };
+    const { command, env } = describe();
+    const program = findProgram(`the role ${role}`, command[0]!, this.files.from);
+    return { child: this.supervisor.add(id, { command: [program, ...command.slice(1)], cwd: folder, env }), role, ports };
+  }
+
+  private serviceOf(node: AppNode, folder: string, name: string, options: PostgresOptions): Member {
+    const { id, role } = node;
+    const { supervisor, files } = this;
+    const [real, env] = [this.takePort(), this.plainEnv(id, folder)];
+    const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
+    const site = { role, folder, from: files.from, kept: files.kept, real, run };
+    const service = name === "postgres" ? realPostgres(options, site) : realRedis(options as object, site);
+    const { command, owner, farewell } = service;
+    const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell });
+    const after = async (): Promise<void> => {
+      await service.after?.();
+      const { setup } = options;
+      if (setup === undefined) return;
+      const server = { DATABASE_URL: `postgres://postgres@${id}:${service.port}/postgres`, PGHOST: id, PGUSER: "postgres" };
+      const place = supervisor.folderOf(`${id}.setup`);
+      await supervisor.run(id, this.launchOf(node, place, `${role} setup`, typeof setup === "string" ? {} : setup, server));
+    };
+    return { child, role, ports: [[service.port, real]], service, after, before: async () => service.before?.() };
+  }
+
+  /** Databases first, and then the roles from the last to the first, which faces the clients. Neighbours under Node start together. */
+  private groups(): Member[][] {
+    const all = [...this.members.values()].reverse();
+    const groups = [all.filter(({ service }) => service !== undefined)];
+    let last: Member | undefined;
+    for (const member of all.filter(({ service }) => service === undefined)) {
+      const joins = last !== undefined && (last.role === member.role || (last.ports === undefined && member.ports === undefined));
+      if (joins) groups.at(-1)!.unshift(member);
+      else groups.push([member]);
+      last = member;
+    }
+    return groups;
+  }
+
+  private async startFirst(member: Member): Promise<void> {
+    const { child, role, ports } = member;
+    await member.before?.();
+    await this.supervisor.inTurn(() => this.start(child.id));
+    const mustListen = ports === undefined ? role === this.cast.asked && this.app.ready === undefined : ports.length > 0;
+    const until = performance.now() + (mustListen ? patienceMs.ready : patienceMs.unasked);
+    while (member.isReady !== true && child.code === undefined && performance.now() < until) await sleep(lookEveryMs);
+    if (child.code !== undefined && (child.code !== 0 || mustListen)) {
+      const hint = child.code === 0 ? "; a server must stay in the foreground" : "";
+      throw this.supervisor.failureOf(child, `exited with code ${child.code} while it was starting${hint}`);
+    }
+    if (mustListen && member.isReady !== true) {
+      const hint =
+        ports === undefined || member.service !== undefined ? "" : "; its command must listen on 127.0.0.1 and node.port()";
+      throw this.supervisor.failureOf(child, `did not listen within ${patienceMs.ready / 1000} s${hint}`);
+    }
+    await member.after?.();
+  }
+
+  private async openWhenListening(member: Member, [port, real]: readonly [number, number]): Promise<void> {
+    for (const { pid } = member.child; pid !== undefined && member.child.pid === pid; await sleep(lookEveryMs)) {
+      const probe = dial(real);
+      const isOpen = await new Promise((done) => probe.on("connect", () => done(true)).on("error", () => done(false)));
+      probe.destroy();
+      if (isOpen) return this.open(member, port, real);
+    }
+  }
+
+  private open(member: Member, port: number, real: number): void {
+    const { child, service } = member;
+    const { pid } = child;
+    void this.supervisor.inTurn(async () => {
+      if (pid === undefined || child.pid !== pid) return;
+      await this.proxies.open(child.id, port, real, service?.rewriter);
+      member.isReady = true;
+      member.hasListened = true;
+    });
+  }
+
+  private ask(client: Child, isFirst: boolean): void {
+    const answer = this.sessions.get(this.cast.clients[0]!);
+    const first = answer !== undefined && "prepared" in answer ? (answer.prepared ?? undefined) : undefined;
+    client.write(JSON.stringify({ ask: "prepare", isFirst, first } satisfies Question));
+  }
+
+  private async prepare(client: Child): Promise<void> {
+    this.ask(client, client.id === this.cast.clients[0]);
+    const until = performance.now() + 2 * patienceMs.ready;
+    while (!this.sessions.has(client.id) && client.code === undefined && performance.now() < until) await sleep(lookEveryMs);
+    const answer = this.sessions.get(client.id);
+    if (answer === undefined)
+      throw this.supervisor.failureOf(client, "did not finish the import of the app's file, or its `setup`");
+    if ("unprepared" in answer) throw new Error(`${client.id} could not begin: ${answer.unprepared}`);
+  }
+}

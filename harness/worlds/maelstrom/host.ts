@@ -1,0 +1,145 @@
+/** A program that speaks Maelstrom's protocol as a system under test: in the simulation if it is JavaScript, or else as real processes. */
+
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Recording } from "../../check/checkers/recording.ts";
+import type { Protocol } from "../../protocol.ts";
+import type { TraceRecord } from "../../sim/model/trace.ts";
+import { dropNotices, printNotices } from "../app/diagnostics/notices.ts";
+import { leadGlobals } from "../app/globals.ts";
+import { makeImage, type StartFiles } from "../app/image.ts";
+import { usualFolders } from "../app/machine.ts";
+import { loadProgram } from "../app/program.ts";
+import { LiveCluster } from "../live/cluster.ts";
+import { runLive } from "../live/run.ts";
+import { simulate } from "../simulated.ts";
+import { programsIn, type Setup, type System, type World } from "../world.ts";
+import { type Clients, MaelstromClient } from "./client.ts";
+import { RealNode } from "./real-node.ts";
+import { talks } from "./requests.ts";
+import { makeServices } from "./services.ts";
+import { SimulatedNode } from "./simulated-node.ts";
+import type { Shared } from "./wire.ts";
+
+/** Plain data, written into the bundle of the user's own files. */
+export interface HostedProgram {
+  /** Its path from the working directory. */
+  readonly name: string;
+  /** For the simulation: its bundle, the file with its disk, and the path of its entry there. */
+  readonly bundled?: { readonly program: string; readonly files: string; readonly entry: string };
+}
+
+const onMessages = "partition hold loss duplicate reorder slow-link slow-lane bandwidth jam bias swizzle".split(" ");
+const onProcesses = ["kill", "pause", "terminate"];
+const onMachines = "power-cut slow clock-jump clock-drift clock-offset clock-freeze".split(" ");
+/** How long time stands still at most for processes that start slowly, in ms. */
+const startMs = 10_000;
+
+function refusing(offered: readonly string[]): World["refuses"] {
+  return (fault, role) => {
+    const instead = fault.startsWith("crash") ? "write kill" : `it can get ${offered.join(", ")}`;
+    return offered.includes(fault) || fault.startsWith(".") ? undefined : `a program's ${role} cannot get ${fault}; ${instead}`;
+  };
+}
+
+/** What the nodes and clients of one run share. */
+function sharedOf({ scenario, workload }: Setup) {
+  const { clients: names } = scenario;
+  const shared: Shared = { services: makeServices(), clients: names, hasTopology: workload.name === "broadcast" };
+  const all: Clients = { workload: workload.name, names, asked: new Map(), committed: new Map() };
+  const createClient: NonNullable<Protocol["createClient"]> = (ctx, _options, _settings, policy) =>
+    new MaelstromClient(ctx, policy, all);
+  /** Names the server that each client still waits for. */
+  const named = ({ settled, ...recording }: Recording): Recording => ({
+    ...recording,
+    settled: settled && {
+      ...settled,
+      unanswered: settled.unanswered.map((one) => ({ ...one, server: all.asked.get(one.client) })),
+    },
+  });
+  return { shared, createClient, named };
+}
+
+/** Nothing shows why a real process prints a message. It is taken for the effect of the request that it answers, or of the last that came. */
+function withCauses(trace: readonly TraceRecord[]): TraceRecord[] {
+  const last = new Map<string, number>();
+  return trace.map((record) => {
+    const { node, n } = record;
+    const { msg_id, in_reply_to } = ("message" in record ? Object(record.message) : {}) as Record<string, unknown>;
+    if (record.kind === "deliver") last.set(node, n).set(`${node} ${record.from} ${msg_id}`, n);
+    if (record.kind !== "send" || trace[record.cause - 1]?.kind !== "timer") return record;
+    return { ...record, cause: last.get(`${node} ${record.to} ${in_reply_to ?? "none"}`) ?? last.get(node) ?? record.cause };
+  });
+}
+
+function realWorld(name: string): Omit<World, "runs"> {
+  const command = /\.[cm]?js$/.test(name) ? [process.execPath, resolve(name)] : [name];
+  return {
+    repeats: false,
+    isLive: true,
+    refuses: refusing([...onMessages, ...onProcesses]),
+    moments: ["send", "receive", "command"],
+    run(setup, plan, seed, options) {
+      const { shared, createClient, named } = sharedOf(setup);
+      const nodes: RealNode[] = [];
+      const untilMs = performance.now() + startMs;
+      const isReady = (): boolean => nodes.every(({ wire }) => wire.isReady) || performance.now() > untilMs;
+      const recording = runLive(setup, plan, seed, options, {
+        what: { command },
+        nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
+        cluster: (given, remote) => new LiveCluster(given, remote, isReady),
+      });
+      return named({ ...recording, trace: withCauses(recording.trace) });
+    },
+  };
+}
+
+function simulatedWorld(
+  { program: file, files, entry }: NonNullable<HostedProgram["bundled"]>,
+  folder: string,
+): Omit<World, "runs"> {
+  const program = loadProgram(fileURLToPath(new URL(file, folder)));
+  const image = makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles);
+  const surround = (): (() => void) => {
+    dropNotices();
+    const release = leadGlobals();
+    return () => {
+      release();
+      printNotices(fileURLToPath(new URL(".", folder)));
+    };
+  };
+  return {
+    repeats: true,
+    refuses: refusing([...onMessages, ...onProcesses, ...onMachines]),
+    run(setup, plan, seed, options) {
+      const { shared, createClient, named } = sharedOf(setup);
+      const create: Protocol["create"] = (ctx, env) =>
+        new SimulatedNode(
+          ctx,
+          { program, image, entry, env: () => ({ NODE_ENV: undefined, ...(env as Record<string, string>) }) },
+          shared,
+        );
+      const protocol = { ...setup.protocol, surround, create, createClient };
+      return named(simulate({ ...setup, protocol }, plan, seed, options, { finalReads: true }));
+    },
+  };
+}
+
+/** `folder`: the URL of the folder that contains its bundle. */
+export function hostProgram({ name, bundled }: HostedProgram, folder: string): System {
+  const world = bundled === undefined ? realWorld(name) : simulatedWorld(bundled, folder);
+  return programsIn(
+    // As long as Maelstrom lets nodes recover.
+    { ...world, runs: "program", settleUs: 10_000_000 },
+    {
+      name,
+      description: "A node that speaks Maelstrom's protocol.",
+      roles: [{ name: "node", default: 3, min: 1 }],
+      workloads: Object.keys(talks),
+      client: { target: "sticky", tryMs: 1_000, timeoutMs: 1_000, retry: false },
+      // Each run brings its own. This one tells scenarios that there are such.
+      createClient: () => ({ onMessage() {} }),
+    },
+  );
+}

@@ -1,0 +1,88 @@
+/** A node in JavaScript, on a simulated machine whose process has its standard input and output on the wire. */
+
+import type { Readable, Writable } from "node:stream";
+import { format } from "node:util";
+import type { Context, NodeId } from "../../protocol.ts";
+import type { MachineContext, MachineOrder } from "../../sim/contract/machine.ts";
+import type { AppProcess } from "../app/app-process.ts";
+import type { Segment } from "../app/kernel/tcp.ts";
+import { Machine, type MachineOptions } from "../app/machine.ts";
+import { parameters } from "../app/program.ts";
+import { type Shared, Wire } from "./wire.ts";
+
+interface Streams {
+  readonly stdin: Readable;
+  readonly stdout: Writable;
+}
+
+export class SimulatedNode extends Machine {
+  private readonly wire: Wire;
+  private input: Readable | undefined;
+  private hasSignal = false;
+
+  constructor(ctx: Context, options: MachineOptions, shared: Shared) {
+    const { program } = options;
+    const start = (values: readonly unknown[]): unknown => {
+      this.attach(values[parameters.indexOf("process")] as Streams, values[parameters.indexOf("console")] as object);
+      return program.start(values);
+    };
+    super(ctx as Context<Segment>, { ...options, program: { ...program, start } });
+    // In a turn of its own, as a pipe gives no line in the middle of the program's code.
+    this.wire = new Wire(ctx as MachineContext, shared, (line) => {
+      const { input } = this;
+      this.proc?.after(0, () => input!.push(`${line}\n`));
+    });
+  }
+
+  override onMessage(from: NodeId, message: unknown): void {
+    this.attend(() => this.wire.receive(from, message));
+  }
+
+  override onTimer(name: string, data?: unknown): void {
+    if (name === "") super.onTimer(name);
+    else this.attend(() => void this.wire.onTimer(name, data));
+  }
+
+  /** Its messages are no segments of TCP. */
+  override onKernel(applied: number): void {
+    super.onKernel(applied);
+  }
+
+  override onOrder(order: string, what?: MachineOrder): void {
+    if (what === "terminate") this.hasSignal = true;
+    super.onOrder(order, what);
+  }
+
+  override exited(proc: AppProcess, code: number, error?: unknown): void {
+    const isUnasked = proc === this.proc && !this.hasSignal;
+    if (isUnasked && error === undefined) this.wire.exited(code);
+    super.exited(proc, code, error);
+    if (isUnasked && error !== undefined) this.escaped(error as Error);
+  }
+
+  protected override stop(): void {
+    super.stop();
+    this.wire.stopped();
+  }
+
+  private attach({ stdin, stdout }: Streams, console: object): void {
+    const { proc } = this;
+    let rest = "";
+    const print = (text: string): void => {
+      const lines = (rest + text).split("\n");
+      rest = lines.pop()!;
+      if (proc === this.proc) for (const line of lines) this.wire.heard(line);
+    };
+    stdout._write = (chunk, _encoding, done) => {
+      print(String(chunk));
+      done();
+    };
+    for (const name of ["log", "info", "debug"])
+      Reflect.set(console, name, (...args: unknown[]) => print(`${format(...args)}\n`));
+    // A program that iterates over its input waits for it, although the stream does not flow.
+    proc!.handles.add(() => stdin.listenerCount("readable") + stdin.listenerCount("data") > 0);
+    this.input = stdin;
+    this.hasSignal = false;
+    this.wire.started();
+  }
+}
