@@ -199,8 +199,7 @@ function waitText({ from, waitsFor, lockOn }: RecordOf<"statement">): string {
 export function sentText(record: RecordOf<"statement">, isLost: boolean): string {
   const text = shortStatement(record);
   if (record.waitsFor !== undefined) return `${visible(waitText(record))}: ${text}`;
-  // PostgreSQL answers ROLLBACK to the COMMIT of a transaction that has failed.
-  const hasEffect = record.verb === "COMMIT" ? record.result !== "ROLLBACK" : record.writes !== undefined;
+  const hasEffect = record.verb === "COMMIT" ? !record.rolledBack : record.writes !== undefined;
   if (!isLost || !hasEffect || record.error !== undefined) return `runs ${statementText(record)}`;
   return record.verb === "COMMIT"
     ? "COMMIT took effect, its answer was lost"

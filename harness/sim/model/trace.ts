@@ -47,11 +47,17 @@ export interface Statement {
   /** The node that sent it, and a number for its connection. */
   readonly from: NodeId;
   readonly connection: number;
-  /** What came of it, in short: "UPDATE 1", "balance = 5". */
+  /** A summary of the response, for display only: "UPDATE 1", "2 rows". Logic reads the fields below instead. */
   readonly result?: string;
+  /** The rows that it changed or returned, if the database counts them. For Redis, the values in the reply: 0 for nil or an empty list. */
+  readonly rowCount?: number;
+  /** It has not finished: it waits for a lock, or for data as BLPOP does. Another record follows when it finishes. */
+  readonly blocked?: true;
+  /** A COMMIT that rolled back, because its transaction had already failed. */
+  readonly rolledBack?: true;
   /** The code and message of its error. */
   readonly error?: string;
-  /** It has not ended: it waits for a lock that this node holds. Another record follows when it ends. */
+  /** If it is blocked by a lock: the node that holds the lock. */
   readonly waitsFor?: NodeId;
   /** What that lock is on: a table, also for one of its rows; a unique index, for a key; or "advisory key 7". */
   readonly lockOn?: string;

@@ -195,7 +195,9 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
 
   statement(statement: Statement): void {
     this.check("fact");
-    this.handler.effects.add(effectKind.statement, statement, undefined, 0, this.plain(statement, "a statement", "data"));
+    // The digests in released counterexamples do not cover these fields, which only restate `result` and `waitsFor` as data.
+    const { rowCount, blocked, rolledBack, ...hashed } = statement;
+    this.handler.effects.add(effectKind.statement, statement, undefined, 0, this.plain(hashed, "a statement", "data"));
   }
 
   /** `requestLength`: how much of the name is an HTTP request. */

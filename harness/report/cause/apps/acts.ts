@@ -30,7 +30,7 @@ export interface Act {
 const longestAnswer = 60;
 /** An act of a process's own accord that happens this often with the same outcome is a poll. */
 const leastPolls = 4;
-const isEmpty = (said: string): boolean => /^(?:null|nil|\[\]|\{\}|no rows|blocks|(?:UPDATE|DELETE) 0|)$/.test(said);
+const emptyBodies = new Set(["", "null", "[]", "{}"]);
 const greetings = new Set(["INFO", "CLIENT", "HELLO", "AUTH", "PING", "PRAGMA", "SHOW"]);
 const random = /\b[\da-f]{8}-[\da-f-]{8,}|\b[\da-f]{16,}|\d{4}-\d\d-\d\d[T ][\d:.+]*Z?|\b1\d{12}\b/gi;
 const noOperations = { asked: (op: string) => op, outcome: () => "" };
@@ -42,13 +42,13 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
   const acts = trace.flatMap((record): Omit<Act, "key">[] => {
     const common = { owner: owners.get(record.n), site: record.site, who: record.node };
     if (record.kind === "statement") {
-      const { verb, writes, reads, result = "", error, waitsFor, from } = record;
-      const changes = (writes !== undefined && !isEmpty(result)) || verb === "COMMIT";
+      const { verb, writes, reads, rowCount, blocked, error, waitsFor, from } = record;
+      const isEmpty = rowCount === 0 || blocked === true || error !== undefined;
+      const changes = (writes !== undefined && !isEmpty) || verb === "COMMIT";
       const isOdd = waitsFor !== undefined || error !== undefined || (changes && isLost(record));
       const isGreeting =
         greetings.has(verb) || ((verb === "SELECT" || verb === "SET") && (reads ?? writes) === undefined && !isOdd);
-      const isRoutine =
-        isGreeting || (common.owner === undefined && !isOdd && !changes && (isEmpty(result) || reads === undefined));
+      const isRoutine = isGreeting || (common.owner === undefined && !isOdd && !changes && (isEmpty || reads === undefined));
       return [
         {
           ...common,
@@ -71,7 +71,8 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
     const { to, said } = answerOf(trace, record);
     const status = Number(record.name.slice(-3));
     const isCall = to !== undefined && !clients.has(to);
-    const isIdle = Object.keys(Object(record.data)).length === 0 && isEmpty(said) && status < 400 && common.owner === undefined;
+    const isIdle =
+      Object.keys(Object(record.data)).length === 0 && emptyBodies.has(said) && status < 400 && common.owner === undefined;
     return [
       {
         ...common,

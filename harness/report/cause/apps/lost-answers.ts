@@ -16,7 +16,7 @@ export function findLostAnswers(trace: readonly TraceRecord[]): (statement: Reco
   };
   const inTransaction = new Set<number>();
   for (const record of trace) {
-    if (record.kind === "statement" && record.waitsFor === undefined && record.from !== record.node) {
+    if (record.kind === "statement" && !record.blocked && record.from !== record.node) {
       const { verb, connection, text } = record;
       if (verb === "BEGIN" || verb === "START") inTransaction.add(connection);
       else if (verb === "COMMIT" || (verb === "ROLLBACK" && !/\bto\b/i.test(text))) inTransaction.delete(connection);

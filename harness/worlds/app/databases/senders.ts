@@ -22,7 +22,7 @@ export function withSenders(trace: readonly TraceRecord[]): TraceRecord[] {
       if (sender === undefined || record.from === record.node) return record;
       const { site } = sender.waiting ?? sender;
       sender.isUsed ||= sender.waiting === undefined;
-      sender.waiting = record.waitsFor !== undefined || record.result === "blocks" ? { site } : undefined;
+      sender.waiting = record.blocked ? { site } : undefined;
       return site === undefined ? record : { ...record, site };
     }
     if ((record.kind !== "send" && record.kind !== "deliver") || record.tcp !== "data") return record;

@@ -108,7 +108,8 @@ export class Session implements Listener {
 
   waits({ blockers, lockOn }: Wait): void {
     const waitsFor = blockers.map(this.nodeOf).find((node) => node !== undefined);
-    if (waitsFor !== undefined && blockers.join() !== this.blockers) this.state({ waitsFor, ...(lockOn && { lockOn }) });
+    if (waitsFor !== undefined && blockers.join() !== this.blockers)
+      this.state({ blocked: true, waitsFor, ...(lockOn && { lockOn }) });
     this.blockers = blockers.join();
     this.send();
   }
@@ -127,7 +128,7 @@ export class Session implements Listener {
     this.client.close();
   }
 
-  private state(outcome: Pick<Statement, "result" | "error" | "waitsFor" | "lockOn">): void {
+  private state(outcome: Partial<Statement>): void {
     const { text, verb } = this.reader;
     if (text === undefined) return;
     const tables = [...this.backend!.tables];

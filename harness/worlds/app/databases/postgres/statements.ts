@@ -1,22 +1,17 @@
 /** Reads from the messages of a connection which statement runs and what came of it, for stories and for faults that wait for one. */
 
 import { isUtf8 } from "node:buffer";
+import type { Statement } from "../../../../sim/model/trace.ts";
+import { cut } from "../cut.ts";
 import { letterOf, problemOf, split, stringsOf, valuesAt } from "./wire.ts";
 
 const [longestText, longestValue, longestResult, rowsShown] = [300, 40, 90, 3];
-
-const cut = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 3)}...` : text);
 
 function valueText(value: Buffer | undefined): string {
   if (value === undefined) return "NULL";
   if (!isUtf8(value) || value.some((byte) => byte < 9)) return cut(`0x${value.toString("hex", 0, longestValue)}`, longestValue);
   const text = cut(value.toString(), longestValue);
   return /^-?\d+(?:\.\d+)?$/.test(text) ? text : `'${text}'`;
-}
-
-export interface Outcome {
-  readonly result?: string;
-  readonly error?: string;
 }
 
 export class StatementReader {
@@ -78,12 +73,18 @@ export class StatementReader {
     return messages;
   }
 
-  get outcome(): Outcome {
+  get outcome(): Pick<Statement, "result" | "rowCount" | "rolledBack" | "error"> {
     if (this.error !== undefined) return { error: this.error };
     const rows = this.rows.map((row, i) => (i < rowsShown ? row : "...")).join(" ");
     const isSelect = this.tag?.startsWith("SELECT") === true;
     const result = isSelect ? rows || "no rows" : `${this.tag ?? ""} ${rows}`.trim();
-    return result === "" ? {} : { result: cut(result, longestResult) };
+    // The protocol's command tag ends with the number of rows, if the command has one: "UPDATE 2", "INSERT 0 2".
+    const rowCount = /\d+$/.exec(this.tag ?? "")?.[0];
+    return {
+      ...(result !== "" && { result: cut(result, longestResult) }),
+      ...(rowCount !== undefined && { rowCount: Number(rowCount) }),
+      ...(this.verb === "COMMIT" && this.tag === "ROLLBACK" && { rolledBack: true }),
+    };
   }
 
   /** The statement has ended. */

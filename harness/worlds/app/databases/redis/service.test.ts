@@ -69,10 +69,10 @@ describe("a Redis role", () => {
   it("expires keys and ends waits in simulated time, and states each command", async () => {
     const [run] = await runs({}, 'await ask("set lock a px 100"); await ask("blpop jobs 0.2"); await ask("get lock");');
     expect(run!.trace.filter(({ kind }) => kind === "statement")).toMatchObject([
-      { from: "app", verb: "SET", text: "SET lock a px 100", result: "OK", writes: ["lock"] },
-      { verb: "BLPOP", result: "blocks" },
-      { verb: "BLPOP", result: "nil" },
-      { verb: "GET", result: "nil", reads: ["lock"] },
+      { from: "app", verb: "SET", text: "SET lock a px 100", result: "OK", rowCount: 1, writes: ["lock"] },
+      { verb: "BLPOP", result: "blocks", blocked: true },
+      { verb: "BLPOP", result: "nil", rowCount: 0 },
+      { verb: "GET", result: "nil", rowCount: 0, reads: ["lock"] },
     ]);
   });
 

@@ -2,14 +2,13 @@
 
 import { isUtf8 } from "node:buffer";
 import type { Statement as Stated } from "../../../../sim/model/trace.ts";
+import { cut } from "../cut.ts";
 import { sha1 } from "./commands/scripts.ts";
 import { formatScore } from "./numbers.ts";
 import { errorOf, type Reply } from "./resp.ts";
 import type { Statement } from "./server.ts";
 
 const [longestText, longestWord, longestResult, mostWords] = [300, 60, 90, 30];
-
-const cut = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 3)}...` : text);
 
 function wordText(word: string): string {
   const bytes = Buffer.from(word, "latin1");
@@ -27,18 +26,29 @@ function replyText(reply: Reply): string {
   return "text" in reply ? reply.text : replyText(reply.items as Reply[]);
 }
 
+function countValues(reply: Reply): number {
+  if (reply === null) return 0;
+  if (typeof reply !== "object") return 1;
+  if (Array.isArray(reply)) return reply.length;
+  if (reply.kind === "null-array") return 0;
+  return "items" in reply ? reply.items.length : 1;
+}
+
 export function describe({ request, keys, reply, hasWritten }: Statement): Omit<Stated, "from" | "connection"> {
   const [verb, ...args] = request.slice(0, mostWords).map((word, i) => (i === 0 ? wordText(word).toUpperCase() : wordText(word)));
   // A script's digest or its first comment would fill the line.
   if (verb!.startsWith("EVAL") && (request[1]?.length ?? 0) >= 40)
     args[0] = (verb!.startsWith("EVALSHA") ? args[0]! : sha1(request[1]!)).slice(0, 7);
   const error = reply === undefined ? undefined : errorOf(reply);
-  const result = reply === undefined ? "blocks" : cut(replyText(reply), longestResult);
+  const outcome =
+    reply === undefined
+      ? ({ result: "blocks", blocked: true } as const)
+      : { result: cut(replyText(reply), longestResult), rowCount: countValues(reply) };
   return {
     language: "command",
     verb: verb!,
     text: cut([verb, ...args].join(" "), longestText),
-    ...(error === undefined ? { result } : { error: cut(error, longestText) }),
+    ...(error === undefined ? outcome : { error: cut(error, longestText) }),
     ...(keys.length === 0 ? {} : { [hasWritten ? "writes" : "reads"]: keys.slice(0, mostWords).map(wordText) }),
   };
 }

@@ -1,5 +1,6 @@
 /** A connection to a database, and its prepared statements: what all drivers have in common. Each statement is stated in the trace. */
 
+import type { Statement } from "../../../../sim/model/trace.ts";
 import type { AppProcess } from "../../app-process.ts";
 import { endRun } from "../../builtins/refused.ts";
 import { type Engine, engineOf, Failure, nameOfCode, readValue, type Value, writeValue } from "./engine.ts";
@@ -155,13 +156,10 @@ export class Connection {
   }
 
   /** States a statement that has ended. */
-  tell(sql: string, outcome: Failure | string | undefined, tables?: Tables): void {
+  tell(sql: string, outcome: Failure | Pick<Statement, "result" | "rowCount">, tables?: Tables): void {
     const { proc } = this.engine;
     if (proc.dead) return;
-    const said =
-      outcome instanceof Failure
-        ? { error: `${nameOfCode(this.engine, outcome.code)}: ${outcome.message}` }
-        : { result: outcome };
+    const said = outcome instanceof Failure ? { error: `${nameOfCode(this.engine, outcome.code)}: ${outcome.message}` } : outcome;
     proc.host.statement({ ...describeRun(sql, said, tables), from: proc.host.id, connection: this.number });
   }
 
@@ -300,10 +298,10 @@ export class Prepared {
     this.run = undefined;
     const failure = this.wasm.c.sqlite3_reset(this.at) === 0 ? undefined : connection.failure();
     const changes = connection.totalChanges === run.changesBefore ? 0 : connection.changes;
-    const rows = (count: number): string => (count === 1 ? "1 row" : `${count} rows`);
     const writes = [...this.tables.writes].some((table) => !table.startsWith("sqlite_"));
-    const result = writes ? `${rows(changes)} changed` : this.columnCount > 0 ? rows(run.rows) : undefined;
-    connection.tell(this.expandedSql, failure ?? result, this.tables);
+    const rowCount = writes ? changes : run.rows;
+    const result = `${rowCount} ${rowCount === 1 ? "row" : "rows"}${writes ? " changed" : ""}`;
+    connection.tell(this.expandedSql, failure ?? (writes || this.columnCount > 0 ? { result, rowCount } : {}), this.tables);
     return failure;
   }
 

@@ -66,6 +66,7 @@ describe("SQLite in a simulated process", () => {
       db.exec("create table t (x unique); insert into t values (zeroblob(20000000))");
       db.prepare("/* why */ update t\n set x = ? where x is not null").run("small");
       attempt(db, "insert into t values ('small')");
+      db.exec("begin; delete from t where x = 'other'; end");
     };
     const { cluster } = await host({ app }, 10);
     expect(cluster.trace.filter(({ kind }) => kind === "statement").slice(2)).toMatchObject([
@@ -73,10 +74,14 @@ describe("SQLite in a simulated process", () => {
         verb: "UPDATE",
         text: "update t set x = 'small' where x is not null",
         result: "1 row changed",
+        rowCount: 1,
         reads: ["t"],
         writes: ["t"],
       },
       { verb: "INSERT", error: "SQLITE_CONSTRAINT_UNIQUE: UNIQUE constraint failed: t.x" },
+      { verb: "BEGIN" },
+      { verb: "DELETE", rowCount: 0 },
+      { verb: "COMMIT", text: "end" },
     ]);
   });
 
