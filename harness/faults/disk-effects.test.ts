@@ -70,7 +70,7 @@ function happens(item: Item, others: Item = {}, { busy = true, bears }: { busy?:
     ],
     selectors: {},
     goals: [],
-    ...(bears === undefined ? {} : { bears }),
+    ...(bears === undefined ? {} : { tolerance: bears }),
   });
   cluster.boot();
   for (const [id, one, atUs, forUs] of [

@@ -102,23 +102,23 @@ test("a short timeout shortens the tries, where these are not stated", () => {
 });
 
 test("the network is a preset or its parts", () => {
-  const weather = (line: string) => and(`network: ${line}`).weather;
+  const network = (line: string) => and(`network: ${line}`).weather;
   const none = { lossPpm: 0, duplicatePpm: 0 };
-  expect(weather("lan")).toEqual(load(minimal).weather);
-  expect(weather("wan")).toEqual({
+  expect(network("lan")).toEqual(load(minimal).weather);
+  expect(network("wan")).toEqual({
     latency: { kind: "exponential", minUs: 20_000, meanUs: 30_000 },
     lossPpm: 1_000,
     duplicatePpm: 0,
   });
-  expect(weather("mobile")).toEqual({
+  expect(network("mobile")).toEqual({
     latency: { kind: "heavy-tail", minUs: 30_000, medianUs: 40_000, maxUs: 2_000_000 },
     lossPpm: 10_000,
     duplicatePpm: 1_000,
   });
-  expect(weather("{ loss: 2% }")).toEqual({ ...load(minimal).weather, lossPpm: 20_000 });
-  expect(weather("{ latency: 5ms }")).toEqual({ latency: { kind: "constant", us: 5_000 }, ...none });
-  expect(weather("{ latency: { constant: 5ms } }")).toEqual({ latency: { kind: "constant", us: 5_000 }, ...none });
-  expect(weather("{ latency: 5ms..5ms }")).toEqual({ latency: { kind: "uniform", minUs: 5_000, maxUs: 5_000 }, ...none });
+  expect(network("{ loss: 2% }")).toEqual({ ...load(minimal).weather, lossPpm: 20_000 });
+  expect(network("{ latency: 5ms }")).toEqual({ latency: { kind: "constant", us: 5_000 }, ...none });
+  expect(network("{ latency: { constant: 5ms } }")).toEqual({ latency: { kind: "constant", us: 5_000 }, ...none });
+  expect(network("{ latency: 5ms..5ms }")).toEqual({ latency: { kind: "uniform", minUs: 5_000, maxUs: 5_000 }, ...none });
 });
 
 describe("a fault item", () => {

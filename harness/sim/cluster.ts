@@ -122,7 +122,7 @@ export class Cluster implements FaultTarget {
     });
     const timers = new Timers(loop);
     const clockFaults = new ClockFaults({ loop, recorder, faultEffects, timers });
-    const diskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance: options.bears });
+    const diskFaults = new DiskFaults({ loop, random, recorder, faultEffects, monitors, tolerance: options.tolerance });
     const crashes = new Crashes({
       loop,
       random,
@@ -425,8 +425,8 @@ export class Cluster implements FaultTarget {
   }
 
   /** Which servers lost durable state beyond a tolerance: "1 server with a wiped disk (n2), where it tolerates 0". */
-  destroyedBeyond(bears: Tolerance): string | undefined {
-    return this.diskFaults.describeExcess(bears);
+  destroyedBeyond(tolerance: Tolerance): string | undefined {
+    return this.diskFaults.describeExcess(tolerance);
   }
 
   /** The state of each server, for reports. */

@@ -41,7 +41,7 @@ export interface ClusterOptions {
   readonly goals: readonly string[];
   readonly budgets?: Budgets;
   /** How much durable state faults may destroy, unless a fault goes beyond it; default: any. */
-  readonly bears?: Tolerance;
+  readonly tolerance?: Tolerance;
   /** Whether to keep a trace. */
   readonly trace?: boolean;
   /** Whether the trace names the line of source behind each effect, which is most of its cost. Default: true. */

@@ -213,7 +213,7 @@ function createCluster(
     })),
     selectors: protocol.selectors ?? {},
     goals: protocol.goals ?? [],
-    bears: toleranceDuring(setup, plan),
+    tolerance: toleranceDuring(setup, plan),
     firstFaultUs: plan.faults.reduce(
       (first, { fault, atUs }) => (atUs < first && setup.faults.get(fault)?.ordinary !== true ? atUs : first),
       Number.POSITIVE_INFINITY,

@@ -4,7 +4,15 @@ import type { Recording } from "../../check/checkers/recording.ts";
 import type { Held } from "../promql/alertmanager.ts";
 import { labelOf } from "../promql/labels.ts";
 import type { Rule } from "../promql/rule-file.ts";
-import { type Breach, type Conduct, groundsOf, type Interval, judgeDemand, type Truth, united } from "./demands.ts";
+import {
+  type AlertTimeline,
+  type Breach,
+  findIncidents,
+  type GroundTruth,
+  type Interval,
+  judgeDemand,
+  mergeIntervals,
+} from "./demands.ts";
 import type { Detecting } from "./detectors.ts";
 import { attemptsOf, type Episode, episodesOf, isBad, usualSuffering } from "./harm.ts";
 import { Provability } from "./provable.ts";
@@ -13,7 +21,7 @@ import { type Demand, expectationOf, type Observation, type Suffering, scrapeMs 
 import { type Watched, watch } from "./watch.ts";
 
 /** All rules of one name. */
-export interface AssessedAlert extends Conduct {
+export interface AssessedAlert extends AlertTimeline {
   readonly name: string;
   readonly rules: readonly Rule[];
   /** Undefined if it is only scored, or must stay silent. */
@@ -30,7 +38,7 @@ export interface Assessment {
   /** The alerts that reached Alertmanager. Undefined without its configuration. */
   readonly held: readonly Held[] | undefined;
   readonly provability: Provability;
-  readonly truth: Truth;
+  readonly truth: GroundTruth;
   /** What counts as harm where nothing is demanded, and when it happened. */
   readonly usual: Suffering;
   readonly suffered: readonly Episode[];
@@ -58,14 +66,14 @@ export function assess(observation: Observation, detecting: Detecting, recording
   );
   const startedMs = (Number.isFinite(readyMs) ? readyMs : 0) + 2 * everyMs + lagMs;
   const provability = new Provability(watched, originMs, startedMs);
-  const truth: Truth = { attempts: attemptsOf(recording.history), faults, untilMs, scrapeMs: everyMs };
+  const truth: GroundTruth = { attempts: attemptsOf(recording.history), faults, untilMs, scrapeMs: everyMs };
   const usual = usualSuffering(truth.attempts, everyMs);
   const patienceMs = usualPatience * usual.forMs;
   const usualDemand: Demand = { when: usual, text: "", firesWithinMs: patienceMs, clearsWithinMs: patienceMs };
   const suffered = episodesOf(truth.attempts, usual, usual.forMs / 2, faults).filter(
     ({ fromMs, toMs }) => toMs - fromMs >= usual.forMs,
   );
-  const usualGrounds = { ...groundsOf(usualDemand, truth), must: suffered, mustMs: usual.forMs };
+  const usualIncidents = { ...findIncidents(usualDemand, truth), severe: suffered, minSevereMs: usual.forMs };
 
   const alerting = watched.groups.flatMap(({ rules }) => rules).filter(({ kind }) => kind === "alert");
   const obstacles = new Map(alerting.map((rule) => [rule, provability.obstacleOf(rule, untilMs)]));
@@ -87,7 +95,7 @@ export function assess(observation: Observation, detecting: Detecting, recording
     if (firingMs !== undefined) firings.get(name)!.push(inRun(firingMs, endMs));
   }
   const mayStandIn = new Set(alerting.filter((rule) => !proven.has(rule) && provability.standsUntilMs(rule) === 0));
-  const standIns = watched.rules.alerts.flatMap(({ rule, firingMs, endMs }) =>
+  const untestedFirings = watched.rules.alerts.flatMap(({ rule, firingMs, endMs }) =>
     !mayStandIn.has(rule) || firingMs === undefined ? [] : [{ name: rule.name, ...inRun(firingMs, endMs) }],
   );
   const byName = new Map<string, Rule[]>();
@@ -99,24 +107,26 @@ export function assess(observation: Observation, detecting: Detecting, recording
     const expectation = expectationOf(observation, name);
     const demand = typeof expectation === "string" ? undefined : expectation;
     const most = (figure: (rule: Rule) => number): number => Math.max(0, ...rules.map(figure));
-    const conduct: Conduct = {
-      firings: united(firings.get(name) ?? []),
-      reachMs: most((rule) => provability.reachMs(rule)),
-      keptMs: most((rule) => rule.keepFiringForMs),
-      warmMs: most((rule) => warm.get(rule)!),
-      blindMs: most((rule) => Math.max(2 * everyMs, provability.blindMs(rule))),
-      standIns: standIns.filter((one) => one.name === name),
+    const timeline: AlertTimeline = {
+      firings: mergeIntervals(firings.get(name) ?? []),
+      lookbackMs: most((rule) => provability.reachMs(rule)),
+      keepFiringForMs: most((rule) => rule.keepFiringForMs),
+      warmUpEndMs: most((rule) => warm.get(rule)!),
+      canDetectFromMs: most((rule) => Math.max(2 * everyMs, provability.blindMs(rule))),
+      untestedFirings: untestedFirings.filter((one) => one.name === name),
     };
     const kind = detectors.find((detector) => detector.name === name)?.kind ?? "rule";
     const isProven = rules.length > 0;
-    const shown = conduct.firings.filter(({ fromMs, toMs }) => Math.max(fromMs, conduct.warmMs) < Math.min(toMs, untilMs));
+    const shown = timeline.firings.filter(({ fromMs, toMs }) => Math.max(fromMs, timeline.warmUpEndMs) < Math.min(toMs, untilMs));
     const { due, delaysMs, breaches } =
       !isProven || expectation === "silent"
         ? { due: 0, delaysMs: [], breaches: [] }
         : demand !== undefined
-          ? judgeDemand(demand, conduct, truth)
-          : judgeDemand({ ...usualDemand, firesWithinMs: 0 }, conduct, truth, usualGrounds);
-    const noise = shown.map((firing): Breach => ({ code: "alert-false", atMs: Math.max(firing.fromMs, conduct.warmMs), firing }));
+          ? judgeDemand(demand, timeline, truth)
+          : judgeDemand({ ...usualDemand, firesWithinMs: 0 }, timeline, truth, usualIncidents);
+    const noise = shown.map(
+      (firing): Breach => ({ code: "alert-false", atMs: Math.max(firing.fromMs, timeline.warmUpEndMs), firing }),
+    );
     const count = (code: Breach["code"]): number => breaches.filter((breach) => breach.code === code).length;
     const score: AlertScore = {
       kind,
@@ -133,7 +143,7 @@ export function assess(observation: Observation, detecting: Detecting, recording
       ...(!isProven && { why: obstacles.get(all[0]!) ?? "healthy runs had no metric to learn from" }),
     };
     const violations = demand !== undefined ? breaches : expectation === "silent" ? noise : [];
-    return { ...conduct, name, rules, demand, breaches: violations, score };
+    return { ...timeline, name, rules, demand, breaches: violations, score };
   });
 
   const blind = suffered.filter(({ fromMs, toMs }) => {
@@ -147,7 +157,7 @@ export function assess(observation: Observation, detecting: Detecting, recording
       ({ pendingMs, firingMs = Infinity, endMs = Infinity }) =>
         toMs + usual.forMs > untilMs && pendingMs - originMs >= fromMs && Math.min(firingMs, endMs) - originMs > untilMs,
     );
-    return !isCutShort && ![...telling, ...standIns].some((one) => one.toMs > fromMs && one.fromMs <= toMs + patienceMs);
+    return !isCutShort && ![...telling, ...untestedFirings].some((one) => one.toMs > fromMs && one.fromMs <= toMs + patienceMs);
   });
   const notes = [
     ...[...watched.mute]
@@ -174,7 +184,7 @@ export function assess(observation: Observation, detecting: Detecting, recording
 }
 
 /** "96% of 130 operations failed" */
-export function describeHarm({ attempts }: Truth, suffering: Suffering, { fromMs, toMs }: Interval): string {
+export function describeHarm({ attempts }: GroundTruth, suffering: Suffering, { fromMs, toMs }: Interval): string {
   const within = attempts.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
   const bad = within.filter((attempt) => isBad(suffering, attempt));
   const failed = suffering.countsErrors ? bad.filter(({ error }) => error !== undefined).length : 0;

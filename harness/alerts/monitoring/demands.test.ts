@@ -24,7 +24,7 @@ function traffic(minutes: number, nth = 1, wrong: Partial<Attempt> = { error: "r
 
 interface Setting {
   readonly demand?: Demand;
-  readonly reachMs?: number;
+  readonly lookbackMs?: number;
   readonly faults?: readonly FaultPeriod[];
   readonly untilMs?: number;
 }
@@ -35,16 +35,16 @@ function breaches(
   firings: readonly (readonly [number, number])[],
   setting: Setting = {},
 ): string[] {
-  const { demand = errors, reachMs = minute, faults = [], untilMs = 60 * minute } = setting;
-  const conduct = {
+  const { demand = errors, lookbackMs = minute, faults = [], untilMs = 60 * minute } = setting;
+  const timeline = {
     firings: firings.map(([from, to]) => ({ fromMs: from * minute, toMs: to * minute })),
-    reachMs,
-    keptMs: 0,
-    warmMs: reachMs,
-    blindMs: 0,
-    standIns: [],
+    lookbackMs,
+    keepFiringForMs: 0,
+    warmUpEndMs: lookbackMs,
+    canDetectFromMs: 0,
+    untestedFirings: [],
   };
-  return judgeDemand(demand, conduct, { attempts, faults, untilMs, scrapeMs: 15_000 }).breaches.map(({ code }) =>
+  return judgeDemand(demand, timeline, { attempts, faults, untilMs, scrapeMs: 15_000 }).breaches.map(({ code }) =>
     code.replace("alert-", ""),
   );
 }
@@ -97,8 +97,8 @@ describe("between half and twice the condition, either outcome is right", () => 
   });
 
   it("a rule over five minutes may fire for half a minute of outage, if it has waited", () => {
-    expect(breaches(traffic(0.5), [[12.3, 15.3]], { reachMs: 5 * minute })).toEqual([]);
-    expect(breaches(traffic(0.5), [[10.3, 15.3]], { reachMs: 5 * minute })).toEqual(["false"]);
+    expect(breaches(traffic(0.5), [[12.3, 15.3]], { lookbackMs: 5 * minute })).toEqual([]);
+    expect(breaches(traffic(0.5), [[10.3, 15.3]], { lookbackMs: 5 * minute })).toEqual(["false"]);
   });
 });
 

@@ -5,7 +5,7 @@ import { formatLabels, labelOf, projection } from "../promql/labels.ts";
 import type { Series } from "../promql/store.ts";
 import type { Assessment } from "./assess.ts";
 import { firstBreach } from "./checker.ts";
-import { type Interval, united } from "./demands.ts";
+import { type Interval, mergeIntervals } from "./demands.ts";
 import { type AlertStep, storyOf } from "./story.ts";
 
 export interface AlertBand extends Interval {
@@ -51,7 +51,7 @@ export function observedOf(assessment: Assessment, { monitored, endUs }: Recordi
   const bands = alerts.flatMap(({ name }) =>
     (["pending", "firing", "paged"] as const).flatMap((state) => {
       const own = stretches.filter((one) => one.state === state && labelOf(one.labels, "alertname") === name);
-      return united(own).map((interval) => {
+      return mergeIntervals(own).map((interval) => {
         const first = own.find(({ fromMs }) => fromMs === interval.fromMs)!;
         return { ...interval, name, state, what: formatLabels(withoutAlertName(first.labels)) };
       });

@@ -54,8 +54,8 @@ const verdicts: Readonly<Record<Breach["code"], string>> = {
 
 export function storyOf(assessment: Assessment, alert: AssessedAlert, breach: Breach): readonly AlertStep[] {
   const { code, atMs, episode } = breach;
-  const { name, rules, reachMs, demand } = alert;
-  const lookMs = reachMs + Math.max(...rules.map(({ forMs }) => forMs)) + scrapeMs(assessment.observation);
+  const { name, rules, lookbackMs, demand } = alert;
+  const lookMs = lookbackMs + Math.max(...rules.map(({ forMs }) => forMs)) + scrapeMs(assessment.observation);
   const fromMs = Math.max(0, episode?.fromMs ?? atMs - lookMs);
   const toMs = code === "alert-missed" ? Math.min(assessment.truth.untilMs, Math.max(atMs, episode!.toMs)) : atMs;
   const time = { fromMs, toMs };

@@ -76,7 +76,7 @@ export class Coordinator implements Executor {
   }
 
   /** "3 workers with 24 threads" */
-  get crew(): string {
+  get workerSummary(): string {
     return `${countOf(this.present.size, "worker")} with ${countOf(this.threads, "thread")}`;
   }
 

@@ -14,8 +14,8 @@ import { queue } from "../testing/models.ts";
 import { timeline } from "../testing/timeline.ts";
 import { bruteForce } from "./brute-force.ts";
 import { judgeFew } from "./few.ts";
+import { findFirstInvalidReturn } from "./first-invalid-return.ts";
 import { type EscalationThreshold, Frontier } from "./frontier.ts";
-import { findFirstInvalidReturn } from "./trouble.ts";
 
 const value = fc.integer({ min: 0, max: 2 });
 const read = fc.constant({ f: "read" as const });

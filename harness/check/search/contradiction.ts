@@ -9,8 +9,8 @@ import { formatOperation, listStates } from "../sentences.ts";
 import { bruteForce } from "./brute-force.ts";
 import { minimalCore } from "./core.ts";
 import { Names } from "./fingerprint.ts";
+import { asPending, type FirstInvalidReturn, findFirstInvalidReturn } from "./first-invalid-return.ts";
 import { Frontier, type Limits } from "./frontier.ts";
-import { asPending, type FirstInvalidReturn, findFirstInvalidReturn } from "./trouble.ts";
 
 /** An explanation: worked out when one of these is first read, for it takes longer than the verdict. */
 export interface Contradiction<O extends Operation> {
@@ -40,20 +40,20 @@ export function explainBySearch<O extends Operation>(
   limits: Limits,
 ): Contradiction<O> {
   const names = new Names();
-  const trouble = memoize(() => findFirstInvalidReturn(frontier, part, model, limits, names));
+  const firstInvalid = memoize(() => findFirstInvalidReturn(frontier, part, model, limits, names));
   const core = memoize(() => {
-    const { culprit, doomed } = trouble();
+    const { culprit, doomed } = firstInvalid();
     return verifyCore(minimalCore(part, culprit, model, CORE_STEPS, doomed, names), culprit, model);
   });
   return {
     get reason() {
-      return `${head}${describeContradiction(part, trouble(), model)}.`;
+      return `${head}${describeContradiction(part, firstInvalid(), model)}.`;
     },
     get culprit() {
-      return trouble().culprit;
+      return firstInvalid().culprit;
     },
     get longestPrefix() {
-      return trouble().order;
+      return firstInvalid().order;
     },
     get core() {
       return core();
@@ -189,9 +189,9 @@ function searchUpToCulprit<O extends Operation>(part: readonly O[], culprit: O, 
   const until = part.filter(({ invoked }) => invoked < culprit.returned);
   const frontier = new Frontier();
   if (frontier.judge(until, model, HELP) !== "invalid") return undefined;
-  const trouble = findFirstInvalidReturn(frontier, until, model, HELP);
-  if (trouble.order === undefined) return undefined;
-  return { ...trouble, says: describeContradiction(until, trouble, model), among: until, final: false };
+  const firstInvalid = findFirstInvalidReturn(frontier, until, model, HELP);
+  if (firstInvalid.order === undefined) return undefined;
+  return { ...firstInvalid, says: describeContradiction(until, firstInvalid, model), among: until, final: false };
 }
 
 /** The core itself, after brute force has found no order for it, when it is small enough for that. */

@@ -5,8 +5,8 @@ import type { Model } from "../model.ts";
 import { type Entry, entriesAt } from "./entries.ts";
 import { FEW, judgeFew } from "./few.ts";
 import { Names } from "./fingerprint.ts";
+import { asPending } from "./first-invalid-return.ts";
 import { Frontier } from "./frontier.ts";
-import { asPending } from "./trouble.ts";
 
 /** How many of the nearest operations are looked through for those that together explain an answer. */
 const NEAREST = 24;

@@ -1,4 +1,4 @@
-/** Judges one part of a history: runs searches, from the hasty to the patient, and finds where the trouble is. */
+/** Judges one part of a history: runs searches, from the hasty to the patient, and finds the first invalid return. */
 
 import type { Operation } from "../history.ts";
 import type { Model } from "../model.ts";
@@ -16,7 +16,7 @@ export interface Limits {
   readonly stop?: (() => boolean) | undefined;
 }
 
-/** When more trouble is taken: after `base` steps and `each` for every operation. Any values give the same verdicts. */
+/** When pruning starts: after `base` steps and `each` for every operation. Any values give the same verdicts. */
 export interface EscalationThreshold {
   /** Before the patient search takes over from the greedy one, when operations crashed. */
   readonly greedy: { readonly base: number; readonly each: number };
@@ -100,7 +100,7 @@ export class Frontier {
       patient: false,
       horizon: search.windows.count,
       foresight: Math.max(0, search.windows.count - (foreseeing ? 0 : 1)),
-      troubleAfter: plain.base + plain.each * total,
+      pruneAfterSteps: plain.base + plain.each * total,
       steps: hasty,
       configurations: limits.configurations,
       states: limits.states ?? Math.max(250_000, 4 * total),
@@ -112,7 +112,7 @@ export class Frontier {
     let verdict = search.run(course);
     if (verdict === "unknown" && search.tooLong && hasty < limits.steps) {
       this.patient = true;
-      verdict = search.run({ ...course, patient: true, troubleAfter: 0, steps: limits.steps });
+      verdict = search.run({ ...course, patient: true, pruneAfterSteps: 0, steps: limits.steps });
     }
     this.exhausted = search.exhausted;
     return verdict;
@@ -145,7 +145,7 @@ export class Frontier {
       const course: SearchOptions = {
         ...this.#course!,
         patient: crashes > 0,
-        troubleAfter: 0,
+        pruneAfterSteps: 0,
         steps: search.steps + this.#steps,
       };
       if (search.run({ ...course, horizon: doomed, foresight: doomed }) === "valid") {

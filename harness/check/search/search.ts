@@ -19,7 +19,7 @@ export interface SearchOptions {
   /** Look ahead to the answers that return in this many windows. */
   readonly foresight: number;
   /** Look for equal operations, and ahead, after this many steps. */
-  readonly troubleAfter: number;
+  readonly pruneAfterSteps: number;
   /** What ends it undecided. */
   readonly steps: number;
   readonly configurations: number;
@@ -84,7 +84,7 @@ export class Search {
   #stamp = 0;
   #demand: Demand | undefined;
   #growth: Growth | undefined;
-  #troubled = false;
+  #isPruning = false;
   #staying: boolean | undefined;
 
   /** The furthest window that was reached, but not passed. */
@@ -187,10 +187,10 @@ export class Search {
     this.#nextRound.length = 0;
     this.#demand = undefined;
     this.#growth = undefined;
-    this.#troubled = false;
+    this.#isPruning = false;
     this.furthest = -1;
     this.#restart();
-    if (this.steps >= course.troubleAfter) this.#takeTrouble(course.foresight);
+    if (this.steps >= course.pruneAfterSteps) this.#startPruning(course.foresight);
     for (let turn = 1; ; turn++) {
       if (this.#settle()) return this.#ended("valid", "");
       if (turn % 64 === 0 && course.stop?.() === true) return this.#ended("unknown", "it ran out of time");
@@ -372,8 +372,8 @@ export class Search {
 
   /** Puts the other open operations on the agenda, the soonest return on top. */
   #tryOthers(entry: number): void {
-    const { patient, troubleAfter, foresight } = this.#course!;
-    if (!this.#troubled && this.steps >= troubleAfter) this.#takeTrouble(foresight);
+    const { patient, pruneAfterSteps, foresight } = this.#course!;
+    if (!this.#isPruning && this.steps >= pruneAfterSteps) this.#startPruning(foresight);
     const { open, openFrom, openTo, observer, blocking, invokedCrashed } = this.windows;
     const window = this.#window;
     if (invokedCrashed[window]! > 0) {
@@ -494,8 +494,8 @@ export class Search {
     return this.#round.pop() ?? 0;
   }
 
-  #takeTrouble(foresight: number): void {
-    this.#troubled = true;
+  #startPruning(foresight: number): void {
+    this.#isPruning = true;
     if (this.#classes === undefined) {
       this.#classes = new Classes(this.#operations, this.#optional);
       this.#seen = new Int32Array(this.#classes.count);

@@ -258,7 +258,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
         `[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`,
         sinceMs,
         progress,
-        queue && `, ${queue.crew}`,
+        queue && `, ${queue.workerSummary}`,
       ),
     onCampaign: (done) => {
       // Several workers that were interrupted leave gaps between their seeds.

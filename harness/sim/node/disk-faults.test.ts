@@ -249,8 +249,8 @@ describe("a crash that tears the last write", () => {
     },
     onTimer: (ctx) => (last === "record" ? ctx.disk.write("value", 2) : ctx.disk.log("log").append("a")),
   });
-  function torn(last: "record" | "log", beyond: boolean, bears?: { wiped: number }): Cluster {
-    const cluster = boot({ n1: writes(last) }, bears === undefined ? {} : { bears });
+  function torn(last: "record" | "log", beyond: boolean, tolerance?: { wiped: number }): Cluster {
+    const cluster = boot({ n1: writes(last) }, tolerance === undefined ? {} : { tolerance });
     cluster.ail("f", "n1", { kind: "tears", beyond });
     at(cluster, 10, () => cluster.crash("c", "n1"));
     at(cluster, 11, () => cluster.restart("c", "n1"));
@@ -371,7 +371,7 @@ describe("what a protocol tolerates", () => {
     records(cluster, "disk").flatMap(({ node, says }) => (says.startsWith("is spared") ? [node] : []));
 
   it("is respected: further servers are spared, and no effect is counted", () => {
-    const cluster = boot(nodes, { bears: { wiped: 0, damaged: 1 } });
+    const cluster = boot(nodes, { tolerance: { wiped: 0, damaged: 1 } });
     at(cluster, 15, () => ["n2", "n1", "n3"].forEach((node) => void cluster.rot("f", node, false, "count")));
     cluster.runUntil(ms(50));
     expect([records(cluster, "crash").map(({ node }) => node), spared(cluster)]).toEqual([["n2"], ["n1", "n3"]]);
@@ -379,7 +379,7 @@ describe("what a protocol tolerates", () => {
   });
 
   it("counts a server once, in whatever way it is hit, and all ways together", () => {
-    const cluster = boot(nodes, { bears: { wiped: 1 } });
+    const cluster = boot(nodes, { tolerance: { wiped: 1 } });
     at(cluster, 15, () => cluster.rot("f", "n2", false, "count"));
     at(cluster, 25, () => cluster.wipe("f", "n2", false));
     at(cluster, 26, () => cluster.crash("f", "n1"));
@@ -389,7 +389,7 @@ describe("what a protocol tolerates", () => {
   });
 
   it("does not limit a fault with beyond: true", () => {
-    const cluster = boot(nodes, { bears: { wiped: 0 } });
+    const cluster = boot(nodes, { tolerance: { wiped: 0 } });
     at(cluster, 15, () => ["n1", "n2"].forEach((node) => void cluster.rot("f", node, true, "count")));
     cluster.runUntil(ms(50));
     expect(cluster.destroyedBeyond({ wiped: 0 })).toBe("2 servers with a damaged disk (n1, n2), where it tolerates 0");

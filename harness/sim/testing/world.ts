@@ -37,7 +37,7 @@ export interface Setup {
   readonly goals?: readonly string[];
   readonly budgets?: Partial<Budgets>;
   /** Default: faults may destroy whatever they like. */
-  readonly bears?: Tolerance;
+  readonly tolerance?: Tolerance;
   /** Default true. */
   readonly trace?: boolean;
   /** Default: datagrams. */
@@ -78,7 +78,7 @@ export function buildWith(create: (ctx: Context, id: NodeId) => Node, servers: r
     selectors: setup.selectors ?? {},
     goals: setup.goals ?? [],
     budgets: { events: 100_000, pending: 10_000, effects: 1_000, ...setup.budgets },
-    ...(setup.bears === undefined ? {} : { bears: setup.bears }),
+    ...(setup.tolerance === undefined ? {} : { tolerance: setup.tolerance }),
     trace: setup.trace ?? true,
     ...(setup.mutation === undefined ? {} : { mutation: setup.mutation }),
   });
