@@ -147,7 +147,6 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/queue/coordinator.ts": "the network",
   "harness/campaign/queue/worker.ts": "the network",
   "harness/campaign/in-turn.ts": "waits for campaigns",
-  "harness/campaign/executors/board.ts": "memory that threads share",
   "harness/campaign/executors/executor.ts": "waits for tasks",
   "harness/campaign/executors/open.ts": "waits for tasks",
   "harness/campaign/executors/this-thread.ts": "macrotasks",

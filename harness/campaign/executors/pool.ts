@@ -5,7 +5,6 @@ import type { Run } from "../../run/run.ts";
 import type { OwnFiles } from "../../scenario/index.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
-import { makeBoardMemory } from "./board.ts";
 import { type Executor, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
 import { beatAt, positionOf } from "./heartbeat.ts";
 import type { ResultOf, Task } from "./task-runner.ts";
@@ -29,10 +28,6 @@ export interface PoolOptions {
 interface Job {
   readonly id: number;
   readonly task: Task;
-  /** Of a failure at which idle workers may help: their board, and those that help. */
-  team?: { readonly board: SharedArrayBuffer; readonly helpers: Set<WorkerSlot>; wasHelped?: true } | undefined;
-  /** The job that this one only helps. */
-  readonly helps?: Job;
   resolve(result: unknown): void;
   reject(error: Error): void;
 }
@@ -53,9 +48,6 @@ interface WorkerSlot extends Thread {
  */
 const idleWorkers = new Map<WorkerSlot, string>();
 const mostIdle = 4;
-
-/** Each helper guesses one more step ahead, and further guesses are seldom right. */
-const mostHelpers = 7;
 
 /** A handler that uses no processor is given up after this many times as long. */
 const mostPatience = 20;
@@ -101,17 +93,7 @@ export class Pool implements Executor {
 
   submit<T extends Task>(task: T): Promise<ResultOf<T>> {
     return new Promise((resolve, reject) => {
-      const isShared = task.kind === "failure" && task.budget > 0 && this.workers > 1 && this.options.own !== undefined;
-      const team = isShared ? { board: makeBoardMemory(), helpers: new Set<WorkerSlot>() } : undefined;
-      const job: Job = {
-        ...{ id: this.next++, task, team, resolve },
-        reject: (error) => {
-          // Beside helpers it may have hung in a candidate that it would never have tried alone.
-          if (!(error instanceof UnfinishedRunError) || job.team?.wasHelped !== true) return reject(error);
-          this.queue.unshift({ id: this.next++, task, resolve, reject });
-        },
-      };
-      this.queue.push(job);
+      this.queue.push({ id: this.next++, task, resolve, reject });
       this.assignJobs();
     });
   }
@@ -176,44 +158,13 @@ export class Pool implements Executor {
     while (this.queue.length > 0 && this.slots.length < this.workers) this.slots.push(this.startWorker());
     for (const slot of this.slots) {
       if (slot.job !== undefined) continue;
-      const job = this.queue.shift() ?? this.helpFrom(slot);
+      const job = this.queue.shift();
       if (job === undefined) continue;
       slot.job = job;
       slot.unneeded = false;
       slot.seen = -1;
       Atomics.store(slot.beats, beatAt.hurry, Number(this.hurried));
-      const { id, task, team, helps } = job;
-      slot.worker.postMessage({
-        id,
-        task,
-        board: (helps?.team ?? team)?.board,
-        isHelper: helps !== undefined,
-      } satisfies WorkerJob);
-    }
-    this.dismissHelpers();
-  }
-
-  /** A job for an idle worker: to help with a failure. */
-  private helpFrom(slot: WorkerSlot): Job | undefined {
-    const needs = (job: Job | undefined): boolean =>
-      job?.team !== undefined && job.team.helpers.size < mostHelpers && !job.team.helpers.has(slot);
-    const helps = this.slots.map(({ job }) => job).find(needs);
-    if (helps === undefined || this.hurried) return undefined;
-    helps.team!.helpers.add(slot);
-    helps.team!.wasHelped = true;
-    return { id: this.next++, task: helps.task, helps, resolve() {}, reject() {} };
-  }
-
-  /** A helper ends after its current run when its failure is done, or when a job waits. In that case it may help again later. */
-  private dismissHelpers(): void {
-    for (const slot of this.slots) {
-      const helps = slot.job?.helps;
-      if (helps === undefined || slot.unneeded) continue;
-      const isDone = !this.slots.some(({ job }) => job === helps);
-      if (!isDone && this.queue.length === 0) continue;
-      helps.team!.helpers.delete(slot);
-      slot.unneeded = true;
-      Atomics.store(slot.beats, beatAt.hurry, 1);
+      slot.worker.postMessage({ id: job.id, task: job.task } satisfies WorkerJob);
     }
   }
 

@@ -10,7 +10,6 @@ import {
 } from "../../run/failure/failure.ts";
 import { checkRepetition } from "../../run/failure/forensics.ts";
 import { type SurveyResult, type SurveyTask, survey, type Trial, type TrialTask, trial } from "../../run/failure/mutation.ts";
-import { whileSharing } from "../../run/failure/sharing.ts";
 import type { Watch } from "../../run/failure/shrink/search.ts";
 import { type UnfinishedTask, unfinishedFailure } from "../../run/failure/unfinished.ts";
 import { prepare } from "../../run/prepare.ts";
@@ -22,7 +21,6 @@ import type { Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import { fruitlessEnd } from "../fruitless.ts";
 import { endsEnumeration } from "../verdict.ts";
-import { type Board, dismissed, Speculation } from "./speculation.ts";
 
 export interface BatchTask {
   readonly kind: "batch";
@@ -78,8 +76,6 @@ export interface TaskObserver extends Watch {
   readonly watcher?: RunWatcher;
   /** The time in ms since 1970. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
-  /** Where other threads work at the same failure. */
-  readonly team?: { readonly board: Board; readonly isHelper: boolean } | undefined;
 }
 
 export type Task =
@@ -163,19 +159,10 @@ export class TaskRunner {
     return runs;
   }
 
-  /** A helper throws `dismissed` when it is not needed. */
   private failure(task: FailureTask, outside: TaskObserver): FoundFailure {
     const prepared = this.prepared(task.scenario);
-    const { team, nowMs } = outside;
     const interrupted = (): boolean => outside.interrupted?.() === true || isLate(task, outside);
-    // The runs of a protocol are so short that sharing them would cost more than it gains.
-    if (team === undefined || nowMs === undefined || prepared.world.runs !== "app" || !prepared.world.repeats) {
-      if (team?.isHelper === true) throw dismissed;
-      return failure(prepared, this.catalogue, task, { ...outside, interrupted });
-    }
-    const sharing = new Speculation(team.board, { failed: task.run, nowMs, interrupted, isHelper: team.isHelper });
-    const watch = { ...(team.isHelper ? {} : outside), interrupted: sharing.interrupted };
-    return whileSharing(sharing, () => failure(prepared, this.catalogue, task, watch));
+    return failure(prepared, this.catalogue, task, { ...outside, interrupted });
   }
 
   private why({ scenario, futures }: WhyTask): FailureAnalysis {

@@ -21,10 +21,8 @@ export class ThisThread implements Executor {
     this.observer = observer;
   }
 
-  submit<T extends Task>(task: T, team?: TaskObserver["team"]): Promise<ResultOf<T>> {
-    const result = latest.then(
-      (): Promise<unknown> => (task.kind === "batch" ? this.batch(task) : this.start(task, { ...this.observer, team })),
-    );
+  submit<T extends Task>(task: T): Promise<ResultOf<T>> {
+    const result = latest.then((): Promise<unknown> => (task.kind === "batch" ? this.batch(task) : this.start(task)));
     latest = result.then(ignore, ignore);
     return result as Promise<ResultOf<T>>;
   }

@@ -9,7 +9,6 @@ import { printing } from "../../worlds/app/diagnostics/printing.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { writeStacks } from "../project/written-stacks.ts";
-import { boardIn } from "./board.ts";
 import { beatAt, heartOf, keepLine, wideAt } from "./heartbeat.ts";
 import type { Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";
@@ -26,10 +25,6 @@ export interface WorkerSetting {
 export interface WorkerJob {
   readonly id: number;
   readonly task: Task;
-  /** The memory of a board, where several threads work at one failure. */
-  readonly board: SharedArrayBuffer | undefined;
-  /** Only its runs on the board are wanted, not its result. */
-  readonly isHelper: boolean;
 }
 
 /** What a worker says about a job. Only `found` may come before its last word. */
@@ -115,7 +110,7 @@ function say(message: WorkerMessage): void {
   port.postMessage(message);
 }
 
-async function answer({ id, task, board, isHelper }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
+async function answer({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Promise<void> {
   try {
     const executor = await loaded;
     job = id;
@@ -123,11 +118,11 @@ async function answer({ id, task, board, isHelper }: WorkerJob, loaded: Promise<
     begins(0);
     beats[beatAt.shrinkRuns] = 0;
     beats[beatAt.busy] = 1;
-    const result = await executor.submit(task, board && { board: boardIn(board), isHelper });
+    const result = await executor.submit(task);
     if (task.kind === "batch") hooks.afterBatch();
-    say(isHelper ? { id } : { id, result });
+    say({ id, result });
   } catch (error) {
-    const thrown = isHelper ? "" : describeForeignError(error);
+    const thrown = describeForeignError(error);
     say(thrown === undefined ? { id, error: (error as Error).stack ?? String(error) } : { id, thrown });
   }
   beats[beatAt.busy] = 0;

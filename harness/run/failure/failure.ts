@@ -12,7 +12,6 @@ import { stoppable } from "../stoppable.ts";
 import { withNearest } from "./nearest.ts";
 import { type Need, necessity } from "./necessity.ts";
 import { fewFutures, futuresOf, futuresOfApps, type NoReturn, noReturn } from "./no-return.ts";
-import { phase } from "./sharing.ts";
 import type { Watch } from "./shrink/search.ts";
 import { type Sizes, shrink, sizes } from "./shrink/shrink.ts";
 import { signature } from "./signature.ts";
@@ -72,7 +71,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
     return asFound(run, scenario, traced);
   }
-  const small = phase(() => shrink(prepared, catalogue, run.seed, run, budget, watch));
+  const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
   const left = prepare(small.scenario, catalogue);
   const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));
   if (traced.digest !== small.run.digest)
@@ -127,7 +126,7 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
       ? undefined
       : noReturn(prepared, traced, futures === undefined ? usual : futuresOf(futures));
   return {
-    necessity: phase(() => necessity(prepared, catalogue, traced.violation!)),
+    necessity: necessity(prepared, catalogue, traced.violation!),
     ...(lost === undefined ? {} : { noReturn: lost }),
   };
 }

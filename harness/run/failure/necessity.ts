@@ -6,9 +6,8 @@ import { formatShare, formatUs } from "../../text/units.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run, Violation } from "../run.ts";
 import { runOnce } from "../simulate.ts";
-import { sharedRun } from "./sharing.ts";
 import { withoutClient, withoutServers } from "./shrink/cluster.ts";
-import { type Candidate, nameOf, preparedFor, sameKind } from "./shrink/search.ts";
+import { type Candidate, preparedFor, sameKind } from "./shrink/search.ts";
 
 /** What becomes of the violation without one part. */
 export interface Need {
@@ -42,10 +41,7 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
     .map(({ part, what, candidate }) => {
       if (candidate === undefined)
         return { part, what, needed: true, without: `${prepared.protocol.name} needs it to run at all` };
-      const run = sharedRun(
-        () => `need ${nameOf(candidate)}`,
-        () => runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets }),
-      );
+      const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets });
       return { part, what, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
     });
 }

@@ -9,7 +9,6 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Prepared } from "../prepared.ts";
 import type { Run, TracedRun } from "../run.ts";
 import { record, runOnce } from "../simulate.ts";
-import { phase, sharedRun } from "./sharing.ts";
 import { sameKind } from "./shrink/search.ts";
 
 /** How many futures of one prefix were played, and how many of them failed in the same way. */
@@ -66,7 +65,7 @@ export function noReturn(prepared: Prepared, run: TracedRun, budget: FutureBudge
   const seed = prepared.scenario.explicit!.seed;
   const { marks, records } = marksOf(prepared, seed, run);
   if (marks.length < 2) return undefined;
-  return phase(() => findJump(new Futures(prepared, marks, run, budget), marks, records, budget));
+  return findJump(new Futures(prepared, marks, run, budget), marks, records, budget);
 }
 
 function findJump(player: Futures, marks: readonly Mark[], records: readonly TraceRecord[], budget: FutureBudget): NoReturn {
@@ -178,7 +177,6 @@ class Futures {
   private readonly marks: readonly Mark[];
   private readonly failing: TracedRun;
   private readonly budget: FutureBudget;
-  private readonly name: string;
   private readonly shares = new Map<number, Share>();
   private readonly roots = new Map<number, Roots>();
 
@@ -187,7 +185,6 @@ class Futures {
     this.marks = marks;
     this.failing = failing;
     this.budget = budget;
-    this.name = JSON.stringify(prepared.scenario);
   }
 
   get over(): boolean {
@@ -200,11 +197,7 @@ class Futures {
     let run: Run | undefined;
     for (let i = this.of(place).of; i < Math.min(count, this.budget.futures) && !this.over; i++) {
       // No choice is left after the last prefix, so all its futures are one run.
-      if (run === undefined || Number.isFinite(next))
-        run = sharedRun(
-          () => `future ${i} from ${next} of ${this.name}`,
-          () => this.future(next, i),
-        );
+      if (run === undefined || Number.isFinite(next)) run = this.future(next, i);
       this.runs++;
       this.events += run.events;
       const { failed, of } = this.of(place);

@@ -11,8 +11,6 @@ import { type Prepared, withoutPlantedBug } from "../../prepared.ts";
 import type { Run, Violation } from "../../run.ts";
 import { type Heartbeat, record, runOnce, tracedOf } from "../../simulate.ts";
 
-import { kept, sharedRun } from "../sharing.ts";
-
 /** The input of one run, which shrinking tries to reduce. */
 export interface Candidate {
   readonly scenario: Scenario;
@@ -158,10 +156,7 @@ export class Search {
   private failsWithoutFaults(candidate: Candidate): boolean {
     if (candidate.plan.faults.length === 0) return true;
     const plan = { ...candidate.plan, faults: [] };
-    const { violation } = sharedRun(
-      () => `calm ${nameOf(candidate)}`,
-      () => runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan }),
-    );
+    const { violation } = runOnce(preparedFor(this.prepared, { ...candidate, plan }), candidate.networkSeed, { plan });
     return sameKind(violation, this.first.violation);
   }
 
@@ -171,10 +166,7 @@ export class Search {
     if (!repeats && this.found === undefined) return this.first;
     const options = { plan: candidate.plan, budgets: this.budgets(most) };
     for (let left = repeats ? 1 : tries; ; ) {
-      const run = sharedRun(
-        () => `${options.budgets.events} events ${nameOf(candidate)}`,
-        () => runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options),
-      );
+      const run = runOnce(preparedFor(this.prepared, candidate), candidate.networkSeed, options);
       this.runs++;
       this.events += run.events;
       if (--left === 0 || this.over || sameKind(run.violation, this.first.violation)) return run;
@@ -190,10 +182,7 @@ export class Search {
     const { right } = this;
     if (right === undefined) return undefined;
     const { plan, networkSeed } = candidate;
-    return sharedRun(
-      () => `right ${nameOf(candidate)}`,
-      () => runOnce(preparedFor(right, candidate), networkSeed, { plan }),
-    );
+    return runOnce(preparedFor(right, candidate), networkSeed, { plan });
   }
 
   /** Multiplies the event budget. The run budget does not change. */
@@ -279,10 +268,7 @@ export class Search {
     this.runs++;
     const { best } = this;
     const options = { trace: true, plan: best.plan, sites: false, states: false };
-    return kept(
-      () => nameOf(best),
-      () => record(preparedFor(this.prepared, best), best.networkSeed, options).trace,
-    );
+    return record(preparedFor(this.prepared, best), best.networkSeed, options).trace;
   }
 
   with(plan: Partial<Plan>, scenario: Partial<Scenario> = {}): Candidate {
@@ -323,7 +309,7 @@ function breachOf({ code, data, sentence }: Violation): string {
   return `${code} ${name} ${data?.["code"]} ${/\([^()]+:\d+\)$/.exec(sentence)}`;
 }
 
-export function nameOf({ scenario, plan, networkSeed }: Candidate): string {
+function nameOf({ scenario, plan, networkSeed }: Candidate): string {
   return JSON.stringify([networkSeed, scenario.servers, scenario.clients, scenario.weather, plan]);
 }
 

@@ -1,4 +1,4 @@
-/** Idle workers help to shrink the failure of an app, and change nothing in its report. */
+/** The number of workers changes nothing in the report of an app's failure. */
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,13 +9,13 @@ import { processOf } from "../../dev/testing/command.ts";
 const root = join(import.meta.dirname, "../../..");
 
 it("shrinks the counter's failure to the same story on one worker and on three", () => {
-  const out = mkdtempSync(join(tmpdir(), "seedquake-helpers-"));
+  const out = mkdtempSync(join(tmpdir(), "seedquake-workers-"));
   onTestFinished(() => rmSync(out, { recursive: true }));
-  const [alone, helped] = ["1", "3"].map((workers) => {
+  const [onOne, onThree] = ["1", "3"].map((workers) => {
     const line = "run scenarios/apps/counter --case not-synced --futures 4 --workers".split(" ");
     expect(processOf(root, [...line, workers, "--out", out])).toMatchObject({ status: 0, err: "" });
     return JSON.parse(readFileSync(join(out, "summary.json"), "utf8")).campaigns[0].failures as unknown;
   });
-  expect(alone).toMatchObject([{ minimal: true }]);
-  expect(helped).toEqual(alone);
+  expect(onOne).toMatchObject([{ minimal: true }]);
+  expect(onThree).toEqual(onOne);
 });
