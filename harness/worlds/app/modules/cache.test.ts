@@ -1,10 +1,10 @@
 /** The cache of translations saves work, and never changes a result. */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
-import { cached } from "./cache.ts";
+import { cached, cacheFolder } from "./cache.ts";
 import { translate } from "./translate.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "cache-"));
@@ -29,6 +29,13 @@ describe("the cache of translations", () => {
       expect(cached(folder, "a", () => "right")).toBe("right");
       expect(readFileSync(file, "utf8")).toBe(whole);
     }
+  });
+
+  it("stays in node_modules when SEEDQUAKE_CACHE is empty, and writes nothing into the working directory", () => {
+    vi.stubEnv("SEEDQUAKE_CACHE", "");
+    expect(cacheFolder("/p/node_modules")).toBe(join("/p/node_modules/.cache/seedquake"));
+    translate("/p/a.ts", "export const a: number = 1;", {});
+    expect(existsSync("translations")).toBe(false);
   });
 
   it("works where its folder cannot be made", () => {

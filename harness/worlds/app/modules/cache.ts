@@ -14,6 +14,11 @@ const hashLength = 64;
 /** The folders whose size this thread has checked. */
 const counted = new Set<string>();
 
+/** The folder of all caches: the one that `SEEDQUAKE_CACHE` names, or one in this `node_modules` if the variable is unset or empty. */
+export function cacheFolder(nodeModules: string): string {
+  return process.env["SEEDQUAKE_CACHE"] || join(nodeModules, ".cache/seedquake");
+}
+
 /**
  * What `make` returns, or has returned for the same inputs before. `inputs` must hold all that the result depends on, and both must be
  * plain JSON. An entry begins with the hash of its name and its value, so one that is damaged or misplaced is made again.

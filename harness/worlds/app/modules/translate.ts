@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
-import { cached } from "./cache.ts";
+import { cached, cacheFolder } from "./cache.ts";
 import { isInPackage, isTypeScript } from "./resolve.ts";
 
 export interface Translation {
@@ -63,7 +63,7 @@ export function translate(file: string, written: string, { type, compilerOptions
 }
 
 const nodeRequire = createRequire(import.meta.url);
-let installed: { readonly version: string; readonly cache: string } | undefined;
+let installed: { readonly version: string; readonly nodeModules: string } | undefined;
 
 type Transformed = Pick<Esbuild.TransformResult, "code" | "map"> | Pick<Esbuild.TransformFailure, "errors">;
 
@@ -71,9 +71,9 @@ type Transformed = Pick<Esbuild.TransformResult, "code" | "map"> | Pick<Esbuild.
 function transformCached(text: string, options: Esbuild.TransformOptions): Pick<Esbuild.TransformResult, "code" | "map"> {
   installed ??= {
     version: (nodeRequire("esbuild/package.json") as { readonly version: string }).version,
-    cache: join(nodeRequire.resolve("esbuild/package.json"), "../../.cache/seedquake"),
+    nodeModules: join(nodeRequire.resolve("esbuild/package.json"), "../.."),
   };
-  const folder = join(process.env["SEEDQUAKE_CACHE"] ?? installed.cache, "translations");
+  const folder = join(cacheFolder(installed.nodeModules), "translations");
   const result = cached(folder, [installed.version, options, text], (): Transformed => {
     try {
       const { code, map } = (nodeRequire("esbuild") as typeof Esbuild).transformSync(text, options);

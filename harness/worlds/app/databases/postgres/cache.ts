@@ -5,6 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, uti
 import { dirname, join } from "node:path";
 import { DefaultDeserializer, DefaultSerializer } from "node:v8";
 import { threadId } from "node:worker_threads";
+import { cacheFolder } from "../../modules/cache.ts";
 import { pglite } from "./engine/pglite.ts";
 
 /** Raised when the same inputs give another value than before. */
@@ -17,7 +18,7 @@ const checksumBytes = 20;
 
 /** Returns what `make` gave for these inputs before, if the cache beside the package still has it. Its buffers must not be changed. */
 export async function cached<Value>(packageFolder: string, inputs: unknown, make: () => Value | Promise<Value>): Promise<Value> {
-  const folder = process.env["SEEDQUAKE_CACHE"] || join(packageFolder, "../../../.cache/seedquake");
+  const folder = cacheFolder(join(packageFolder, "../../.."));
   const key = createHash("sha256").update(JSON.stringify([format, pglite.sha256, inputs]));
   const file = join(folder, `postgres-${key.digest("hex").slice(0, 16)}.bin`);
   try {
