@@ -1,11 +1,10 @@
 /** lease: clients acquire, extend and release one lock that expires, and query its holder; every command is judged. */
 
-import * as fc from "fast-check";
 import { z } from "zod";
 import type { Model } from "../check/model.ts";
 import { parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
-import { checkTimed, drawTimed, type Timed, timed, withinUs } from "./timed.ts";
+import { checkMix, checkTimed, drawKind, drawTimed, type Timed, timed, weight, withinUs } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 /** A client extends and releases what it acquired last, whether it still has it or not. */
@@ -86,7 +85,6 @@ interface Settings extends Timed {
   readonly mix: Readonly<Record<LeaseOp["f"], number>>;
 }
 
-const weight = z.int({ error: "expected a whole number, 0 or more" }).min(0).max(1_000_000).default(0);
 const usual = { acquire: 4, extend: 2, release: 2, holder: 2 };
 const words = ["acquire", "extend", "release", "holder"] as const;
 
@@ -112,12 +110,7 @@ export const lease: Workload<Settings> = {
 
   check(settings) {
     const problems = [...checkTimed(settings)];
-    if (words.every((word) => settings.mix[word] === 0))
-      problems.push({
-        path: ["mix"],
-        code: "empty-workload",
-        message: "all weights are 0, so there is no operation to draw; expected one above 0",
-      });
+    problems.push(...checkMix(settings.mix));
     if (parseDuration(settings.lease)! < 1_000)
       problems.push({
         path: ["lease"],
@@ -128,7 +121,7 @@ export const lease: Workload<Settings> = {
   },
 
   draw(settings, clients) {
-    const word = fc.oneof(...words.map((f) => ({ arbitrary: fc.constant(f), weight: settings.mix[f] })));
+    const word = drawKind(words, settings.mix);
     return drawTimed(settings, clients, word, (_number, f) => ({ ...operation(settings, f) }));
   },
 

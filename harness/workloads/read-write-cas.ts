@@ -5,6 +5,7 @@ import { z } from "zod";
 import type { NodeId } from "../protocol.ts";
 import { formatUs, parseDuration } from "../text/units.ts";
 import { duration } from "../text/units-schema.ts";
+import { checkMix, weight } from "./timed.ts";
 import type { HistoryFields, Op, PlannedOperation, Workload } from "./workload.ts";
 
 /** `key` is absent in a workload of a single register. */
@@ -12,8 +13,6 @@ export type RegisterOp =
   | { readonly f: "read"; readonly key?: string }
   | { readonly f: "write"; readonly key?: string; readonly value: number }
   | { readonly f: "cas"; readonly key?: string; readonly from: number | null; readonly to: number };
-
-const weight = z.int({ error: "expected a whole number, 0 or more" }).min(0).max(1_000_000).default(0);
 
 export const settings = {
   operations: z
@@ -64,12 +63,7 @@ export const common: Common = {
         code: "empty-workload",
         message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more`,
       });
-    if (mix.read + mix.write + mix.cas === 0)
-      problems.push({
-        path: ["mix"],
-        code: "empty-workload",
-        message: "all weights are 0, so there is no operation to draw; expected one above 0",
-      });
+    problems.push(...checkMix(mix));
     return problems;
   },
 

@@ -24,6 +24,9 @@ export const timed = {
   ),
 };
 
+/** The weight of one kind of operation in a `mix`. */
+export const weight = z.int({ error: "expected a whole number, 0 or more" }).min(0).max(1_000_000).default(0);
+
 type Problem = ReturnType<Workload["check"]>[number];
 
 export function withinUs({ within }: Pick<Timed, "within">): number {
@@ -47,6 +50,18 @@ export function checkRange(text: string, field: string): readonly Problem[] {
   if (minUs <= maxUs) return [];
   const corrected = formatRange({ minUs: maxUs, maxUs: minUs });
   return [{ path: [field], code: "wrong-range", message: `the range ${text} is reversed; did you mean ${corrected}?` }];
+}
+
+/** Reports a `mix` in which no operation has a weight. */
+export function checkMix(mix: Readonly<Record<string, number>>): readonly Problem[] {
+  if (Object.values(mix).some((one) => one > 0)) return [];
+  const message = "all weights are 0, so there is no operation to draw; expected one above 0";
+  return [{ path: ["mix"], code: "empty-workload", message }];
+}
+
+/** One of `kinds`, chosen by its weight in `mix`. */
+export function drawKind<Kind extends string>(kinds: readonly Kind[], mix: Readonly<Record<Kind, number>>): fc.Arbitrary<Kind> {
+  return fc.oneof(...kinds.map((kind) => ({ arbitrary: fc.constant(kind), weight: mix[kind] })));
 }
 
 /** One length for each operation, in whole ms, from a range of durations; a range below 1ms gives 0. */

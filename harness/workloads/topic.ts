@@ -3,7 +3,18 @@
 import * as fc from "fast-check";
 import { z } from "zod";
 import { durations } from "../text/units-schema.ts";
-import { checkRange, checkTimed, drawTimed, lengthMs, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
+import {
+  checkMix,
+  checkRange,
+  checkTimed,
+  drawTimed,
+  lengthMs,
+  probeNumber,
+  type Timed,
+  timed,
+  weight,
+  withinUs,
+} from "./timed.ts";
 import type { Workload } from "./workload.ts";
 
 /** A record with this key. Records with one key go to one partition. Every value is sent once. Answered with a `Position`. */
@@ -29,8 +40,6 @@ interface Settings extends Timed {
   readonly mix: Readonly<Record<TopicOp["f"], number>>;
 }
 
-const weight = z.int({ error: "expected a whole number, 0 or more" }).min(0).max(1_000_000).default(0);
-
 export const topic: Workload<Settings> = {
   name: "topic",
   doc: "Clients send records to a topic and poll for them. Judged by the protocol's invariants.",
@@ -52,16 +61,7 @@ export const topic: Workload<Settings> = {
   }),
   withinUs,
 
-  check(settings) {
-    const problems = [...checkTimed(settings), ...checkRange(settings.work, "work")];
-    if (settings.mix.send + settings.mix.poll === 0)
-      problems.push({
-        path: ["mix"],
-        code: "empty-workload",
-        message: "all weights are 0, so there is no operation to draw; expected one above 0",
-      });
-    return problems;
-  },
+  check: (settings) => [...checkTimed(settings), ...checkRange(settings.work, "work"), ...checkMix(settings.mix)],
 
   draw(settings, clients) {
     const { send, poll } = settings.mix;

@@ -5,7 +5,19 @@ import { z } from "zod";
 import type { Model } from "../check/model.ts";
 import { parseRange } from "../text/units.ts";
 import { durations } from "../text/units-schema.ts";
-import { checkRange, checkTimed, drawTimed, lengthMs, probeNumber, type Timed, timed, withinUs } from "./timed.ts";
+import {
+  checkMix,
+  checkRange,
+  checkTimed,
+  drawKind,
+  drawTimed,
+  lengthMs,
+  probeNumber,
+  type Timed,
+  timed,
+  weight,
+  withinUs,
+} from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 export type ZnodeOp =
@@ -54,7 +66,6 @@ interface Settings extends Timed {
   readonly mix: Readonly<Record<ZnodeOp["f"], number>>;
 }
 
-const weight = z.int({ error: "expected a whole number, 0 or more" }).min(0).max(1_000_000).default(0);
 const words = ["read", "peek", "swap", "use", "close", "pass"] as const;
 
 export const znodes: Workload<Settings> = {
@@ -95,20 +106,11 @@ export const znodes: Workload<Settings> = {
   }),
   withinUs,
 
-  check(settings) {
-    const problems = [...checkTimed(settings), ...checkRange(settings.hold, "hold")];
-    if (words.every((word) => settings.mix[word] === 0))
-      problems.push({
-        path: ["mix"],
-        code: "empty-workload",
-        message: "all weights are 0, so there is no operation to draw; expected one above 0",
-      });
-    return problems;
-  },
+  check: (settings) => [...checkTimed(settings), ...checkRange(settings.hold, "hold"), ...checkMix(settings.mix)],
 
   draw(settings, clients) {
     const drawn = fc.record({
-      f: fc.oneof(...words.map((f) => ({ arbitrary: fc.constant(f), weight: settings.mix[f] }))),
+      f: drawKind(words, settings.mix),
       znode: fc.integer({ min: 1, max: settings.znodes }),
       hold: lengthMs(settings.hold),
     });
