@@ -9,6 +9,7 @@ import { Links } from "./links.ts";
 
 const opened: (Server | Socket)[] = [];
 afterEach(() => {
+  vi.restoreAllMocks();
   for (const one of opened.splice(0)) "destroy" in one ? one.destroy() : one.close();
 });
 
@@ -56,6 +57,23 @@ describe("a link", () => {
     links.set("b", "a", whole!);
     await sleep(50);
     expect([got.b, [...effects]]).toEqual(["", ["cut"]]);
+  });
+
+  // Only lower bounds are checked, so a slow machine cannot fail these. A chunk may be delivered up to 0.5 ms early.
+  it.each([
+    ["its latency", { latency: { kind: "constant", us: 300_000 } }, 300],
+    ["the retransmission timeout of a lost segment", { lossPpm: 500_000 }, 200],
+  ] as const)("delays bytes by %s, and counts that as an effect of the fault", async (_, delay, expectedMs) => {
+    const { links, effects, a, b } = await pair();
+    const server = await b;
+    links.set("a", "b", { blockedBy: [], delays: [{ by: "slow", ...delay }] });
+    // The first segment is lost, and its retransmission is not.
+    vi.spyOn(Math, "random").mockReturnValueOnce(0).mockReturnValue(0.9);
+    const sentMs = performance.now();
+    a.write("x");
+    await once(server, "data");
+    expect(performance.now() - sentMs).toBeGreaterThan(expectedMs - 1);
+    expect([...effects]).toEqual(["slow"]);
   });
 
   it("keeps the order and every byte under random delays, also of more than its buffers hold", async () => {
