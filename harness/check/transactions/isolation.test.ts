@@ -146,6 +146,34 @@ it("calls write skew G2-item, which snapshot isolation allows and repeatable rea
   });
 });
 
+/** Reads "x+1 y=1,2 z=" as: append 1 to x, read [1, 2] from y, and read [] from z. */
+function parseSteps(text: string): readonly Step[] {
+  return text.split(" ").map((step): Step => {
+    const [key, value] = [step[0]!, step.slice(2)];
+    return step[1] === "+" ? ["append", key, Number(value)] : ["r", key, JSON.parse(`[${value}]`)];
+  });
+}
+
+// The brute-force twin knows no level below snapshot isolation, and no names. These follow Adya's definitions.
+it.each<readonly [string, IsolationLevel | undefined, IsolationLevel, readonly string[]]>([
+  ["G0", undefined, "read-uncommitted", ["x+1 y+1", "x+2 y+2", "x=1,2 y=2,1"]],
+  ["G1a", "read-uncommitted", "read-committed", ["aborted x+1", "x=1"]],
+  ["G1b", "read-uncommitted", "read-committed", ["x+1 x+2", "x=1"]],
+  ["G1c", "read-uncommitted", "read-committed", ["x+1 y=1", "y+1 x=1"]],
+  ["G-single", "read-committed", "snapshot-isolation", ["x+1 y+1", "x= y=1"]],
+  ["lost-update", "read-committed", "snapshot-isolation", ["x= x+1", "x= x+2"]],
+  ["G-nonadjacent", "read-committed", "snapshot-isolation", ["x+1", "x=1 y=", "y+1", "y=1 x="]],
+  ["G2-item", "snapshot-isolation", "serializable", ["x= y+1", "y= x+1"]],
+])("finds %s (allowed by: %s; forbidden by: %s)", (name, allows, forbids, transactions) => {
+  const history = together(...transactions.map((text) => parseSteps(text.replace("aborted ", "")))).map(
+    (txn, t): Txn => (transactions[t]!.startsWith("aborted") ? { ...txn, outcome: "fail", output: undefined } : txn),
+  );
+  const { verdict, anomalies } = checkTransactions(history, "list-append", forbids);
+  expect(verdict).toBe("invalid");
+  expect(anomalies.map((anomaly) => anomaly.name)).toContain(name);
+  if (allows !== undefined) expect(checkTransactions(history, "list-append", allows).verdict).toBe("valid");
+});
+
 it("finds no cycle from a transaction to itself among many that miss each other's appends", () => {
   const readers = Array.from({ length: 30 }, (): Step[] => [["r", "x", []]]);
   const writers = Array.from({ length: 30 }, (_, i): Step[] => [["append", "x", i]]);
