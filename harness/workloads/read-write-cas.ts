@@ -63,8 +63,7 @@ export const common: Common = {
         code: "empty-workload",
         message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more`,
       });
-    problems.push(...checkMix(mix));
-    return problems;
+    return [...problems, ...checkMix(mix)];
   },
 
   simpler(op) {
