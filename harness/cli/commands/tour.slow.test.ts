@@ -1,0 +1,35 @@
+/** Every stop of the tour finds what its introduction announces. */
+
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { processOf } from "../../dev/testing/command.ts";
+
+const root = join(import.meta.dirname, "../../..");
+
+/** What each stop must print. Seeds, times and node names are left open, as they change with the edition. */
+const findings: readonly (readonly RegExp[])[] = [
+  [/raft-partitioned-leader\.right 40 runs/, /1 of 1 fault had an effect/],
+  [/election safety violated/, /n\d crashes .*votedFor n\d -> null/, /faults -> 1,/],
+  [/stale-read\.jsonl: invalid/, /write "draft" .* write "final" .* read -> "draft"/],
+  [/counter\.synced 20 runs/, /counter\.not-synced linearizable violated/],
+  [/charged-twice linearizable violated/, /insert into charges .* COMMIT .* insert into charges/],
+  [/on-workers alerts violated/, /0 of \d+ operations failed/, /WorkerDown is a false alarm/],
+];
+
+it("finds each bug that it announces, passes the correct code, and writes the reports", { timeout: 600_000 }, () => {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-tour-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { status, out, err } = processOf(root, ["tour", "--out", folder]);
+  expect({ status, err }).toEqual({ status: 0, err: "" });
+
+  const outputs = out.split(/^\$ npx seedquake .*$/m).slice(1);
+  expect(outputs).toHaveLength(findings.length);
+  for (const [i, output] of outputs.entries())
+    for (const finding of findings[i]!) expect(output.replace(/\s+/g, " "), `stop ${i + 1}`).toMatch(finding);
+
+  const reports = [...out.matchAll(/^ +report +(.*)$/gm)].map(([, path]) => resolve(root, path!));
+  expect(reports.length).toBeGreaterThanOrEqual(3);
+  expect(reports.filter((path) => !existsSync(path))).toEqual([]);
+});
