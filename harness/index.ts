@@ -8,7 +8,16 @@ export type { Campaign, Failure, Suite } from "./campaign/campaign.ts";
 export { type HereOptions, type InProcessOptions, runHere, runInProcess } from "./campaign/in-process.ts";
 export { exitStatus } from "./campaign/verdict.ts";
 export * from "./check/index.ts";
-export { type BreachCode, type PromiseShape, type PromiseWording, promise, type Sighting } from "./check/invariants/index.ts";
+export {
+  type BreachCode,
+  invariant,
+  type PromiseShape as InvariantShape,
+  type PromiseShape,
+  type PromiseWording as InvariantWording,
+  type PromiseWording,
+  promise,
+  type Sighting,
+} from "./check/invariants/index.ts";
 export type { Cluster, Fault, PlannedFault, Traits } from "./faults/fault.ts";
 export { faults } from "./faults/index.ts";
 export * from "./protocol.ts";

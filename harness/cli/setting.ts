@@ -5,7 +5,7 @@ import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Suite } from "../campaign/campaign.ts";
 import { contract } from "../check/checkers/invariants.ts";
 import { liveness } from "../check/checkers/liveness.ts";
-import { promise } from "../check/invariants/index.ts";
+import { invariant } from "../check/invariants/index.ts";
 import type { Setting } from "../report/index.ts";
 import { holders } from "../run/metrics/holders.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
@@ -26,7 +26,7 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
     [
       ...(system?.invariants ?? []),
       ...(catalogue.invariants ?? []),
-      ...(scenario.promises ?? []).map((shape) => promise(shape)),
+      ...(scenario.promises ?? []).map((shape) => invariant(shape)),
     ].find(({ name }) => name === check)?.states ?? checkers.find(({ name }) => name === check)?.demands
   );
 }

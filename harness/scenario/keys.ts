@@ -28,6 +28,7 @@ const keys = {
   "longest-outage": "case",
   settle: "case",
   check: "case",
+  invariants: "case",
   promises: "case",
   expect: "case",
   reach: "case",

@@ -148,11 +148,17 @@ const keys: Readonly<Record<string, Kind>> = {
     lines("longest-outage: 0s"),
     lines("longest-outage: 30s"),
   ],
+  invariants: [
+    lines("invariants: [{ never: data-corrupt }]"),
+    lines("invariants: never"),
+    lines("invariants: [{ nevr: data-corrupt }]"),
+    lines("invariants: [{ never: data-corrupt, only-grows: term }]"),
+  ],
   promises: [
     lines("promises: [{ never: data-corrupt }]"),
     lines("promises: never"),
     lines("promises: [{ nevr: data-corrupt }]"),
-    lines("promises: [{ never: data-corrupt, only-grows: term }]"),
+    lines("promises: [{ never: data-corrupt }]\ninvariants: []"),
   ],
   reach: [
     lines("reach: [second leader elected]"),
@@ -321,10 +327,14 @@ test("every key of a file", () => {
       3:1: longest-outage: there is no outage to stretch; add a crash or a partition with "every".
       3:17: longest-outage: expected a duration above 0, found 0s.
       3:1: longest-outage: there is no outage to stretch; add a crash or a partition with "every".
+    invariants
+      3:13: invariants: expected a list of invariants such as [{ at-most-one: leader, per: term }], found the text "never".
+      3:16: invariants[0].nevr: unknown key; did you mean "never"?
+      3:23: invariants[0].never: expected one kind of invariant, found only-grows and never; write two separate entries.
     promises
-      3:11: promises: expected a list of promises such as [{ at-most-one: leader, per: term }], found the text "never".
+      3:11: promises: expected a list of invariants such as [{ at-most-one: leader, per: term }], found the text "never".
       3:14: promises[0].nevr: unknown key; did you mean "never"?
-      3:21: promises[0].never: a promise has one shape, found only-grows and never; write two promises.
+      3:1: promises: expected either "invariants" or its former name "promises", found both; use "invariants" throughout the file and its cases.
     reach
       3:9: reach[0]: all has no goal "second leadr elected"; did you mean "second leader elected"?
       3:8: reach: expected a list such as [second leader elected], found the text "second leader elected".
@@ -363,7 +373,7 @@ test("every key of a file", () => {
       3:25: cases.a.faults.nap: no fault in this file is named "nap"; add a "name" to the fault that you want to change.
     matrix
       3:18: matrix.nodes: expected a list of values such as [3, 5], or a map of named values, found the number 3.
-      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, observe, alerts, faults, longest-outage, settle, check, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
+      3:11: matrix.seed: a matrix cannot vary this key; expected one of description, app, program, mutant, options, env, nodes, spare, clients, zones, workload, network, observe, alerts, faults, longest-outage, settle, check, invariants, promises, expect, reach, out-of-reach, require, limits, runs, strategy.
       3:21: matrix.network[0]: expected a word or a number, found a map; write a map that names each value, such as { small: ..., large: ... }.
     seed
       3:1: seed: only an explicit scenario has this key; remove it, and choose the first seed with the option --seed.

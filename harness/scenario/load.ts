@@ -1,6 +1,6 @@
 /** Loads scenarios from YAML text, or reports everything that is wrong with it. Pure: the caller reads the file. */
 
-import { promise } from "../check/invariants/index.ts";
+import { invariant } from "../check/invariants/index.ts";
 import { shapes } from "../faults/sides.ts";
 import { targetNames } from "../faults/target.ts";
 import type { Mutant } from "../protocol.ts";
@@ -40,12 +40,12 @@ import { type ScenarioFile, scenarioSchema } from "./schema.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { compileEnvironment } from "./values/environment.ts";
+import { compileInvariants } from "./values/invariants.ts";
 import { compileLimits } from "./values/limits.ts";
 import { compileNetwork, streamTimeout } from "./values/network.ts";
 import { checkNamedFaults, compileObservation, type ObserveContext } from "./values/observe.ts";
 import { compileOptions, openOptions } from "./values/options.ts";
 import { longestOutage } from "./values/outage.ts";
-import { compilePromises } from "./values/promises.ts";
 
 /** For a text that is not the id of a mutation. */
 export const mutationExpected = `expected the id of a mutation, as \`seedquake mutate\` prints it, such as no-sync@mine/queue.ts:88 (${operators.join(", ")})`;
@@ -280,8 +280,8 @@ function compile(
   const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
-  const promises = compilePromises(file.promises ?? [], protocol, isWrittenAsApp, check, report);
-  const promised = promises.map((shape) => promise(shape));
+  const oneLiners = compileInvariants(file, protocol, isWrittenAsApp, check, report);
+  const ownInvariants = oneLiners.map((shape) => invariant(shape));
   const mutant = mutantOf(file, protocol.mutants, report);
   const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
 
@@ -319,11 +319,11 @@ function compile(
     ...longestOutage(file, faults, catalogue, report),
     settleUs,
     check,
-    ...(promises.length === 0 ? {} : { promises }),
+    ...(oneLiners.length === 0 ? {} : { promises: oneLiners }),
     ...compileExpectation(
       file,
-      [...check, ...promised.map(({ name }) => name)],
-      { ...protocol, invariants: [...protocol.invariants, ...promised] },
+      [...check, ...ownInvariants.map(({ name }) => name)],
+      { ...protocol, invariants: [...protocol.invariants, ...ownInvariants] },
       catalogue,
       report,
     ),

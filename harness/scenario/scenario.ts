@@ -120,7 +120,7 @@ export interface Scenario {
   readonly settleUs: number;
   /** "linearizable", "invariants" (all of them), invariants by name. Liveness and the contract are always judged. */
   readonly check: readonly string[];
-  /** Checked beside `check`; absent when there are none. */
+  /** The key `invariants`, always checked in addition to `check`. Absent if there are none. Released programs read it under this name. */
   readonly promises?: readonly PromiseShape[];
   readonly expect: Expectation;
   /** The least share of planned operations that must be answered (ok or fail) over the campaign, in ppm. */

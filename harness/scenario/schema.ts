@@ -10,10 +10,10 @@ import { claim } from "./docs/claims.ts";
 import { check, clients, count, doc, expect, network, nodes, planned, spare, zones } from "./fields.ts";
 import { caseKeys, type Key } from "./keys.ts";
 import { strategyNames, usualStrategy } from "./strategies.ts";
+import { invariants, invariantsAlias } from "./values/invariants.ts";
 import { limits } from "./values/limits.ts";
 import { everyMoment, moment } from "./values/moments.ts";
 import { alerts, observe } from "./values/observe.ts";
-import { promises } from "./values/promises.ts";
 import { whenWords } from "./words.ts";
 
 /** Caches schemas: creating one takes longer than using it, and many files are read with one catalogue. */
@@ -163,7 +163,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "3s",
     ).optional(),
     check: check.optional(),
-    promises: promises.optional(),
+    invariants: invariants.optional(),
+    promises: invariantsAlias.optional(),
     expect: expect.optional(),
     require: doc(
       z.strictObject({

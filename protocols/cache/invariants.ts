@@ -1,6 +1,6 @@
 /** What a bound on staleness does not say: that the time to live is only the last resort, and that the database is spared. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, Ms, NodeId, Receiving, Sending } from "../../harness/protocol.ts";
 import { type Call, keyOf, type Row } from "./messages.ts";
 import { leaseMs } from "./settings.ts";
@@ -70,7 +70,7 @@ const boundedLoad: Invariant = {
 export const invariants: readonly Invariant[] = [
   noStaleSet,
   boundedLoad,
-  promise(
+  invariant(
     { "at-most-one": "loading", per: ["key", "token"] },
     { name: "one load a lease", states: "Only the web server that got a lease loads the key with it." },
   ),

@@ -1,6 +1,6 @@
 /** Cassandra: replicated storage on a ring, without a leader. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { Context, Node, Protocol } from "../../harness/protocol.ts";
 import { Coordinator } from "./coordinator.ts";
 import type { Message } from "./messages.ts";
@@ -26,7 +26,7 @@ export const cassandra: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   create: (ctx, options) => new Coordinator(ctx as Context<Message>, options) as Node,
   invariants: [
-    promise(
+    invariant(
       { "only-grows": "stored.timestamp", per: "key" },
       { name: "no resurrection", states: "No replica stores a version that is older than a write or a delete that it had." },
     ),

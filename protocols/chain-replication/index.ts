@@ -1,6 +1,6 @@
 /** Chain replication: a linearizable key-value store on a chain of servers, which a master on Raft repairs. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { NodeId, Protocol, Selector } from "../../harness/protocol.ts";
 import { raftLeader } from "../raft/index.ts";
 import type { Configuration } from "./messages.ts";
@@ -43,7 +43,7 @@ export const chainReplication: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   create: (ctx, options) => create(ctx, options),
   invariants: [
-    promise(
+    invariant(
       { agree: "committed.request", per: "index" },
       { name: "one history", states: "All servers commit the same update at each place of the history." },
     ),

@@ -1,6 +1,6 @@
 /** The properties that Chubby guarantees. Every server states the facts of the log, so the first statement of each counts. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, Monitor, Ms, NodeId, Selector } from "../../harness/protocol.ts";
 import type {
   AcceptedFact,
@@ -282,7 +282,7 @@ const eventsAreTrue: Invariant = {
   },
 };
 
-const oneMaster = promise<MasterFact>(
+const oneMaster = invariant<MasterFact>(
   { "at-most-one": "master", per: "epoch", once: true },
   {
     name: "one master an epoch",

@@ -1,6 +1,6 @@
 /** What clients cannot see of the file system: whether its replicas agree, and whether there are enough of them. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, NodeId } from "../../harness/protocol.ts";
 
 interface Defined {
@@ -16,7 +16,7 @@ interface Replica {
   readonly ids: readonly (string | null)[];
 }
 
-/** No promise can say this, since replicas may differ everywhere else. */
+/** No one-line invariant can express this, since replicas may differ everywhere else. */
 const replicasAgree: Invariant = {
   name: "defined regions agree",
   states: "Where an append has succeeded, every replica that is not stale has that record (§2.7.1).",
@@ -49,12 +49,12 @@ const replicasAgree: Invariant = {
 
 export const invariants: readonly Invariant[] = [
   replicasAgree,
-  promise(
+  invariant(
     { "at-most-one": "granted", per: ["chunk", "version"], once: true },
     { name: "one lease a version", states: "Each version of a chunk is leased once, also across restarts of the master." },
   ),
   {
-    ...promise(
+    ...invariant(
       { after: "under-replicated", eventually: "replicated", per: "chunk" },
       { name: "re-replication", states: "A chunk that has too few replicas gets all of them again." },
     ),

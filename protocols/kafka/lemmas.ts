@@ -1,6 +1,6 @@
 /** What the brokers and the controller promise each other. These fail earlier than the promises to clients that follow from them. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, NodeId, Returned } from "../../harness/protocol.ts";
 import type { Position, TopicOp } from "../../harness/workloads/topic.ts";
 import { formatRecord, formatValue, type Leads, Logs, type Records } from "./logs-of-facts.ts";
@@ -9,7 +9,7 @@ import type { Partition, PartitionState } from "./messages.ts";
 /** The controller's fact "partition". */
 type PartitionFact = PartitionState & { readonly partition: Partition };
 
-const oneLeader = promise<Leads>(
+const oneLeader = invariant<Leads>(
   { "at-most-one": "leads", per: ["partition", "epoch"] },
   {
     name: "one leader per epoch",

@@ -1,12 +1,12 @@
 /** The properties of the token lock, in addition to those of every lock. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, NodeId } from "../../harness/protocol.ts";
 import { mutualExclusion, noLostWrite, type Owner, tokensGrow } from "../locking/index.ts";
 import { lemmas } from "./lemmas.ts";
 import type { CoordinatorFact, PromisedFact, QueueFact } from "./messages.ts";
 
-const oneCoordinator = promise<CoordinatorFact>(
+const oneCoordinator = invariant<CoordinatorFact>(
   { "at-most-one": "coordinator", per: "epoch", once: true },
   {
     name: "one-coordinator-an-epoch",

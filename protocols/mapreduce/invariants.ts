@@ -1,6 +1,6 @@
 /** What MapReduce promises: the answer of a sequential run, whichever machines fail, and however often a task is executed. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { Invariant, NodeId, Returned, Sending } from "../../harness/protocol.ts";
 import type { Counts, CountWords } from "../../harness/workloads/word-count.ts";
 import { countWords, regionOf } from "./counts.ts";
@@ -101,7 +101,7 @@ const committedByRename: Invariant = {
   },
 };
 
-const oneMaster = promise<{ epoch: number }>(
+const oneMaster = invariant<{ epoch: number }>(
   { "at-most-one": "master", per: "epoch" },
   {
     name: "one master per epoch",

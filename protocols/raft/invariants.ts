@@ -1,11 +1,11 @@
 /** The five properties of Figure 3, and the promises behind them, as monitors; and the selector `leader`. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { FactSource, Invariant, Monitor, NodeId, Selector } from "../../harness/protocol.ts";
 import { lemmas } from "./lemmas.ts";
 import { type Fact, type InstalledFact, type Log, name, type Recovered, withLogs } from "./logs-of-facts.ts";
 
-export const electionSafety = promise<{ term: number }>(
+export const electionSafety = invariant<{ term: number }>(
   { "at-most-one": "leader", per: "term", once: true },
   {
     name: "election safety",
@@ -215,7 +215,7 @@ export const stateMachineSafety: Invariant = {
   },
 };
 
-export const monotonicTerms = promise<{ term: number }>(
+export const monotonicTerms = invariant<{ term: number }>(
   { "only-grows": "term.term" },
   {
     name: "monotonic terms",

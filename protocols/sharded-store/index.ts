@@ -1,6 +1,6 @@
 /** A sharded store: several Raft groups, shards that move between them, and transactions across them by two-phase commit. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { Node, NodeId, Protocol, Selector, Sending } from "../../harness/protocol.ts";
 import { options } from "./layout.ts";
 import { mutants } from "./mutants.ts";
@@ -36,18 +36,18 @@ export const shardedStore: Protocol = {
   tolerates: () => ({ wiped: 0 }),
   create: (ctx, options) => new Server(ctx, options) as Node,
   invariants: [
-    promise(
+    invariant(
       { agree: "resolved.outcome", per: "txn" },
       { name: "atomic commit", states: "All participants of a transaction commit it, or all abort it." },
     ),
-    promise(
+    invariant(
       { after: "prepared", eventually: "resolved", per: ["txn", "group"] },
       {
         name: "nobody waits for ever",
         states: "Every prepared transaction is committed or aborted in the end, and frees its locks.",
       },
     ),
-    promise(
+    invariant(
       { after: "released", eventually: "installed", per: ["shard", "version"] },
       { name: "no key lost", states: "Every shard that a group gives away is installed in another." },
     ),

@@ -1,6 +1,6 @@
 /** A stream processor like Flink, with one job: a running sum for each key, written exactly once. */
 
-import { promise } from "../../harness/check/invariants/index.ts";
+import { invariant } from "../../harness/check/invariants/index.ts";
 import type { Protocol } from "../../harness/protocol.ts";
 import { mutants } from "./mutants.ts";
 import { create } from "./nodes.ts";
@@ -30,7 +30,7 @@ export const streamProcessor: Protocol = {
   survivesWithout: ({ taskmanager = 1 }) => ({ taskmanager: taskmanager - 1 }),
   create: (ctx, options) => create(ctx, options),
   invariants: [
-    promise(
+    invariant(
       { "only-grows": "completed.checkpoint", strictly: true },
       { name: "checkpoints are final", states: "The job never goes back before a checkpoint that was complete." },
     ),

@@ -1,4 +1,4 @@
-/** Turns a promise into an invariant. Scenarios and protocols both use it. */
+/** Builds an `Invariant` from its one-line form. Scenarios and protocols both use it. */
 
 import type { Invariant, ReportViolation } from "../../protocol.ts";
 import { type BreachCode, monitorOf } from "./monitors.ts";
@@ -13,8 +13,8 @@ export interface PromiseWording<Data> extends Partial<Pick<Invariant, "name" | "
   tell?(earlier: Sighting<Data>, later: Sighting<Data>, code: BreachCode): Parameters<ReportViolation>;
 }
 
-/** The invariant that checks a promise: `promise({ "at-most-one": "leader", per: "term" })`. */
-export function promise<Data = Readonly<Record<string, unknown>>>(
+/** Builds an invariant from the form that a scenario's key `invariants` takes: `invariant({ "at-most-one": "leader", per: "term" })`. */
+export function invariant<Data = Readonly<Record<string, unknown>>>(
   shape: PromiseShape,
   { tell, ...wording }: PromiseWording<Data> = {},
 ): Invariant {
@@ -33,6 +33,9 @@ export function promise<Data = Readonly<Record<string, unknown>>>(
       }),
   };
 }
+
+/** The former name of {@link invariant}. */
+export const promise: typeof invariant = invariant;
 
 function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, later: Sighting): string {
   const first = describeSighting(earlier);

@@ -58,7 +58,7 @@ export interface Before extends Named {
   readonly by?: "majority";
 }
 
-/** One item under `promises:`. */
+/** One item under `invariants:`. */
 export type PromiseShape = AtMostOne | Agree | OnlyGrows | SurvivesRestart | Never | Eventually | Before;
 
 /** The fields under `per`, as a list. */

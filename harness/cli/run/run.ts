@@ -141,7 +141,7 @@ export const add: Add = (cli, end) => {
         "end as incomplete after this long without the queue or a worker (default: 10m)",
       ).argParser(duration),
     )
-    .option("--suggest", "after a scenario has passed, print promises that held in all its runs and in fresh ones")
+    .option("--suggest", "after a scenario has passed, print invariants that held in all its runs and in fresh ones")
     .option("--save", "save failures in scenarios/regressions/, which are run first from then on")
     .option("--ledger <file>", "the file that records which seeds were run (default: ledger.jsonl in the reports folder)")
     .option("--live", "run apps on real processes, and include the scenarios of a folder that need them")

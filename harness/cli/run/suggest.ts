@@ -1,4 +1,4 @@
-/** seedquake run --suggest: prints promises that held in every run, ready to paste into the scenario. */
+/** seedquake run --suggest: prints invariants that held in every run, ready to paste into the scenario. */
 
 import type { Campaign } from "../../campaign/campaign.ts";
 import { freshRuns, suggest } from "../../campaign/studies/suggest/suggest.ts";
@@ -7,7 +7,7 @@ import { type Catalogue, flow, fullName } from "../../scenario/index.ts";
 import { countOf } from "../../text/count.ts";
 import { inMacrotask } from "../../worlds/app/drain.ts";
 
-/** Prints YAML for each campaign; what is no promise is a comment. */
+/** Prints YAML for each campaign; everything but the invariants is a comment. */
 export async function printSuggestions(
   campaigns: readonly Campaign[],
   catalogue: Catalogue,
@@ -35,13 +35,13 @@ export async function printSuggestions(
       );
     } else if (suggestions.length === 0) {
       print(
-        `# ${name}: no promise both held and was exercised often. Promises need facts with fields, or a protocol's inspect().`,
+        `# ${name}: no invariant both held and was exercised often enough. Invariants need facts with fields, or a protocol's inspect().`,
       );
     } else {
       print(
-        `# ${name}: these held in ${countOf(runs, "run")} and in ${fresh} fresh ones. Keep those that your system means to promise.`,
+        `# ${name}: these held in ${countOf(runs, "run")} and in ${fresh} fresh ones. Keep those that your system is meant to guarantee.`,
       );
-      print("promises:");
+      print("invariants:");
       for (const one of suggestions) print(`  - ${flow(one.shape)} # exercised ${one.times} times in ${one.runs} runs`);
     }
   }

@@ -1,7 +1,7 @@
 /** Describes a scenario as an English paragraph: what happens in it, what judges it, and what it would prove. */
 
 import { linearizability } from "../../check/checkers/linearizable.ts";
-import { promise } from "../../check/invariants/index.ts";
+import { invariant } from "../../check/invariants/index.ts";
 import type { NetworkConditions } from "../../sim/model/fault-target.ts";
 import { countOf } from "../../text/count.ts";
 import { formatRange, formatShare, formatUs } from "../../text/units.ts";
@@ -164,7 +164,7 @@ function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
     const stated = check === "invariants" ? invariants : invariants.filter((invariant) => invariant.name === check);
     return stated.map((invariant) => `${invariant.name} (${uncapitalize(invariant.states).replace(/\.$/, "")})`);
   });
-  for (const { name, states } of (scenario.promises ?? []).map((shape) => promise(shape)))
+  for (const { name, states } of (scenario.promises ?? []).map((shape) => invariant(shape)))
     checks.push(`${name} (${uncapitalize(states).replace(/\.$/, "")})`);
   if (checks.length === 0) return "Only liveness is checked.";
   return `The runs are checked for ${joinWithAnd(checks)}.`;

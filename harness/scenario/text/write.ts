@@ -39,7 +39,7 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("alerts", scenario.observe?.written.alerts);
   add("settle", formatUs(scenario.settleUs));
   if (scenario.check.length > 0) add("check", scenario.check);
-  if (scenario.promises !== undefined) list("promises", scenario.promises, lines);
+  if (scenario.promises !== undefined) list("invariants", scenario.promises, lines);
   const bounds = scenario.limits.filter(isBound).map(({ figure, most }) => [figure, formatUs(most)]);
   if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });

@@ -1,6 +1,6 @@
 /** The properties of a lock in a primary with replicas, in addition to those of every lock. */
 
-import { promise } from "../../../harness/check/invariants/index.ts";
+import { invariant } from "../../../harness/check/invariants/index.ts";
 import type { Invariant } from "../../../harness/protocol.ts";
 import type { AcquiredFact } from "../../locking/index.ts";
 import { mutualExclusion, noLostWrite } from "../../locking/index.ts";
@@ -9,7 +9,7 @@ import { rulesFor } from "../rules/index.ts";
 import { answersWait, epochsBind } from "./lemmas.ts";
 import type { PrimaryFact } from "./messages.ts";
 
-const onePrimary = promise<PrimaryFact>(
+const onePrimary = invariant<PrimaryFact>(
   { "at-most-one": "primary", per: "epoch" },
   {
     name: "one-primary-an-epoch",
@@ -26,7 +26,7 @@ const onePrimary = promise<PrimaryFact>(
  * A deposed primary that does not know it yet may still grant the lock, with an older token than its successor, so tokens need
  * not increase.
  */
-const tokensDiffer = promise<AcquiredFact>(
+const tokensDiffer = invariant<AcquiredFact>(
   { agree: "acquired.owner", per: "token" },
   {
     name: "tokens-differ",

@@ -24,5 +24,5 @@ it("suggests Raft's election safety, nothing that a restart breaks, and only wha
   expect(shapes.map(promiseName)).toContain("at-most-one leader per term once");
   expect(shapes.map(promiseName)).not.toContain("only-grows commitIndex");
   expect(shapes.length).toBeLessThanOrEqual(20);
-  expect(loadScenario(`${text}promises: ${flow(shapes)}`, "raft.yaml", catalogue).promises).toEqual(shapes);
+  expect(loadScenario(`${text}invariants: ${flow(shapes)}`, "raft.yaml", catalogue).promises).toEqual(shapes);
 }, 60_000);

@@ -1,4 +1,4 @@
-/** The key `promises`: its form, and the mistakes that a promise can have. */
+/** The key `invariants` and its alias `promises`: their schema and validation. */
 
 import { z } from "zod";
 import { type PromiseShape, perOf, promiseName, splitValue } from "../../check/invariants/promise.ts";
@@ -23,7 +23,7 @@ const item = z.strictObject({
   by: doc(z.enum(["majority"]), "With before: more than half of the servers of a role have stated the earlier fact.").optional(),
   per: doc(
     z.union([text, z.array(text).min(1)], { error: "expected a field such as term, or a list such as [node, term]" }),
-    "The promise holds for each value of these fields. node is the node itself.",
+    "The invariant holds for each value of these fields. node is the node itself.",
     "term",
   ).optional(),
   within: doc(
@@ -38,11 +38,15 @@ const item = z.strictObject({
   ).optional(),
 });
 
-export const promises = doc(
-  z.array(item, { error: "expected a list of promises such as [{ at-most-one: leader, per: term }]" }),
-  "Invariants in one line, over facts and the state of nodes. They are checked beside those under check.",
+const list = () => z.array(item, { error: "expected a list of invariants such as [{ at-most-one: leader, per: term }]" });
+
+export const invariants = doc(
+  list(),
+  "One-line invariants over facts and the state of nodes. They are always checked, whatever is listed under check.",
   [{ "at-most-one": "leader", per: "term" }],
 );
+
+export const invariantsAlias = doc(list(), "The former name of invariants. A scenario can use only one of the two keys.");
 
 type Item = z.output<typeof item>;
 
@@ -58,25 +62,31 @@ const shapes = {
 } as const;
 const words = Object.keys(shapes) as (keyof typeof shapes)[];
 
-/** The promises without mistakes. `checks`: the names of other checks. */
-export function compilePromises(
-  items: readonly Item[],
+/** Returns the valid invariants of a scenario, and reports the others. `checks` are the names of its other checks. */
+export function compileInvariants(
+  file: { readonly invariants?: readonly Item[] | undefined; readonly promises?: readonly Item[] | undefined },
   protocol: Protocol,
   isApp: boolean,
   checks: readonly string[],
   report: Report,
 ): readonly PromiseShape[] {
+  if (file.invariants !== undefined && file.promises !== undefined) {
+    const message =
+      'expected either "invariants" or its former name "promises", found both; use "invariants" throughout the file and its cases';
+    report(["promises"], "either-or", message, "key");
+  }
+  const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
-  return items.flatMap((written, i) => {
+  return (file[key] ?? []).flatMap((written, i) => {
     const mistake = mistakeOf(written, isApp);
     if (mistake !== undefined) {
-      report(["promises", i, ...mistake[0]], "wrong-value", mistake[1]);
+      report([key, i, ...mistake[0]], "wrong-value", mistake[1]);
       return [];
     }
     const shape = written as PromiseShape;
     const name = promiseName(shape);
     if (taken.has(name))
-      report(["promises", i], "named-twice", `another check is also called "${name}"; remove this one, or give it another name`);
+      report([key, i], "named-twice", `another check is also called "${name}"; remove this one, or give it another name`);
     taken.add(name);
     return [shape];
   });
@@ -86,7 +96,8 @@ function mistakeOf(written: Item, isApp: boolean): readonly [Path, string] | und
   const [word, second] = words.filter((one) => written[one] !== undefined);
   if (word === undefined)
     return [[], `expected one of ${words.join(", ")}, found none; write for example { at-most-one: leader, per: term }`];
-  if (second !== undefined) return [[second], `a promise has one shape, found ${word} and ${second}; write two promises`];
+  if (second !== undefined)
+    return [[second], `expected one kind of invariant, found ${word} and ${second}; write two separate entries`];
   const allowed: readonly string[] = [word, "name", ...shapes[word]];
   const other = Object.keys(written).find((key) => !allowed.includes(key));
   if (other !== undefined) return [[other], `${word} takes only ${allowed.slice(1).join(", ")}, found ${other}; remove it`];
@@ -117,7 +128,7 @@ function mistakeOf(written: Item, isApp: boolean): readonly [Path, string] | und
   if (fact === undefined && isApp)
     return [[word], `an app shows only facts; expected a fact and its field such as saved.${field}, found ${field}`];
   if (perOf(written as PromiseShape).includes(field))
-    return [["per"], `${field} is the value itself, so the promise always holds; remove it from per`];
+    return [["per"], `${field} is the value itself, so the invariant always holds; remove it from per`];
   if (fact === undefined && (strictly === true || within === "cluster"))
     return [
       [word],

@@ -2,14 +2,15 @@ import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/index.ts";
 import { runInProcess } from "../campaign/in-process.ts";
 import { faults } from "../faults/index.ts";
+import { invariant, promise } from "../index.ts";
 import type { Protocol } from "../protocol.ts";
-import { type Catalogue, loadScenario, writeExplicit } from "../scenario/index.ts";
+import { prepare } from "../run/prepare.ts";
+import { runOnce } from "../run/simulate.ts";
 import { workloads } from "../workloads/index.ts";
-import { prepare } from "./prepare.ts";
-import { runOnce } from "./simulate.ts";
+import { type Catalogue, loadScenario, writeExplicit } from "./index.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
-const raft = (promises: string, more = "") =>
+const raft = (invariants: string, more = "") =>
   loadScenario(
     `protocol: raft
 nodes: 3
@@ -17,13 +18,13 @@ workload: { key-value: { operations: 10, within: 3s } }
 faults: [{ crash: any, every: 300ms..600ms, back-after: 5ms..50ms }]
 strategy: random
 check: [linearizable]
-promises: [${promises}]
+invariants: [${invariants}]
 ${more}`,
-    "promises.yaml",
+    "invariants.yaml",
     catalogue,
   );
 
-describe("promises in a scenario", () => {
+describe("invariants in a scenario", () => {
   it("hold for Raft, and change no digest", () => {
     const scenario = raft(`{ at-most-one: leader, per: term, once: true }, { agree: applied.term, per: index },
       { only-grows: currentTerm }, { only-grows: commitIndex, within: incarnation }, { survives-restart: votedFor, per: currentTerm, once: sent },
@@ -57,8 +58,8 @@ describe("promises in a scenario", () => {
     ["{ after: appended, eventually: applied, per: index, once: true }", "repeated"],
     ["{ before: appended, always: applied, per: index }", "too-early"],
     ["{ before: applied, always: committed, per: [node, index] }", "too-early"],
-  ])("%s is broken: %s", (promise, code) => {
-    expect(runOnce(prepare(raft(promise), catalogue), 1).violation).toMatchObject({ family: "invariant", code });
+  ])("%s is broken: %s", (entry, code) => {
+    expect(runOnce(prepare(raft(entry), catalogue), 1).violation).toMatchObject({ family: "invariant", code });
   });
 
   it.each([
@@ -70,8 +71,8 @@ describe("promises in a scenario", () => {
       "{ before: appended, always: leader, per: term, by: majority }",
       /^n\d stated "appended" .* when no majority had stated "leader" with the same term; last, n\d stated "leader" \{ term: \d \} at \d+ ms\.$/,
     ],
-  ])("%s tells what had not happened yet", (promise, sentence) => {
-    expect(runOnce(prepare(raft(promise), catalogue), 1).violation?.sentence).toMatch(sentence);
+  ])("%s tells what had not happened yet", (entry, sentence) => {
+    expect(runOnce(prepare(raft(entry), catalogue), 1).violation?.sentence).toMatch(sentence);
   });
 
   it("count a fact that a crash cut off after its write, as the node may build on that write", () => {
@@ -99,7 +100,7 @@ describe("promises in a scenario", () => {
     const text = `protocol: till
 workload: { requests: { operations: 30, within: 3s } }
 faults: [{ crash: any, between: persists, every: 50ms..100ms, back-after: 1ms..5ms }]
-promises: [{ before: shipped, always: paid, per: [node, order] }]`;
+invariants: [{ before: shipped, always: paid, per: [node, order] }]`;
     expect(runInProcess(loadScenario(text, "till.yaml", own), own, { runs: 5 }).reason).toBe("5 runs without a violation");
   });
 
@@ -111,7 +112,7 @@ promises: [{ before: shipped, always: paid, per: [node, order] }]`;
 
   it.each([
     ["{ per: term }", "expected one of at-most-one, agree"],
-    ["{ never: a, agree: b }", "a promise has one shape"],
+    ["{ never: a, agree: b }", "expected one kind of invariant"],
     ["{ never: a, per: b }", "never takes only name, found per"],
     ["{ after: a }", "expected the fact that must follow"],
     ["{ before: a }", "expected the fact that must come earlier"],
@@ -119,7 +120,40 @@ promises: [{ before: shipped, always: paid, per: [node, order] }]`;
     ["{ agree: a.b, per: b }", "always holds"],
     ["{ never: a }, { never: a }", 'another check is also called "never a"'],
     ["{ at-most-on: a }", 'did you mean "at-most-one"'],
-  ])("%s is refused", (promise, sentence) => {
-    expect(() => raft(promise)).toThrow(sentence);
+  ])("%s is refused", (entry, sentence) => {
+    expect(() => raft(entry)).toThrow(sentence);
+  });
+});
+
+describe("the former key promises", () => {
+  const head = "protocol: raft\nworkload: { key-value: { operations: 5, within: 1s } }\n";
+  const load = (rest: string) => loadScenario(head + rest, "raft.yaml", catalogue);
+
+  it("loads the same scenario, and its counterexample uses the new key", () => {
+    const scenario = load("promises: [{ never: leader }]");
+    expect(scenario).toStrictEqual(load("invariants: [{ never: leader }]"));
+    const [failure] = runInProcess(scenario, catalogue, { runs: 1, shrinkBudget: 1 }).failures;
+    const written = writeExplicit(failure!.scenario, catalogue);
+    expect(written).toContain("\ninvariants:\n  - { never: leader }");
+    expect(written).not.toContain("promises");
+  });
+
+  it("is named in errors about its entries", () => {
+    expect(() => load("promises: [{ after: a }]")).toThrow("promises[0]: expected the fact that must follow");
+  });
+
+  it.each([
+    ["in one place", "invariants: [{ never: a }]\npromises: [{ never: b }]", "raft.yaml:4:1: promises:"],
+    [
+      "in the file and a case",
+      "promises: [{ never: a }]\ncases: { one: { invariants: [{ never: b }] } }",
+      "raft.yaml:3:1: promises:",
+    ],
+  ])("cannot be combined with invariants %s", (_, text, place) => {
+    expect(() => load(text)).toThrow(`${place} expected either "invariants" or its former name "promises", found both`);
+  });
+
+  it("is still exported as a function", () => {
+    expect(promise).toBe(invariant);
   });
 });
