@@ -518,7 +518,7 @@ export interface Protocol {
   readonly name: string;
   readonly description: string;
   /** The paper: its link, or its title and year. */
-  readonly paper: string;
+  readonly paper?: string;
   /** The fault model of its proof in one sentence: what may go wrong with messages, clocks, disks and nodes, and on how many of them. */
   readonly assumes?: string;
   /** What the real system or the paper has and this model has not, in a sentence or two. */

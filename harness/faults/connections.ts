@@ -43,8 +43,8 @@ export function checkConnections(value: Target, cluster: Cluster, word: string):
 }
 
 /** An error message if the protocol has no connections. */
-function onDatagrams({ transport, hasMachines }: Cluster, word: string): string | undefined {
-  if (transport !== "datagram" || hasMachines === true) return undefined;
+function onDatagrams({ transport, usesTcp }: Cluster, word: string): string | undefined {
+  if (transport !== "datagram" || usesTcp === true) return undefined;
   return `this protocol uses datagrams, which have no connections: ${word} does not apply; cut or hold links instead, with partition or hold`;
 }
 
@@ -66,8 +66,8 @@ function findConnectionProblem(value: Target, cluster: Cluster): string | undefi
 /**
  * Finds a client among `nodes`, where none is allowed. An app's clients are allowed, because they have connections too.
  */
-function clientAmong(nodes: readonly NodeId[], { clients, hasMachines }: Cluster): NodeId | undefined {
-  return hasMachines === true ? undefined : nodes.find((node) => clients.includes(node));
+function clientAmong(nodes: readonly NodeId[], { clients, usesTcp }: Cluster): NodeId | undefined {
+  return usesTcp === true ? undefined : nodes.find((node) => clients.includes(node));
 }
 
 /**

@@ -41,7 +41,7 @@ export const disconnect: Fault<Item, Disconnect> = {
   schema,
   check: (item, cluster) => [
     ...checkConnections(item.disconnect, cluster, "disconnect"),
-    ...(cluster.hasMachines === true && item.heard === "none"
+    ...(cluster.usesTcp === true && item.heard === "none"
       ? [
           {
             path: ["heard"],

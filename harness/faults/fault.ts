@@ -19,9 +19,15 @@ export interface Cluster {
   readonly selectors: readonly string[];
   /** The protocol's transport, if known. Some faults apply to only one transport. */
   readonly transport?: "datagram" | "stream";
-  /** Whether its nodes, clients too, are machines with processes and connections, where that is known. */
+  /** Whether its nodes, clients too, communicate over TCP. */
+  readonly usesTcp?: boolean;
+  /** Whether its nodes can receive SIGTERM. */
+  readonly hasSignals?: boolean;
+  /** Whether the system does not declare how many servers it can lose. */
+  readonly hasUnknownTolerance?: boolean;
+  /** @deprecated Use `usesTcp` or `hasSignals`. */
   readonly hasMachines?: boolean;
-  /** @deprecated Use `hasMachines`. */
+  /** @deprecated Use `usesTcp` or `hasSignals`. */
   readonly isApp?: boolean;
   /** Names of the orders that the protocol's nodes understand, where the protocol is known. */
   readonly orders?: readonly string[];

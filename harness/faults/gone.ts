@@ -32,7 +32,8 @@ export const gone = nodeFault<"gone", Options, Beyond & { readonly how: Way }>({
   },
   checkTarget: (value, cluster) => checkServers(value, cluster, "gone", "this fault applies only to servers"),
   // An app states no claims: its scenario is the claim.
-  check: (item, cluster, value) => (item.beyond === true || cluster.hasMachines === true ? [] : checkSurvivable(value, cluster)),
+  check: (item, cluster, value) =>
+    item.beyond === true || cluster.hasUnknownTolerance === true ? [] : checkSurvivable(value, cluster),
   draw: (item) =>
     (item.how === undefined ? fc.constantFrom(...ways) : fc.constant(item.how)).map((how) => ({ how, ...beyondOf(item) })),
   explicit: ({ how, ...rest }) => ({ how, ...beyondOf(rest) }),

@@ -126,9 +126,9 @@ function withMonitor(sides: Sides, monitor: NodeId): Sides {
 }
 
 /** The default sides of an app's clients. An isolated machine is cut off from them too. */
-function defaultAppPlacement(item: Item, { hasMachines, clients }: Cluster): Partial<Item> {
+function defaultAppPlacement(item: Item, { usesTcp, clients }: Cluster): Partial<Item> {
   const isPlaced = item.clients !== undefined || item.with !== undefined || item.against !== undefined;
-  if (hasMachines !== true || isPlaced || clients.length === 0) return {};
+  if (usesTcp !== true || isPlaced || clients.length === 0) return {};
   const kind = kindOf(item.partition);
   if (kind === "zones") return { clients: "split" };
   if (kind !== "side") return {};

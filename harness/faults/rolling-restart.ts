@@ -34,20 +34,20 @@ export const rollingRestart = nodeFault<"rolling-restart", Options, Pace>({
     pace: durations.describe(`how long to wait between two restarts, or a range (default ${usual.pace})`).optional(),
     grace,
   },
-  check: (item, { hasMachines }) => [
+  check: (item, { hasSignals }) => [
     ...checkUs(item.down, "down"),
     ...checkUs(item.pace, "pace"),
     ...checkUs(item.grace, "grace"),
-    ...(item.grace === undefined || hasMachines === true
+    ...(item.grace === undefined || hasSignals === true
       ? []
       : [{ path: ["grace"], message: '"grace" is for apps, whose processes get SIGTERM; remove it' }]),
   ],
   drawTarget: drawInOrder,
-  draw(item, { hasMachines }) {
+  draw(item, { hasSignals }) {
     const pace = fc
       .tuple(drawUs(item.down ?? usual.down), drawUs(item.pace ?? usual.pace))
       .map(([downUs, paceUs]) => ({ downUs, paceUs }));
-    if (hasMachines !== true) return pace;
+    if (hasSignals !== true) return pace;
     return fc.tuple(pace, drawUs(item.grace ?? usualGrace)).map(([drawn, graceUs]) => ({ ...drawn, graceUs }));
   },
   explicit: ({ downUs, paceUs, graceUs }) => ({

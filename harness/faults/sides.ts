@@ -34,7 +34,7 @@ export function parseSides(value: Shape, cluster: Cluster): fc.Arbitrary<Sides> 
   const choice = parseTarget(value, cluster, shapes);
   if (typeof choice === "string") return choice;
   if ("select" in choice) return fc.constant(choice);
-  const hasOthers = (cluster.hasMachines === true && cluster.clients.length > 0) || cluster.monitor !== undefined;
+  const hasOthers = (cluster.usesTcp === true && cluster.clients.length > 0) || cluster.monitor !== undefined;
   if (!hasOthers && servers.every((server) => choice.pool.includes(server)) && choice.max >= servers.length) {
     return "this puts every server on one side, so no server would be cut off; choose fewer";
   }

@@ -73,10 +73,28 @@ export function judgeTraced(prepared: Prepared, seed: number, plan: Plan, record
       ? []
       : [{ check: name, verdict: finding.verdict, ...withEvidence(sentence, finding.evidence) }];
   });
-  const { history, trace, samples = [], states = [] } = recording;
+  const { world = prepared.world.runs, history, trace, samples = [], states = [] } = recording;
+  const unnamedFaults = plan.faults.map(({ id }) => id).filter((id) => isGeneratedId(id, prepared));
   const assessment = prepared.assess?.(recording);
   const observed = assessment && { observed: observedOf(assessment, recording) };
-  return { ...run, plan, history, trace: trace.map(withShortLine), samples, states, judgements, ...observed };
+  return {
+    ...run,
+    world,
+    unnamedFaults,
+    plan,
+    history,
+    trace: trace.map(withShortLine),
+    samples,
+    states,
+    judgements,
+    ...observed,
+  };
+}
+
+/** A fault without a name gets its type and a number. The shrinker calls the message losses and delays that it adds "lost" and "late". */
+function isGeneratedId(id: string, { faults }: Prepared): boolean {
+  const prefix = /^(.+)-\d+(?:\.\d+)*$/.exec(id)?.[1] ?? "";
+  return faults.has(prefix) || prefix === "lost" || prefix === "late";
 }
 
 /** The most characters of a log line that a trace keeps. Digests and facts come from the whole line. */

@@ -82,7 +82,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     source: planSource(scenario, catalogue, reruns),
     traits: (fault) => prepared.faults.get(fault)?.traits ?? {},
     survivesWithout: clusterOf(scenario, catalogue).survivesWithout ?? {},
-    hasMachines: world.runs === "app",
+    usesTcp: world.usesTcp === true,
     ignoresWallClock: protocol.ignoresWallClock === true,
     orders: protocol.orders ?? {},
     profile: () => {

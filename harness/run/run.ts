@@ -3,7 +3,7 @@
 import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
-import type { MessageFates, RecordedOperation } from "../check/checkers/recording.ts";
+import type { MessageFates, RecordedOperation, WorldKind } from "../check/checkers/recording.ts";
 import type { Code } from "../codes.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -50,6 +50,10 @@ export interface Run {
 
 /** A run with everything kept. Its digest equals that of the bare run. */
 export interface TracedRun extends Run {
+  /** The kind of world that made it; default "protocol". */
+  readonly world?: WorldKind;
+  /** The ids of the faults that have no name from the user, such as "kill-1.3". */
+  readonly unnamedFaults?: readonly string[];
   readonly plan: Plan;
   readonly history: readonly RecordedOperation[];
   readonly trace: readonly TraceRecord[];

@@ -60,7 +60,7 @@ export function record(prepared: Prepared, seed: number, options: RunOptions): R
     ...(beat && { beat }),
   });
   for (const watcher of watchers) watcher.ends?.();
-  return recording;
+  return { ...recording, world: prepared.world.runs };
 }
 
 /** Runs a seed and keeps no trace: the fast way. A run that cannot be repeated keeps it: see `tracedOf`. */

@@ -47,7 +47,7 @@ export function clusterOf(
 ): Cluster {
   const protocol = protocolOf(scenario, catalogue);
   const { selectors, transport, orders, client, createClient, tolerates, bears } = protocol;
-  const hasMachines = worldOf(protocol).runs === "app";
+  const { usesTcp = false, hasSignals = false, hasUnknownTolerance = false } = worldOf(protocol);
   return {
     servers: scenario.servers,
     clients: scenario.clients,
@@ -55,8 +55,11 @@ export function clusterOf(
     ...(scenario.zones === undefined ? {} : { zones: scenario.zones }),
     selectors: Object.keys(selectors ?? {}),
     transport,
-    hasMachines,
-    isApp: hasMachines,
+    usesTcp,
+    hasSignals,
+    hasUnknownTolerance,
+    hasMachines: usesTcp,
+    isApp: usesTcp,
     orders: Object.keys(orders ?? {}),
     bears: tolerates(scenario.servers.filter(({ spare }) => spare === undefined).length),
     survivesWithout: survivesWithout(protocol, scenario),

@@ -21,7 +21,7 @@ export function compileServers(file: ScenarioFile, protocol: Protocol, report: R
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
-  const numbered = only !== undefined && worldOf(protocol).runs !== "app";
+  const numbered = only !== undefined && !worldOf(protocol).usesTcp;
   if (asked !== undefined && (typeof asked !== "object" || Array.isArray(asked))) {
     if (only !== undefined) return serversOfRole(only, asked, ["nodes"], numbered, file, report);
     const example = roles.map((role) => `${role.name}: ${role.default}`).join(", ");

@@ -17,8 +17,8 @@ import { isBound } from "./values/limits.ts";
 /** Keys that only explicit scenarios have. */
 const keys = ["seed", "heal", "plan"] as const;
 
-/** Whether the file is explicit. Reports a file that has only some of the keys of one. `isApp`: new ones have format 2. */
-export function isExplicit(file: ScenarioFile, isApp: boolean, report: Report): boolean {
+/** Whether the file is explicit. Reports a file that has only some of the keys of one. `format`: the one to suggest. */
+export function isExplicit(file: ScenarioFile, format: number, report: Report): boolean {
   if (file.format !== undefined) {
     for (const key of ["seed", "plan"] as const) {
       if (file[key] !== undefined) continue;
@@ -36,7 +36,7 @@ export function isExplicit(file: ScenarioFile, isApp: boolean, report: Report): 
     const isForRuns = key === "seed" && file.plan === undefined;
     const instead = isForRuns
       ? "remove it, and choose the first seed with the option --seed"
-      : `add "format: ${isApp ? 2 : 1}", or remove the key`;
+      : `add "format: ${format}", or remove the key`;
     report([key], "explicit", `only an explicit scenario has this key; ${instead}`, "key");
   }
   return false;

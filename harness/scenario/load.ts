@@ -112,7 +112,8 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   stop();
   const scenarios = forms.map(({ variant, here, form }) => {
     const { file: written, items } = form!;
-    const explicit = isExplicit(written, variant.origin(["protocol"]).at(-1) === "app", here);
+    const { format = 1 } = worldOf(protocolOf(written, catalogue));
+    const explicit = isExplicit(written, format, here);
     const scenario = compile(written, items, explicit, path, variant, catalogue, yaml, here, reportIn);
     stop();
     if (!explicit) return scenario;
@@ -120,7 +121,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     stop();
     return {
       ...scenario,
-      ...(written.format === 1 && worldOf(protocolOf(scenario, catalogue)).runs === "app" && { hasPlainFaults: true }),
+      ...(written.format === 1 && format > 1 && { hasPlainFaults: true }),
       explicit: { seed: written.seed!, plan },
     };
   });
@@ -224,9 +225,9 @@ function compile(
   const protocol = catalogue.protocols.find(({ name }) => name === file.protocol)!;
   const [serving, settings] = Object.entries(file.workload)[0]!;
   const workload = catalogue.workloads.find((candidate) => candidate.name === serving)!;
-  const { runs, settleUs: usualSettleUs = defaultSettleUs } = worldOf(protocol);
+  const world = worldOf(protocol);
+  const { runs, settleUs: usualSettleUs = defaultSettleUs } = world;
   const writtenAs = ["app", "program"].find((key) => variant.origin(["protocol"]).includes(key)) ?? "protocol";
-  const isWrittenAsApp = writtenAs === "app";
   if (writtenAs !== runs)
     report(
       ["protocol"],
@@ -240,13 +241,13 @@ function compile(
     report(
       ["workload", serving],
       "workload-not-served",
-      worldOf(protocol).runs === "app"
+      world.servesAnyWorkload
         ? `${protocol.name} has no function \`operate\`, which the workload ${serving} needs; write how a client performs one operation, as in async operate(op, { servers }) { ... }, or use the workload api`
         : `${protocol.name} does not support the workload ${serving}; expected one of ${protocol.workloads.join(", ")}`,
       "key",
     );
   }
-  if (workload.script !== undefined && !worldOf(protocol).repeats) {
+  if (workload.script !== undefined && !world.repeats) {
     const message = `the workload ${serving} runs the app many times over and needs each run to repeat, so it works in the simulator only; choose another workload`;
     report(["workload", serving], "workload-not-served", message, "key");
   }
@@ -268,8 +269,8 @@ function compile(
   const zoned = compileZones(file, everybody, taken, report);
   const read = (written: string) =>
     catalogue.readBeside?.(path, written) ?? `${written} cannot be read, as this catalogue reads no files`;
-  const observe = compileObservation(file, { cluster, isApp: isWrittenAsApp, read, report, reportIn });
-  if (observe !== undefined && (worldOf(protocol).isLive === true || runs === "program"))
+  const observe = compileObservation(file, { cluster, epochMs: world.epochMs, read, report, reportIn });
+  if (observe !== undefined && !world.supportsMonitor)
     report(
       ["observe"],
       "does-not-go-together",
@@ -280,7 +281,7 @@ function compile(
   const settleUs = file.settle === undefined ? usualSettleUs : parseDuration(file.settle)!;
   if (settleUs === 0) report(["settle"], "wrong-range", `expected a duration above 0, found ${file.settle}`);
   const check = compileChecks(file, protocol, workload, catalogue, report);
-  const oneLiners = compileInvariants(file, protocol, isWrittenAsApp, check, report);
+  const oneLiners = compileInvariants(file, protocol, check, report);
   const ownInvariants = oneLiners.map((shape) => invariant(shape));
   const mutant = mutantOf(file, protocol.mutants, report);
   const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };

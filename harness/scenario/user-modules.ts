@@ -48,7 +48,7 @@ export function withOwn(catalogue: Catalogue, files: OwnFiles, modules: OwnModul
   const allWorkloads = [...catalogue.workloads, ...workloads.map(({ workload }) => workload)];
   const serving = (protocol: Protocol): readonly string[] =>
     // An app answers what its file makes of an operation: that may be any. One without `operate` lists those that need none.
-    worldOf(protocol).runs === "app" && protocol.workloads.length === 0
+    worldOf(protocol).servesAnyWorkload && protocol.workloads.length === 0
       ? allWorkloads.map(({ name }) => name)
       : [
           ...protocol.workloads,

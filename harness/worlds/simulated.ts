@@ -23,6 +23,7 @@ const insteadOf: Readonly<Record<string, string>> = {
 
 export const simulated: World = {
   runs: "protocol",
+  supportsMonitor: true,
   repeats: true,
   refuses: (fault) =>
     Object.hasOwn(insteadOf, fault)

@@ -1,6 +1,6 @@
 /** What a world is: it runs a plan and returns a recording. Everything above it works the same in every world. */
 
-import type { Recording } from "../check/checkers/recording.ts";
+import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
@@ -10,11 +10,30 @@ import type { Stop } from "../sim/model/budgets.ts";
 import type { Workload } from "../workloads/workload.ts";
 
 export interface World {
-  /**
-   * The key by which scenarios name its systems. "protocol": nodes are handlers that exchange messages. "app": they are programs on
-   * machines, with connections and an environment. "program": they exchange messages on their standard input and output.
-   */
-  readonly runs: "protocol" | "app" | "program";
+  /** The key by which scenarios name its systems. To decide anything else, read the capability that is needed, below. */
+  readonly runs: WorldKind;
+  /** Its nodes, clients too, communicate over TCP, and are addressed by the names of their roles. */
+  readonly usesTcp?: true;
+  /** Its nodes are processes: they have environment variables instead of options, and run none of a protocol's handlers. */
+  readonly hasProcesses?: true;
+  /** Its nodes show only facts: no state, typed messages or named disk records. */
+  readonly showsOnlyFacts?: true;
+  /** Faults can send SIGTERM to its nodes. */
+  readonly hasSignals?: true;
+  /** Its systems do not declare how many servers they can lose. */
+  readonly hasUnknownTolerance?: true;
+  /** Its systems bring their own client code, which can perform any workload. */
+  readonly servesAnyWorkload?: true;
+  /** Its runs load the user's packages, which may differ between machines. */
+  readonly loadsPackages?: true;
+  /** A run costs far more than one of a protocol, so the analysis of a failure makes fewer of them. */
+  readonly hasCostlyRuns?: true;
+  /** A simulated monitor can scrape its nodes, as `observe` requires. */
+  readonly supportsMonitor?: true;
+  /** What its nodes add to the simulator's wall clock, in ms; default 0. */
+  readonly epochMs?: number;
+  /** The `format` in which its counterexamples are written; default 1. */
+  readonly format?: 2;
   /** The time to settle, unless a scenario states one. */
   readonly settleUs?: number;
   /**
@@ -34,6 +53,20 @@ export interface World {
   run(setup: Setup, plan: Plan, seed: number, options: WorldOptions): Recording;
 }
 
+/** What holds for an app both in the simulator and as real processes. */
+export const appCapabilities = {
+  runs: "app",
+  usesTcp: true,
+  hasProcesses: true,
+  showsOnlyFacts: true,
+  hasSignals: true,
+  hasUnknownTolerance: true,
+  servesAnyWorkload: true,
+  loadsPackages: true,
+  hasCostlyRuns: true,
+  format: 2,
+} as const satisfies Partial<World>;
+
 /** A system under test. Without a world of its own, it is a protocol in the simulator. */
 export interface System extends Protocol {
   readonly world?: World;
@@ -47,7 +80,7 @@ export function programsIn(
   const create = (): never => {
     throw new Error(`the nodes of ${system.name} do not run in the simulator`);
   };
-  const none = { paper: "", workloads: [], invariants: [], mutants: [] };
+  const none = { workloads: [], invariants: [], mutants: [] };
   return { ...none, transport: "datagram", tolerates: () => ({ wiped: 0 }), create, ...system, world };
 }
 

@@ -40,7 +40,6 @@ function assessed(setting: Setting) {
     { observe: { rules: "rules", ...(alertmanager && { alertmanager: "alertmanager" }) }, alerts },
     {
       cluster: { servers: ["a", "b"].map((id) => ({ id, role: "api" })), clients: [] },
-      isApp: false,
       read: (name) => ({ name, text: files[name]! }),
       report: refuse,
       reportIn: refuse,

@@ -12,7 +12,7 @@ export const alertsCheck = "alerts";
 export const epochMs = 1_767_225_600_000;
 
 /** What the clocks of the nodes show at the start of a run. A rule such as `time() - last_success > 600` needs the same. */
-export const originMsOf = (isApp: boolean): number => (isApp ? epochMs : 0) + wallClockAtStartUs / 1_000;
+export const originMsOf = (worldEpochMs = 0): number => worldEpochMs + wallClockAtStartUs / 1_000;
 
 /** When a run begins in exported files. An observed app's own spans and timestamps are in them, so it is then the time of its clocks. */
 export const exportedStartMs = (observation: Observation | undefined): number => Math.max(epochMs, observation?.originMs ?? 0);

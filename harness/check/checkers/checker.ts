@@ -21,6 +21,8 @@ export interface Violation {
   readonly code?: string;
   /** The values that the sentence names. */
   readonly data?: ViolationData;
+  /** For an error in a handler: the line of source that it came from. */
+  readonly site?: string;
   readonly atUs: number;
 }
 

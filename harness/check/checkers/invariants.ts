@@ -24,6 +24,7 @@ function stoppedBy(family: "invariant" | "contract", { stop }: Recording): Findi
     sentence: where === undefined ? sentence : `${sentence} (${where})`,
     ...(code === undefined ? {} : { code }),
     ...(data === undefined ? {} : { data }),
+    ...(where === undefined ? {} : { site: where }),
     atUs,
   };
   return { verdict: "invalid", violation };

@@ -89,8 +89,16 @@ export interface Monitored {
   readonly untilMs: number;
 }
 
+/**
+ * "protocol": nodes are handlers that exchange messages. "app": they are programs on machines. "program": they exchange messages on their
+ * standard input and output.
+ */
+export type WorldKind = "protocol" | "app" | "program";
+
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
+  /** The kind of world that made it. Set by `record`, so a world may omit it. */
+  readonly world?: WorldKind;
   readonly history: readonly RecordedOperation[];
   /** A world whose runs repeat may leave the trace, the samples and the states empty unless it is asked for them. */
   readonly trace: readonly TraceRecord[];

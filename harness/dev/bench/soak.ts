@@ -28,7 +28,7 @@ const appCost = 20;
 
 const files = findScenarioFiles(positionals.length > 0 ? positionals : ["scenarios", "harness/worlds/app/testing/controls"]);
 const catalogue = await catalogueFor(registry, files);
-const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).runs !== "protocol";
+const hostsApp = (scenario: Scenario): boolean => worldOf(protocolOf(scenario, catalogue)).hasProcesses === true;
 const scenarios = files
   .flatMap((file) => readCases(file, catalogue))
   .filter(({ expect, mutant, explicit }) => expect.kind === "valid" && mutant === undefined && explicit === undefined)

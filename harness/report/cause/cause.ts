@@ -4,13 +4,13 @@ import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Words } from "../reporter.ts";
 import { messageName } from "../words/messages.ts";
-import { valuesOf, visible } from "../words/text.ts";
-import { isAppTrace } from "./apps/owners.ts";
+import { visible } from "../words/text.ts";
 import { appStory } from "./apps/steps.ts";
 import { withoutFaultIds } from "./apps/unnamed.ts";
 import { type Changes, chooseSteps } from "./choose-steps.ts";
 import { type Headline, headline, openOperations } from "./headline.ts";
 import { missedMessages } from "./missed.ts";
+import { findKeyFacts, mentionedValues } from "./relevance.ts";
 import { describeRepeat, findRepeats } from "./repeats.ts";
 import { type Departure, findDeparture } from "./right-code.ts";
 import { handlerOf, slice } from "./slice.ts";
@@ -36,13 +36,10 @@ export interface Cause {
 export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause | undefined {
   const said = headline(run, words);
   if (said === undefined) return undefined;
-  const app = isAppTrace(run.trace) ? appStory(run, words, said.operations, said.culprit) : undefined;
+  const app = run.world === "app" ? appStory(run, words, said.operations, said.culprit) : undefined;
   const steps = [
     ...(app?.steps ?? protocolSteps(run, words, said, right)),
-    ...missedMessages(
-      app === undefined ? run.trace : withoutFaultIds(run.trace),
-      run.violation?.atUs ?? Number.POSITIVE_INFINITY,
-    ),
+    ...missedMessages(withoutFaultIds(run), run.violation?.atUs ?? Number.POSITIVE_INFINITY),
     ...repeatSteps(run),
   ].sort((a, b) => a.atUs - b.atUs || a.n - b.n);
   if (steps.at(-1)?.weight !== "violation") steps.push(verdictStep(run));
@@ -102,7 +99,8 @@ function endsOf(run: TracedRun, operations: readonly string[], changes: Changes)
     const returns = trace.filter(({ kind, atUs }) => kind === "return" && atUs <= violation.atUs).slice(-mostAnswers);
     for (const { cause, atUs, n } of returns) add(cause === 0 ? n : cause, atUs === violation.atUs ? 1 : 0.8);
   }
-  for (const n of findMentionedFacts(run)) add(handlerOf(trace, n), 0.9);
+  const facts = trace.filter((record) => record.kind === "fact");
+  for (const { n } of findKeyFacts(facts, mentionedValues(violation))) add(handlerOf(trace, n), 0.9);
   if (violation?.check === "liveness") for (const n of findLastRequests(run, changes)) add(n, 0.9);
   return ends;
 }
@@ -144,22 +142,6 @@ function isRequest({ channel }: Deliver): boolean {
 
 function idOf(record: Deliver | undefined): unknown {
   return Object(record?.message).id;
-}
-
-/** The latest facts that contain at least two of the values that the violation names, or its only value. */
-function findMentionedFacts({ trace, violation }: TracedRun): number[] {
-  const values = valuesOf(Object.values(violation?.data ?? {}));
-  if (values.size === 0) return [];
-  const facts = new Map<string, { readonly n: number; readonly shared: number }>();
-  for (const record of trace) {
-    if (record.kind !== "fact") continue;
-    const shared = [...valuesOf([record.node, record.data])].filter((word) => values.has(word)).length;
-    if (shared >= Math.min(2, values.size)) facts.set(`${record.node} ${record.name}`, { n: record.n, shared });
-  }
-  return [...facts.values()]
-    .sort((a, b) => b.shared - a.shared || b.n - a.n)
-    .slice(0, 3)
-    .map(({ n }) => n);
 }
 
 /** For unanswered operations: the last delivery of a request, and the events that explain the receiver's state then. */

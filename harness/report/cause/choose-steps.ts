@@ -5,7 +5,7 @@ import type { TraceRecord } from "../../sim/model/trace.ts";
 import { type Causes, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
-import { wordsOf } from "../words/text.ts";
+import { mentionedValues } from "./relevance.ts";
 import { handlerOf } from "./slice.ts";
 import { isSignificant, type StateChange } from "./state-changes.ts";
 import { type CauseStep, mergeWithEnd, stepOf } from "./step.ts";
@@ -43,7 +43,7 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
     const handler = alone.has(record.kind) || record.cause === 0 ? record.n : handlerOf(trace, record.n);
     if (line !== undefined && line.rank <= rank.fact) lines.set(handler, [...(lines.get(handler) ?? []), line]);
   }
-  const about = wordsOf(run.violation?.sentence ?? "");
+  const about = mentionedValues(run.violation);
   const endUs = run.violation?.atUs ?? Number.POSITIVE_INFINITY;
   const candidates = trace.flatMap((record): { readonly step: CauseStep; readonly weight: number }[] => {
     // A history is checked after the run, so the trace may contain faults after the wrong answer. They are not causes.

@@ -2,9 +2,8 @@
 
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
-import { type OperationWords, operationWords } from "../words/operations.ts";
+import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
 import { formatData, formatRoughDuration, visible } from "../words/text.ts";
-import { isAppTrace } from "./apps/owners.ts";
 import { describeRepeat, findRepeats } from "./repeats.ts";
 
 export interface Headline {
@@ -32,21 +31,17 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   if (evidence.culprit === undefined) return { ...own, operations: core };
   const culprit = run.history[evidence.culprit]!;
   // So it does where no model has judged.
-  if (evidence.model === undefined && isAppTrace(run.trace))
+  if (evidence.model === undefined && run.world === "app")
     return { ...own, operations: [...new Set([culprit, ...core])], culprit };
   const phrase = phrases(operationWords(run, words));
-  const expected = isAppTrace(run.trace) ? expectedText(operationWords(run, words), culprit, evidence.expected) : undefined;
+  const expected = run.world === "app" ? expectedText(operationWords(run, words), culprit, evidence.expected) : undefined;
   const said = `${phrase(culprit, "did")}${expected === undefined ? "" : `, and should have returned ${expected}`}`;
   const { sentence, operations } = contradictionHeadline(run, words, culprit, core, said, expected !== undefined);
   return { sentence, operations, culprit, because: (reason) => (reason === undefined ? sentence : `${said}: ${reason}.`) };
 }
 
 /** "4", "3 or 4". Undefined if the answers are not known, or too many to be listed. */
-function expectedText(
-  operations: OperationWords,
-  culprit: RecordedOperation,
-  answers: readonly unknown[] = [],
-): string | undefined {
+function expectedText(operations: ResultWords, culprit: RecordedOperation, answers: readonly unknown[] = []): string | undefined {
   const texts = [...new Set(answers.map((output) => quoted(answerText(operations, { ...culprit, output }))))];
   if (texts.length === 0 || texts.length > mostNamed) return undefined;
   return texts.length === 1 ? texts[0] : `${texts.slice(0, -1).join(", ")} or ${texts.at(-1)}`;
@@ -54,10 +49,8 @@ function expectedText(
 
 const quoted = (answer: string): string => (/ /.test(answer) && !/^["[{]/.test(answer) ? `"${answer}"` : answer);
 
-function answerText(operations: OperationWords, { id, client, output, outcome, process }: RecordedOperation): string {
-  const record = { kind: "return", op: id, process, outcome, output, n: 0, atUs: 0, node: client, cause: 0 } as const;
-  return operations.outcome(record).replace(/^-> /, "");
-}
+const answerText = (operations: ResultWords, { id, outcome, output }: RecordedOperation): string =>
+  operations.result({ op: id, outcome, output });
 
 /** `said`: what the culprit returned. `hasExpected`: it says what was expected too, so that the rest gives the reason. */
 function contradictionHeadline(
@@ -148,7 +141,7 @@ type Tense = "did" | "had";
 type Phrase = (operation: RecordedOperation, tense: Tense, times?: number) => string;
 
 /** "c1's read x returned null", "c2's write x = 17 had been acknowledged" */
-function phrases(operations: OperationWords): Phrase {
+function phrases(operations: OperationWords & ResultWords): Phrase {
   return (operation, tense, times = 1) => {
     const { id, client, outcome } = operation;
     const words = operations.asked(id);

@@ -6,6 +6,7 @@ import { crashText, eventWords, receiptText, shortSite } from "../words/events.t
 import { messageDetail } from "../words/messages.ts";
 import type { OperationWords } from "../words/operations.ts";
 import { formatRoughDuration, visible, wordsOf } from "../words/text.ts";
+import { sharedValues } from "./relevance.ts";
 import { describeChange, isSignificant, type StateChange } from "./state-changes.ts";
 
 /** A line of the source, and what happened there. */
@@ -43,7 +44,7 @@ export function stepOf(
   trace: readonly TraceRecord[],
   /** Whether to include the step even if it has no known effects. */
   isWanted: boolean,
-  /** The words of the violation's sentence. The facts that share the most of them are shown. */
+  /** The values that the violation mentions. The facts that share the most of them are shown. */
   about: ReadonlySet<string>,
   operations: OperationWords,
 ): CauseStep | undefined {
@@ -82,10 +83,11 @@ function textOf(
   if (record.kind === "crash") return withLostWrites(record, trace);
   const { parts, op } = line;
   if (parts !== undefined) {
-    const facts = lines.flatMap((one) => (one.parts === undefined ? [] : [one.parts.what]));
-    const shared = (fact: string): number => [...wordsOf(fact)].filter((word) => about.has(word)).length;
-    const listed = facts.toSorted((a, b) => shared(b) - shared(a)).slice(0, 2);
-    return `${[...new Set(facts)].filter((fact) => listed.includes(fact)).join("; ")}${parts.why}`;
+    const facts = lines.filter(({ fact }) => fact !== undefined);
+    const shared = ({ fact }: StoryLine): number => sharedValues(fact!, about).length;
+    const best = facts.toSorted((a, b) => shared(b) - shared(a)).slice(0, 2);
+    const listed = facts.filter((one) => best.includes(one)).map((one) => one.parts!.what);
+    return `${[...new Set(listed)].join("; ")}${parts.why}`;
   }
   const asked = op?.ends === true ? trace.find((one) => one.kind === "invoke" && one.op === op.id) : undefined;
   return asked === undefined ? line.text : `${line.text}, after ${formatRoughDuration(line.atUs - asked.atUs)}`;

@@ -4,8 +4,7 @@ import type { Need } from "../../run/failure/necessity.ts";
 import type { NoReturn, Share } from "../../run/failure/no-return.ts";
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { isAppTrace } from "../cause/apps/owners.ts";
-import { isMadeUp, withoutFaultIds } from "../cause/apps/unnamed.ts";
+import { hiddenFaultIds, withoutFaultIds } from "../cause/apps/unnamed.ts";
 import { messageName } from "../words/messages.ts";
 import { count, cut, ms, visible } from "../words/text.ts";
 
@@ -17,7 +16,7 @@ const longest = { part: 28, what: 52, line: 200 } as const;
  * "Point of no return: n1's crash at 386.000 ms. With other random choices from just before it, 12 of 100 runs failed; from just after it,
  * 100 of 100."
  */
-export function noReturnSentence(noReturn: NoReturn | undefined, { trace }: TracedRun): string | undefined {
+export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun): string | undefined {
   if (noReturn === undefined) return undefined;
   const { jump, prefixes } = noReturn;
   const [first] = prefixes;
@@ -27,8 +26,8 @@ export function noReturnSentence(noReturn: NoReturn | undefined, { trace }: Trac
       ? `No event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed too.`
       : `No single event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed.`;
   }
-  const record = trace[jump.n - 1];
-  const event = record === undefined ? "an event" : nameEvent(isAppTrace(trace) ? withoutFaultIds([record])[0]! : record);
+  const record = withoutFaultIds(run)[jump.n - 1];
+  const event = record === undefined ? "an event" : nameEvent(record);
   const how = isLost(jump.after) ? "Point of no return" : "Turning point";
   return `${how}: ${event} at ${ms(jump.atUs)} ms. With other random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
 }
@@ -68,13 +67,15 @@ function nameEvent(record: TraceRecord): string {
   }
 }
 
-/** The parts of a story with what happens without each, a line each. `isPlain` leaves out ids that were made up. */
-export function needLines(needs: readonly Need[], isPlain = false): string[] {
-  const rows = needs.map(({ part, what, without }) => ({
-    part: cut(
-      visible(isPlain ? part.replace(/^operation o\d+$/, "operation").replace(/^(fault|length of) (\S+)$/, plainPart) : part),
-      longest.part,
-    ),
+/** The parts of a story with what happens without each, a line each. An app's generated ids are omitted. */
+export function needLines(needs: readonly Need[], run: TracedRun): string[] {
+  const nameOf = ({ part, kind, id = "" }: Need): string => {
+    if (kind === "operation" && run.world === "app" && /^o\d+$/.test(id)) return "operation";
+    if (!hiddenFaultIds(run).includes(id)) return part;
+    return kind === "duration" ? "its duration" : "fault";
+  };
+  const rows = needs.map(({ what, without }, i) => ({
+    part: cut(visible(nameOf(needs[i]!)), longest.part),
     what: cut(visible(what), longest.what),
     without: visible(without),
   }));
@@ -82,9 +83,6 @@ export function needLines(needs: readonly Need[], isPlain = false): string[] {
   const [parts, whats] = [width(({ part }) => part), width(({ what }) => what)];
   return rows.map(({ part, what, without }) => cut(`${part.padEnd(parts)}  ${what.padEnd(whats)}  ${without}`, longest.line));
 }
-
-const plainPart = (whole: string, kind: string, id: string): string =>
-  !isMadeUp(id) ? whole : kind === "fault" ? kind : "its length";
 
 /** "9 of 10 parts: fault nap, operation o3, ...; not needed: length of nap". */
 export function needsInShort(needs: readonly Need[]): string {

@@ -1,8 +1,10 @@
 /** Chooses the lines of a story if there are too many, and joins lines that repeat. */
 
+import type { TracedRun } from "../../run/run.ts";
+import type { Words } from "../reporter.ts";
 import { ms } from "../words/text.ts";
 import { type Rank, rank, type StoryLine } from "./story-lines.ts";
-import { type Accusation, findRelevantLines, type RelevantLines } from "./story-relevance.ts";
+import { findRelevantLines, type RelevantLines } from "./story-relevance.ts";
 
 function addRepeat(first: StoryLine, line: StoryLine): StoryLine {
   const times = first.times + 1;
@@ -95,23 +97,24 @@ const reserved = 0.4;
 
 /** At most `most` lines, one of them kept free for the note when something is left out. */
 export function chooseLines(
+  run: TracedRun,
+  words: Words,
   lines: readonly StoryLine[],
-  accusation: Accusation | undefined,
   most: number,
 ): { kept: StoryLine[]; left: number } {
   for (const below of [rank.faultyMessage, rank.fact]) {
     const whole = joinOperations(foldRepeats(lines, below));
     if (whole.length <= most) return { kept: whole, left: 0 };
   }
-  const bears = findRelevantLines(lines, accusation, Math.floor(most * reserved));
+  const relevant = findRelevantLines(run, words, lines, Math.floor(most * reserved));
   const tight = foldRepeats(
     lines.filter(({ spare }) => spare !== true),
     rank.fact,
-    bears.kept,
+    relevant.kept,
   );
   // Joining pairs makes room for more lines, at most for as many again.
   for (let picked = 2 * most; ; picked--) {
-    const some = pickMostImportant(tight, picked, bears);
+    const some = pickMostImportant(tight, picked, relevant);
     const kept = joinOperations(some);
     if (kept.length < most) return { kept, left: countEvents(lines) - countEvents(some) };
   }

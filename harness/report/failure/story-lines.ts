@@ -43,6 +43,8 @@ export interface StoryLine {
    */
   readonly spare?: true;
   readonly message?: { readonly to: readonly string[]; readonly fate: string };
+  /** The record, if it is a fact or a statement. */
+  readonly fact?: RecordOf<"fact" | "statement">;
   /** For a fact: its statement, trigger and source location. `text` contains all three. */
   readonly parts?: { readonly what: string; readonly why: string; readonly where: string };
   /** Lines with the same key between two events of more weight are one line, with how often it happened. */
@@ -129,7 +131,13 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
         why: trigger(record, causes),
         where: record.site === undefined ? "" : ` (${shortSite(record.site)})`,
       };
-      return { ...line(rank.fact, parts.what + parts.why + parts.where), from, parts, fold: `${node} fact ${record.name}` };
+      return {
+        ...line(rank.fact, parts.what + parts.why + parts.where),
+        from,
+        fact: record,
+        parts,
+        fold: `${node} fact ${record.name}`,
+      };
     }
     case "statement": {
       // Its sender is the one who acts, at the line that wrote the message.
@@ -138,7 +146,7 @@ export function storyLine(record: TraceRecord, operations: OperationWords, cause
       const parts = { what: sentText(record, isLost), why: "", where };
       const own = isLost ? rank.operation : record.verb === "BEGIN" ? rank.message : rank.fact;
       const fold = `${record.from} ${record.connection} ${parts.what}`;
-      return { ...line(own, parts.what + parts.where, record.from), from: node, parts, fold };
+      return { ...line(own, parts.what + parts.where, record.from), from: node, fact: record, parts, fold };
     }
     case "send": {
       const fate = fateText(record);

@@ -305,7 +305,7 @@ describe("a story of a violation with many faults", () => {
       ends(100_900 + i * 1000, `late.${i}`),
     ],
   );
-  const traced = runOf(
+  const unplanned = runOf(
     many(26, (i): Records[number] => [0, `n${i + 1}`, { kind: "start" }]),
     many(35, (i) => executed(i, "n2", i + 1, `c3#${i}`)),
     [crash(1000, "n2", "crash-1.2"), restart(2000, "n2"), crash(2500, "n4", "crash-1.4", 3), restart(2600, "n4")],
@@ -316,6 +316,8 @@ describe("a story of a violation with many faults", () => {
     many(3, (i) => executed(950_000, "n2", 33 + i, `c3#${32 + i}`)),
     [executed(950_000, "n2", 36, "c1#11"), [950_000, "", { kind: "violation", check: "one entry an op", sentence }]],
   );
+  const faults = many(20, (i) => ({ id: `late.${i}`, fault: "hold", atUs: 0, params: { nodes: [i % 2 === 0 ? "n5" : "n6"] } }));
+  const traced = { ...unplanned, plan: { ...unplanned.plan, faults } };
   const lines = texts(
     story({ ...traced, violation: { ...violation, family: "invariant", check: "one entry an op", sentence } }, words),
   );

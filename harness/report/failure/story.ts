@@ -4,7 +4,6 @@ import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { actsOf } from "../cause/apps/acts.ts";
 import { findLostAnswers } from "../cause/apps/lost-answers.ts";
-import { isAppTrace } from "../cause/apps/owners.ts";
 import { isSearchFault, withoutFaultIds } from "../cause/apps/unnamed.ts";
 import { causeFor, causeLines, excerptLines, excerptsOf } from "../cause/index.ts";
 import { heading, judgedTrace, type ReportedRun, replayOf } from "../reported-run.ts";
@@ -17,7 +16,6 @@ import { lastLinesOf } from "./last-lines.ts";
 import { needLines, noReturnSentence } from "./lost.ts";
 import { chooseLines } from "./story-choice.ts";
 import { type Causes, type Rank, rank, type StoryLine, stopsNode, storyLine } from "./story-lines.ts";
-import { accusationOf } from "./story-relevance.ts";
 
 /** The maximum number of lines, so that a story fits on one screen. */
 export const longestStory = 25;
@@ -61,10 +59,14 @@ function findMomentaryFaults(trace: readonly TraceRecord[]): ReadonlySet<string>
   return found;
 }
 
-/** What the story of an app does without: the search's delays, a pause that its node tells too, and what begins at the very end. */
-function isNeedless(record: TraceRecord, { violation }: TracedRun): boolean {
-  if (record.kind === "invoke") return record.atUs === violation?.atUs && violation.family !== "contract";
-  return isSearchFault(record) || (record.kind === "fault" && record.fault === "pause");
+/** What an app's story omits: routine work, the search's delays, a pause that its node reports too, and operations that start at the very end. */
+function findAppNoise(run: TracedRun): TraceRecord[] {
+  const { trace, violation } = run;
+  const isNoise = (record: TraceRecord): boolean =>
+    record.kind === "invoke"
+      ? record.atUs === violation?.atUs && violation.family !== "contract"
+      : isSearchFault(record) || (record.kind === "fault" && record.fault === "pause");
+  return [...trace.filter(isNoise), ...actsOf(run).flatMap(({ isRoutine, record }) => (isRoutine ? [record] : []))];
 }
 
 /** All lines of the story until the violation, however many. */
@@ -87,11 +89,10 @@ function allLines(run: TracedRun, words: Words): StoryLine[] {
   // Faults that end at the heal need no end line, because the heal's line covers them.
   const healUs = trace.find(({ kind }) => kind === "heal")?.atUs;
   const moments = findMomentaryFaults(until);
-  const isApp = isAppTrace(trace);
-  const shown = isApp ? withoutFaultIds(until) : until;
-  const routine = new Set(isApp ? actsOf(run).flatMap(({ isRoutine, record }) => (isRoutine ? [record.n] : [])) : []);
+  const shown = withoutFaultIds(run, until);
+  const noise = new Set(run.world === "app" ? findAppNoise(run) : []);
   for (const [i, record] of until.entries()) {
-    if (routine.has(record.n) || (isApp && isNeedless(record, run))) continue;
+    if (noise.has(record)) continue;
     if (record.kind === "fault" && record.phase === "end" && (record.atUs === healUs || moments.has(record.id))) continue;
     if (record.kind === "fault" && crashing.at.get(record.id) === record) continue;
     if (record.kind === "send" || record.kind === "deliver" || record.kind === "timer") records.set(record.n, record);
@@ -124,7 +125,7 @@ export interface Step {
 
 /** The story's steps in order, and the number of events omitted. The last step is the violation, if any. */
 export function storySteps(run: TracedRun, words: Words, most = longestStory): { readonly steps: Step[]; readonly left: number } {
-  const { kept, left } = chooseLines(allLines(run, words), accusationOf(run, words), most);
+  const { kept, left } = chooseLines(run, words, allLines(run, words), most);
   const steps = kept.map((line) => {
     const { n, atUs, who, text, message, rank: own, parts } = line;
     const what = message === undefined ? text : `${text} to ${message.to.join(", ")} ${message.fate}`;
@@ -165,7 +166,7 @@ function analysisLines({ why: { necessity = [], noReturn } = {}, run, scenario }
     ...(lost === undefined ? [] : [lost, ""]),
     ...(necessity.length === 0
       ? []
-      : ["What happens without each part:", ...needLines(necessity, isAppTrace(run.trace)).map((line) => `  ${line}`), ""]),
+      : ["What happens without each part:", ...needLines(necessity, run).map((line) => `  ${line}`), ""]),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** Which operation of a client caused each record of a trace. */
 
+import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 
 export interface Causality {
@@ -14,7 +15,7 @@ const mostAfterwards = 60;
 
 const known = new WeakMap<readonly TraceRecord[], Causality>();
 
-export function causalityOf(trace: readonly TraceRecord[]): Causality {
+export function causalityOf({ trace, world }: TracedRun): Causality {
   const found = known.get(trace);
   if (found !== undefined) return found;
   const operations = new Map<number, TraceRecord & { readonly kind: "invoke" }>();
@@ -22,18 +23,18 @@ export function causalityOf(trace: readonly TraceRecord[]): Causality {
   const invocations = new Map<string, TraceRecord & { readonly kind: "invoke" }>();
   /** Of operations that have returned: how many handlers they have caused since. */
   const afterwards = new Map<string, number>();
-  const isApp = trace.some((record) => "tcp" in record);
+  // A machine has one timer for all its tasks, so the handler that set it last says nothing about the task that runs.
+  const sharesTimer = world === "app";
   for (const record of trace) {
     if (record.kind === "invoke") invocations.set(record.op, record);
     const isOwn = record.kind === "invoke" || record.kind === "return";
-    // A machine has one timer for all its tasks, so the handler that set it last says nothing about the task that runs.
-    const parent = record.kind === "timer" && isApp ? (record.scheduledBy ?? 0) : record.cause;
+    const parent = record.kind === "timer" && sharesTimer ? (record.scheduledBy ?? 0) : record.cause;
     const operation = isOwn ? invocations.get(record.op) : operations.get(parent);
     if (operation === undefined) continue;
     if (record.kind === "return") afterwards.set(record.op, 0);
     const since = afterwards.get(operation.op);
     if (since !== undefined && (record.kind === "timer" || record.kind === "deliver")) {
-      if (since >= mostAfterwards || (record.kind === "timer" && !isApp)) continue;
+      if (since >= mostAfterwards || (record.kind === "timer" && !sharesTimer)) continue;
       afterwards.set(operation.op, since + 1);
     }
     operations.set(record.n, operation);

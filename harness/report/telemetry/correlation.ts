@@ -19,8 +19,9 @@ const traceparent = "traceparent";
 const mostLines = 5;
 
 /** The requests that operations caused, each once, however often TCP sent it. */
-function requestsOf(trace: readonly TraceRecord[], header: string, monitor: string | undefined): readonly Request[] {
-  const { operations } = causalityOf(trace);
+function requestsOf(run: TracedRun, header: string, monitor: string | undefined): readonly Request[] {
+  const { trace } = run;
+  const { operations } = causalityOf(run);
   const seen = new Set<string>();
   return trace.flatMap((record) => {
     const op = operations.get(record.n)?.op;
@@ -39,10 +40,10 @@ function requestsOf(trace: readonly TraceRecord[], header: string, monitor: stri
 }
 
 /** A request must carry the id of the request that caused it, or else that of the last one which its node sent for the operation. */
-export function correlationLines({ trace }: TracedRun, { observe }: Pick<Scenario, "observe">): readonly string[] {
+export function correlationLines(run: TracedRun, { observe }: Pick<Scenario, "observe">): readonly string[] {
   const header = observe?.header ?? traceparent;
-  const requests = requestsOf(trace, header, observe?.node);
-  const { parents } = causalityOf(trace);
+  const requests = requestsOf(run, header, observe?.node);
+  const { parents } = causalityOf(run);
   const byNumber = new Map(requests.map((request) => [request.record.n, request]));
   const owners = new Map<string, string>();
   const earlier = new Map<string, Request[]>();
@@ -82,10 +83,11 @@ export function hexId(text: string, parts: number): string {
 }
 
 /** The trace id of the operation that caused a record. It is the app's own where that sends one, so that its spans join ours. */
-export function traceIdsOf({ trace, digest }: TracedRun): (record: TraceRecord) => string | undefined {
-  const { operations } = causalityOf(trace);
+export function traceIdsOf(run: TracedRun): (record: TraceRecord) => string | undefined {
+  const { digest } = run;
+  const { operations } = causalityOf(run);
   const ids = new Map<string, string>();
-  for (const { op, id } of requestsOf(trace, traceparent, undefined)) if (id !== undefined && !ids.has(op)) ids.set(op, id);
+  for (const { op, id } of requestsOf(run, traceparent, undefined)) if (id !== undefined && !ids.has(op)) ids.set(op, id);
   return ({ n }) => {
     const op = operations.get(n)?.op;
     if (op !== undefined && !ids.has(op)) ids.set(op, hexId(`${digest} ${op}`, 4));

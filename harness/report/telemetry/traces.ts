@@ -28,7 +28,7 @@ function attributesOf(values: Readonly<Record<string, string | undefined>>): rea
 
 export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
   const { trace, history, digest, observed } = run;
-  const { operations, parents } = causalityOf(trace);
+  const { operations, parents } = causalityOf(run);
   const startUs = BigInt(exportedStartMs(scenario.observe)) * 1_000n;
   const nanos = (us: number): string => String((startUs + BigInt(Math.round(us))) * 1_000n);
   const traceIdOf = traceIdsOf(run);

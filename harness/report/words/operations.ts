@@ -3,13 +3,18 @@
 import type { TracedRun } from "../../run/run.ts";
 import type { Op } from "../../workloads/workload.ts";
 import type { Words } from "../reporter.ts";
-import type { OperationWords } from "./events.ts";
+import type { OperationWords, RecordOf } from "./events.ts";
 import { visible } from "./text.ts";
 
 export type { OperationWords };
 
+export interface ResultWords {
+  /** "ok", "7", "failed: not the leader": `outcome` without its arrow. */
+  result(returned: Pick<RecordOf<"return">, "op" | "outcome" | "output">): string;
+}
+
 /** Looks operations up by id. Their inputs come from the trace alone. */
-export function operationWords(run: TracedRun, words: Words): OperationWords {
+export function operationWords(run: TracedRun, words: Words): OperationWords & ResultWords {
   const inputs = new Map<string, Op>();
   for (const record of run.trace) if (record.kind === "invoke") inputs.set(record.op, record.input as Op);
   const reasons = new Map(run.history.map(({ id, reason }) => [id, reason]));
@@ -17,19 +22,16 @@ export function operationWords(run: TracedRun, words: Words): OperationWords {
     const input = inputs.get(op);
     return visible(input === undefined ? op : words.describe(input, undefined));
   };
-  return {
-    asked,
-    outcome({ op, outcome, output }) {
-      const input = inputs.get(op);
-      const because = reasons.get(op);
-      const reason = because === undefined ? "" : `: ${visible(because)}`;
-      if (outcome === "fail") return `-> failed${reason}`;
-      if (outcome === "info") return `-> unknown${reason}`;
-      const whole = visible(input === undefined ? "ok" : words.describe(input, output));
-      // A workload's description of a result usually begins with that of the request.
-      const start = asked(op);
-      const rest = whole.startsWith(start) ? whole.slice(start.length).trim() : whole;
-      return rest.startsWith("->") ? rest : `-> ${rest || "ok"}`;
-    },
+  const result: ResultWords["result"] = ({ op, outcome, output }) => {
+    const input = inputs.get(op);
+    const because = reasons.get(op);
+    const reason = because === undefined ? "" : `: ${visible(because)}`;
+    if (outcome === "fail") return `failed${reason}`;
+    if (outcome === "info") return `unknown${reason}`;
+    const whole = visible(input === undefined ? "ok" : words.describe(input, output));
+    // A workload's description of a result usually begins with that of the request and an arrow.
+    const start = asked(op);
+    return (whole.startsWith(start) ? whole.slice(start.length).trim() : whole).replace(/^-> ?/, "") || "ok";
   };
+  return { asked, result, outcome: (returned) => `-> ${result(returned)}` };
 }

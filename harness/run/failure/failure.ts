@@ -119,7 +119,7 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
   const { operations, faults } = prepared.plan(traced.seed);
   // Where nothing is left, nothing decided it: it fails always.
   const isBare = operations.length === 0 && faults.length === 0;
-  const usual = prepared.world.runs === "app" ? futuresOfApps : fewFutures;
+  const usual = prepared.world.hasCostlyRuns ? futuresOfApps : fewFutures;
   // Judging one future of a scripted run takes many runs, so those are played only on request.
   const lost =
     isBare || (prepared.workload.script !== undefined && futures === undefined)

@@ -13,6 +13,9 @@ import { type Candidate, preparedFor, sameKind } from "./shrink/search.ts";
 export interface Need {
   /** "fault nap", "operation o3", "client c1", "node n2", "length of nap", "loss". */
   readonly part: string;
+  /** For a fault, its duration or an operation: which of these the part is, and its id in the plan. */
+  readonly kind?: "fault" | "duration" | "operation";
+  readonly id?: string;
   readonly what: string;
   /** False: the same violation is there without it. */
   readonly needed: boolean;
@@ -20,9 +23,7 @@ export interface Need {
   readonly without: string;
 }
 
-interface Reduction {
-  readonly part: string;
-  readonly what: string;
+interface Reduction extends Omit<Need, "needed" | "without"> {
   /** Undefined when the protocol does not do without it. */
   readonly candidate: Candidate | undefined;
 }
@@ -38,11 +39,10 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
   const whole: Candidate = { scenario: prepared.scenario, plan: explicit!.plan, networkSeed: explicit!.seed };
   return [...faults(whole, catalogue), ...operations(whole, catalogue), ...nodes(prepared, whole), ...noise(whole)]
     .slice(0, mostNeeds)
-    .map(({ part, what, candidate }) => {
-      if (candidate === undefined)
-        return { part, what, needed: true, without: `${prepared.protocol.name} needs it to run at all` };
+    .map(({ candidate, ...part }) => {
+      if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} needs it to run at all` };
       const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets });
-      return { part, what, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
+      return { ...part, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
     });
 }
 
@@ -59,6 +59,8 @@ function* faults(whole: Candidate, catalogue: Catalogue): Iterable<Reduction> {
     const less = (left: typeof plan.faults): Candidate => ({ ...whole, plan: { ...plan, faults: left } });
     yield {
       part: `fault ${id}`,
+      kind: "fault",
+      id,
       what: inWords(faultOf(fault, catalogue).explicit(params) as object),
       candidate: less(plan.faults.filter((other) => other.id !== id)),
     };
@@ -66,6 +68,8 @@ function* faults(whole: Candidate, catalogue: Catalogue): Iterable<Reduction> {
     const half = Math.floor(forUs / 2);
     yield {
       part: `length of ${id}`,
+      kind: "duration",
+      id,
       what: `${formatUs(forUs)}; tried with ${formatUs(half)}`,
       candidate: less(plan.faults.map((other) => (other.id === id ? { ...planned, forUs: half } : other))),
     };
@@ -79,6 +83,8 @@ function* operations(whole: Candidate, catalogue: Catalogue): Iterable<Reduction
     const left = plan.operations.filter((other) => other.id !== id);
     yield {
       part: `operation ${id}`,
+      kind: "operation",
+      id,
       what: `${client}: ${describe(op, undefined)}`,
       candidate: { ...whole, plan: { ...plan, operations: left } },
     };

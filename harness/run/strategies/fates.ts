@@ -33,7 +33,7 @@ export const fates: Strategy = (site) => (plan, chance) => {
   const words = wordsOf(scenario, held);
   if (sends.length === 0 || words.length === 0) return plan;
   const faults: PlannedFault[] = [];
-  let losses = site.hasMachines === true ? mostLosses(scenario.weather.lossPpm) : messages;
+  let losses = site.usesTcp === true ? mostLosses(scenario.weather.lossPpm) : messages;
   for (let i = 1; i <= messages; i++) {
     const kind = chance.pick(sends);
     const by = chance.pick([...kind.at.keys()].filter((node) => servers.has(node)));

@@ -26,7 +26,7 @@ export interface Site {
    * Whether the nodes are programs with connections. Their time-outs turn a longer outage or a series of losses into errors that the
    * scenario's own faults cannot cause.
    */
-  readonly hasMachines?: boolean;
+  readonly usesTcp?: boolean;
   readonly ignoresWallClock: boolean;
   /** The protocol's orders, by name. */
   readonly orders: Readonly<Record<string, Order>>;

@@ -45,7 +45,19 @@ export function protocolPages(
 }
 
 function part(protocol: Protocol, all: readonly Scenario[]): string[] {
-  const { name, description, paper, assumes, leavesOut, transport, roles, workloads, invariants, goals = [], mutants } = protocol;
+  const {
+    name,
+    description,
+    paper = "none",
+    assumes,
+    leavesOut,
+    transport,
+    roles,
+    workloads,
+    invariants,
+    goals = [],
+    mutants,
+  } = protocol;
   const own = all.filter((scenario) => scenario.protocol === name);
   const files = [...new Set(own.map(({ file }) => file))].toSorted();
   const about = [

@@ -22,14 +22,14 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   const add = (key: string, value: unknown): void => {
     if (value !== undefined) lines.push(`${key}: ${flow(value)}`);
   };
-  const { runs } = worldOf(protocol);
-  add("format", runs === "app" && scenario.hasPlainFaults !== true ? 2 : 1);
+  const { runs, format = 1, hasProcesses } = worldOf(protocol);
+  add("format", scenario.hasPlainFaults === true ? 1 : format);
   add("description", scenario.description);
   add(runs, scenario.protocol);
   add("mutant", scenario.mutant);
   add("mutation", scenario.mutation);
   if (Object.keys(scenario.options).length > 0)
-    add(runs === "protocol" ? "options" : "env", explicitOptions(scenario.options, protocol));
+    add(hasProcesses ? "env" : "options", explicitOptions(scenario.options, protocol));
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));

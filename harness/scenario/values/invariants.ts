@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { type PromiseShape, perOf, promiseName, splitValue } from "../../check/invariants/promise.ts";
 import type { Protocol } from "../../protocol.ts";
+import { worldOf } from "../catalogue.ts";
 import { doc } from "../fields.ts";
 import type { Path, Report } from "../problems/problems.ts";
 
@@ -66,7 +67,6 @@ const words = Object.keys(shapes) as (keyof typeof shapes)[];
 export function compileInvariants(
   file: { readonly invariants?: readonly Item[] | undefined; readonly promises?: readonly Item[] | undefined },
   protocol: Protocol,
-  isApp: boolean,
   checks: readonly string[],
   report: Report,
 ): readonly PromiseShape[] {
@@ -78,7 +78,7 @@ export function compileInvariants(
   const key = file.invariants === undefined ? "promises" : "invariants";
   const taken = new Set([...checks, ...protocol.invariants.map(({ name }) => name), "invariants", "liveness", "contract", "any"]);
   return (file[key] ?? []).flatMap((written, i) => {
-    const mistake = mistakeOf(written, isApp);
+    const mistake = mistakeOf(written, worldOf(protocol).showsOnlyFacts === true);
     if (mistake !== undefined) {
       report([key, i, ...mistake[0]], "wrong-value", mistake[1]);
       return [];
@@ -92,7 +92,7 @@ export function compileInvariants(
   });
 }
 
-function mistakeOf(written: Item, isApp: boolean): readonly [Path, string] | undefined {
+function mistakeOf(written: Item, showsOnlyFacts: boolean): readonly [Path, string] | undefined {
   const [word, second] = words.filter((one) => written[one] !== undefined);
   if (word === undefined)
     return [[], `expected one of ${words.join(", ")}, found none; write for example { at-most-one: leader, per: term }`];
@@ -120,12 +120,12 @@ function mistakeOf(written: Item, isApp: boolean): readonly [Path, string] | und
   if (word !== "agree" && word !== "only-grows" && word !== "survives-restart") return undefined;
   const { fact, field } = splitValue(subject);
   if (fact === "" || field === "") return [[word], `expected ${value}, found "${subject}"`];
-  if (word === "survives-restart" && (isApp || fact !== undefined))
+  if (word === "survives-restart" && (showsOnlyFacts || fact !== undefined))
     return [
       [word],
       "survives-restart reads a field of a protocol's inspect(); for a fact, write only-grows, or agree with per: node",
     ];
-  if (fact === undefined && isApp)
+  if (fact === undefined && showsOnlyFacts)
     return [[word], `an app shows only facts; expected a fact and its field such as saved.${field}, found ${field}`];
   if (perOf(written as PromiseShape).includes(field))
     return [["per"], `${field} is the value itself, so the invariant always holds; remove it from per`];

@@ -109,7 +109,8 @@ export type ReadFile = (written: string) => { readonly name: string; readonly te
 
 export interface ObserveContext {
   readonly cluster: Pick<Scenario, "servers" | "clients">;
-  readonly isApp: boolean;
+  /** See `World.epochMs`. */
+  readonly epochMs?: number | undefined;
   readonly read: ReadFile;
   readonly report: Report;
   /** Reports a mistake in another file. */
@@ -124,7 +125,7 @@ interface Written {
 const msOf = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDuration(text)! / 1_000);
 
 export function compileObservation(file: Written, context: ObserveContext): Observation | undefined {
-  const { cluster, isApp, read, report, reportIn } = context;
+  const { cluster, epochMs, read, report, reportIn } = context;
   if (file.observe === undefined) {
     if (file.alerts !== undefined)
       report(["alerts"], "check-does-not-apply", 'nothing evaluates them; add "observe: { rules: ./alerts.yml }"', "key");
@@ -170,7 +171,7 @@ export function compileObservation(file: Written, context: ObserveContext): Obse
   const taken = [...cluster.servers.flatMap(({ id, role }) => [id, role]), ...cluster.clients];
   return {
     node: ["monitor", "prometheus"].find((name) => !taken.includes(name)) ?? "seedquake-monitor",
-    originMs: originMsOf(isApp),
+    originMs: originMsOf(epochMs),
     jobs,
     evaluateMs: intervalOf(file.observe["evaluate-every"], ["observe", "evaluate-every"], report) ?? everyMs,
     groups,

@@ -1,11 +1,12 @@
 /** Hosted apps as a world: the simulator, with a machine on each node that runs the app's own code. */
 
+import { epochMs } from "../../alerts/monitoring/settings.ts";
 import type { NodeId } from "../../protocol.ts";
 import type { Cluster } from "../../sim/index.ts";
 import { defaultBudgets } from "../../sim/model/budgets.ts";
 import type { CreateMonitor } from "../monitored.ts";
 import { simulate } from "../simulated.ts";
-import type { Setup, World } from "../world.ts";
+import { appCapabilities, type Setup, type World } from "../world.ts";
 import { watchActs } from "./acts.ts";
 import { withSenders } from "./databases/senders.ts";
 import { withRequestLines } from "./diagnostics/request-lines.ts";
@@ -42,7 +43,9 @@ export interface Hosting {
 
 export function worldOfApp(hosting?: Hosting): World {
   return {
-    runs: "app",
+    ...appCapabilities,
+    supportsMonitor: true,
+    epochMs,
     repeats: true,
     takesTimeToStart: hosting !== undefined,
     refuses: (fault) => (Object.hasOwn(refused, fault) ? refused[fault] : undefined),

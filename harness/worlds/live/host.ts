@@ -3,7 +3,7 @@
 import { fileURLToPath } from "node:url";
 import { selectorOf } from "../app/facts.ts";
 import { masked, maskOf, readEnvFile } from "../app/startup/env-files.ts";
-import { programsIn, type System, type World } from "../world.ts";
+import { appCapabilities, programsIn, type System, type World } from "../world.ts";
 import { ProxiedCluster } from "./cluster.ts";
 import { ClientNode, ProcessNode, starts } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
@@ -58,7 +58,7 @@ export function hostLive(app: LiveApp, folder: string): System {
   );
   const mask = maskOf(app.envFiles.map((file) => readEnvFile(file)));
   const world: World = {
-    runs: "app",
+    ...appCapabilities,
     repeats: false,
     isLive: true,
     settleUs: 10_000_000,

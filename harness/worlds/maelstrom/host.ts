@@ -131,7 +131,7 @@ export function hostProgram({ name, bundled }: HostedProgram, folder: string): S
   const world = bundled === undefined ? realWorld(name) : simulatedWorld(bundled, folder);
   return programsIn(
     // As long as Maelstrom lets nodes recover.
-    { ...world, runs: "program", settleUs: 10_000_000 },
+    { ...world, runs: "program", hasProcesses: true, settleUs: 10_000_000 },
     {
       name,
       description: "A node that speaks Maelstrom's protocol.",

@@ -35,7 +35,7 @@ export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fr
     runOnce({ ...prepared, invariants: [...prepared.invariants, ...more] }, seed);
   const vocabulary = new Vocabulary();
   for (let i = 0; i < Math.min(tried, listeningRuns); i++) {
-    runWith(baseSeed + i, [vocabulary.listener(prepared.world.runs === "protocol")]);
+    runWith(baseSeed + i, [vocabulary.listener(!prepared.world.hasProcesses)]);
     yield;
   }
   const written = prepared.scenario.promises ?? [];

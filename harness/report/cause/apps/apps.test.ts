@@ -1,8 +1,8 @@
 /** The stories of hosted apps: each names its cause, and leaves out what does not matter. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { catalogueFor, readScenario } from "../../../campaign/project/load.ts";
 import { tracedForReport } from "../../../run/failure/failure.ts";
@@ -62,6 +62,16 @@ describe("the story of an app", () => {
       "linearizable is violated",
     ]);
     expect(told.join() + whole).not.toContain("power-cut-1.3");
+  });
+
+  it("keeps the name that a user gave a fault, even if it ends in a number", async () => {
+    const file = join(folder, "named.yaml");
+    const text = readFileSync(join(released, "counter.not-synced-3.yaml"), "utf8");
+    const app = relative(folder, join(released, "../../../../../scenarios/apps/counter/counter.app.ts"));
+    writeFileSync(file, text.replace("power-cut-1.3", "outage-1").replace(/^app: .*/m, `app: ${app}`));
+    const { told, whole } = await tell(file);
+    expect(told[1]).toContain("(outage-1)");
+    expect(whole).toContain("outage-1");
   });
 
   it("shows both times that a job was done, and no idle poll", async () => {

@@ -63,7 +63,7 @@ export function differenceOf(
 function outcomeOf(run: TracedRun, { id, client }: RecordedOperation, words: Words): string {
   const operations = operationWords(run, words);
   const end = run.trace.find((record) => record.kind === "return" && record.op === id);
-  const outcome = end?.kind === "return" ? operations.outcome(end).replace(/^-> /, "") : "";
+  const outcome = end?.kind === "return" ? operations.result(end) : "";
   return `${client}'s ${cut(operations.asked(id), longestOutcome)} returns ${cut(outcome, longestOutcome)}`;
 }
 

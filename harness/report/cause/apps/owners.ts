@@ -5,9 +5,6 @@ import type { TraceRecord } from "../../../sim/model/trace.ts";
 /** The number of a segment's connection. It is negative from the side that accepted it. */
 export const connectionOf = ({ message }: { readonly message: unknown }): number => Number(Object(message).c);
 
-/** Whether these are the records of a hosted app, whose messages are segments of TCP. */
-export const isAppTrace = (trace: readonly TraceRecord[]): boolean => trace.some((record) => "tcp" in record || "how" in record);
-
 /** The ids of operations by the numbers of records. What a process does of its own accord has none. */
 export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, string> {
   const owners = new Map<number, string>();

@@ -10,7 +10,7 @@ const fewOperations = 8;
 export function findRace(
   { history, plan, violation }: TracedRun,
   acts: readonly Act[],
-  named: ReadonlySet<string>,
+  named: ReadonlySet<string | undefined>,
 ): readonly [RecordedOperation, RecordedOperation] | undefined {
   const isShort = plan.operations.length <= fewOperations;
   const work = new Map<string | undefined, Act[]>();

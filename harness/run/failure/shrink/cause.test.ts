@@ -6,7 +6,7 @@ import type { Context, Node, Protocol } from "../../../protocol.ts";
 import { loadScenario } from "../../../scenario/index.ts";
 import { workloads } from "../../../workloads/index.ts";
 import { prepare } from "../../prepare.ts";
-import { shrink } from "./shrink.ts";
+import { shrink, sizes } from "./shrink.ts";
 import { firstFailure } from "./testing/shrunk.ts";
 
 /** Shrinks the first failure of three servers that crash once. `answers`: whether a server answers a request. */
@@ -52,4 +52,23 @@ it("does not trade one error for another", () => {
     return true;
   });
   expect(run.violation?.sentence).toContain("no state");
+});
+
+it("does not trade an error for one of the same class from another line", () => {
+  const { run } = shrunk((ctx, hasRestarted) => {
+    if (ctx.peers.length < 2) throw new TypeError("too few peers");
+    if (hasRestarted) throw new TypeError("no state");
+    return true;
+  });
+  expect(run.violation).toMatchObject({
+    data: { error: "TypeError: no state" },
+    site: expect.stringMatching(/cause\.test\.ts:\d+$/),
+  });
+});
+
+it("does not count the search's choice of delays as a fault", () => {
+  const { scenario, run } = shrunk((_ctx, hasRestarted) => !hasRestarted);
+  const { plan } = scenario.explicit!;
+  const bias = { id: "rival.1", fault: "bias", atUs: 0, params: {} };
+  expect(sizes(scenario, { ...plan, faults: [...plan.faults, bias] }, run).faults).toBe(1);
 });

@@ -225,7 +225,7 @@ function tryWithSeeds(search: Search, candidate: Candidate, count: number): bool
 function shortenRun(search: Search): void {
   removeIdleTime(search);
   // An event of an app costs many times as much, and most of them are segments of TCP, which no story tells.
-  const most = search.prepared.world.runs === "app" ? fewestLast : mostLast;
+  const most = search.prepared.world.hasCostlyRuns ? fewestLast : mostLast;
   const count = Math.max(fewestLast, Math.min(most, Math.floor(lastEvents / search.run.events)));
   for (const networkSeed of deriveSeeds(search.best.networkSeed, count)) {
     const { events } = search.run;

@@ -304,9 +304,9 @@ function countIn(servers: Scenario["servers"], role: string): number {
 }
 
 /** How the contract was broken. The values in an error's message change with the plan, so only its class and its line count. */
-function breachOf({ code, data, sentence }: Violation): string {
+function breachOf({ code, data, site }: Violation): string {
   const name = /^\w*Error\b/.exec(String(data?.["error"]));
-  return `${code} ${name} ${data?.["code"]} ${/\([^()]+:\d+\)$/.exec(sentence)}`;
+  return `${code} ${name} ${data?.["code"]} ${site}`;
 }
 
 function nameOf({ scenario, plan, networkSeed }: Candidate): string {
@@ -317,7 +317,7 @@ function nameOf({ scenario, plan, networkSeed }: Candidate): string {
 function removesTooMany({ faults, protocol, world, scenario: original }: Prepared, { scenario, plan }: Candidate): boolean {
   const removals = plan.faults.filter(({ fault }) => faults.get(fault)?.traits?.removesNodes);
   // Without a claim there is no telling how small the cluster may be, so it keeps its size.
-  if (removals.some(({ params }) => world.runs === "app" || params["beyond"] === true))
+  if (removals.some(({ params }) => world.hasUnknownTolerance || params["beyond"] === true))
     return scenario.servers.length < original.servers.length;
   const targets = removals.map(({ params }) => params["nodes"]);
   const named = new Set(targets.flat());

@@ -57,7 +57,8 @@ export function sizes(scenario: Scenario, plan: Plan, run: Run): Sizes {
     nodes: scenario.servers.length,
     clients: scenario.clients.length,
     operations: plan.operations.length,
-    faults: plan.faults.length,
+    // A bias only picks among the delays that the network has anyway.
+    faults: plan.faults.filter(({ fault }) => fault !== "bias").length,
     events: run.events,
   };
 }

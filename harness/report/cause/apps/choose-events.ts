@@ -1,0 +1,118 @@
+/**
+ * Selects the operations and acts that explain an app's failure. Unlike a protocol, a process shows no state that could be traced
+ * backwards, so the selection rests on the finding, on a race, and on what differs from the nearest run that passes.
+ */
+
+import type { RecordedOperation, TracedRun } from "../../../run/run.ts";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { findKeyFacts, findLastFacts, mentionedValues, seriesOf } from "../relevance.ts";
+import { handlerOf } from "../slice.ts";
+import type { Act } from "./acts.ts";
+import type { Difference } from "./difference.ts";
+import { ownersOf } from "./owners.ts";
+import { findRace } from "./race.ts";
+
+const max = { operations: 10, acts: 9, actsPerSide: 8 } as const;
+/** A plan with no more operations than this has been shrunk, so each of them is needed. */
+const fewOperations = 8;
+
+interface Clues {
+  /** The operations that the finding used, and the one among them with the wrong result. */
+  readonly named: readonly RecordedOperation[];
+  readonly culprit: RecordedOperation | undefined;
+  readonly difference: Difference | undefined;
+  /** When the faults that are shown began. */
+  readonly faultsUs: readonly number[];
+}
+
+interface Selection {
+  /** The event whose handler failed or violated an invariant. */
+  readonly handler: TraceRecord | undefined;
+  readonly race: readonly [RecordedOperation, RecordedOperation] | undefined;
+  readonly operations: readonly RecordedOperation[];
+  /** The ids of those operations that overlap a fault or have an unknown outcome. */
+  readonly disturbed: ReadonlySet<string | undefined>;
+  readonly acts: readonly Act[];
+}
+
+const idsOf = (operations: readonly { readonly id: string }[]): ReadonlySet<string | undefined> =>
+  new Set(operations.map(({ id }) => id));
+
+/** `acts`: those until the violation. */
+export function chooseEvents(run: TracedRun, acts: readonly Act[], clues: Clues): Selection {
+  const { trace, history, plan } = run;
+  const violation = trace.find(({ kind }) => kind === "violation");
+  const handler = violation && trace[handlerOf(trace, violation.cause) - 1];
+  const race = findRace(run, acts, idsOf(clues.named));
+  const mentioned = findMentionedActs(run, acts);
+
+  const needed = idsOf(plan.operations.length <= fewOperations ? plan.operations : []);
+  const owners = new Set([ownersOf(trace).get(handler?.n ?? 0), ...mentioned.map(({ owner }) => owner)]);
+  const candidates = new Set([...(race ?? []), ...clues.named, ...history.filter(({ id }) => owners.has(id) || needed.has(id))]);
+  const operations = [...candidates].filter(({ invokedAtUs }) => invokedAtUs <= run.violation!.atUs).slice(0, max.operations);
+  const isDisturbed = ({ outcome, invokedAtUs, returnedAtUs }: RecordedOperation): boolean =>
+    outcome === "info" || clues.faultsUs.some((atUs) => invokedAtUs <= atUs && atUs <= returnedAtUs);
+  const selection = { handler, race, operations, disturbed: idsOf(operations.filter(isDisturbed)) };
+
+  const racing = idsOf(race ?? []);
+  const others = acts.filter(({ owner }) => !racing.has(owner));
+  const sides = (race ?? []).flatMap(({ id }) => chooseRacingActs(acts, id));
+  return { ...selection, acts: [...sides, ...rankActs(others, mentioned, clues, selection).slice(0, max.acts)] };
+}
+
+/** The acts that are worth showing: those of an earlier group first, and the latest first within a group. */
+function rankActs(
+  acts: readonly Act[],
+  mentioned: readonly Act[],
+  { named, culprit, difference }: Clues,
+  { handler, operations, disturbed }: Omit<Selection, "acts">,
+): Act[] {
+  const [used, shown] = [idsOf(named), idsOf(operations)];
+  const unsuccessful = idsOf(operations.filter(({ outcome }) => outcome !== "ok"));
+  const notable = acts.filter((act) => !act.isRoutine && !isDatabaseFile(act, acts));
+  const responses = notable.filter(({ kind }) => kind === "answer");
+  const work = notable.filter(({ kind }) => kind !== "answer");
+  const differing = work.filter((act) => difference?.here.has(act));
+  const groups = [
+    // What the failing handler did.
+    acts.filter(({ record, kind }) => record.cause === handler?.n && kind !== "answer"),
+    // The facts that the violation is about.
+    acts.filter((act) => mentioned.includes(act)),
+    // Writes, errors and lock waits that the passing run does not have.
+    differing.filter(({ writes, isOdd }) => writes || isOdd),
+    // Other errors and lock waits, and the writes of operations that a fault disturbed.
+    work.filter(({ isOdd, writes, owner }) => isOdd || (writes && disturbed.has(owner))),
+    // Writes that the server confirmed although the client saw no success, and reads that the passing run does not have.
+    [
+      ...responses.filter(({ writes, owner }) => writes && unsuccessful.has(owner)),
+      ...differing.filter(({ owner }) => owner === undefined || (owner !== culprit?.id && shown.has(owner))),
+    ],
+    // Without a passing run to compare with: the writes of the finding's operations and of background work.
+    work.filter(({ writes, owner }) => difference === undefined && writes && (owner === undefined || used.has(owner))),
+  ];
+  return [...new Set(groups.flatMap((group) => group.toSorted((a, b) => b.record.n - a.record.n)))];
+}
+
+/** An access to the files of an embedded database, whose statements say more. */
+function isDatabaseFile({ kind, who, owner }: Act, acts: readonly Act[]): boolean {
+  return kind === "other" && acts.some((other) => other.kind === "statement" && other.who === who && other.owner === owner);
+}
+
+/** The work of one operation in a race. File accesses are shown only if there is nothing else, and writes have priority over reads. */
+function chooseRacingActs(acts: readonly Act[], id: string): Act[] {
+  const own = acts.filter(({ owner, kind, isRoutine }) => owner === id && kind !== "answer" && !isRoutine);
+  const withoutFiles = own.filter(({ kind }) => kind !== "other");
+  return (withoutFiles.length > 0 ? withoutFiles : own)
+    .toSorted((a, b) => Number(b.writes || b.isOdd) - Number(a.writes || a.isOdd))
+    .slice(0, max.actsPerSide);
+}
+
+/** For an invariant: its key facts, and the last fact of each other name at the nodes that it mentions. */
+function findMentionedActs({ violation }: TracedRun, acts: readonly Act[]): Act[] {
+  if (violation?.family !== "invariant") return [];
+  const values = mentionedValues(violation);
+  const facts = acts.filter(({ kind }) => kind === "stated").map(({ record }) => record);
+  const key = findKeyFacts(facts, values);
+  const last = findLastFacts(facts, [...values]).filter((fact) => !key.some((other) => seriesOf(other) === seriesOf(fact)));
+  return acts.filter(({ record }) => key.includes(record) || last.includes(record));
+}
