@@ -275,7 +275,7 @@ describe("seedquake check", () => {
     });
     expect(readFileSync(join(folder, "stale.html"), "utf8")).toContain('"headline":"not linearizable"');
     const { status, err } = await check("fresh.jsonl", "stale.jsonl", "--html", "both.html");
-    expect([status, err]).toEqual([2, "--html both.html: expected one history, which fills a page, found 2\n"]);
+    expect([status, err]).toEqual([2, "--html both.html: expected one history for the page, found 2\n"]);
   });
 
   it("says what is wrong with a model, an engine, a format, an initial value, a size", async () => {

@@ -187,7 +187,7 @@ expect.extend({
 
 interface LinearizableMatcher<R> {
   /**
-   * Whether an order within real time explains every answer. Takes a HistoryRecorder, or events in Jepsen's words; the model is one
+   * Whether an ordering that respects real time explains every result. Takes a HistoryRecorder, or events in Jepsen's words; the model is one
    * of ours by name, or one's own.
    */
   toBeLinearizable(model: string | Model, options?: LinearizableOptions): R;

@@ -44,7 +44,7 @@ function unfinishedRun({ scenario, firstSeed }: BatchTask, { code, how, at }: Un
   const seed = firstSeed + at.run;
   const node = [...scenarioOfSeed(scenario, seed).servers.map(({ id }) => id), ...scenario.clients][at.node] ?? "a node";
   const where = `event ${event} of seed ${seed}, at ${formatUs(atUs)},`;
-  const advice = { endless: "; look for a loop without an exit", "out-of-memory": "; look for data that grows without a bound" };
+  const advice = { endless: "; look for a loop without an exit", "out-of-memory": "; look for data that grows without limit" };
   const what =
     code === "code-threw"
       ? `your code outside the handlers ${how} in seed ${seed}${event === 0 ? "" : `, at ${formatUs(atUs)}`}`

@@ -173,7 +173,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (missed.length > 0) {
     const runs = countOf(totals.runs, "run");
     const goals = `${missed.length === 1 ? "goal" : "goals"} ${missed.map((goal) => `"${goal}"`).join(" and ")}`;
-    const reason = `${runs} never reached the ${goals}, which the scenario is to reach`;
+    const reason = `${runs} never reached the ${goals}, which the scenario lists under "reach"`;
     return scenario.regression === true ? { code: "stale", reason: `stale: ${reason}` } : { code: "goal-not-reached", reason };
   }
   const unproven = unprovenSentence(totals.alerts, scenario.observe);
@@ -190,7 +190,7 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
     const hint = missedMoment(scenario.faults.find((item) => item.id === id)?.when);
     const why =
       planned === 0 ? "was never planned" : `was planned ${planned === 1 ? "once" : `${planned} times`}, but never had an effect`;
-    const more = planned === 0 && totals.runs < fewRuns ? "; try more runs, as each draws its own times" : "";
+    const more = planned === 0 && totals.runs < fewRuns ? "; try more runs, as each run generates different times" : "";
     return { code: "no-effect", reason: `the fault ${id} ${why}: the campaign shows nothing about it${hint}${more}` };
   }
   return undefined;
@@ -203,7 +203,7 @@ const fewRuns = 10;
 function missedMoment(when: When | undefined): string {
   if (when === undefined || !("moment" in when)) return "";
   const { what, name } = when.moment;
-  return `; it waits for { ${what}: ${name ?? "any"} }, and \`seedquake points\` shows which moments there are`;
+  return `; it waits for { ${what}: ${name ?? "any"} }, and \`seedquake points\` lists the available moments`;
 }
 
 /** That nothing was checked, or that a check which the scenario names observed nothing. */
@@ -224,10 +224,10 @@ function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undef
   const near = waitsFor.flatMap((name) => closest(name, facts) ?? []);
   const stated =
     facts.length === 0
-      ? "the nodes stated no fact"
+      ? "the nodes recorded no facts"
       : near.length > 0
-        ? `did you mean "${near[0]}"? The nodes stated ${facts.join(", ")}`
-        : `the nodes stated ${facts.join(", ")}`;
+        ? `did you mean "${near[0]}"? The nodes recorded ${facts.join(", ")}`
+        : `the nodes recorded ${facts.join(", ")}`;
   const never = near.length > 0 ? "" : "; if a correct system may never do that, give the invariant `never: true`";
   const others = silent.length > 1 && named.length === 0 ? `, and neither did the other ${silent.length - 1}` : "";
   return `the check "${check}" observed nothing in ${runs}${others}: it waits for ${waits}; ${stated}${never}`;

@@ -94,14 +94,14 @@ describe("an answer of false", () => {
 
   it("is distinguished from other answers of a cas", () => {
     expect(() => judge("0>write:4 0<4 1>cas:[5,6] 1<4", "cas-register")).toThrow(
-      "expected the answer to a cas to be true, false or the two values, found 4",
+      "expected the result of a cas to be true, false or the two values, found 4",
     );
   });
 
   it("is counted where the model never refuses", () => {
     const history = read(asJsonLines(events("0>enqueue:1 0<true 1>enqueue:2 1<false 0>dequeue 0<1")), "fifo-queue");
     expect(history.refused).toHaveLength(1);
-    expect(remarks(history, "").join(" ")).toContain("1 operation that answered false");
+    expect(remarks(history, "").join(" ")).toContain("1 operation that returned false");
   });
 });
 
@@ -211,8 +211,8 @@ describe("a history that shows nothing", () => {
     const stale = asEdn(events("0>write:1 0<1 1>read 1<"));
     expect(verdict(stale, "register")).toBe("valid");
     expect(remarks(read(stale, "register"), "--nil absent")).toEqual([
-      "No answer in this history says anything about the object, so none could have been wrong.",
-      "Not judged: 1 read that answered nil (if nil means that there was no value, add --nil absent).",
+      "No result in this history says anything about the object, so none could have been wrong.",
+      "Not judged: 1 read that returned nil (if nil means that there was no value, add --nil absent).",
     ]);
     expect(verdict(stale, "register", undefined, { nilReads: "absent" })).toBe("invalid");
   });
@@ -318,7 +318,7 @@ describe("the likely cause", () => {
     [
       "register",
       "0>write:7 0! 1>read 1<7",
-      /^process 0, "write 7" \(lines 1-2\) would explain that answer, but it is recorded as failed: .* record "info" instead\.$/,
+      /^process 0, "write 7" \(lines 1-2\) would explain that result, but it is recorded as failed: .* record "info" instead\.$/,
     ],
     ["fifo-queue", "0>enqueue:7 0! 1>dequeue 1<7", /is recorded as failed/],
     ["set", "0>add:7 0! 1>read 1<[7]", /is recorded as failed/],
@@ -326,7 +326,7 @@ describe("the likely cause", () => {
     [
       "register",
       '0>write:83 0<83 1>read 1<"83"',
-      /answers "83", but what was written is 83: one is a string, the other a number\. Record both in one type\.$/,
+      /returned "83", but the value written was 83: one is a string, the other a number\. Record both in one type\.$/,
     ],
     ["fifo-queue", '0>enqueue:83 0<83 1>dequeue 1<"83"', /Record both in one type/],
     [
@@ -341,7 +341,7 @@ describe("the likely cause", () => {
     // No single value shows what is missing.
     ["mutex", "0>acquire 0! 0>release 0<", /^process 0, "acquire" .* is recorded as failed/],
     ["counter", "0>add:3 0! 0>add:4 0<4 0>read 0<7", /^process 0, "add 3" .* is recorded as failed/],
-    ["register", "0>write:1 0<false 0>read 0<1", /^process 0, "write 1" .* but it answered false: it did not happen\.$/],
+    ["register", "0>write:1 0<false 0>read 0<1", /^process 0, "write 1" .* but it returned false: it did not happen\.$/],
     ["register", '0>write:"01" 0< 0>read 0<1', /one is a number, the other a string/],
     ["register", '0>write:"abc" 0< 0>read 0<"abc "', /they differ in white space only/],
     ["register", '0>write:"Abc" 0< 0>read 0<"abc"', /they differ only in letter case/],

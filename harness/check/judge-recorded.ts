@@ -27,7 +27,7 @@ export function judgeRecorded(
   if (order !== undefined && keepsProcessOrder(order)) return result;
   const { engine, steps } = result;
   const reason =
-    "undecided, because the recorded times are too coarse: several processes started their next operations at exactly the same time, and only some orders of these events explain the answers. Record finer times, or an index.";
+    "undecided, because the recorded times are too coarse: several processes started their next operations at exactly the same time, and only some orderings of these events explain the results. Record finer times, or an index.";
   return { verdict: "unknown", reason, engine, steps, operations: operations.length };
 }
 
@@ -38,7 +38,7 @@ function unansweredResult({ operations, failed, nilReads, refused }: RecordedHis
     ...(lost > 0 ? [`${countOf(lost, "operation")} that did not happen`] : []),
     ...(nilReads > 0 ? [`${countOf(nilReads, "read")} of nil, which may mean anything`] : []),
   ];
-  const reason = `the history shows nothing, because no operation was answered: it has ${parts.join(" and ")}.`;
+  const reason = `the history is inconclusive, because no operation got a response: it has ${parts.join(" and ")}.`;
   return { verdict: "unknown", reason, engine: "none", steps: 0, operations: 0 };
 }
 

@@ -159,7 +159,7 @@ describe("an invalid verdict", () => {
   it("is a sentence about the first operation that nothing explains", () => {
     const { reason } = checkLinearizable(stale, casRegister);
     expect(reason).toBe(
-      'process 0, "read -> 1" at positions [28, 36]: no order with the 1 overlapping operation leads to that answer' +
+      'process 0, "read -> 1" at positions [28, 36]: no ordering with the 1 overlapping operation produces that result' +
         " (the state then is 2 or 3).",
     );
   });
@@ -197,7 +197,7 @@ describe("independent keys", () => {
   it("are judged separately", () => {
     const history = [...on("x", "|write 1-|  |read 1-|", 0), ...on("y", "|read nil-|  |write 2-|", 5)];
     const result = checkLinearizable(history, keyValue);
-    expect(result.reason).toBe("4 operations on 2 keys: an order within real time explains every answer.");
+    expect(result.reason).toBe("4 operations on 2 keys: an ordering that respects real time explains every result.");
   });
 
   it("make the history invalid if one of them is", () => {
@@ -241,7 +241,7 @@ describe("any model will do", () => {
     };
     expect(checkLinearizable(increments([0, 1, 2]), counter).verdict).toBe("valid");
     const result = checkLinearizable(increments([0, 1, 1]), counter);
-    expect(result.reason).toContain('""add" -> 1" at positions [4, 5]: the operations before it do not lead to that answer');
+    expect(result.reason).toContain('""add" -> 1" at positions [4, 5]: the operations before it cannot produce that result');
   });
 
   it("one whose states are class instances, without a key", () => {
@@ -356,14 +356,14 @@ describe("a budget", () => {
     expect({ verdict, culprit, core }).toEqual({ verdict: "unknown", culprit: undefined, core: undefined });
     expect(reason).toMatch(/^undecided, because it took too many steps \(1\d\d\d steps\): /);
     expect(reason).toContain(
-      'no order that was tried explains process 99, "read -> 99" in [50.000 ms, 99.000 ms], which 7 crashed writes and 7 other operations overlap.',
+      'none of the orderings tried explains process 99, "read -> 99" in [50.000 ms, 99.000 ms], which 7 crashed writes and 7 other operations overlap.',
     );
   });
 
   it("can also limit configurations", () => {
     const { verdict, reason } = checkLinearizable(hard, bare, { configurations: 100 });
     expect(verdict).toBe("unknown");
-    expect(reason).toContain("it went through too many configurations");
+    expect(reason).toContain("it explored too many configurations");
   });
 
   it("that is not used up changes nothing", () => {

@@ -101,7 +101,7 @@ export function checkLinearizable<O extends Operation>(
   judge.release();
   if (found !== undefined) return found;
   const where = model.partition === undefined || (parts.size === 1 && parts.has("")) ? "" : ` on ${countOf(parts.size, "key")}`;
-  const reason = `${countOf(operations, "operation")}${where}: an order within real time explains every answer.`;
+  const reason = `${countOf(operations, "operation")}${where}: an ordering that respects real time explains every result.`;
   const witness = () => witnessOrder(parts.values(), model, judge.form, limits);
   return { verdict: "valid", reason, engine: judge.engine, steps: judge.steps, operations, witness };
 }
@@ -250,7 +250,7 @@ function describeUndecided(frontier: Frontier, part: readonly Operation[], model
   const where =
     stuck === undefined
       ? `${countOf(all.length, "crashed operation")} (of ${part.length} operations) may take effect at any later time`
-      : `no order that was tried explains ${formatOperation(stuck, model)}` +
+      : `none of the orderings tried explains ${formatOperation(stuck, model)}` +
         (others.length === 0 ? "" : `, which ${others.join(" and ")} ${crashed + returning === 2 ? "overlaps" : "overlap"}`);
   return `undecided, because ${frontier.exhausted} (${frontier.steps} steps): ${where}. Allow more time, memory or steps, or let fewer operations crash on one key.`;
 }

@@ -55,7 +55,7 @@ describe("a recorder of histories", () => {
     const read = history.invoke("anna", { f: "read" });
     expect(() => history.invoke("anna", { f: "read" })).toThrow('anna invokes "read" while its "read" is open');
     read.ok(null);
-    expect(() => read.fail()).toThrow('the "read" of anna has returned already');
+    expect(() => read.fail()).toThrow('the "read" of anna has already returned');
   });
 
   it("keeps a copy of what it is given, as plain data", () => {

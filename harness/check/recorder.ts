@@ -60,7 +60,7 @@ export class HistoryRecorder {
     const open = this.busy.get(client);
     if (open !== undefined) {
       throw new Error(
-        `${client} invokes "${asked.f}" while its "${open}" is open: a client has one open operation at most; give each concurrent operation its own client`,
+        `${client} invokes "${asked.f}" while its "${open}" is open: a client can have only one pending operation; give each concurrent operation its own client`,
       );
     }
     const process = this.processOf(client);
@@ -71,7 +71,7 @@ export class HistoryRecorder {
     this.busy.set(client, f);
     let over = false;
     const end = (type: "ok" | "fail" | "info", answer: unknown): void => {
-      if (over) throw new Error(`the "${f}" of ${client} has returned already: an operation ends once`);
+      if (over) throw new Error(`the "${f}" of ${client} has already returned; an operation can complete only once`);
       over = true;
       this.recorded.push({ ...line, type, value: answer });
       this.busy.delete(client);

@@ -32,11 +32,11 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
   const { nilReads, refused, faults, unusedFields, unreadLines, abandoned, noAnswers, order } = history;
   const left = [
     ...(nilReads > 0
-      ? [`${countOf(nilReads, "read")} that answered nil (if nil means that there was no value, add ${nilSwitch})`]
+      ? [`${countOf(nilReads, "read")} that returned nil (if nil means that there was no value, add ${nilSwitch})`]
       : []),
     ...(refused.length > 0
       ? [
-          `${countOf(refused.length, "operation")} that answered false, which a correct object never does here: treated as not having happened`,
+          `${countOf(refused.length, "operation")} that returned false, which a correct object never does here: treated as not having happened`,
         ]
       : []),
     ...(faults.length > 0 ? [countOf(faults.length, "event") + " of the nemesis"] : []),
@@ -47,7 +47,7 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
   ];
   return [
     ...(history.observations === 0 && isAnswered(history)
-      ? ["No answer in this history says anything about the object, so none could have been wrong."]
+      ? ["No result in this history says anything about the object, so none could have been wrong."]
       : []),
     ...(left.length > 0 ? [`Not judged: ${left.join("; ")}.`] : []),
     ...(abandoned > 0
@@ -56,7 +56,7 @@ export function remarks(history: RecordedHistory, nilSwitch: string): readonly s
         ]
       : []),
     ...[...noAnswers].map(
-      ([f, no]) => `The answers ${no === 0 ? "0 and 1" : 'null and "OK"'} to "${f}" were read as no and yes.`,
+      ([f, no]) => `The results ${no === 0 ? "0 and 1" : 'null and "OK"'} of "${f}" were interpreted as false and true.`,
     ),
     ...(order.differs
       ? [`Events are ordered by the ${order.by === "index" ? "index" : "recorded times"}; the lines are in a different order.`]

@@ -88,7 +88,10 @@ describe("--timeout", () => {
   const check = (model: string) => type(folder, "check", "read.jsonl", "--model", model, "--timeout", "1ms");
 
   it("ends a model that never returns", async () => {
-    expect(await check("./endless-step.js")).toMatchObject({ status: 3, out: expect.stringContaining("--timeout ended before") });
+    expect(await check("./endless-step.js")).toMatchObject({
+      status: 3,
+      out: expect.stringContaining("--timeout expired before"),
+    });
   });
 
   it("ends the explanation, and keeps the verdict", async () => {
@@ -108,7 +111,7 @@ describe("what is printed", () => {
     expect(out.split("\n").filter((line) => /^\s*::/.test(line))).toEqual([expect.stringMatching(/^::error file=noisy\.yaml/)]);
     expect([out.includes("##["), out.includes("\u001b")]).toEqual([false, false]);
     const report = join(folder, "reports", "noisy-1");
-    expect(readFileSync(join(report, "run.log"), "utf8")).toContain("x... (48000 more characters are cut)");
+    expect(readFileSync(join(report, "run.log"), "utf8")).toContain("x... (48000 more characters truncated)");
     expect(statSync(join(report, "trace.jsonl")).size).toBeLessThan(500_000);
   });
 });

@@ -170,7 +170,7 @@ function scenariosNear(folder: string): string[] {
 export function requireRepeating({ live, file }: Scenario, what: string): void {
   if (live !== true) return;
   throw new UsageError(
-    `${file}: ${what} needs runs that repeat, and those of real processes do not; use \`seedquake run\` or \`replay --live\``,
+    `${file}: ${what} needs deterministic runs, and real processes are not deterministic; use \`seedquake run\` or \`replay --live\``,
     "selection",
   );
 }

@@ -81,7 +81,7 @@ describe("clocks", () => {
       {
         path: ["by"],
         code: "either-or",
-        message: '"by" goes with a target; here every node has its own amount, remove one of the two',
+        message: '"by" applies only to a target, and here each node has its own amount; remove one of the two',
       },
       { path: ["clock-offset", "n1"], code: "wrong-range", message: "the range 1s..-1s is reversed; did you mean -1s..1s?" },
     ]);
@@ -103,7 +103,7 @@ describe("links of a target", () => {
       {
         path: ["direction"],
         code: "does-not-go-together",
-        message: '"direction" goes with a target, not with written links; remove it',
+        message: '"direction" applies only to a target, not to a list of links; remove it',
       },
     ]);
   });

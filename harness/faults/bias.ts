@@ -20,7 +20,7 @@ export const bias = linkFault<"bias", Options, { readonly toward: Toward }>({
     toward: z
       .enum(["late", "early", "either"], { error: "expected late, early or either" })
       .describe(
-        "late: they take as long as the slowest sixteenth of all messages (default); early: they are among the fastest half; either: each message is late or early",
+        "late: their delay is in the slowest sixteenth of the latency distribution (default); early: it is in the fastest half; either: each message is late or early",
       )
       .optional(),
   },

@@ -25,7 +25,7 @@ export const bitRot = nodeFault<"bit-rot", Options, Rot>({
     record: z
       .string({ error: "expected the name of a record or log, such as ballot" })
       .min(1, { error: "expected the name of a record or log, such as ballot" })
-      .describe("in which record or log (default: one drawn from what is durable)")
+      .describe("in which record or log (default: a random durable one)")
       .meta({ examples: ["ballot", "log"] })
       .optional(),
     beyond,

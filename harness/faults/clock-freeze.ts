@@ -33,7 +33,7 @@ const schema = z.strictObject({
     .describe(`whose clocks stop: ${targetDoc}; or a map from nodes to clocks, as in { n1: wall, n2: both }`)
     .meta({ examples: ["any", "all", "leader"] }),
   clock: clocks
-    .describe("wall: ctx.now(); stop-watch: ctx.elapsed(), and no timer fires; both (default: drawn for each node)")
+    .describe("wall: ctx.now(); stop-watch: ctx.elapsed(), and no timer fires; both (default: chosen at random for each node)")
     .optional(),
 });
 
@@ -104,7 +104,7 @@ function byNode(value: Readonly<Record<NodeId, Clocks>>, clock: Clocks | undefin
     {
       path: ["clock"],
       code: "either-or",
-      message: '"clock" goes with a target; here every node has its own, remove one of the two',
+      message: '"clock" applies only to a target, and here each node has its own clock; remove one of the two',
     },
   ];
 }

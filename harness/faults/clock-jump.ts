@@ -24,7 +24,7 @@ export const clockJump = skewFault({
   between: z
     .enum(["handlers", "readings"], { error: "expected handlers or readings" })
     .describe(
-      "where the jump falls. handlers (default): at once; readings: between two readings of the clock in one of the next handlers",
+      "when the jump happens. handlers (default): at once; readings: between two readings of the clock in one of the next handlers",
     )
     .optional(),
   act: (world, id, node, us, between) => world.jumpClock(id, node, us, between),

@@ -137,7 +137,7 @@ describe("a crash between effects", () => {
   test("rejects two places, and an unknown kind of handler", () => {
     const both = { crash: "n1", between: "sends", cut: { handler: "start", after: 1 } };
     expect(crash.check(both, cluster).map((problem) => problem.message)).toEqual([
-      '"between" and "cut" both say where the crash falls; remove one of them',
+      '"between" and "cut" both specify when the crash happens; remove one of them',
     ]);
     const wrong = crash.schema.safeParse({ crash: "n1", cut: { handler: "AppendEntries", after: 1 } });
     expect(wrong.error?.issues[0]?.message).toContain("expected start, request, answer");

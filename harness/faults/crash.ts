@@ -15,9 +15,7 @@ import { patienceUs } from "./target.ts";
 
 const options = {
   "back-after": durations
-    .describe(
-      "how long it is down; another word for `for` (default: a random time from 5ms to 3s, short ones as often as long ones)",
-    )
+    .describe("how long it is down; an alias of `for` (default: a random time from 5ms to 3s, short ones as often as long ones)")
     .optional(),
   disk: z
     .enum(["keep", "wipe"], { error: "expected keep or wipe" })
@@ -27,14 +25,14 @@ const options = {
     .optional(),
   spread: durations
     .describe(
-      "several nodes crash at random moments within this time, or within one drawn from this range (default: all at once)",
+      "several nodes crash at random moments within this time, or within a random time from this range (default: all at once)",
     )
     .optional(),
   beyond,
   between: z
     .enum(["handlers", "any", "effects", "persists", "sends"], { error: "expected handlers, any, effects, persists or sends" })
     .describe(
-      "where the crash falls. handlers: at once, between two handlers; effects: in the middle of the next handler that has two effects; persists: in the next one that writes to its disk; sends: in the next one that sends; any: like effects, but if no such handler runs within 100ms, the node crashes then. The default is handlers if the item names a moment, and otherwise a random choice of handlers or any",
+      "when the crash happens. handlers: at once, between two handlers; effects: in the middle of the next handler that has two effects; persists: in the next one that writes to its disk; sends: in the next one that sends; any: like effects, but if no such handler runs within 100ms, the node crashes then. The default is handlers if the item names a moment, and otherwise a random choice of handlers or any",
     )
     .optional(),
   cut: z
@@ -179,12 +177,16 @@ function check(item: Options, cluster: Parameters<typeof checkTolerated>[2]): re
   const problems: Problem[] = [...checkUs(item["back-after"], "back-after"), ...checkUs(item.spread, "spread")];
   if (item.disk === "wipe") problems.push(...checkTolerated("wiped", item, cluster, ["disk"]));
   else if (item.beyond !== undefined)
-    problems.push({ path: ["beyond"], code: "does-not-go-together", message: '"beyond" goes with disk: wipe; remove it' });
+    problems.push({
+      path: ["beyond"],
+      code: "does-not-go-together",
+      message: '"beyond" applies only with disk: wipe; remove it',
+    });
   if (item.between !== undefined && item.cut !== undefined) {
     problems.push({
       path: ["between"],
       code: "either-or",
-      message: '"between" and "cut" both say where the crash falls; remove one of them',
+      message: '"between" and "cut" both specify when the crash happens; remove one of them',
     });
   }
   return problems;

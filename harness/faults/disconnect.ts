@@ -22,7 +22,7 @@ const schema = z.strictObject({
   heard: z
     .enum(["both", "one", "none"], { error: "expected both, one or none" })
     .describe(
-      "who notices at once. both (default): both ends; one: the end that is named first, or the target; none: neither. An end that does not notice learns it after the stream's time-out, and what it sends until then is lost",
+      "who notices at once. both (default): both ends; one: the end that is named first, or the target; none: neither. An end that does not notice finds out after the stream's timeout, and what it sends until then is lost",
     )
     .optional(),
 });
@@ -34,7 +34,7 @@ const easier: Readonly<Record<Heard, readonly Heard[]>> = { both: [], one: ["bot
 
 export const disconnect: Fault<Item, Disconnect> = {
   word: "disconnect",
-  doc: "A connection breaks, and the data in transit is lost. Streams of a protocol reconnect by themselves; an app does what its code says.",
+  doc: "A connection breaks, and the data in transit is lost. Streams of a protocol reconnect by themselves; an app must reconnect in its own code.",
   effect: "a connection broke, or something was sent over one that was broken",
   lasts: "moment",
   traits: { isolatesNode: true },

@@ -232,11 +232,11 @@ test("a fault that the protocol does not tolerate is rejected without beyond: tr
   };
   for (const item of [{ "lost-sync": "n1" }, { "old-disk": "n1" }, { "bit-rot": "n1" }, { crash: "n1", disk: "wipe" }]) {
     expect(problems(item)).toEqual([
-      expect.stringMatching(/^this protocol states that it tolerates no server .* write "beyond: true"/),
+      expect.stringMatching(/^this protocol states that it tolerates no server .* add "beyond: true"/),
     ]);
     expect(problems({ ...item, beyond: true })).toEqual([]);
     expect(problems(item, { wiped: 1 })).toEqual([]);
   }
   expect(problems({ "torn-write": "n1" })).toEqual([]);
-  expect(problems({ crash: "n1", beyond: true })).toEqual(['"beyond" goes with disk: wipe; remove it']);
+  expect(problems({ crash: "n1", beyond: true })).toEqual(['"beyond" applies only with disk: wipe; remove it']);
 });

@@ -9,7 +9,7 @@ import type { Cluster, Problem } from "./fault.ts";
 export const beyond = z
   .boolean({ error: "expected true or false" })
   .describe(
-    "true: strikes more servers than the protocol claims to tolerate, and the report says so; false (default): strikes at most that many",
+    "true: may affect more servers than the protocol claims to tolerate, and the report says so; false (default): affects at most that many",
   )
   .optional();
 
@@ -38,7 +38,7 @@ export function checkTolerated(
     {
       path,
       code: "beyond-claims",
-      message: `this protocol states that it tolerates no server ${whom[how]}, so this would never happen; write "beyond: true" beside it, or remove it`,
+      message: `this protocol states that it tolerates no server ${whom[how]}, so this would never happen; add "beyond: true" to the fault, or remove it`,
     },
   ];
 }

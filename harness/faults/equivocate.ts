@@ -25,7 +25,7 @@ export const equivocate = lyingFault<"equivocate", Options, Equivocate>({
   options: {
     to: z
       .union([z.string(), z.array(z.string()).min(1)], { error: "expected a server such as n2, or a list of servers" })
-      .describe("who receives the changed message: a server or a list (default: drawn)")
+      .describe("who receives the changed message: a server or a list (default: chosen at random)")
       .meta({ examples: ["n2", ["n2", "n4"]] })
       .optional(),
     ...fieldOption,

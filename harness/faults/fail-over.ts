@@ -5,7 +5,7 @@ import { nodeFault, onEach } from "./node-fault.ts";
 
 export const failOver = nodeFault({
   word: "fail-over",
-  doc: "The primary of an app's database dies, and after `for` (default: 100ms..1s) its replica answers under the same name. What the replica had not received is lost.",
+  doc: "The primary of an app's database dies, and after `for` (default: 100ms..1s) its replica takes over under the same host name. What the replica had not received is lost.",
   effect: "a primary that was running died",
   whose: "whose primary dies",
   examples: ["db", "cache"],

@@ -17,8 +17,8 @@ interface Options {
 
 export const gone = nodeFault<"gone", Options, Beyond & { readonly how: Way }>({
   word: "gone",
-  doc: "A server dies or is cut off for good, also after the heal. The others must answer every client without it.",
-  effect: "a server that was up went down for good, or a message to or from it was lost",
+  doc: "A server dies or is cut off permanently, even after the heal. The others must serve every client without it.",
+  effect: "a server that was up went down permanently, or a message to or from it was lost",
   lasts: "moment",
   traits: { keepsSchedule: true, removesNodes: true },
   whose: "who stays away",
@@ -26,7 +26,7 @@ export const gone = nodeFault<"gone", Options, Beyond & { readonly how: Way }>({
   options: {
     how: z
       .enum(ways, { error: "expected down or cut-off" })
-      .describe("down: it is dead; cut-off: it runs, but is disconnected from all others (default: drawn)")
+      .describe("down: it is dead; cut-off: it runs, but is disconnected from all others (default: chosen at random)")
       .optional(),
     beyond,
   },

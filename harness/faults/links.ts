@@ -115,7 +115,7 @@ export function checkLinks(value: Target, item: LinkItem, cluster: Cluster, word
     problems.push({
       path: [option],
       code: "does-not-go-together",
-      message: `"${option}" goes with a target, not with written links; remove it`,
+      message: `"${option}" applies only to a target, not to a list of links; remove it`,
     });
   }
   return problems;

@@ -16,7 +16,7 @@ type Loss = { readonly ppm: number };
 
 export const loss = linkFault<"loss", Options, Loss>({
   word: "loss",
-  doc: "Some messages are lost, in addition to the network's own loss. Streams send them again, so they arrive late.",
+  doc: "Some messages are lost, in addition to the network's own loss. Streams retransmit them, so they arrive late.",
   effect: "a message was lost that would have arrived without it",
   whose: "whose messages are lost",
   options: {

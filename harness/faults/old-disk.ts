@@ -28,7 +28,7 @@ export const oldDisk = nodeFault<"old-disk", Options, OldDisk>({
   examples: ["any", "leader"],
   options: {
     age: durations.describe(`how old the copy is (default ${usual})`).optional(),
-    "back-after": durations.describe("how long the node is down; another word for `for` (default: like a crash)").optional(),
+    "back-after": durations.describe("how long the node is down; an alias of `for` (default: like a crash)").optional(),
     beyond,
   },
   usualForUs: (item) => downTimes(item["back-after"]),

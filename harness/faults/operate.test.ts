@@ -36,7 +36,7 @@ test("an order is one of the protocol's, for a server", () => {
     ].join("\n")}\n`,
   ).toMatchInlineSnapshot(`
     "
-    operate: there are several orders; say which under "order": any, or one of add-server, hand-over
+    operate: there are several orders; choose one under "order": any, or one of add-server, hand-over
     order: this protocol has no order "add-sever"; did you mean "add-server"?
     order: this protocol has no order "dance"; expected one of add-server, hand-over
     order: this protocol has no order "hand-ovr"; did you mean "hand-over"?

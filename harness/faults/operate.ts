@@ -16,7 +16,7 @@ const anyOrder = "any";
 
 export const operate = nodeFault<"operate", Options, { readonly order: string }>({
   word: "operate",
-  doc: "The operator gives a node an order of its protocol, such as to add a server.",
+  doc: "An operator sends a node one of the protocol's admin commands (its `orders`), such as adding a server.",
   effect: "a node that was up got the order",
   lasts: "moment",
   traits: { keepsSchedule: true },
@@ -27,7 +27,9 @@ export const operate = nodeFault<"operate", Options, { readonly order: string }>
       .union([z.string(), z.array(z.string()).min(1)], {
         error: "expected the name of an order, such as add-server, any, or a list of orders",
       })
-      .describe("one of the protocol's orders, `any`, or a list, of which one is drawn each time (default: the only one)")
+      .describe(
+        "one of the protocol's orders, `any`, or a list, from which one is chosen at random each time (default: the only one)",
+      )
       .meta({ examples: ["add-server", "any", ["add-server", "remove-server"]] })
       .optional(),
   },
@@ -52,7 +54,7 @@ function checkOrder(order: Options["order"], { orders = [] }: Cluster): readonly
   }
   if (order === undefined) {
     if (orders.length === 1) return [];
-    const message = `there are several orders; say which under "order": any, or one of ${orders.join(", ")}`;
+    const message = `there are several orders; choose one under "order": any, or one of ${orders.join(", ")}`;
     return [{ path: ["operate"], code: "orders", message }];
   }
   const resolved = resolveOrders(order, orders);

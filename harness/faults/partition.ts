@@ -165,7 +165,7 @@ function checkOptions(item: Item): readonly Problem[] {
       ? rejectOption("direction", `needs two groups, and there are ${count}; write links such as n1 -> n2 instead`)
       : []),
     ...(["with", "against"] as const).flatMap((option) =>
-      rejectOption(option, "goes with a target; write the client into its group instead"),
+      rejectOption(option, "applies only to a target; put the client into its group instead"),
     ),
   ];
 }

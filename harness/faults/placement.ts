@@ -26,11 +26,11 @@ export const placementOptions = {
   clients: z
     .enum(["keep", "split"], { error: "expected keep or split" })
     .describe(
-      "keep: clients reach all sides (default, except with an app); split: each client is put on a drawn side, and reaches only that",
+      "keep: clients reach all sides (default, except with an app); split: each client is put on a random side, and reaches only that",
     )
     .optional(),
   with: clientNames
-    .describe("clients on the first side, which reach only that side: a name, a list, or `one client` (a drawn one)")
+    .describe("clients on the first side, which reach only that side: a name, a list, or `one client` (chosen at random)")
     .optional(),
   against: clientNames.describe("clients on the other side, which reach only that side: a name or a list").optional(),
 };

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { z } from "zod";
 import type { Problem } from "./fault.ts";
 
-const error = "expected messages a second such as 50/s, or a range such as 20/s..200/s";
+const error = "expected messages per second such as 50/s, or a range such as 20/s..200/s";
 
 export const perSecond = z
   .string({ error })

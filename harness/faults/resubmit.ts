@@ -24,14 +24,14 @@ export const resubmit = nodeFault<"resubmit", Options, { readonly which: Which }
   target: z
     .union([z.string(), z.int().min(1), z.array(z.string()).min(1)], { error: expected })
     .describe(
-      "whose request: a client's name, any or one client (a drawn one), all, a selector, a count of clients, or a list of clients",
+      "whose request: a client's name, any or one client (chosen at random), all, a selector, a count of clients, or a list of clients",
     )
     .meta({ examples: ["any", "all", "c1"] }),
   options: {
     which: z
       .enum(["open", "answered", "any"], { error: "expected open, answered or any" })
       .describe(
-        "open: the request in progress; answered: the last one that was answered or abandoned; any: open, if there is one, else answered (default)",
+        "open: the request in progress; answered: the last one that got a response or timed out; any: open, if there is one, else answered (default)",
       )
       .optional(),
   },

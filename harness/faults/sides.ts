@@ -86,7 +86,7 @@ function sidesFromGroups(groups: Groups, cluster: Cluster): fc.Arbitrary<Sides> 
 function sidesFromZones({ zones = {} }: Cluster): fc.Arbitrary<Sides> | string {
   const groups = Object.values(zones);
   if (groups.length >= 2) return fc.constant({ groups });
-  return 'this cluster has fewer than two zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }"';
+  return 'this cluster has fewer than two zones; add them next to "nodes", as in "zones: { a: [n1, n2], b: [n3] }"';
 }
 
 function sidesFromShape(

@@ -69,7 +69,9 @@ export type SkewItem<W extends string> = { readonly by?: string | undefined; rea
 /** A fault of clocks. */
 export function skewFault<const W extends string>(kind: SkewKind<W>): Fault<SkewItem<W>, Skew> {
   const { word, doc, effect, lasts, usual, amount, traits } = kind;
-  const by = amount.describe(`${kind.howMuch}, or a range from which each node draws its own (default ${usual})`).optional();
+  const by = amount
+    .describe(`${kind.howMuch}, or a range from which each node gets a random value (default ${usual})`)
+    .optional();
   return {
     word,
     doc,
@@ -121,7 +123,7 @@ function checkSkew(amounts: Amounts, value: SkewTarget, by: string | undefined, 
     problems.push({
       path: ["by"],
       code: "either-or",
-      message: '"by" goes with a target; here every node has its own amount, remove one of the two',
+      message: '"by" applies only to a target, and here each node has its own amount; remove one of the two',
     });
   return [
     ...problems,

@@ -20,7 +20,7 @@ type Lane = { readonly ppm: number; readonly extraUs: number };
 export const slowLane = linkFault<"slow-lane", Options, Lane>({
   word: "slow-lane",
   doc: "Some messages arrive much later than those sent after them. On streams the later ones wait.",
-  effect: "a message took the slow lane",
+  effect: "a message was delayed behind later ones",
   traits: { delaysMessages: true },
   whose: "whose messages may be late",
   options: {

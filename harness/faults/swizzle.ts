@@ -31,7 +31,7 @@ export const swizzle = nodeFault<"swizzle", Options, Release>({
     release: z
       .array(z.string())
       .min(1)
-      .describe("the nodes in the order in which they are reconnected (default: drawn)")
+      .describe("the nodes in the order in which they are reconnected (default: chosen at random)")
       .optional(),
   },
   usualForUs: () => fc.integer(usualUs),
@@ -110,7 +110,7 @@ function linksOf(world: FaultTarget, node: NodeId): readonly Link[] {
 
 function findReleaseProblem(release: readonly NodeId[], value: Target, cluster: Cluster): string | undefined {
   if (!Array.isArray(value))
-    return '"release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or remove it';
+    return '"release" applies only to a list of nodes, whose order it changes; write the nodes under swizzle, or remove it';
   const bad = findNameProblem(release, cluster);
   if (bad !== undefined) return bad;
   if (release.length === value.length && value.every((node) => release.includes(node))) return undefined;

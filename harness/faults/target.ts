@@ -46,7 +46,7 @@ const expected =
 export const target = z.union([z.string(), z.int().min(1), z.array(z.string()).min(1)], { error: expected });
 
 export const targetDoc =
-  "a node's name, a role (one node of it), a zone (all of it), zone (a drawn one), a selector of the protocol (leader), any (one server), minority, majority, all, one client, " +
+  "a node's name, a role (one node of it), a zone (all of it), zone (chosen at random), a selector of the protocol (leader), any (one server), minority, majority, all, one client, " +
   "a count of servers, or a list of nodes";
 
 /** Resolves a target in this cluster, or returns an error message. `also`: other words that the fault accepts. */
@@ -80,7 +80,7 @@ export function parseTarget(value: Target, cluster: Cluster, also: readonly stri
     case "zone": {
       const wholes = Object.values(zones);
       if (wholes.length === 0)
-        return 'this cluster has no zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }"';
+        return 'this cluster has no zones; add them next to "nodes", as in "zones: { a: [n1, n2], b: [n3] }"';
       const sizes = wholes.map((zone) => zone.length);
       return { pool: wholes.flat(), min: Math.min(...sizes), max: Math.max(...sizes), wholes };
     }
@@ -101,7 +101,7 @@ export function checkServers(value: Target, cluster: Cluster, word: string, why:
   const choice = parseTarget(value, cluster);
   if (typeof choice === "string") return [{ path: [word], code: "unknown-name", message: choice }];
   if ("pool" in choice && choice.pool.includes(cluster.monitor!))
-    return [{ path: [word], code: "client-or-server", message: `${cluster.monitor} is no server, and ${why}; name a server` }];
+    return [{ path: [word], code: "client-or-server", message: `${cluster.monitor} is not a server, and ${why}; name a server` }];
   const client = "pool" in choice ? choice.pool.find((node) => cluster.clients.includes(node)) : undefined;
   return client === undefined
     ? []

@@ -35,7 +35,7 @@ export const terminate = nodeFault<"terminate", Options, { readonly graceUs: num
   options: {
     grace,
     "back-after": durations
-      .describe("how long it is down once it has ended; another word for `for` (default: a random time from 5ms to 3s)")
+      .describe("how long it is down once it has ended; an alias of `for` (default: a random time from 5ms to 3s)")
       .optional(),
   },
   usualForUs: (item) => downTimes(item["back-after"]),

@@ -112,7 +112,7 @@ it("names the rules that a run proves nothing about, and the blind spot", () => 
   const { verdict, alerts } = runOnce(prepared(rules.join(), "alerts: { others: silent }", outage), 1);
   expect(verdict).toBe("valid");
   expect(alerts!.alerts.map(([, { why }]) => why)).toEqual([
-    "it looks back and waits for 5m, and the run is too short for that",
+    "its lookback window and pending period add up to 5m, which is longer than the run",
     "the series request_total never existed (did you mean requests_total?)",
     'a series up{job="etcd"} never existed (its job is server; "scrape" can name another)',
     "it reads memory_bytes, and CPU and memory are not simulated",

@@ -28,7 +28,7 @@ describe("a goal", () => {
   it("that no run reaches makes a campaign inconclusive", () => {
     expect(campaign(`${calm}${reach}`)).toMatchObject({
       verdict: "inconclusive",
-      reason: '5 runs never reached the goal "second leader elected", which the scenario is to reach',
+      reason: '5 runs never reached the goal "second leader elected", which the scenario lists under "reach"',
     });
     expect(campaign(`${cut}${reach}`).verdict).toBe("as expected");
   });

@@ -106,7 +106,7 @@ test("spares are listed by name in an explicit scenario, and are described", () 
   expect(load(text).servers).toEqual(scenario.servers);
   const [first] = load(and("paxos", "spare: 1")).servers.slice(-1);
   expect(first).toEqual({ id: "n4", role: "server", spare: true });
-  expect(why(scenario, catalogue)).toMatch(/^1 proposer and 2 acceptors, with 2 spares beside them, run group\./);
+  expect(why(scenario, catalogue)).toMatch(/^1 proposer and 2 acceptors, with 2 spares in addition, run group\./);
 });
 
 test("the role that clients send requests to", () => {

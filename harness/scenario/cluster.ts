@@ -56,7 +56,7 @@ function serversOfRole(
   const fewest = typeof asked === "string" ? endsOf(asked)[0] : length;
   if (fewest > length) report(path, "wrong-range", `the range ${asked} is reversed; did you mean ${length}..${fewest}?`);
   else if (fewest < length && file.format !== undefined)
-    report(path, "explicit", `an explicit scenario draws nothing, found the range ${asked}; write one number`);
+    report(path, "explicit", `an explicit scenario cannot have random values, found the range ${asked}; write one number`);
   const max = Math.min(role.max ?? most, most);
   const what = (number: number): string => (alone ? countOf(number, "node") : countOf(number, role.name));
   if (fewest < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${fewest}`);
@@ -198,7 +198,7 @@ export function compilePolicy(file: ScenarioFile, protocol: Protocol, members: S
     report(
       ["clients", "impatient"],
       "does-not-go-together",
-      `${protocol.name} brings its own clients; remove the key, or shorten "timeout"`,
+      `${protocol.name} has its own clients; remove the key, or shorten "timeout"`,
       "key",
     );
   // The operations after the heal must have a chance to be answered.
@@ -220,7 +220,7 @@ function clientPolicy(file: ScenarioFile, own: ClientPolicy, report: Report): Cl
     report(
       ["clients", "try"],
       "wrong-range",
-      `one try cannot take longer than ${limit}, found ${tried}; shorten "try", or lengthen "timeout"`,
+      `one attempt cannot take longer than ${limit}, found ${tried}; shorten "try", or lengthen "timeout"`,
     );
   }
   const whom = role === undefined ? {} : { role };

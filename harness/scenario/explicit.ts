@@ -73,7 +73,7 @@ export function readPlan(file: ScenarioFile, raw: unknown, scenario: Scenario, c
       report(
         ["faults", i],
         "explicit",
-        `an explicit scenario draws nothing, and this fault has several possible targets; write one of them, such as ${one}`,
+        `an explicit scenario cannot have random values, and this fault has several possible targets; write one of them, such as ${one}`,
       );
     }
     const { when } = item;

@@ -23,7 +23,7 @@ export const nodes = doc(
   z.union([count, sizes, names, z.record(z.string(), z.union([z.int().min(0), sizes, names], { error: someServers }))], {
     error: someServers,
   }),
-  "The number of servers, or for a protocol with several roles the number of each. From a range, each run draws its own. An explicit scenario may list names instead.",
+  "The number of servers, or for a protocol with several roles the number of each. With a range, each run picks a random number from it. An explicit scenario may list names instead.",
   5,
   "3..5",
   { coordinator: 1, participant: 3 },
@@ -33,7 +33,7 @@ export const spare = doc(
   z.union([count, names, z.record(z.string(), z.union([count, names]))], {
     error: "expected a number of spares such as 2, or a number for each role such as { acceptor: 2 }",
   }),
-  "The number of extra servers that run beside the members and can join them, for protocols that support this. They are numbered after the members. Faults treat them like all servers: any, minority, halves and so on include them.",
+  "The number of extra servers that run alongside the members and can join them, for protocols that support this. They are numbered after the members. Faults treat them like all servers: any, minority, halves and so on include them.",
   2,
 );
 
@@ -48,24 +48,25 @@ const clientKeys = z.strictObject({
   names: doc(names, "The names of the clients instead of their number; only in an explicit scenario.", ["c1", "c3"]).optional(),
   target: doc(
     z.enum(["any", "sticky", "leader"]),
-    "Which server a client sends its requests to: any of them, the same one until it fails (sticky), or the last one that answered (leader).",
+    "Which server a client sends its requests to: any of them, the same one until it fails (sticky), or the last one that responded (leader).",
   ).optional(),
   role: doc(
     z.string(),
     "The role that clients send their requests to (default: the protocol's choice).",
     "coordinator",
   ).optional(),
-  try: doc(duration, "How long a client waits for an answer before it tries again.", "300ms").optional(),
-  timeout: doc(duration, "After this time a client gives up. The outcome of its operation is then unknown.", "1500ms").optional(),
+  try: doc(duration, "The timeout of one attempt: how long a client waits for a response before it retries.", "300ms").optional(),
+  timeout: doc(
+    duration,
+    "The timeout of a whole operation, including retries. After it, the outcome of the operation is unknown.",
+    "1500ms",
+  ).optional(),
   impatient: doc(
     share,
-    "The share of operations that a client gives up at a random time within its first try. Its next operation may then overtake them (default: 0%).",
+    "The share of operations that a client abandons at a random time during its first attempt. Its next operation may then overtake them (default: 0%).",
     "10%",
   ).optional(),
-  retry: doc(
-    z.boolean(),
-    "Whether a client sends the request again, with the same request id, after a try without an answer.",
-  ).optional(),
+  retry: doc(z.boolean(), "Whether a client retries, with the same request id, after an attempt times out.").optional(),
 });
 
 export const clients = doc(
@@ -112,7 +113,7 @@ const conditions = z.strictObject({
   latency: latency.optional(),
   loss: doc(
     share,
-    "The share of messages that are lost (default: 0%). On streams they are sent again and arrive late.",
+    "The share of messages that are lost (default: 0%). On streams they are retransmitted and arrive late.",
     "1%",
   ).optional(),
   duplicate: doc(
@@ -188,7 +189,7 @@ export const planned = doc(
     id: doc(z.string(), "The operation's id in reports. It must be unique in the file.", "o17"),
     client: doc(z.string(), "The client that invokes it.", "c1"),
     at: doc(duration, "The earliest time of the invocation.", "812.345ms"),
-    f: doc(z.string(), "The name of the operation. Its other fields are written beside this key.", "write").optional(),
+    f: doc(z.string(), "The name of the operation. Its other fields are written next to this key.", "write").optional(),
     op: doc(
       z.looseObject({ f: z.string() }),
       "The whole operation, when one of its fields is named id, client, at or op.",

@@ -65,11 +65,11 @@ describe("invariants in a scenario", () => {
   it.each([
     [
       "{ before: appended, always: applied, per: index }",
-      /^n\d stated "appended" .* when no node had stated "applied" with the same index\.$/,
+      /^n\d recorded "appended" .* when no node had recorded "applied" with the same index\.$/,
     ],
     [
       "{ before: appended, always: leader, per: term, by: majority }",
-      /^n\d stated "appended" .* when no majority had stated "leader" with the same term; last, n\d stated "leader" \{ term: \d \} at \d+ ms\.$/,
+      /^n\d recorded "appended" .* when no majority had recorded "leader" with the same term; last, n\d recorded "leader" \{ term: \d \} at \d+ ms\.$/,
     ],
   ])("%s tells what had not happened yet", (entry, sentence) => {
     expect(runOnce(prepare(raft(entry), catalogue), 1).violation?.sentence).toMatch(sentence);
@@ -116,7 +116,7 @@ invariants: [{ before: shipped, always: paid, per: [node, order] }]`;
     ["{ never: a, per: b }", "never takes only name, found per"],
     ["{ after: a }", "expected the fact that must follow"],
     ["{ before: a }", "expected the fact that must come earlier"],
-    ["{ before: a, always: b, per: node, by: majority }", "one node is no majority"],
+    ["{ before: a, always: b, per: node, by: majority }", "a single node cannot form a majority"],
     ["{ agree: a.b, per: b }", "always holds"],
     ["{ never: a }, { never: a }", 'another check is also called "never a"'],
     ["{ at-most-on: a }", 'did you mean "at-most-one"'],

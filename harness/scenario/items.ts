@@ -211,7 +211,7 @@ function compileTimes(
       report(
         [...path, "every"],
         "explicit",
-        'an explicit scenario draws nothing; write one item for each occurrence, with its own "at"',
+        'an explicit scenario cannot have random values; write one item for each occurrence, with its own "at"',
         "key",
       );
     }
@@ -264,11 +264,15 @@ function compileTrigger(read: ReadItem, cluster: Cluster, explicit: boolean, rep
   const path = [...read.path, place];
   if (written !== everyEffect) return { moment: compileMoment(place, written, path, cluster, explicit, report) };
   if (explicit)
-    report(path, "explicit", "an explicit scenario draws nothing; write which effect it is, such as { effect: any, nth: 3 }");
+    report(
+      path,
+      "explicit",
+      "an explicit scenario cannot have random values; write which effect it is, such as { effect: any, nth: 3 }",
+    );
   return { enumerate: { place: place === "before" ? "before" : "after" } };
 }
 
 function requireSingleValue({ minUs, maxUs }: RangeUs, path: Path, report: Report): void {
   if (minUs !== maxUs)
-    report(path, "explicit", `an explicit scenario draws nothing; write one duration such as ${formatUs(minUs)}`);
+    report(path, "explicit", `an explicit scenario cannot have random values; write one duration such as ${formatUs(minUs)}`);
 }

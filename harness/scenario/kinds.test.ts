@@ -287,7 +287,7 @@ test("every key of a file", () => {
       2:1: spare: commit has a fixed membership and takes no spares; remove the key.
     clients
       3:10: clients: expected a whole number of at least 1, found the number 0.
-      3:17: clients.try: one try cannot take longer than the whole operation, 1s, found 2s; shorten "try", or lengthen "timeout".
+      3:17: clients.try: one attempt cannot take longer than the whole operation, 1s, found 2s; shorten "try", or lengthen "timeout".
       3:20: clients.target: expected one of any, sticky, leader, found the text "nobody".
       3:18: clients.role: all has no role "sever"; did you mean "server"?
     zones
@@ -295,8 +295,8 @@ test("every key of a file", () => {
       3:27: zones.b[0]: n2 is also in the zone a; remove it from one of them.
       3:10: zones.leader: "leader" is already a node, a role or a target of faults; give the zone another name.
       3:13: zones.a: expected a list, found the text "n1".
-      3:19: faults[0].crash: this cluster has no zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }".
-      4:23: faults[0].partition: this cluster has fewer than two zones; write them beside its nodes, as in "zones: { a: [n1, n2], b: [n3] }".
+      3:19: faults[0].crash: this cluster has no zones; add them next to "nodes", as in "zones: { a: [n1, n2], b: [n3] }".
+      4:23: faults[0].partition: this cluster has fewer than two zones; add them next to "nodes", as in "zones: { a: [n1, n2], b: [n3] }".
     workload
       2:11: workload: the workload key-value has no settings; write { key-value: { operations: 60, within: 10s } }.
       2:13: workload.key-valu: unknown key; did you mean "key-value"?
@@ -348,7 +348,7 @@ test("every key of a file", () => {
       3:10: require: expected a map such as { answered: 80% }, found the text "80%".
       3:22: require.answered: expected a percentage such as 20% (0% to 100%), found the text "180%".
     observe
-      3:42: observe.scrape.timeout: expected at most the time between two scrapes, found 2s.
+      3:42: observe.scrape.timeout: expected at most the scrape interval, found 2s.
       3:12: observe.rule: unknown key; did you mean "rules"?
       3:40: observe.detectors.Busy.watch: expected a range vector in rate, found an instant vector; add a range, such as [5m].
     alerts
@@ -621,24 +621,24 @@ test("every fault", () => {
   expect(messagesOf(words)).toMatchInlineSnapshot(`
     "
     bandwidth
-      3:34: faults[0].rate: expected messages a second such as 50/s, or a range such as 20/s..200/s, found the number 20.
+      3:34: faults[0].rate: expected messages per second such as 50/s, or a range such as 20/s..200/s, found the number 20.
       3:34: faults[0].rate: at 0/s nothing would ever get through; expected 1/s or more, or the fault hold.
       3:35: faults[0].queue: this protocol uses streams, which lose nothing in a queue; remove "queue" to let messages wait without a limit.
     bias
       3:18: faults[0].bias: a link from "n1" to itself is never cut; name two nodes.
       3:31: faults[0].toward: expected late, early or either, found the text "slow".
-      3:41: faults[0].direction: "direction" goes with a target, not with written links; remove it.
+      3:41: faults[0].direction: "direction" applies only to a target, not to a list of links; remove it.
     bit-rot
-      3:21: faults[0].bit-rot: this protocol states that it tolerates no server whose disk is damaged, so this would never happen; write "beyond: true" beside it, or remove it.
+      3:21: faults[0].bit-rot: this protocol states that it tolerates no server whose disk is damaged, so this would never happen; add "beyond: true" to the fault, or remove it.
       3:34: faults[0].record: expected the name of a record or log, such as ballot, found the number 5.
       3:25: faults[0].for: bit-rot happens at a single moment and has no duration; remove the key.
     clock-drift
       3:25: faults[0].clock-drift: "nobody" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
       3:34: faults[0].by: expected a percentage or parts per million such as 2% or -300ppm, or a range such as -5%..5%, found the text "5ms".
-      3:41: faults[0].by: "by" goes with a target; here every node has its own amount, remove one of the two.
+      3:41: faults[0].by: "by" applies only to a target, and here each node has its own amount; remove one of the two.
     clock-freeze
       3:32: faults[0].clock-freeze.n1: unknown value "wal"; did you mean "wall"?
-      3:47: faults[0].clock: "clock" goes with a target; here every node has its own, remove one of the two.
+      3:47: faults[0].clock: "clock" applies only to a target, and here each node has its own clock; remove one of the two.
       3:37: faults[0].clock: expected wall, stop-watch or both, found the text "elapsed".
     clock-jump
       3:28: faults[0].for: clock-jump happens at a single moment and has no duration; remove the key.
@@ -655,7 +655,7 @@ test("every fault", () => {
     crash
       3:40: faults[0].for: "back-after" already sets the duration; remove one of the two.
       3:33: faults[0].between: expected handlers, any, effects, persists or sends, found the text "lines".
-      3:33: faults[0].between: "between" and "cut" both say where the crash falls; remove one of them.
+      3:33: faults[0].between: "between" and "cut" both specify when the crash happens; remove one of them.
     crash-loop
       3:36: faults[0].times: the range 5..2 is reversed; did you mean 2..5?
       3:36: faults[0].times: expected a whole number of at least 1, found the number 0.
@@ -667,7 +667,7 @@ test("every fault", () => {
     duplicate
       3:23: faults[0].duplicate: this protocol uses streams, on which every message arrives once: duplicate does not apply; remove it.
       3:35: faults[0].share: expected a percentage such as 20% (0% to 100%), or a range such as 5%..40%, found the number 5; write 5%.
-      3:44: faults[0].direction: "direction" goes with a target, not with written links; remove it.
+      3:44: faults[0].direction: "direction" applies only to a target, not to a list of links; remove it.
     equivocate
       3:24: faults[0].equivocate: this protocol does not claim to tolerate equivocate (it tolerates no Byzantine faults); remove the item, or write "beyond: true" to inject it anyway.
       3:32: faults[0].to: c1 is a client, and only servers receive changed messages; name a server.
@@ -705,15 +705,15 @@ test("every fault", () => {
       3:18: faults[0].loss: there is no node "sever" in this cluster; did you mean "server"?
       3:23: faults[0].shar: unknown key; did you mean "share"?
     lost-sync
-      3:23: faults[0].lost-sync: this protocol states that it tolerates no server that loses durable writes, so this would never happen; write "beyond: true" beside it, or remove it.
+      3:23: faults[0].lost-sync: this protocol states that it tolerates no server that loses durable writes, so this would never happen; add "beyond: true" to the fault, or remove it.
       3:36: faults[0].beyond: expected true or false, found the text "yes".
       3:23: faults[0].lost-sync: "n9" is not a node, role or selector of this cluster; expected one of n1, n2, n3, c1, c2, c3, leader, server, any, one, minority, majority, all, one client, zone.
     old-disk
-      3:22: faults[0].old-disk: this protocol states that it tolerates no server that loses durable writes, so this would never happen; write "beyond: true" beside it, or remove it.
+      3:22: faults[0].old-disk: this protocol states that it tolerates no server that loses durable writes, so this would never happen; add "beyond: true" to the fault, or remove it.
       3:35: faults[0].age: the range 2s..1s is reversed; did you mean 1s..2s?
       3:46: faults[0].for: "back-after" already sets the duration; remove one of the two.
     operate
-      3:21: faults[0].operate: there are several orders; say which under "order": any, or one of add-server, hand-over.
+      3:21: faults[0].operate: there are several orders; choose one under "order": any, or one of add-server, hand-over.
       3:36: faults[0].order: this protocol has no order "add-sever"; did you mean "add-server"?
       3:21: faults[0].operate: c1 is a client, and orders are for servers; name a server.
     partition
@@ -766,7 +766,7 @@ test("every fault", () => {
       3:23: faults[0].slow-sync: "sever" is not a node, role or selector of this cluster; did you mean "server"?
     swizzle
       3:40: faults[0].release: expected the same nodes as under swizzle in another order, found n2, n3; write all of n1, n2.
-      3:35: faults[0].release: "release" goes with a list of nodes, whose order it changes; write the nodes under swizzle, or remove it.
+      3:35: faults[0].release: "release" applies only to a list of nodes, whose order it changes; write the nodes under swizzle, or remove it.
       3:21: faults[0].swizzle: "minoriti" is not a node, role or selector of this cluster; did you mean "minority"?
     sync-error
       3:12: faults[0].sync-error: sync-error is for apps, whose processes run on machines; write lost-sync.

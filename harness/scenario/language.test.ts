@@ -245,8 +245,8 @@ test("a moment that is wrong", () => {
     5:26: faults[0].before: a fault has only one of the keys at, every, when, before, after, found at and before; remove one of them.
     4:60: faults[1].after: the fault on line 4 already uses "every effect"; only one fault can.
     4:1: send: unknown key; it belongs to "when", "before" or "after", in a fault.
-    7:54: faults[0].before.nth: an explicit scenario draws nothing; write one number such as 1.
-    7:33: faults[0].before: an explicit scenario draws nothing; write which effect it is, such as { effect: any, nth: 3 }.
+    7:54: faults[0].before.nth: an explicit scenario cannot have random values; write one number such as 1.
+    7:33: faults[0].before: an explicit scenario cannot have random values; write which effect it is, such as { effect: any, nth: 3 }.
     "
   `);
 });

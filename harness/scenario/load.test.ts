@@ -244,7 +244,7 @@ test("an impossible value", () => {
     4:8: nodes: paxos takes at most 9 nodes, found 1000000000.
     4:10: clients: expected a whole number of at least 1, found the number 0.
     4:10: clients: expected at most 100 clients, found 101.
-    4:17: clients.try: one try cannot take longer than the whole operation, 1s, found 2s; shorten "try", or lengthen "timeout".
+    4:17: clients.try: one attempt cannot take longer than the whole operation, 1s, found 2s; shorten "try", or lengthen "timeout".
     4:17: clients.try: expected a duration above 0, found 0s.
     4:21: network.latency: the range 15ms..1ms is reversed; did you mean 1ms..15ms?
     4:21: network.latency: expected exactly one of constant, exponential, heavy-tail, found constant and exponential.
@@ -483,16 +483,16 @@ test("what only an explicit scenario has", () => {
     4:1: format: an explicit scenario (format: 1) needs the key "plan"; add it, or remove "format".
     4:8: nodes: expected a number, found a list of names, which only an explicit scenario can have.
     8:7: runs: an explicit scenario (format: 1) is a single run, found 5; remove the key.
-    8:24: faults[0].every: an explicit scenario draws nothing; write one item for each occurrence, with its own "at".
-    8:28: faults[0].at: an explicit scenario draws nothing; write one duration such as 1s.
-    8:41: faults[0].for: an explicit scenario draws nothing; write one duration such as 2s.
+    8:24: faults[0].every: an explicit scenario cannot have random values; write one item for each occurrence, with its own "at".
+    8:28: faults[0].at: an explicit scenario cannot have random values; write one duration such as 1s.
+    8:41: faults[0].for: an explicit scenario cannot have random values; write one duration such as 2s.
     8:23: plan[0].client: there is no client "c9"; expected one of c1, c2.
     8:31: plan[0].at: expected a duration such as 500ms or 2s, found the number 5; write 5s or 5ms.
     8:5: plan[0].f: expected the name of the operation, such as "f: write", found nothing.
     8:36: plan[0].f: expected all fields of the operation under "op", found "f" beside it.
     9:11: plan[1].id: another operation also has the id "o1"; give each operation its own id.
     6:10: clients: two nodes of this cluster are named "c1"; rename one of them.
-    8:10: faults[0]: an explicit scenario draws nothing, and this fault has several possible targets; write one of them, such as { crash: [n1, n2] }.
+    8:10: faults[0]: an explicit scenario cannot have random values, and this fault has several possible targets; write one of them, such as { crash: [n1, n2] }.
     "
   `);
 });
@@ -541,7 +541,7 @@ test("text that is not YAML", () => {
     1:11: this line has a second "key:" after the first; put it on its own line, or in quotes if it is text.
     3:1: the indentation of this line is wrong; keys of one map start in the same column, and their contents are indented by two more spaces.
     2:1: a bracket that was opened above is not closed before this line; add the missing ].
-    3:1: a quoted text that starts above has no end; add the missing ".
+    3:1: a quoted string that starts above is not closed; add the missing ".
     1:22: this is not YAML: plain value cannot start with block scalar indicator >; put the text in quotes.
     1:4: this is not YAML: plain value cannot start with reserved character @; put the text in quotes.
     2:1: this is not YAML: unexpected scalar at node end; check the indentation, colons and quotes near this place.
@@ -578,7 +578,7 @@ test("YAML that is not plain data", () => {
     6:1: nodes: this key is already on line 4; remove one of the two.
     4:8: the alias *many refers to nothing; write the anchor &many before it.
     4:15: the alias *all is inside the value that it refers to; write the value out.
-    10:50: the aliases up to here expand to far more than a scenario can hold; write the values out.
+    10:50: the aliases up to here expand to more data than a scenario may contain; write the values out.
     5:410: too many aliases: at most 100 are allowed; write the values out.
     4:1: __proto__: this name is not allowed as a key; remove it.
     4:24: __proto__: this name is not allowed as a key; remove it.

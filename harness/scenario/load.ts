@@ -248,7 +248,7 @@ function compile(
     );
   }
   if (workload.script !== undefined && !world.repeats) {
-    const message = `the workload ${serving} runs the app many times over and needs each run to repeat, so it works in the simulator only; choose another workload`;
+    const message = `the workload ${serving} reruns the app many times and needs deterministic runs, so it works only in the simulator; choose another workload`;
     report(["workload", serving], "workload-not-served", message, "key");
   }
   for (const problem of workload.check(settings))
@@ -268,7 +268,7 @@ function compile(
   const taken = [...protocol.roles.map((role) => role.name), ...Object.keys(protocol.selectors ?? {}), ...targetNames, ...shapes];
   const zoned = compileZones(file, everybody, taken, report);
   const read = (written: string) =>
-    catalogue.readBeside?.(path, written) ?? `${written} cannot be read, as this catalogue reads no files`;
+    catalogue.readBeside?.(path, written) ?? `${written} cannot be read, because this catalogue has no file access`;
   const observe = compileObservation(file, { cluster, epochMs: world.epochMs, read, report, reportIn });
   if (observe !== undefined && !world.supportsMonitor)
     report(

@@ -154,12 +154,12 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     faults: doc(z.array(faultItem, { error: "expected a list of faults" }), "The faults that happen.").optional(),
     "longest-outage": doc(
       duration,
-      "In some runs, the default strategy stretches one crash, partition or hold up to this long, to outlast time-outs and retention times (default: no outage is longer than its fault says).",
+      "In some runs, the default strategy stretches one crash, partition or hold up to this long, to outlast timeouts and retention times (default: no outage is longer than its fault says).",
       "30s",
     ).optional(),
     settle: doc(
       duration,
-      "After all faults have ended, every client must be answered within this time (default: 3s).",
+      "After all faults have ended, every client must get a response within this time (default: 3s).",
       "3s",
     ).optional(),
     check: check.optional(),
@@ -168,7 +168,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     expect: expect.optional(),
     require: doc(
       z.strictObject({
-        answered: doc(share, "The minimum share of operations that must be answered, over all runs.", "80%").optional(),
+        answered: doc(share, "The minimum share of operations that must get a response, over all runs.", "80%").optional(),
       }),
       "What the runs must show. Otherwise the result is inconclusive.",
       { answered: "80%" },
@@ -197,7 +197,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     format: doc(
       z.literal([1, 2]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are drawn. For an app, 1 gives kills, power cuts and full disks their plain forms, and 2 those of Linux.",
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),
@@ -216,14 +216,10 @@ export const envelope = {
   name: doc(faultName, "Its name in reports (default: the fault's name with a number).", "lonely-leader").optional(),
   at: doc(
     durations,
-    "It happens once, at this time or at a time drawn from this range (default: a lasting fault begins at the start; a brief one, such as a crash, happens at a random time).",
+    "It happens once, at this time or at a random time in this range (default: a lasting fault begins at the start; a brief one, such as a crash, happens at a random time).",
     "1s..3s",
   ).optional(),
-  every: doc(
-    durations,
-    "It happens repeatedly, with this time, or a time drawn from this range, between two occurrences.",
-    "2s..4s",
-  ).optional(),
+  every: doc(durations, "It happens repeatedly, at this interval, or at random intervals in this range.", "2s..4s").optional(),
   when: doc(moment, "It happens once, at a named moment. `seedquake points` lists them.", {
     fact: "acquired",
     nth: 2,

@@ -3,7 +3,7 @@
 /** In the order of the documentation. */
 export const strategies = {
   mixture: "combines swarm, places, fates, pct and pos; each run uses some of them, with measured weights",
-  random: "draws each part of a plan independently, as the scenario describes it",
+  random: "generates each part of a plan independently, as the scenario describes it",
   swarm: "each run favours some of the faults; some runs also have fewer clients and keys",
   places:
     "starts faults at moments chosen by their type instead of their time, so that a rare handler is hit as often as a busy one",
@@ -12,7 +12,7 @@ export const strategies = {
   pos: "gives every message its own priority, so that racing messages arrive in any order that the network allows",
   coverage: "keeps plans whose runs reached something new, and changes them slightly to make the next ones",
   "crash-points":
-    "crashes a node at every effect of a run in turn. Points where the node has answered before syncing are tried more often, with the receivers of the answer cut off. After the restart, requests that the node answered or refused are sent again",
+    "crashes a node at every effect of a run in turn. Points where the node has responded before syncing are tried more often, with the receivers of the response cut off. After the restart, requests that the node answered or rejected are retried",
   exhaustive:
     "for tiny scenarios: takes a base schedule and tries every way to add one crash or late message, then two, and so on",
 } as const;

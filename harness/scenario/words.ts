@@ -12,12 +12,12 @@ export const momentWords = {
   receive: "a message of this type arrives; request and answer are the messages of clients",
   write: "the record or log of this name is written",
   sync: "the disk is synced (takes no name; write any)",
-  reply: "a client gets an answer: ok, fail or redirect",
+  reply: "a client gets a response: ok, fail or redirect",
   timer: "the timer of this name fires",
-  fact: "a fact of this name is stated",
+  fact: "a fact of this name is recorded",
   sql: "a database runs a statement that begins with this word, such as COMMIT",
   command: "Redis runs the command of this name, such as EXEC",
-  effect: "a node does anything with an effect: it sends, writes, answers ... (takes no name; write any)",
+  effect: "a node does anything with an effect: it sends, writes, responds ... (takes no name; write any)",
 } as const;
 
 export type MomentWord = keyof typeof momentWords;

@@ -33,7 +33,7 @@ export function cut(text: string, width: number): string {
 export function shortened(text: string, most: number): string {
   if (text.length <= most) return text;
   const kept = text.slice(0, most).replace(/[\ud800-\udbff]$/, "");
-  return `${kept}... (${text.length - kept.length} more characters are cut)`;
+  return `${kept}... (${text.length - kept.length} more characters truncated)`;
 }
 
 /** Plain data on one line, without needless quotes: {term: 2, to: n1}. */

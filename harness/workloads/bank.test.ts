@@ -212,7 +212,7 @@ describe("settings", () => {
       {
         path: ["within"],
         code: "empty-workload",
-        message: "all operations within 0s leave nothing to interleave; expected more",
+        message: "all operations within 0s leave nothing to interleave; expected a longer duration",
       },
     ]);
   });

@@ -143,7 +143,7 @@ export const bank: Workload<Settings> = {
 
   checkers: [
     anomalyChecker(
-      { name: "bank-total", demands: "Every read finds the same total, and no debt.", onRequest: true },
+      { name: "bank-total", demands: "Every read finds the same total, and no negative balance.", onRequest: true },
       (op, result) => describe(op as BankOp, result),
       ({ history }) => {
         const read = history.find(({ input }) => input.f === "read")?.input as Read | undefined;

@@ -13,7 +13,7 @@ import type { Op, Workload } from "./workload.ts";
 
 export const counter: Workload<Timed> = {
   name: "counter",
-  doc: "Clients add to one counter, which is 0 at first, and read it. The answer to `add` has no value.",
+  doc: "Clients add to one counter, which is 0 at first, and read it. `add` returns no value.",
   schema: z.strictObject(timed),
   withinUs,
   check: checkTimed,

@@ -49,11 +49,15 @@ export const gCounter = judgedBy(
 
 export const totalQueue = judgedBy(
   "total-queue",
-  "Clients `enqueue` a `value`, and `dequeue` one (null: there was none). At the end, `drain` answers a list of all that are left.",
+  "Clients `enqueue` a `value`, and `dequeue` one (null: there was none). At the end, `drain` returns a list of all that are left.",
   { enqueue: (value) => ({ f: "enqueue", value }), dequeue: () => ({ f: "dequeue" }) },
   (describe) =>
     anomalyChecker(
-      { name: "total-queue", demands: "Every acknowledged value comes out, and no other.", lastReads: () => [{ f: "drain" }] },
+      {
+        name: "total-queue",
+        demands: "Every acknowledged value is dequeued, and no value that was never enqueued.",
+        lastReads: () => [{ f: "drain" }],
+      },
       describe,
       ({ history }) => {
         const result = checkTotalQueue(history);
@@ -76,11 +80,15 @@ function asSteps({ f, key, value, offsets }: Op, output: unknown): Pick<Recorded
 
 export const kafka = judgedBy(
   "kafka",
-  "Clients `send` a `value` to the log of a `key`, which answers its offset, and `poll` from `offsets`, which answers `{ k1: [[offset, value], ...] }`.",
+  "Clients `send` a `value` to the log of a `key`, which returns its offset, and `poll` from `offsets`, which returns `{ k1: [[offset, value], ...] }`.",
   { send: (value) => ({ f: "send", key: `k${1 + (value % 2)}`, value }), poll },
   (describe) =>
     anomalyChecker(
-      { name: "kafka", demands: "Each message has one offset of its own, and no poll skips one.", lastReads: () => [poll()] },
+      {
+        name: "kafka",
+        demands: "Each message has exactly one unique offset, and no poll skips a message.",
+        lastReads: () => [poll()],
+      },
       describe,
       ({ history }) => checkKafka(history.map((one) => ({ ...one, ...asSteps(one.input, one.output) }))),
     ),
@@ -112,8 +120,7 @@ const emitted = judgedBy(
     anomalyChecker(
       {
         name: "sequential-output",
-        demands:
-          "The output is that of a run which handles one event after the other, and in the end it has every acknowledged event.",
+        demands: "The output matches sequential processing of the events, and eventually includes every acknowledged event.",
         lastReads: () => [read()],
       },
       (op, result) => (Array.isArray(result) ? `read -> ${result.length} rows` : describe(op, result)),

@@ -62,7 +62,7 @@ test("probes write a value that no other operation writes, use the lock, and rea
 test("invalid settings are reported", () => {
   expect(files.check(settings({ mix: {}, hold: "9ms..5ms" })).map(({ message }) => message)).toEqual([
     "the range 9ms..5ms is reversed; did you mean 5ms..9ms?",
-    "all weights are 0, so there is no operation to draw; expected one above 0",
+    "all weights are 0, so no operation can be generated; expected one above 0",
   ]);
 });
 

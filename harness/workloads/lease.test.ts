@@ -88,10 +88,10 @@ describe("lease: the plan", () => {
       {
         path: ["mix"],
         code: "empty-workload",
-        message: "all weights are 0, so there is no operation to draw; expected one above 0",
+        message: "all weights are 0, so no operation can be generated; expected one above 0",
       },
     ]);
-    expect(lease.check(settings({ lease: "0s" }))[0]!.message).toContain("over before it is granted");
+    expect(lease.check(settings({ lease: "0s" }))[0]!.message).toContain("expires before it is granted");
   });
 });
 

@@ -115,7 +115,7 @@ export const lease: Workload<Settings> = {
       problems.push({
         path: ["lease"],
         code: "empty-workload",
-        message: `a lease of ${settings.lease} is over before it is granted; expected 1ms or more`,
+        message: `a lease of ${settings.lease} expires before it is granted; expected 1ms or more`,
       });
     return problems;
   },

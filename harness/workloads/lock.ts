@@ -62,8 +62,8 @@ export const lock: Workload<Settings> = {
     if (leaseUs < Math.max(1_000, ...(extend ? [] : [minUs, maxUs]))) {
       const message =
         leaseUs < 1_000
-          ? `a lease of ${lease} is over before it is granted; expected 1ms or more`
-          : `a lease of ${lease} is over before a client has held the lock for ${hold}; expected a longer lease, a shorter hold, or extend: true`;
+          ? `a lease of ${lease} expires before it is granted; expected 1ms or more`
+          : `a lease of ${lease} expires before a client has held the lock for ${hold}; expected a longer lease, a shorter hold, or extend: true`;
       problems.push({ path: ["lease"], code: "empty-workload", message });
     }
     return problems;

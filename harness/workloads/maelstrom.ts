@@ -15,7 +15,7 @@ const echo = judgedBy(
   "Clients `echo` a `value`, and must get it back.",
   { echo: (n) => ({ f: "echo", value: `echo ${n}` }) },
   (describe) =>
-    anomalyChecker({ name: "echoes", demands: "Each answer is what was sent." }, describe, ({ history }) => {
+    anomalyChecker({ name: "echoes", demands: "Each response equals what was sent." }, describe, ({ history }) => {
       const found = new Anomalies();
       for (const [i, { input, output, outcome }] of history.entries()) {
         if (outcome === "ok" && output !== input["value"]) found.add("changed", [i], () => `T1 got ${show(output)} back.`);
@@ -29,7 +29,7 @@ const uniqueIds = judgedBy(
   "Clients `generate` ids, which may be any values but must all differ.",
   { generate: () => ({ f: "generate" }) },
   (describe) =>
-    anomalyChecker({ name: "unique", demands: "No id is handed out twice." }, describe, ({ history }) => {
+    anomalyChecker({ name: "unique", demands: "No id is generated twice." }, describe, ({ history }) => {
       const found = new Anomalies();
       const first = new Map<unknown, number>();
       for (const [i, { output, outcome }] of history.entries()) {

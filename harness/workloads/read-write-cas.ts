@@ -61,7 +61,7 @@ export const common: Common = {
       problems.push({
         path: ["within"],
         code: "empty-workload",
-        message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more`,
+        message: `all operations within ${formatUs(0)} leave nothing to interleave; expected a longer duration`,
       });
     return [...problems, ...checkMix(mix)];
   },

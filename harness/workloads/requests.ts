@@ -22,7 +22,7 @@ interface Settings extends Timed {
 
 export const requests: Workload<Settings> = {
   name: "requests",
-  doc: "Clients request work that takes some time. Any answer is accepted; judged by the protocol's invariants.",
+  doc: "Clients request work that takes some time. Any response is accepted; judged by the protocol's invariants.",
   schema: z.strictObject({
     ...timed,
     cost: durations.default("5ms..50ms").describe("how long a request takes: a duration, or a range (default 5ms..50ms)"),
@@ -31,7 +31,7 @@ export const requests: Workload<Settings> = {
       .min(1)
       .max(100_000)
       .optional()
-      .describe("how many keys the requests are about, drawn evenly (default: requests have none)"),
+      .describe("how many keys the requests use, chosen uniformly at random (default: requests have none)"),
   }),
   withinUs,
   check: (settings) => [...checkTimed(settings), ...checkRange(settings.cost, "cost")],

@@ -53,7 +53,7 @@ describe.each([lock, requests].map((workload) => [workload.name, workload as Wor
       {
         path: ["within"],
         code: "empty-workload",
-        message: "all operations within 0s leave nothing to interleave; expected more",
+        message: "all operations within 0s leave nothing to interleave; expected a longer duration",
       },
     ]);
   });
@@ -102,9 +102,9 @@ describe("lock", () => {
     [
       { lease: "500ms" },
       "lease",
-      "a lease of 500ms is over before a client has held the lock for 100ms..1s; expected a longer lease, a shorter hold, or extend: true",
+      "a lease of 500ms expires before a client has held the lock for 100ms..1s; expected a longer lease, a shorter hold, or extend: true",
     ],
-    [{ lease: "0s", hold: "0s" }, "lease", "a lease of 0s is over before it is granted; expected 1ms or more"],
+    [{ lease: "0s", hold: "0s" }, "lease", "a lease of 0s expires before it is granted; expected 1ms or more"],
   ])("refuses %j", (wrong, field, message) => {
     const full = lock.schema.parse({ operations: 40, within: "10s", ...settings, ...wrong });
     expect(lock.check(full)).toEqual([{ path: [field], code: field === "hold" ? "wrong-range" : "empty-workload", message }]);

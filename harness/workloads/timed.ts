@@ -39,7 +39,7 @@ export function checkTimed(settings: Pick<Timed, "within">): readonly Problem[] 
     {
       path: ["within"],
       code: "empty-workload",
-      message: `all operations within ${formatUs(0)} leave nothing to interleave; expected more`,
+      message: `all operations within ${formatUs(0)} leave nothing to interleave; expected a longer duration`,
     },
   ];
 }
@@ -55,7 +55,7 @@ export function checkRange(text: string, field: string): readonly Problem[] {
 /** Reports a `mix` in which no operation has a weight. */
 export function checkMix(mix: Readonly<Record<string, number>>): readonly Problem[] {
   if (Object.values(mix).some((one) => one > 0)) return [];
-  const message = "all weights are 0, so there is no operation to draw; expected one above 0";
+  const message = "all weights are 0, so no operation can be generated; expected one above 0";
   return [{ path: ["mix"], code: "empty-workload", message }];
 }
 

@@ -49,7 +49,7 @@ function describe(op: Op, result: unknown): string {
 function transactions(name: TransactionModel, write: string, doc: string): Workload<Settings> {
   return {
     name,
-    doc: `${doc} The answer is the same steps with what the reads found, or false if the transaction was aborted.`,
+    doc: `${doc} The result is the same steps with the values that were read, or false if the transaction was aborted.`,
     schema,
     withinUs,
     check: checkTimed,

@@ -188,12 +188,12 @@ describe.each([keyValue, register].map((workload) => [workload.name, workload as
         {
           path: ["within"],
           code: "empty-workload",
-          message: "all operations within 0s leave nothing to interleave; expected more",
+          message: "all operations within 0s leave nothing to interleave; expected a longer duration",
         },
         {
           path: ["mix"],
           code: "empty-workload",
-          message: "all weights are 0, so there is no operation to draw; expected one above 0",
+          message: "all weights are 0, so no operation can be generated; expected one above 0",
         },
       ]);
       expect(workload.schema.safeParse({ operations: 0, within: "1s" }).success).toBe(false);

@@ -83,7 +83,7 @@ export const znodes: Workload<Settings> = {
       .strictObject({
         read: weight.describe("weight of reads of the latest data"),
         peek: weight.describe("weight of reads that may be out of date"),
-        swap: weight.describe("weight of changes, each of which is answered with the data that it replaces"),
+        swap: weight.describe("weight of changes, each of which returns the data that it replaces"),
         use: weight.describe("weight of uses of the lock"),
         close: weight.describe("weight of closing the barrier for a while"),
         pass: weight.describe("weight of waiting until the barrier is open"),

@@ -228,7 +228,7 @@ describe("a rule that the run proves nothing about", () => {
     [["{ alert: A, expr: up == 0 unless maintenance }"], undefined],
     [
       ["{ alert: A, expr: time() - process_start_time_seconds < 3600 }"],
-      "it reads process_start_time_seconds, and holds from the start of the run to its end",
+      "it reads process_start_time_seconds, and its condition is true for the whole run",
     ],
     [
       [
@@ -236,7 +236,7 @@ describe("a rule that the run proves nothing about", () => {
         "{ record: two, expr: 'avg_over_time(one[15m])' }",
         "{ alert: A, expr: 'avg_over_time(two[15m]) > 0' }",
       ],
-      "it looks back and waits for 45m, and the run is too short for that",
+      "its lookback window and pending period add up to 45m, which is longer than the run",
     ],
   ])("%j: %s", (rules, why) => expect(scoresOf({ rules }).alerts[0]![1].why).toBe(why));
 });

@@ -140,7 +140,7 @@ export function assess(observation: Observation, detecting: Detecting, recording
       fired: shown.length,
       falseAlarms: expectation === "silent" ? noise.length : count("alert-false"),
       unproven: Number(!isProven),
-      ...(!isProven && { why: obstacles.get(all[0]!) ?? "healthy runs had no metric to learn from" }),
+      ...(!isProven && { why: obstacles.get(all[0]!) ?? "runs without faults produced no metric to learn a baseline from" }),
     };
     const violations = demand !== undefined ? breaches : expectation === "silent" ? noise : [];
     return { ...timeline, name, rules, demand, breaches: violations, score };

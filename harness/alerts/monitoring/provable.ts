@@ -95,10 +95,10 @@ export class Provability {
     if (lack !== undefined) return lack;
     const age = this.ageIn(rule);
     if (age !== undefined && this.standsUntilMs(rule) >= lengthMs)
-      return `it reads ${age}, and holds from the start of the run to its end`;
+      return `it reads ${age}, and its condition is true for the whole run`;
     const neededMs = this.reachMs(rule) + rule.forMs;
     if (neededMs < lengthMs) return undefined;
-    return `it looks back and waits for ${formatMs(neededMs)}, and the run is too short for that`;
+    return `its lookback window and pending period add up to ${formatMs(neededMs)}, which is longer than the run`;
   }
 
   /** What keeps an expression from ever having a meaningful result. `path`: the rules that are being looked into. */

@@ -76,5 +76,5 @@ export function unprovenSentence(scores: Scores | undefined, observation: Observ
   const named = Object.entries(observation?.expectations ?? {}).flatMap(([name, one]) => (one === "ignored" ? [] : [name]));
   const unproven = scores?.alerts.filter(([, score]) => score.unproven === scores.runs) ?? [];
   const [first] = unproven.length === scores?.alerts.length ? unproven : unproven.filter(([name]) => named.includes(name));
-  return first && `the runs prove nothing about the alert ${first[0]}: ${first[1].why}`;
+  return first && `the runs could not test the alert ${first[0]}: ${first[1].why}`;
 }

@@ -32,16 +32,17 @@ const figure = (value: number): string => String(Number(value.toPrecision(3)));
 export function sentenceOf(assessment: Assessment, alert: AssessedAlert, { code, atMs, episode, firing }: Breach): string {
   const { name, demand } = alert;
   const [fires, fired] = assessment.held === undefined ? ["fire", "fired"] : ["page", "paged"];
-  if (demand === undefined) return `${name} ${fired} at ${formatTime(firing!.fromMs)}, and must stay silent`;
+  if (demand === undefined) return `${name} ${fired} at ${formatTime(firing!.fromMs)}, but it is expected to stay silent`;
   const { when, text, firesWithinMs } = demand;
-  if (episode === undefined) return `${name} ${fired} at ${formatTime(firing!.fromMs)}, although the run had no ${text} then`;
+  if (episode === undefined)
+    return `${name} ${fired} at ${formatTime(firing!.fromMs)}, although the run had no ${text} at that time`;
   const harm = "faults" in when ? `the fault ${when.faults.join(" or ")} lasted` : describeHarm(assessment.truth, when, episode);
   const what = `${harm} from ${formatTime(episode.fromMs)} to ${formatTime(episode.toMs)}`;
   if (code === "alert-missed") return `${name} did not ${fires}, although ${what}`;
   if (code === "alert-flapping") return `${name} cleared and ${fired} again at ${formatTime(atMs)}, while ${what}`;
   if (code === "alert-late")
-    return `${name} ${fired} after ${formatTime(atMs - episode.fromMs)}, and must within ${formatMs(firesWithinMs)}: ${what}`;
-  return `${name} had not cleared ${formatMs(clearingMs(demand, alert))} after its cause had ended: ${what}`;
+    return `${name} ${fired} after ${formatTime(atMs - episode.fromMs)}, but the limit is ${formatMs(firesWithinMs)}: ${what}`;
+  return `${name} had not cleared ${formatMs(clearingMs(demand, alert))} after the incident ended: ${what}`;
 }
 
 const verdicts: Readonly<Record<Breach["code"], string>> = {
@@ -210,7 +211,7 @@ class Teller {
     const { gaps, failedScrapes } = this.assessment.watched;
     const failed = failedScrapes.filter(({ atMs }) => this.overlaps(atMs));
     const nodes = [...new Set(failed.map(({ node }) => node))].join(", ");
-    const text = `${countOf(failed.length, "scrape")} of ${nodes} failed; each ends the target's series until the next`;
+    const text = `${countOf(failed.length, "scrape")} of ${nodes} failed; each failure marks the target's series as stale until the next scrape`;
     return [
       ...gaps
         .filter(({ fromMs, toMs }) => this.overlaps(fromMs, toMs))
@@ -235,7 +236,7 @@ class Teller {
     if (this.active.length > 0) return [];
     const born = this.counters().filter(({ times, values }) => this.overlaps(this.inRun(times[0]!)) && values[0]! > 0);
     return born.slice(0, 1).map(({ labels, times, values }) => {
-      const text = `${formatLabels(shortLabels(labels))} first appears, already at ${figure(values[0]!)}: that is no increase`;
+      const text = `${formatLabels(shortLabels(labels))} first appears, already at ${figure(values[0]!)}, which does not count as an increase`;
       return this.says(this.inRun(times[0]!), text);
     });
   }

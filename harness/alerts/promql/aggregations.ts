@@ -47,7 +47,7 @@ export function sortedByValue(vector: Vector, direction: 1 | -1): Vector {
 
 /** @throws EvaluationError */
 export function requireLabelName(name: string): void {
-  if (name === "" || name.includes("\ufffd")) throw new EvaluationError(`${JSON.stringify(name)} is no valid name for a label`);
+  if (name === "" || name.includes("\ufffd")) throw new EvaluationError(`${JSON.stringify(name)} is not a valid label name`);
 }
 
 export function aggregate({ op, without, labels }: Aggregation, vector: Vector, parameter: number | string | undefined): Vector {

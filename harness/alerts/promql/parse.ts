@@ -87,7 +87,7 @@ function unexpected(text: string, at: number): ParseError {
     );
   }
   const found = /\S{1,20}/.exec(text.slice(at))?.[0];
-  return new ParseError(found === undefined ? "the expression ends too early" : `PromQL allows no "${found}" here`, at);
+  return new ParseError(found === undefined ? "the expression ends too early" : `PromQL does not allow "${found}" here`, at);
 }
 
 function experimental({ text, from }: Pick<Syntax, "text" | "from">): ParseError {
@@ -172,7 +172,7 @@ function binary(op: string, written: readonly Syntax[], left: Expression, right:
   const type = typeOf(left) === "scalar" && typeOf(right) === "scalar" ? "scalar" : "vector";
   const bool = find("BoolModifier") !== undefined;
   const compares = Object.hasOwn(comparisons, op);
-  if (bool && !compares) throw new ParseError(`bool belongs after a comparison, found it after ${op}`, from);
+  if (bool && !compares) throw new ParseError(`bool is only allowed after a comparison operator, found it after ${op}`, from);
   if (compares && !bool && type === "scalar")
     throw new ParseError(`a comparison of two numbers needs bool; write ${op} bool`, from);
   if (isSet && group !== undefined) throw new ParseError(`${op} takes no ${group.text}; remove it`, group.from);
@@ -232,7 +232,7 @@ const escapes: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f",
 /** A string of Go. Bytes that are not UTF-8 become U+FFFD. */
 export function unquote({ text, from }: Pick<Syntax, "text" | "from">): string {
   const quote = text[0]!;
-  if (text.length < 2 || !text.endsWith(quote)) throw new ParseError("this string has no end", from);
+  if (text.length < 2 || !text.endsWith(quote)) throw new ParseError("this string is missing its closing quote", from);
   if (quote === "`") return text.slice(1, -1);
   const escaped = /((?:\\x[\da-fA-F]{2}|\\[0-7]{3})+)|\\(?:u([\da-fA-F]{4})|U(000[\da-fA-F]{5})|(.))/gs;
   return text.slice(1, -1).replace(escaped, (all, bytes?: string, short?: string, long?: string, letter?: string, at = 0) => {
@@ -242,7 +242,7 @@ export function unquote({ text, from }: Pick<Syntax, "text" | "from">): string {
     }
     if (letter === undefined) return String.fromCodePoint(Number.parseInt(short ?? long!, 16));
     if (letter === quote || Object.hasOwn(escapes, letter)) return escapes[letter] ?? letter;
-    throw new ParseError(`a string has no escape ${all}; write \\${all}`, from + 1 + at);
+    throw new ParseError(`invalid escape sequence ${all}; write \\${all}`, from + 1 + at);
   });
 }
 
@@ -276,11 +276,11 @@ function modified({ expression, syntax: operand }: Operand, { name, parts }: Syn
   }
   if (name === "MatrixSelector") {
     if (operand.name === "VectorSelector" && expression.kind === "selector") return { ...expression, range: rangeOf(first) };
-    throw new ParseError(`a range belongs directly after a selector; for a subquery write [${first.text}:]`, first.from);
+    throw new ParseError(`a range must directly follow a selector; for a subquery write [${first.text}:]`, first.from);
   }
   const field = name === "OffsetExpr" ? "offset" : "at";
   if ((expression.kind !== "selector" && expression.kind !== "subquery") || operand.name === "ParenExpr" || field in expression)
-    throw new ParseError(`${first.text} belongs once after a selector or a subquery`, first.from);
+    throw new ParseError(`${first.text} is allowed only once, after a selector or a subquery`, first.from);
   if (field === "offset") return { ...expression, offset: durationOf(second!) };
   const word = second!.text.toLowerCase();
   const atMs = Math.round(numberOf(word) * 1_000);

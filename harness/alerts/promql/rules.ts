@@ -64,7 +64,8 @@ export class RuleEvaluator {
           if (this.keeps?.(rule, element, atMs) === false) continue;
           const labels = this.labelsOf(rule, element, queryMs);
           const key = formatLabels(labels);
-          if (results.has(key)) throw new EvaluationError(`two results have the same labels after those of the rule, ${key}`);
+          if (results.has(key))
+            throw new EvaluationError(`two results have the same labels once the rule's labels are applied, ${key}`);
           results.set(key, [labels, element]);
         }
         if (limit > 0 && results.size > limit) throw new EvaluationError(`${results.size} results exceed the limit of ${limit}`);

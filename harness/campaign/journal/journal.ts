@@ -157,7 +157,7 @@ export function readJournal(path: string): JournalFile {
   });
   const head = parsed.shift() as JournalHead | undefined;
   if (head?.journal !== format) {
-    const found = head === undefined ? (cut === "" ? "an empty file" : "only half a line") : "another first line";
+    const found = head === undefined ? (cut === "" ? "an empty file" : "an incomplete line") : "another first line";
     throw new LoadError(
       `${file}: expected the journal of this version of seedquake, found ${found}; run again without --resume`,
       "resume",
@@ -191,7 +191,7 @@ const told: Readonly<Record<keyof Asked, string>> = {
   chosen: "the scenarios that --changed or --last-failed chose",
   version: "the version of seedquake",
   edition: "the edition of seedquake's seeds",
-  own: "the code of your own files",
+  own: "the code of your project",
 };
 
 /** A sentence about the first thing in which the two were asked otherwise. */

@@ -44,7 +44,9 @@ export async function readDocument(name: string, path: string, kind: Kind): Prom
     return await bundle(resolve(path), data as object, { resolve: { http: false } });
   } catch (error) {
     const reason = (error as Error).message.split("\n")[0];
-    throw new DocumentError(`${name}: a $ref leads nowhere (${reason}); only files are followed, by their path from this one`);
+    throw new DocumentError(
+      `${name}: a $ref cannot be resolved (${reason}); only references to local files are supported, by a path relative to this file`,
+    );
   }
 }
 
@@ -55,7 +57,7 @@ function readData(name: string, path: string): unknown {
     const decoding = new TextDecoding();
     text = decoding.decode(readFileSync(path)) + decoding.end();
   } catch (error) {
-    throw new DocumentError(`${name}: expected a file of text, found an error (${(error as Error).message})`);
+    throw new DocumentError(`${name}: expected a text file, found an error (${(error as Error).message})`);
   }
   try {
     return JSON.parse(text);
@@ -64,12 +66,12 @@ function readData(name: string, path: string): unknown {
     const [flaw] = document.errors;
     if (flaw !== undefined) {
       const reason = flaw.message.replace(/ at line \d+.*/s, "");
-      throw new DocumentError(`${name}:${flaw.linePos?.[0].line ?? 1}: expected JSON or YAML, found a mistake: ${reason}`);
+      throw new DocumentError(`${name}:${flaw.linePos?.[0].line ?? 1}: expected JSON or YAML, found a syntax error: ${reason}`);
     }
     try {
       return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: 10_000 })));
     } catch {
-      throw new DocumentError(`${name}: its aliases refer to themselves, or are too many; use $ref in their place`);
+      throw new DocumentError(`${name}: its YAML aliases are circular or too numerous; use $ref instead`);
     }
   }
 }

@@ -144,7 +144,7 @@ describe("reading histories and models", () => {
     [
       "half a gzip archive",
       gzipSync(japanese).subarray(0, 40),
-      ": expected a readable history, found a gzip archive that is damaged or cut off",
+      ": expected a readable history, found a gzip archive that is corrupt or truncated",
     ],
     ["nothing", Buffer.alloc(0), ": expected a history, found an empty file"],
   ])("refuses %s with the cause", async (_, bytes, sentence) => {
@@ -167,10 +167,10 @@ describe("reading histories and models", () => {
   });
 
   it.each([
-    ["nothing.mjs", undefined, "expected a module with a model, found nothing there"],
+    ["nothing.mjs", undefined, "expected a module with a model, found no such file"],
     ["empty.mjs", "export {};", "expected a model as its default export or as `model`, found nothing exported"],
     ["other.mjs", "export const modle = {};", "expected a model as its default export or as `model`, found modle exported"],
-    ["stateless.mjs", "export default { step() {} };", "expected the model to have `init`, its first state, found none"],
+    ["stateless.mjs", "export default { step() {} };", "expected the model to have `init`, its initial state, found none"],
     ["stepless.mjs", "export default { init: 0 };", "expected the model's `step` to be a function, found undefined"],
     ["cut.ts", "export default {", "expected a module with a model, found "],
     ["thrown.mjs", "throw new Error('no luck');", "expected a module with a model, found an error when importing it: no luck"],

@@ -51,7 +51,7 @@ export async function readHistory(file: string, reading: Reading, ms = 2 ** 31):
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
     const found =
-      unreadable[code] ?? (code.startsWith("Z_") ? "a gzip archive that is damaged or cut off" : `an error (${code})`);
+      unreadable[code] ?? (code.startsWith("Z_") ? "a gzip archive that is corrupt or truncated" : `an error (${code})`);
     throw new HistoryFileError(`${name}: expected a readable history, found ${found}`, "history-format");
   } finally {
     clearTimeout(timer);
@@ -104,7 +104,7 @@ export async function importModel(file: string): Promise<Model> {
     );
   }
   if (!("init" in model))
-    throw new HistoryFileError(`${file}: expected the model to have \`init\`, its first state, found none`, "own-model");
+    throw new HistoryFileError(`${file}: expected the model to have \`init\`, its initial state, found none`, "own-model");
   for (const name of ["step", "partition", "key", "readOnly", "describe"] as const) {
     const found = typeof model[name];
     if (found === "function" || (found === "undefined" && name !== "step")) continue;
@@ -115,7 +115,7 @@ export async function importModel(file: string): Promise<Model> {
 
 /** Bundled as protocols are, so that it means the same on every version of Node. */
 async function importModule(file: string): Promise<Readonly<Record<string, unknown>>> {
-  if (!existsSync(file)) throw new HistoryFileError(`${file}: expected a module with a model, found nothing there`, "own-model");
+  if (!existsSync(file)) throw new HistoryFileError(`${file}: expected a module with a model, found no such file`, "own-model");
   try {
     return await importBundled(file);
   } catch (error) {

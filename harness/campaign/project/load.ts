@@ -36,7 +36,7 @@ function readBeside(scenarioFile: string, written: string): { readonly name: str
   const places = [...new Set([resolve(dirname(scenarioFile), written), resolve(written)])];
   const [name = "", ...others] = places.map((place) => relative(process.cwd(), place).replaceAll(sep, "/"));
   const found = [name, ...others].find((place) => existsSync(place));
-  if (found === undefined) return `there is no file ${written}; it was looked for at ${[name, ...others].join(" and at ")}`;
+  if (found === undefined) return `there is no file ${written}; looked for it at ${[name, ...others].join(" and at ")}`;
   try {
     return { name: found, text: readText(found) };
   } catch (error) {

@@ -44,7 +44,7 @@ describe("a user module", () => {
     writeFileSync(lost, "protocol: ./nowhere.ts\n");
     const near = relative(process.cwd(), join(folder, "nowhere.ts")).replaceAll("\\", "/");
     await expect(bundleUserModules([lost])).rejects.toThrow(
-      `lost.yaml:1: there is no file ./nowhere.ts; it was looked for at ${near} and at ./nowhere.ts. Correct the path`,
+      `lost.yaml:1: there is no file ./nowhere.ts; looked for it at ${near} and at ./nowhere.ts. Correct the path`,
     );
   });
 
@@ -54,7 +54,7 @@ describe("a user module", () => {
     for (const written of ["mine.ts", join(folder, "mine.ts")]) {
       writeFileSync(other, `protocol: ${written}\n`);
       await expect(bundleUserModules([other])).rejects.toThrow(
-        `other.yaml: expected a file of your own by its path from this scenario, found ${written}; write ./mine.ts`,
+        `other.yaml: expected a path relative to this scenario, found ${written}; write ./mine.ts`,
       );
     }
     // What is no file there may be anything.
@@ -69,12 +69,12 @@ describe("a user module", () => {
     expect(await loadError("export const workload = 3;")).toBe(`${name}: expected its workload to be an object, found number`);
   });
 
-  it("is rejected if no protocol serves its workload", async () => {
+  it("is rejected if no protocol supports its workload", async () => {
     expect(await loadError(`${workload}\n${protocol.replace('"queue"', '"stack"')}`)).toBe(
-      `${name}: no protocol serves its workload "queue"; add it to the protocol's \`workloads\`, which currently lists stack`,
+      `${name}: no protocol supports its workload "queue"; add it to the protocol's \`workloads\`, which currently lists stack`,
     );
     expect(await loadError(`${workload}\n${protocol.replace("export const protocol", "const protocol")}`)).toBe(
-      `${name}: no protocol serves its workload "queue"; no file of this scenario exports a protocol; write \`export const protocol\``,
+      `${name}: no protocol supports its workload "queue"; no file of this scenario exports a protocol; write \`export const protocol\``,
     );
     expect(await loadError(`${workload}\n${protocol.replace("export const protocol =", "export default")}`)).toMatch(
       /exports a protocol; write for example `export const protocol =` instead of `export default`$/,

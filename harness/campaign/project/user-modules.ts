@@ -49,7 +49,7 @@ export async function bundleUserModules(files: readonly string[], isLive = false
     const bare = own.find((one) => !/^\.{0,2}\//.test(one));
     if (bare !== undefined)
       throw new UserModuleError(
-        `${file}: expected the path of a program from this scenario, found ${bare}; write ./${bare}`,
+        `${file}: expected the path of a program, relative to this scenario, found ${bare}; write ./${bare}`,
         "own-file",
       );
     const data = documentPaths(text);
@@ -65,7 +65,7 @@ export async function bundleUserModules(files: readonly string[], isLive = false
         const isExplicit = /^format:/m.test(text);
         const todo = isExplicit ? "Run the counterexample in the folder where it was found" : "Correct the path";
         throw new UserModuleError(
-          `${file}:${line}: there is no file ${written}; it was looked for at ${looked}. ${todo}`,
+          `${file}:${line}: there is no file ${written}; looked for it at ${looked}. ${todo}`,
           "own-file",
         );
       }
@@ -101,10 +101,7 @@ function notByPath(file: string, texts: readonly string[]): void {
   if (found === undefined) return;
   const near = relative(folder, resolve(folder, found)).replaceAll("\\", "/");
   const path = near.startsWith("../") ? near : `./${near}`;
-  throw new UserModuleError(
-    `${file}: expected a file of your own by its path from this scenario, found ${found}; write ${path}`,
-    "own-file",
-  );
+  throw new UserModuleError(`${file}: expected a path relative to this scenario, found ${found}; write ${path}`, "own-file");
 }
 
 /** Before the path of a program, which is no module itself. */
@@ -226,7 +223,7 @@ async function importBundle<Exports>(url: string): Promise<Readonly<Record<strin
     const bundled = (await finishedImport(() => importModule(url))) as { readonly own: Record<string, Exports> } | undefined;
     if (bundled !== undefined) return bundled.own;
     throw new UserModuleError(
-      `${Reflect.get(globalThis, nextFile)}: its import did not finish: it, or a file that it imports, awaits something at the top level that does not come; remove that await`,
+      `${Reflect.get(globalThis, nextFile)}: its import did not finish: a top-level await in this file or one of its imports never resolves; remove that await`,
       "own-file",
     );
   } finally {
@@ -314,7 +311,7 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
   for (const [name, { workload }] of Object.entries(modules)) {
     if (workload === undefined || whole.protocols.some(({ workloads }) => workloads.includes(name))) continue;
     throw new UserModuleError(
-      `${name}: no protocol serves its workload "${workload.name}"; ${whoCouldServe(modules, name)}`,
+      `${name}: no protocol supports its workload "${workload.name}"; ${whoCouldServe(modules, name)}`,
       "workload-not-served",
     );
   }

@@ -25,8 +25,8 @@ const usualPort = 6379;
 /** `password` is used if the URL has none. @throws QueueError, which never quotes the text, as any part of it may be a password */
 export function readAddress(text: string, password?: string): Address {
   const wrong = (what: string): QueueError =>
-    new QueueError(`--queue: expected an address such as redis://host:6379 or rediss://host:6380/0, found ${what}`);
-  if (!/^(?:redis|valkey)s?:\/\//.test(text)) throw wrong(text === "" ? "nothing" : "one that begins in another way");
+    new QueueError(`--queue: expected a URL such as redis://host:6379 or rediss://host:6380/0, found ${what}`);
+  if (!/^(?:redis|valkey)s?:\/\//.test(text)) throw wrong(text === "" ? "nothing" : "a URL with a different scheme");
   const advice = "in a password, write %23 for #, %25 for %, %2F for / and %3F for ?";
   let url: URL;
   let user: string[];
@@ -34,11 +34,11 @@ export function readAddress(text: string, password?: string): Address {
     url = new URL(text);
     user = [url.username, url.password].map(decodeURIComponent);
   } catch {
-    throw wrong(`one that is no URL; check its @ and its port, and ${advice}`);
+    throw wrong(`an invalid URL; check its @ and its port, and ${advice}`);
   }
-  if (url.hostname === "") throw wrong("one without a host");
+  if (url.hostname === "") throw wrong("a URL without a host");
   if (!/^(?:\/\d*)?$/.test(url.pathname + url.search + url.hash))
-    throw wrong(`more than the number of a database behind the host; ${advice}`);
+    throw wrong(`a path that is not just a database number; ${advice}`);
   const port = Number(url.port || usualPort);
   return {
     shown: `${url.protocol}//${url.hostname}:${port}${url.pathname.replace(/\/$/, "")}`,

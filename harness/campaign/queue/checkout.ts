@@ -43,7 +43,8 @@ export function installation(version: string): Installation {
  */
 export function installedNow(version: string, atStart: Installation): Installation {
   const now = installation(version);
-  if (now.seedquake !== atStart.seedquake) throw new Error("seedquake was replaced while the worker ran; start the worker again");
+  if (now.seedquake !== atStart.seedquake)
+    throw new Error("seedquake was updated while the worker was running; restart the worker");
   return now;
 }
 
@@ -63,18 +64,20 @@ const called: Readonly<Record<keyof Installation, string>> = { node: "Node.js", 
 export async function loadAnnounced(wanted: Announcement, here: Installation, registry: string): Promise<Loaded> {
   for (const key of Object.keys(called) as (keyof Installation)[]) {
     if (wanted[key] === here[key]) continue;
-    throw new Error(`it is for other ${called[key]}: the coordinator has ${wanted[key]}, and the worker ${here[key]}`);
+    throw new Error(`version mismatch in ${called[key]}: the coordinator has ${wanted[key]}, and the worker ${here[key]}`);
   }
   const { files, strategy } = wanted;
   const missing = files.find((file) => !isInCheckout(file) || !existsSync(file));
   if (missing !== undefined) throw new Error(`the worker's folder has no file ${missing}`);
   const catalogue = await catalogueFor(registry, files);
   if (catalogue.own?.sha256 !== wanted.own)
-    throw new Error("it is for other code: the files that its scenarios name, or files that those import, differ");
+    throw new Error(
+      "version mismatch in the project's code: the files that the scenarios name, or their imports, differ on the worker",
+    );
   const all = readScenarios(files, catalogue).scenarios.flatMap((one) => (strategy ? [one, { ...one, strategy }] : [one]));
   const scenarios = new Map(all.map((scenario) => [campaignKey(scenario), scenario]));
   const other = wanted.scenarios.find((key) => !scenarios.has(key));
-  if (other !== undefined) throw new Error(`it is for another version of ${withoutHash(other)}`);
+  if (other !== undefined) throw new Error(`version mismatch in the scenario ${withoutHash(other)}`);
   return { catalogue, scenarios };
 }
 
@@ -101,6 +104,6 @@ export async function repeatSamples(executor: Executor, samples: readonly Sample
   const other = samples.find(({ digest }, i) => runs[i]?.digest !== digest);
   if (other === undefined) return;
   throw new Error(
-    `seed ${other.seed} of ${withoutHash(other.scenario)} gives another run on the worker; compare the app's .env files and the installed packages`,
+    `seed ${other.seed} of ${withoutHash(other.scenario)} produces a different run on the worker; compare the app's .env files and the installed packages`,
   );
 }

@@ -24,7 +24,7 @@ export function loadLibraries(): Libraries {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
     const packages = Object.entries(testedPackages).map(([name, version]) => `${name}@${version}`);
-    throw new QueueError(`--queue needs BullMQ and its client for Redis; install them: npm install -D ${packages.join(" ")}`);
+    throw new QueueError(`--queue needs BullMQ and its Redis client; install them: npm install -D ${packages.join(" ")}`);
   }
 }
 
@@ -33,10 +33,13 @@ const silenceMs = 30_000;
 
 /** Errors that waiting does not mend, with what to do. */
 const lasting: readonly (readonly [RegExp, string])[] = [
-  [/^(?:WRONGPASS|NOAUTH|ERR AUTH)/, "write the right user and password in the address, or set SEEDQUAKE_QUEUE_PASSWORD"],
-  [/certificate|altnames/i, "use the name that the certificate has, and give a private authority in NODE_EXTRA_CA_CERTS"],
+  [/^(?:WRONGPASS|NOAUTH|ERR AUTH)/, "put the correct user and password in the URL, or set SEEDQUAKE_QUEUE_PASSWORD"],
+  [
+    /certificate|altnames/i,
+    "use the host name in the certificate, and set NODE_EXTRA_CA_CERTS for a private certificate authority",
+  ],
   [/wrong version number|packet length too long/, "this server has no TLS, so write redis://"],
-  [/DB index is out of range/, "write the number of another database"],
+  [/DB index is out of range/, "use a different database number"],
 ];
 
 export class Connection {

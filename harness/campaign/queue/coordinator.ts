@@ -238,7 +238,7 @@ export class Coordinator implements Executor {
     if ("threads" in presence) this.present.set(name, { threads: presence.threads, seenMs: performance.now() });
     else if (!this.refusals.has(presence.refuses)) {
       this.refusals.add(presence.refuses);
-      this.options.say(visible(`the worker ${name} refuses this campaign: ${presence.refuses}`));
+      this.options.say(visible(`the worker ${name} rejected this campaign: ${presence.refuses}`));
     }
   }
 
@@ -282,7 +282,7 @@ export class Coordinator implements Executor {
     if (silentMs < timeoutMs) return;
     const time = formatUs(timeoutMs * 1_000);
     if (trouble !== undefined) this.lose(`${address.shown} could not be used for ${time} (${trouble})`);
-    else this.lose(`no worker has served this campaign for ${time}`);
+    else this.lose(`no worker has picked up this campaign for ${time}`);
   }
 
   private lose(why: string): void {

@@ -197,9 +197,9 @@ describe.runIf(isThere).concurrent("a campaign on a queue", () => {
     const line = "run app.yaml toy.yaml --bail";
     const coordinator = seedquake(here, `${line} ${queue}`, trusting);
     const others = [otherCode!, otherPackages!, otherSettings!].map((folder) => seedquake(folder, `worker ${queue}`, trusting));
-    await coordinator.says("refuses this campaign: it is for other code");
-    await coordinator.says("refuses this campaign: it is for other packages");
-    await coordinator.says("refuses this campaign: seed 1 of app.yaml gives another run on the worker");
+    await coordinator.says("rejected this campaign: version mismatch in the project's code");
+    await coordinator.says("rejected this campaign: version mismatch in packages");
+    await coordinator.says("rejected this campaign: seed 1 of app.yaml produces a different run on the worker");
     const env = { ...trusting, SEEDQUAKE_QUEUE_PASSWORD: password };
     const worker = seedquake(machine!, `worker --queue rediss://127.0.0.1:${port} --idle 20s`, env);
 
@@ -228,7 +228,7 @@ describe.runIf(isThere).concurrent("a campaign on a queue", () => {
     const line = `run right.yaml ${queue} --time 1s --seed random --out timed`;
     const unserved = seedquake(here, line.replace(queue, `${queue}/1 --queue-timeout 1s`));
     expect(await unserved.ended).toBe(3);
-    expect(unserved.said).toContain("no worker has served this campaign for 1s");
+    expect(unserved.said).toContain("no worker has picked up this campaign for 1s");
     const timed = seedquake(here, `${line} --resume`);
     expect(await timed.ended, timed.said).toBe(0);
     expect(timed.said).toContain(/base seed \d+,/.exec(unserved.said)![0]);

@@ -51,11 +51,11 @@ describe("a worker", () => {
   const calm = { ...here, files: ["scenarios/raft-calm.yaml"], scenarios: [] };
 
   it.each([
-    [{ node: "v18.0.0" }, "it is for other Node.js: the coordinator has v18.0.0"],
-    [{ seedquake: "0.1.0" }, "it is for other seedquake"],
-    [{ packages: "no lock file" }, "it is for other packages"],
-    [{ own: "abc" }, "it is for other code"],
-    [{ scenarios: ["scenarios/raft-calm.yaml 0123"] }, "it is for another version of scenarios/raft-calm.yaml"],
+    [{ node: "v18.0.0" }, "version mismatch in Node.js: the coordinator has v18.0.0"],
+    [{ seedquake: "0.1.0" }, "version mismatch in seedquake"],
+    [{ packages: "no lock file" }, "version mismatch in packages"],
+    [{ own: "abc" }, "version mismatch in the project's code"],
+    [{ scenarios: ["scenarios/raft-calm.yaml 0123"] }, "version mismatch in the scenario scenarios/raft-calm.yaml"],
     [{ files: [join(root, "scenarios/raft-calm.yaml")] }, "the worker's folder has no file"],
     [{ files: ["harness/../scenarios/raft-calm.yaml"] }, "the worker's folder has no file"],
   ])("refuses a campaign with %j", async (other, why) => {

@@ -79,7 +79,7 @@ export async function serveQueue(options: WorkerOptions): Promise<void> {
       if (connection.trouble === undefined && [...campaigns.values()].some((one) => one.isWelcome)) busyMs = performance.now();
     }
     if (!interrupted() && !connection.wasReady)
-      throw new QueueError(`${address.shown} was never reached (${connection.trouble ?? "no answer"}); check the address`);
+      throw new QueueError(`${address.shown} could not be reached (${connection.trouble ?? "no answer"}); check the URL`);
   } finally {
     isOver = true;
     await Promise.all([...campaigns.values()].map((one) => one.finish()));
@@ -142,7 +142,7 @@ class Served {
       worker.on("error", (error) => {
         if (error.name !== "ReplyError" || error.message === this.refused) return;
         this.refused = error.message;
-        this.say(`the server refuses a command: ${error.message}`);
+        this.say(`the server rejected a command: ${error.message}`);
       });
       this.working = { worker, executor };
       this.presence = { threads };

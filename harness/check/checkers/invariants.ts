@@ -5,13 +5,13 @@ import type { Recording } from "./recording.ts";
 
 export const invariants: Checker = {
   name: "invariants",
-  demands: "No monitor of an invariant fails.",
+  demands: "No invariant is violated.",
   judge: (recording) => stoppedBy("invariant", recording),
 };
 
 export const contract: Checker = {
   name: "contract",
-  demands: "Handlers run to their end, return nothing, throw nothing, and pass on plain data only.",
+  demands: "Handlers run to completion, return nothing, do not throw, and pass only plain data.",
   judge: (recording) => stoppedBy("contract", recording),
 };
 

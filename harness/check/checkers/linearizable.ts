@@ -17,7 +17,7 @@ export function linearizable(model: Model<unknown, Op, unknown>): Checker {
   return {
     name: linearizability,
     demands:
-      "There is one order of all operations, each between its request and its answer, in which a single correct copy of the object would have given the same answers.",
+      "There is an ordering of all operations, each placed between its request and its response, in which a single correct copy of the object would have returned the same results.",
     judge({ history, endUs }) {
       const result = checkLinearizable(history, model, { steps });
       const evidence = (): Evidence => {

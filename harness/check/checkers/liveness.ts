@@ -15,12 +15,13 @@ export function liveness(settleUs: number, timeoutMs: number): Checker {
     const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - healAtUs > settleUs / 2);
     if (short === undefined) return sentence;
     const { client, sinceUs } = short;
-    const when = sinceUs === undefined ? "never got to ask" : `asked only ${formatUs(sinceUs - healAtUs)} after the heal`;
-    return `${sentence}; but ${client} ${when}, as it waited for an operation from before it: clients wait up to ${formatUs(timeoutMs * 1_000)}, so \`settle\` should be clearly longer`;
+    const when =
+      sinceUs === undefined ? "never sent a request" : `sent its request only ${formatUs(sinceUs - healAtUs)} after the heal`;
+    return `${sentence}; but ${client} ${when}, because an earlier operation was still pending: the client timeout is ${formatUs(timeoutMs * 1_000)}, so \`settle\` should be well above that`;
   };
   return {
     name: "liveness",
-    demands: "Once all faults are over, every client is answered within the stated time.",
+    demands: "After all faults have ended, every client gets a response within the settle time.",
     judge({ settled, exceeded, healAtUs, endUs }) {
       if (settled === undefined || settled.unanswered.length === 0) return valid;
       const sentence = describe(settled, healAtUs);

@@ -13,28 +13,28 @@ export function converges(
   describe: Describe,
   lastReads: NonNullable<Checker["lastReads"]> = () => [{ f: "read" }],
 ): Checker {
-  const demands = "When the time to settle is over, all replicas read the same, and that includes every acknowledged update.";
+  const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
   return anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
     const result = checkConvergence(recording.history, kind);
     if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
     // Earlier reads may lag. A missing answer to the last ones breaks liveness, which is judged next.
-    return { ...result, verdict: "valid", reason: "the run did not come to its last reads.", anomalies: [] };
+    return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
   });
 }
 
 const demands: Readonly<Record<SessionGuarantee, string>> = {
   "read-your-writes": "No client reads a value older than one that it wrote.",
   "monotonic-reads": "No client reads a value older than one that it read before.",
-  "monotonic-writes": "Whoever sees a write also sees the earlier writes of its client.",
-  "writes-follow-reads": "Whoever sees a write also sees what its client had read before it.",
-  causal: "No client reads a value older than a write among the causes of its read.",
+  "monotonic-writes": "A client that sees a write also sees the writer's earlier writes.",
+  "writes-follow-reads": "A client that sees a write also sees what the writer had read before it.",
+  causal: "No client reads a value older than a write that causally precedes the read.",
 };
 
 export const boundedStaleness = "bounded-staleness";
 
 /** Without a bound, it measures how old reads were, and fails only where no age explains them. */
 export function staleness(model: Model, describe: Describe, mostUs = Infinity): Checker {
-  const demands = "The history is linearizable if reads may be some time old, and that time is within the limit on staleness.";
+  const demands = "The history is linearizable if reads may be stale by at most the staleness limit.";
   return anomalyChecker(
     { name: boundedStaleness, demands, bounded: (us) => staleness(model, describe, us) },
     describe,
@@ -44,7 +44,7 @@ export function staleness(model: Model, describe: Describe, mostUs = Infinity): 
 
 /** All on request. */
 export function registerCheckers(model: Model, describe: Describe, lastReads?: Checker["lastReads"]): readonly Checker[] {
-  const order = "One order of all operations, which keeps that of each client, explains every answer.";
+  const order = "A single ordering of all operations, which preserves each client's own order, explains every result.";
   return [
     anomalyChecker({ name: "sequential", demands: order }, describe, ({ history }) => checkSequential(history, model)),
     ...sessionGuarantees.map((name) =>

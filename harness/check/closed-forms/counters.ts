@@ -183,7 +183,7 @@ function readFetchAdd(operations: readonly Operation[], model: Model): Columns |
     amount = value as number;
     kind[i] = outcome === "ok" ? ANSWERED : FETCH;
     if (outcome !== "ok") continue;
-    if (output === undefined) return "an answer is not known";
+    if (output === undefined) return "a result is unknown";
     x[i] = typeof output === "number" ? output - (model.init as number) : Number.NaN;
   }
   const a = new Int32Array(0);
@@ -209,7 +209,7 @@ function decideFetchAdd(columns: Columns): Finding {
     if (other !== -1) {
       return invalid(
         [other, i],
-        (say) => `${say(i)}, but ${say(other)} got the same answer, although each of them adds to the sum`,
+        (say) => `${say(i)}, but ${say(other)} got the same result, although each of them changes the sum`,
         true,
       );
     }
@@ -238,7 +238,7 @@ function decideFetchAdd(columns: Columns): Finding {
       const cause = latest;
       return invalid(
         [one, cause],
-        (say) => `${say(one)} had returned before ${say(cause)} was invoked, which got a smaller answer`,
+        (say) => `${say(one)} had returned before ${say(cause)} was invoked, which got a smaller result`,
         true,
       );
     }
@@ -262,7 +262,7 @@ function reportLaterAdditions({ size, kind, x, inv, ret }: Columns, one: number)
   }
   return invalid(
     [one, ...others.slice(0, begun - x![one]! + 1)],
-    (say) => `${say(one)}, but of the additions that had begun when it returned, too many got a larger answer`,
+    (say) => `${say(one)}, but of the additions that had begun when it returned, too many got a larger result`,
     true,
   );
 }

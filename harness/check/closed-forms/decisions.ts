@@ -18,7 +18,7 @@ function readConsensus(operations: readonly Operation[], model: { readonly init:
     const { input, output } = operations[i]!;
     a[i] = numbers.of((input as { readonly value: unknown }).value);
     if (output !== undefined) b[i] = numbers.of(output);
-    else if (operations[i]!.outcome === "ok") return "an answer is not known";
+    else if (operations[i]!.outcome === "ok") return "a result is unknown";
   }
   return { size, kind, a, b, ids: numbers.count, ...rankEvents(operations) };
 }

@@ -38,7 +38,7 @@ export function readItems(operations: readonly Operation[], put: string, ordered
       kind[i] = LOST;
       a[i] = NOTHING;
     } else if (output === undefined) {
-      return "an answer is not known";
+      return "a result is unknown";
     } else if (output === null) {
       kind[i] = EMPTY;
       a[i] = NOTHING;

@@ -110,7 +110,7 @@ export function locate(form: Form, columns: Columns, found: Invalid, searchIn: S
     tries = WITNESSES;
   }
   throw new Error(
-    `The closed form "${form.name}" found an order for a history that it calls invalid. This is a bug; please report it.`,
+    `The closed form "${form.name}" found a valid ordering for a history that it reports as invalid. This is a bug; please report it.`,
   );
 }
 

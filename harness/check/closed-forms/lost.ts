@@ -62,7 +62,7 @@ export function decideByBacktracking(
   if (found !== "nothing does") return VALID;
   return invalid(rest, (say) => {
     const last = rest.reduce((one, other) => (isLater(columns, other, one) ? other : one));
-    return `${say(last)}, but whatever the operations of unknown outcome took, another value had to come out first`;
+    return `${say(last)}, but another value had to be removed first, whatever the operations with an unknown outcome removed`;
   });
 }
 

@@ -153,7 +153,7 @@ export function reportNeverEmpty(
   return invalid(
     involved,
     (say) =>
-      `${say(empty)} found nothing, but the queue always held more values than the dequeues with unknown answers could have removed`,
+      `${say(empty)} found nothing, but the queue always held more values than the dequeues with unknown results could have removed`,
   );
 }
 

@@ -71,7 +71,7 @@ function decide(columns: Columns): Finding {
   for (let i = 0; i < size; i++) if (kind[i] === READ) reads++;
   if (reads === 0) return checkElements(columns);
   const whole = readWhole(columns);
-  if (whole === undefined) return uncovered("reads of the whole set are mixed with removals or answers about single elements");
+  if (whole === undefined) return uncovered("reads of the whole set are mixed with removals or results for single elements");
   return checkReadChain(whole, ADD, READ);
 }
 
@@ -203,7 +203,7 @@ function checkElements(columns: Columns): Finding {
   const left: number[] = [];
   for (let i = 0; i < size; i++) if (kind[i] !== 0 && hard[a[i]!] === 1) left.push(i);
   return uncovered(
-    "some elements are added again, or removed by an operation whose answer does not say whether they were present",
+    "some elements are added again, or removed by an operation whose result does not say whether they were present",
     left,
   );
 }

@@ -29,7 +29,7 @@ function judge(columns: Columns, items: Items): Finding {
   if (stuck.length === 0) return VALID;
   const pops = stuck.filter((i) => i >= 0 && kind[i] !== PUT);
   const example = pops.length === 0 ? stuck[0]! : pops.reduce((one, other) => (ret[other]! < ret[one]! ? other : one));
-  return invalid(stuck, (say) => `${say(example)}, but in every possible order another value is still above it on the stack`);
+  return invalid(stuck, (say) => `${say(example)}, but in every possible ordering another value is still above it on the stack`);
 }
 
 /**

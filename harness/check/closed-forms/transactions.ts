@@ -136,7 +136,7 @@ function decide(columns: Columns): Finding {
     [...circle.map(({ from }) => from), ...evidence],
     (say) => {
       const clauses = circle.map(({ from, to, why, key }) => reasons[why](say(from), say(to), keys[key]!));
-      return `no order is possible: ${clauses.join("; ")}`;
+      return `no ordering is possible: ${clauses.join("; ")}`;
     },
     true,
   );

@@ -41,7 +41,7 @@ function read(operations: readonly Operation[], model: Model): Columns | string 
         a[i] = numbers.of(value);
         continue;
       case "cas":
-        if (outcome === "ok" && typeof output !== "boolean") return "a compare-and-set has no answer";
+        if (outcome === "ok" && typeof output !== "boolean") return "a compare-and-set has no result";
         kind[i] = output === false ? MISS : CAS;
         a[i] = numbers.of(from);
         b[i] = numbers.of(to);

@@ -107,7 +107,7 @@ export function ednReader(sink: Sink, { onlyOperation, mayLackProcess }: RecordO
     end() {
       if (start !== -1) throw new FormatError(startLine, "the map that begins here to end", "the end of the file");
       if (text.trim() !== "" && inside !== "comment") throw new FormatError(line, EVENT, excerptAt(text, 0));
-      if (base === 1) throw new FormatError(line, "a bracket that ends the list of events", "the end of the file");
+      if (base === 1) throw new FormatError(line, "a closing bracket for the list of events", "the end of the file");
     },
   };
 }

@@ -22,13 +22,13 @@ const call = event({});
 it.each<readonly [text: string, model: string, format: FormatName | "auto", sentence: string]>([
   // No history at all
   ["", "register", "auto", "0: expected a history, found an empty file"],
-  ["\n\n", "register", "jsonl", "0: expected a history, found no operation of a client in it"],
-  [event({ process: "nemesis" }), "register", "auto", "0: expected a history, found no operation of a client in it"],
+  ["\n\n", "register", "jsonl", "0: expected a history, found no client operations in it"],
+  [event({ process: "nemesis" }), "register", "auto", "0: expected a history, found no client operations in it"],
   [
     "time,process\n",
     "register",
     "auto",
-    '1: expected a field with the name of the operation, found only "time", "process"; say which one it is: --columns f=NAME',
+    '1: expected a field with the name of the operation, found only "time", "process"; specify it with --columns f=NAME',
   ],
   [
     "a,write,1,1,2\nb,read,1,3,4\n",
@@ -53,7 +53,7 @@ it.each<readonly [text: string, model: string, format: FormatName | "auto", sent
     call + call,
     "register",
     "auto",
-    "2: expected the read that process 0 invoked in line 1 to return first, found that it invokes a read; give each thread a process of its own, and record info for a call without an answer",
+    "2: expected the read that process 0 invoked in line 1 to return first, found that it invokes a read; give each thread a process of its own, and record info for a call that got no response",
   ],
   [
     event({ type: "ok" }),
@@ -96,14 +96,14 @@ it.each<readonly [text: string, model: string, format: FormatName | "auto", sent
     `${call}[1]`,
     "register",
     "auto",
-    '2: expected one JSON object a line ({"process":0,"type":"invoke","f":"read","value":null}), found [1]',
+    '2: expected one JSON object per line ({"process":0,"type":"invoke","f":"read","value":null}), found [1]',
   ],
   [event({ process: 1.5 }), "register", "auto", '1: expected the process to be a whole number, a name, or "nemesis", found 1.5'],
   [
     event({ process: undefined }),
     "register",
     "jsonl",
-    '1: expected a field with the client, found only "type", "f", "value"; say which one it is: --columns process=NAME',
+    '1: expected a field with the client, found only "type", "f", "value"; specify it with --columns process=NAME',
   ],
   [event({ type: "return" }), "register", "auto", '1: expected the type to be invoke, ok, fail or info, found "return"'],
   [event({ f: 3 }), "register", "auto", '1: expected f, the name of the operation, such as "read", found 3'],
@@ -131,12 +131,12 @@ it.each<readonly [text: string, model: string, format: FormatName | "auto", sent
   [event({ f: "add", value: "3" }), "counter", "auto", '1: expected the value of an add to be a number, found "3"'],
   [event({ f: "get" }), "kv", "auto", "1: expected a key for a get, found none"],
   [event({ f: "put", key: "x", value: [3] }), "kv", "auto", "1: expected the value of a put to be a string, found [3]"],
-  [call + event({ type: "ok", value: 3 }), "g-set", "auto", "2: expected the answer to a read to be an array of values, found 3"],
+  [call + event({ type: "ok", value: 3 }), "g-set", "auto", "2: expected the result of a read to be an array of values, found 3"],
   [
     event({ f: "read", value: 5 }) + event({ type: "ok", value: ["a"] }),
     "log",
     "auto",
-    '2: expected the answer to a read to be [offset, values], found ["a"]',
+    '2: expected the result of a read to be [offset, values], found ["a"]',
   ],
   // EDN
   [
@@ -149,7 +149,7 @@ it.each<readonly [text: string, model: string, format: FormatName | "auto", sent
     "[{:process 0, :type :invoke, :f :read}",
     "register",
     "auto",
-    "1: expected a bracket that ends the list of events, found the end of the file",
+    "1: expected a closing bracket for the list of events, found the end of the file",
   ],
   ["\n{:process 0, :type :invoke,", "register", "edn", "2: expected the map that begins here to end, found the end of the file"],
   ["{:process 0, :type}", "register", "edn", "1: expected a map of keys and values, found a key without a value"],

@@ -138,7 +138,7 @@ export function fieldsOf(
         throw new FormatError(
           line,
           `one field with ${meanings[role]}`,
-          `${which}; say which one it is: --columns ${role}=${quoteName(found[0]!)}`,
+          `${which}; specify it with --columns ${role}=${quoteName(found[0]!)}`,
         );
       }
       if (found.length === 1) {
@@ -164,7 +164,7 @@ export function fieldsOf(
     throw new FormatError(
       line,
       `a field with ${meanings[role]}`,
-      `only ${formatNameList(all)}; say which one it is: --columns ${role}=NAME${hint}`,
+      `only ${formatNameList(all)}; specify it with --columns ${role}=NAME${hint}`,
     );
   }
   if (areOperations && isComplete && chosen.return === undefined && chosen.duration === undefined)
@@ -217,7 +217,7 @@ export function missingReturnError(all: readonly string[], line: number): Format
   return new FormatError(
     line,
     `a field with ${meanings.return}`,
-    `only ${formatNameList(all)}; say which one it is: --columns return=NAME`,
+    `only ${formatNameList(all)}; specify it with --columns return=NAME`,
   );
 }
 

@@ -109,7 +109,7 @@ describe("a table", () => {
   it("asks for the name of a column that it cannot identify", () => {
     const text = "who,what,arg,from_t,to_t\na,write,1,10,20\na,read,1,30,40\n";
     expect(() => read(text)).toThrow(
-      'expected a field with the name of the operation, found only "who", "what", "arg", "from_t", "to_t"; say which one it is: --columns f=NAME',
+      'expected a field with the name of the operation, found only "who", "what", "arg", "from_t", "to_t"; specify it with --columns f=NAME',
     );
     const columns = { f: "what", process: "who", call: "from_t", return: "to_t" };
     expect(read(text, { columns }).operations).toHaveLength(2);
@@ -121,7 +121,7 @@ describe("a table", () => {
   it("asks which of two columns it is", () => {
     const text = "client,op,method,value,call,return\na,write,POST,1,10,20\n";
     expect(() => read(text)).toThrow(
-      'expected one field with the name of the operation, found "op" and "method"; say which one it is: --columns f=op',
+      'expected one field with the name of the operation, found "op" and "method"; specify it with --columns f=op',
     );
     expect(read(text, { columns: { f: "op" } }).operations).toHaveLength(1);
   });

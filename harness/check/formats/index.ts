@@ -124,7 +124,7 @@ export class HistoryReader implements Sink {
     this.#read(() => this.#reader!.end());
     const { model, order: wanted, packing } = this.#reading;
     const [events, whole] = [this.#events, this.#whole];
-    if (events.length + whole.length === 0) throw new FormatError(0, "a history", "no operation of a client in it");
+    if (events.length + whole.length === 0) throw new FormatError(0, "a history", "no client operations in it");
     const shape = shapes.get(model);
     if (shape !== undefined) {
       const firstEventOf = (f: string): number => events.numbers().findIndex((n) => events.name(n) === f);

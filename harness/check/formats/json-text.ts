@@ -39,7 +39,7 @@ export function parseRow(text: string, line: number): Row {
   if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Row;
   throw new FormatError(
     line,
-    'one JSON object a line ({"process":0,"type":"invoke","f":"read","value":null})',
+    'one JSON object per line ({"process":0,"type":"invoke","f":"read","value":null})',
     formatValue(value),
   );
 }
@@ -100,7 +100,7 @@ export class Objects {
 
   end(): void {
     if (this.#start !== -1) throw new FormatError(this.#startLine, "the object that begins here to end", "the end of the file");
-    if (this.#inArray) throw new FormatError(this.#line, "a bracket that ends the array", "the end of the file");
+    if (this.#inArray) throw new FormatError(this.#line, "a closing bracket for the array", "the end of the file");
     this.#between(this.#text.length);
   }
 

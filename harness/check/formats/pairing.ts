@@ -183,7 +183,7 @@ function overlapError(open: HistoryEvent, next: HistoryEvent): FormatError {
   return new FormatError(
     next.line,
     `the ${open.f} that process ${process} invoked in line ${open.line} to return first`,
-    `that it invokes ${withArticle(next.f)}; give each thread a process of its own, and record info for a call without an answer`,
+    `that it invokes ${withArticle(next.f)}; give each thread a process of its own, and record info for a call that got no response`,
     "history-order",
   );
 }

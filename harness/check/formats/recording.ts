@@ -194,7 +194,7 @@ class Interpreter {
     const output = shape.output(isEmpty ? null : value, operation.input);
     if (output === DID_NOT_HAPPEN) return "refused";
     if (output === undefined)
-      throw new FormatError(line, `the answer to ${withArticle(f)} to be ${shape.answers}`, formatValue(answer), "history-event");
+      throw new FormatError(line, `the result of ${withArticle(f)} to be ${shape.answers}`, formatValue(answer), "history-event");
     operation.outcome = "ok";
     operation.output = output;
     if (nilReads === "unknown" && shape.withoutNil !== undefined) {

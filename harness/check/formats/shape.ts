@@ -9,7 +9,7 @@ export interface OperationShape {
   readonly takes: string;
   /** Converts the value of an invocation to the model's input; undefined if it is invalid. */
   input(value: unknown, key: string | undefined, process: number): unknown;
-  /** Ends the sentence "expected the answer to a read to be ...". */
+  /** Ends the sentence "expected the result of a read to be ...". */
   readonly answers: string;
   /** Converts the value of an ok to the model's output, or to DID_NOT_HAPPEN; undefined if it is invalid. */
   output(value: unknown, input: unknown): unknown;

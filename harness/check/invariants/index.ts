@@ -41,12 +41,12 @@ function sentenceOf(shape: PromiseShape, code: BreachCode, earlier: Sighting, la
   const first = describeSighting(earlier);
   if (code === "stated") return `${first}.`;
   if (code === "missing" && "after" in shape)
-    return `${first}, but no "${shape.eventually}" for it followed, although all faults have ended.`;
+    return `${first}, but no matching "${shape.eventually}" followed, although all faults have ended.`;
   if ("before" in shape) {
     const same = perOf(shape).length === 0 ? "" : ` with the same ${perOf(shape).join(" and ")}`;
     const who = earlier === later ? "no node" : "no majority";
     const last = earlier === later ? "" : `; last, ${first}`;
-    return `${describeSighting(later)}, when ${who} had stated "${shape.always}"${same}${last}.`;
+    return `${describeSighting(later)}, when ${who} had recorded "${shape.always}"${same}${last}.`;
   }
   if (code === "forgotten") return `${first} and sent a message, but after a restart ${describeSighting(later)}.`;
   return `${first}, and then ${describeSighting(later)}.`;

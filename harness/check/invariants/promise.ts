@@ -84,21 +84,21 @@ export function promiseName(shape: PromiseShape): string {
 /** The promise in one sentence. */
 export function promiseSentence(shape: PromiseShape): string {
   const per = perOf(shape).length === 0 ? "" : ` for each ${perOf(shape).join(" and ")}`;
-  if ("never" in shape) return `No node states "${shape.never}".`;
+  if ("never" in shape) return `No node records "${shape.never}".`;
   if ("before" in shape) {
     const who = shape.by === undefined ? "some node" : "a majority";
-    return `No node states "${shape.before}" until ${who} has stated "${shape.always}"${per}.`;
+    return `No node records "${shape.before}" until ${who} has recorded "${shape.always}"${per}.`;
   }
   if ("agree" in shape) return `There is only one value of ${shape.agree}${per}.`;
   if ("survives-restart" in shape) {
     const message = (shape.once ?? "sent") === "sent" ? "anything" : shape.once;
-    return `Once a node has sent ${message}, no restart takes its ${shape["survives-restart"]} back to an earlier value${per}.`;
+    return `Once a node has sent ${message}, a restart never resets its ${shape["survives-restart"]} to an earlier value${per}.`;
   }
   if ("only-grows" in shape) {
     const where = { node: "at any node, not even across a restart", incarnation: "while a node runs", cluster: "over all nodes" };
     return `${shape["only-grows"]} never falls${shape.strictly === true ? " or repeats" : ""}${per} ${where[shape.within ?? "node"]}.`;
   }
   const once = shape.once === true ? ", and only once" : "";
-  if ("after" in shape) return `After "${shape.after}", "${shape.eventually}" is stated${per}${once}.`;
-  return `At most one node states "${shape["at-most-one"]}"${per}${once}.`;
+  if ("after" in shape) return `After "${shape.after}", "${shape.eventually}" is recorded${per}${once}.`;
+  return `At most one node records "${shape["at-most-one"]}"${per}${once}.`;
 }

@@ -30,11 +30,11 @@ export function textOf(value: unknown): string {
 
 const longest = 160;
 
-/** `n1 stated "leader" { term: 2 } at 310 ms`, or `n1 had { term: 2 } at 310 ms`. */
+/** `n1 recorded "leader" { term: 2 } at 310 ms`, or `n1 had { term: 2 } at 310 ms`. */
 export function describeSighting({ node, fact, data, atMs }: Sighting): string {
   const text = Object.keys(data).length === 0 ? "" : ` ${textOf(data)}`;
   const shown = text.length > longest ? `${text.slice(0, longest)}...` : text;
-  return `${node} ${fact === undefined ? "had" : `stated "${fact}"`}${shown} at ${Math.round(atMs)} ms`;
+  return `${node} ${fact === undefined ? "had" : `recorded "${fact}"`}${shown} at ${Math.round(atMs)} ms`;
 }
 
 /** Passes on each sighting of a fact, or each change of a field of the state, that has all the fields that a promise names. */

@@ -71,10 +71,10 @@ function describeContradiction<O extends Operation>(
       other !== culprit && other.invoked < culprit.returned && (other.outcome === "info" || other.returned > culprit.invoked),
   );
   const explained = doomed
-    ? "nothing that was invoked before it returned leads to that answer"
+    ? "no operation that was invoked before it returned can produce that result"
     : around.length === 0
-      ? "the operations before it do not lead to that answer"
-      : `no order with the ${countOf(around.length, "overlapping operation")} leads to that answer`;
+      ? "the operations before it cannot produce that result"
+      : `no ordering with the ${countOf(around.length, "overlapping operation")} produces that result`;
   const where = states.length === 0 ? "" : ` (the state then is ${listStates(states, model)})`;
   return `${formatOperation(culprit, model)}: ${explained}${where}`;
 }
@@ -109,7 +109,7 @@ export function explainByForm<O extends Operation>(
     get reason() {
       const { says, culprit, order } = work();
       const where = formatOperation(culprit, model);
-      const ends = order === undefined || says.includes(where) ? "" : `; the first unexplained answer belongs to ${where}`;
+      const ends = order === undefined || says.includes(where) ? "" : `; the first unexplained result belongs to ${where}`;
       return `${head}${says}${ends}.`;
     },
     get culprit() {
@@ -200,7 +200,7 @@ function verifyCore<O extends Operation>(core: readonly O[], culprit: O, model: 
   const until = core.map((one) => (one.returned <= culprit.returned ? one : asPending(one)));
   if (bruteForce(core, model) && bruteForce(until, model)) {
     throw new Error(
-      `Brute force finds a valid order for the ${countOf(core.length, "operation")} reported as contradictory: ` +
+      `Brute force finds a valid ordering for the ${countOf(core.length, "operation")} reported as contradictory: ` +
         `${core.map((operation) => formatOperation(operation, model)).join("; ")}. This is a bug in the checker for "${model.name}"; please report it.`,
     );
   }

@@ -95,10 +95,10 @@ function lostBefore(suspect: FileOperation, { history, model }: Invalid): readon
 }
 
 function lostSentence(lost: FileOperation, { history, model }: Invalid): string {
-  const what = `${formatOperation(lost, model)} would explain that answer, but`;
+  const what = `${formatOperation(lost, model)} would explain that result, but`;
   return history.failed.includes(lost)
-    ? `${what} it is recorded as failed: it did not happen. After a time-out or a lost connection, record "info" instead.`
-    : `${what} it answered false: it did not happen.`;
+    ? `${what} it is recorded as failed: it did not happen. After a timeout or a lost connection, record "info" instead.`
+    : `${what} it returned false: it did not happen.`;
 }
 
 /** The answer shows a value that only an operation wrote that did not happen. */
@@ -158,7 +158,7 @@ function explainBySpelling(suspect: FileOperation, invalid: Invalid): string | u
       const difference = invoked < suspect.returned ? differenceOf(value, other) : undefined;
       if (difference === undefined) continue;
       const [answer, what] = [json(value), json(other)];
-      return `${formatOperation(suspect, invalid.model)} answers ${answer}, but what was written is ${what}: ${difference}`;
+      return `${formatOperation(suspect, invalid.model)} returned ${answer}, but the value written was ${what}: ${difference}`;
     }
   }
   return undefined;

@@ -216,8 +216,8 @@ export class Search {
       }
       if (this.#hopeless()) return this.#ended("invalid", "");
       if (this.steps + memo.looked > course.steps) return this.#ended("unknown", "it took too many steps");
-      if (memo.size > course.configurations) return this.#ended("unknown", "it went through too many configurations");
-      if (this.#states!.values.length > course.states) return this.#ended("unknown", "the model went through too many states");
+      if (memo.size > course.configurations) return this.#ended("unknown", "it explored too many configurations");
+      if (this.#states!.values.length > course.states) return this.#ended("unknown", "the model reached too many states");
       if (!this.#next()) return this.#ended("invalid", "");
     }
   }

@@ -115,7 +115,7 @@ export function judgeIsolation(
 /** Why a history without anomalies is not known to be valid. */
 function doubtAbout({ transactions, ambiguous, steps }: Accesses): string | undefined {
   if (!transactions.some(({ outcome }) => outcome === "ok"))
-    return "the history shows nothing, because no transaction committed.";
+    return "the history is inconclusive, because no transaction committed.";
   const [first] = ambiguous;
   if (first === undefined) return undefined;
   const [key, value] = first;

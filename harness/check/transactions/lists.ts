@@ -88,7 +88,7 @@ function reportFork(accesses: Accesses, reads: readonly number[], read: number, 
     name,
     [other, read],
     () =>
-      `T1 ${accesses.did(other)} and ${second} ${accesses.did(read)}. They differ in element ${differs + 1}, so no one order of appends gives both.`,
+      `T1 ${accesses.did(other)} and ${second} ${accesses.did(read)}. They differ in element ${differs + 1}, so no single ordering of the appends produces both.`,
   );
 }
 

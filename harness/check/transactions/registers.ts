@@ -214,7 +214,7 @@ function reportCircle(accesses: Accesses, key: number, versions: readonly Versio
     "cyclic-versions",
     steps.slice(0, 8),
     () =>
-      `By what is assumed of single keys, each of the values ${show(circle.map(({ value }) => value))} of ${showKey(accesses.steps.keys[key])} is older than the others.`,
+      `Under the assumptions about single keys, each of the values ${show(circle.map(({ value }) => value))} of ${showKey(accesses.steps.keys[key])} is older than the others.`,
   );
   return true;
 }

@@ -5,7 +5,7 @@ import type { History } from "../history.ts";
 import { expectNames, isRead, type Placed, placed, refuse, resultOf } from "./shared.ts";
 
 const listOf = (read: Placed): readonly unknown[] =>
-  Array.isArray(read.output) ? read.output : refuse(read, "a read to answer a list", read.output);
+  Array.isArray(read.output) ? read.output : refuse(read, "a read to return a list", read.output);
 
 /** The operations that may have added a value, by that value. */
 const byValue = (operations: readonly Placed[]): ReadonlyMap<unknown, Placed> =>

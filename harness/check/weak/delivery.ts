@@ -22,10 +22,10 @@ export function checkTotalQueue(history: History): ConsistencyResult {
       ? [output]
       : Array.isArray(output)
         ? output
-        : refuse(one, "a drain to answer a list", output)) {
+        : refuse(one, "a drain to return a list", output)) {
       const name = fingerprint(value);
       taken.set(name, (taken.get(name) ?? 0) + 1);
-      if (!enqueues.has(name)) found.add("unexpected", [place], () => `T1 took out ${show(value)}, which nobody enqueued.`);
+      if (!enqueues.has(name)) found.add("unexpected", [place], () => `T1 dequeued ${show(value)}, which nobody enqueued.`);
     }
   }
   const lastDrain = operations.findLast(({ input }) => input.f === "drain");
@@ -35,7 +35,7 @@ export function checkTotalQueue(history: History): ConsistencyResult {
     const times = taken.get(name) ?? 0;
     duplicated += Math.max(0, times - all.length);
     for (const { place, input } of isDrained ? all.filter(({ outcome }) => outcome === "ok").slice(times) : [])
-      found.add("lost", [place], () => `T1 enqueued ${show(input.value)}, which never came out.`);
+      found.add("lost", [place], () => `T1 enqueued ${show(input.value)}, which was never dequeued.`);
   }
   return resultOf(
     "total-queue",
@@ -133,11 +133,10 @@ export function checkKafka(history: History): ConsistencyResult {
       if (last === undefined) continue;
       const step = ranks.get(offset)! - ranks.get(last.offset)!;
       const within = last.by === by ? "int-" : "";
-      if (step <= 0)
-        report(`${within}nonmonotonic-${isPolled ? "poll" : "send"}`, last, message, "the process did not go forward");
+      if (step <= 0) report(`${within}nonmonotonic-${isPolled ? "poll" : "send"}`, last, message, "the process did not advance");
       else if (step > 1 && isPolled) report(`${within}poll-skip`, last, message, "the process skipped a message between them");
     }
   }
-  const doubt = all.some(({ isPolled }) => isPolled) ? undefined : "the history shows nothing, because no message was polled.";
+  const doubt = all.some(({ isPolled }) => isPolled) ? undefined : "the history is inconclusive, because no message was polled.";
   return resultOf("kafka", found, doubt, { unseen });
 }

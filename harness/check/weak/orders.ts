@@ -17,7 +17,7 @@ export function checkSequential(history: History, model: Model): ConsistencyResu
   const found = new Anomalies();
   const happened = placed(history).filter(({ outcome, input }) => outcome === "ok" || (outcome === "info" && input.f !== "read"));
   if (!happened.some(({ outcome }) => outcome === "ok"))
-    return resultOf("sequential", found, "the history shows nothing, because no operation was answered.");
+    return resultOf("sequential", found, "the history is inconclusive, because no operation got a response.");
   if (checkLinearizable(happened, model, { steps: STEPS }).verdict === "valid") return resultOf("sequential", found);
   // As transactions of one step, most violations show as a short cycle.
   const transactions = history.map((operation) => {
@@ -43,12 +43,13 @@ export function checkSequential(history: History, model: Model): ConsistencyResu
       anomalies,
     };
   const stuck = searchOrder(happened, model);
-  if (stuck === "too hard") return resultOf("sequential", found, "undecided, because there are too many orders to try.");
+  if (stuck === "too hard") return resultOf("sequential", found, "undecided, because there are too many orderings to try.");
   if (stuck !== undefined)
     found.add(
       "no-order",
       stuck,
-      () => "No order that keeps that of each process explains all answers. The longest ends before these operations.",
+      () =>
+        "No ordering that preserves the order within each process explains all results. The longest valid prefix ends before these operations.",
     );
   return resultOf("sequential", found);
 }
@@ -102,7 +103,7 @@ export function checkStaleness(history: History, model: Model, boundMs = Infinit
     return resultOf(
       name,
       found,
-      "staleness could not be measured, because that needs answers, and a time with a unit for each event.",
+      "staleness could not be measured, because that needs responses, and a timestamp with a unit for each event.",
     );
   const judge = (us: number) => {
     const moved = operations.map((one, process) => ({
@@ -140,6 +141,6 @@ export function checkStaleness(history: History, model: Model, boundMs = Infinit
     found.add("too-stale", core, () => `These operations need a read to be ${stalenessMs} ms old, more than ${boundMs} ms.`);
   return {
     ...resultOf(name, found, undefined, { stalenessMs }),
-    reason: `the smallest bound on the age of reads that holds is ${stalenessMs} ms.`,
+    reason: `the smallest staleness bound that holds is ${stalenessMs} ms.`,
   };
 }

@@ -7,7 +7,7 @@ import { expectNames, grouped, isRead, lastReads, objects, type Placed, refuse, 
 
 const isAdd = ({ input }: Placed): boolean => input.f === "add" || input.f === "broadcast";
 const elementsOf = (read: Placed): readonly unknown[] =>
-  Array.isArray(read.output ?? []) ? ((read.output ?? []) as unknown[]) : refuse(read, "a read to answer a list", read.output);
+  Array.isArray(read.output ?? []) ? ((read.output ?? []) as unknown[]) : refuse(read, "a read to return a list", read.output);
 
 /** Reports elements that nobody added or that are there twice. Returns for each element the first operation to end that shows it is in. */
 function knownElements(operations: readonly Placed[], found: Anomalies): ReadonlyMap<unknown, { by: Placed; value: unknown }> {
@@ -55,7 +55,7 @@ export function checkSetFull(history: History): ConsistencyResult {
     findLost(last, known, found);
     stable += elementsOf(last).length;
   }
-  return resultOf("set-full", found, stable === 0 ? "the history shows nothing, because no element was read." : undefined, {
+  return resultOf("set-full", found, stable === 0 ? "the history is inconclusive, because no element was read." : undefined, {
     stable,
   });
 }
@@ -119,7 +119,7 @@ function counterConverges(operations: readonly Placed[], last: readonly Placed[]
       found.add(
         "unexpected",
         [place],
-        () => `T1 read ${show(output)}, which no choice among the additions of unknown outcome gives.`,
+        () => `T1 read ${show(output)}, which no combination of the additions with an unknown outcome produces.`,
       );
 }
 
@@ -173,6 +173,6 @@ export function checkConvergence(
       );
   }
   const doubt =
-    compared === 0 ? "convergence could not be judged, because no read was answered after the last update." : undefined;
+    compared === 0 ? "convergence could not be judged, because no read got a response after the last update." : undefined;
   return resultOf("eventual", found, doubt, { lastReads: compared });
 }

@@ -47,7 +47,7 @@ const why: Readonly<Record<SessionGuarantee, string>> = {
   "monotonic-reads": "its process had read what T1 wrote",
   "monotonic-writes": "its process had seen T1, or a later write of T1's process",
   "writes-follow-reads": "its process had seen a write that was made after T1 was read",
-  causal: "T1 is among the causes of that read",
+  causal: "T1 causally precedes that read",
 };
 
 /** Causal consistency is Bouajjani's CC: processes may disagree about the order of concurrent writes. */
@@ -63,7 +63,11 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
   }
   const sessions = grouped(accesses, ({ operation }) => operation.process);
   if (sessions.size * accesses.length > MOST_WORK)
-    return resultOf(guarantee, found, `operations times processes are more than ${MOST_WORK}; check a part of the history.`);
+    return resultOf(
+      guarantee,
+      found,
+      `the number of operations times the number of processes exceeds ${MOST_WORK}; check a part of the history.`,
+    );
   const isCausal = guarantee === "causal";
   /** For each write, by process: the position of the last operation among its causes. */
   const causes = new Map<Access, ReadonlyMap<number, number>>();
@@ -127,7 +131,7 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
           found.add(
             "cyclic-causality",
             [source.operation.place, operation.place],
-            () => "T2 read what T1 wrote, but is among T1's causes.",
+            () => "T2 read what T1 wrote, but causally precedes T1.",
           );
         else if (newer !== undefined)
           found.add(
@@ -146,5 +150,5 @@ export function checkSessions(history: History, guarantee: SessionGuarantee, ini
   if (isCausal) for (const session of sessions.values()) walk(session, false);
   for (const session of sessions.values()) walk(session, true);
   const hasReads = accesses.some(({ reads }) => reads !== undefined);
-  return resultOf(guarantee, found, hasReads ? undefined : "the history shows nothing, because no read was answered.");
+  return resultOf(guarantee, found, hasReads ? undefined : "the history is inconclusive, because no read got a response.");
 }

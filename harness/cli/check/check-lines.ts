@@ -113,15 +113,15 @@ function explainVerdict(judgement: Judgement, model: Model, witness: boolean): r
   const lines = [`  ${visible(reason)}`];
   if (verdict === "valid" && witness) {
     const order = judgement.witness?.();
-    if (order === undefined) lines.push("", "  Computing an order would take too long.");
-    else lines.push("", "  One order that explains every answer:", ...operationLines(order, model));
+    if (order === undefined) lines.push("", "  Computing an ordering would take too long.");
+    else lines.push("", "  One ordering that explains every result:", ...operationLines(order, model));
   }
   if (verdict !== "invalid") return lines;
   const { core, longestPrefix } = judgement;
   if (core !== undefined && core.length > 0) {
     lines.push(
       "",
-      core.length === 1 ? "  This answer cannot be right:" : `  These ${core.length} operations cannot all be right:`,
+      core.length === 1 ? "  This result cannot be right:" : `  These ${core.length} operations cannot all be right:`,
     );
     lines.push(...operationLines(core.slice(0, SHOWN), model));
     if (core.length > SHOWN) lines.push(`    ... and ${core.length - SHOWN} more`);

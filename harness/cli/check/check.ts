@@ -41,10 +41,10 @@ interface CheckFlags extends PromiseFlags {
 export const add: Add = (cli, end) => {
   cli
     .command("check")
-    .description("judge recorded histories: could one correct object have given every answer?")
+    .description("check recorded histories for linearizability or another consistency level")
     .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
     .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
-    .option("--consistency <level>", "what is promised, such as snapshot-isolation (default: linearizable)")
+    .option("--consistency <level>", "the consistency level, such as snapshot-isolation (default: linearizable)")
     .addOption(new Option("--bound <duration>", "for bounded-staleness: how old a read may be").argParser(duration))
     .option("--assume <promises>", "for rw-register, as in Elle: wfr-keys, sequential-keys, linearizable-keys, or nothing")
     .addOption(new Option("--format <name>", "the format of the files").choices(["auto", ...formatNames]).default("auto"))
@@ -68,7 +68,7 @@ export const add: Add = (cli, end) => {
     )
     .option("--json", "print only JSON, one object per file")
     .addOption(
-      new Option("--timeout <duration>", "the time for reading, judging and explaining one file")
+      new Option("--timeout <duration>", "the time limit for reading, checking and explaining one file")
         .argParser(duration)
         .default(60_000, "60s"),
     )
@@ -78,7 +78,7 @@ export const add: Add = (cli, end) => {
         .choices(["auto", "closed", "search"])
         .default("auto"),
     )
-    .option("--witness", "print the order that explains a valid history")
+    .option("--witness", "print the ordering that explains a valid history")
     .option("--html <file>", "draw the history and its faults as one HTML page")
     .addHelpText(
       "after",
@@ -148,10 +148,7 @@ async function modelOf({ model: name, initial }: CheckFlags): Promise<Model> {
 
 async function check(files: string[], flags: CheckFlags): Promise<number> {
   if (flags.html !== undefined && files.length > 1)
-    throw new UsageError(
-      `--html ${flags.html}: expected one history, which fills a page, found ${files.length}`,
-      "two-to-compare",
-    );
+    throw new UsageError(`--html ${flags.html}: expected one history for the page, found ${files.length}`, "two-to-compare");
   const judge = promiseOf(flags) ?? (await modelOf(flags));
   const statuses: number[] = [];
   for (const file of files) {
@@ -168,13 +165,13 @@ async function check(files: string[], flags: CheckFlags): Promise<number> {
 
 /** A verdict without what takes time to work out. */
 function unexplained({ judgement: { verdict, operations, engine, steps }, ...rest }: Judged): Judged {
-  const reason = "The verdict stands, but --timeout ended the work on its explanation. Allow more time.";
+  const reason = "The verdict stands, but --timeout expired before its explanation was complete. Allow more time.";
   return { ...rest, judgement: { verdict, operations, engine, steps, reason } };
 }
 
 /** Prints that a file has no verdict, and returns the exit status. */
 function timeIsUp(file: string, model: Model, { json }: CheckFlags, done: "read" | "judged"): number {
-  const reason = `undecided, because --timeout ended before the history was ${done}. Allow more time.`;
+  const reason = `undecided, because --timeout expired before the history was ${done}. Allow more time.`;
   const name = visible(file === "-" ? "standard input" : file);
   out(
     json
@@ -237,7 +234,7 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
     flags.json === true ? [jsonLine(file, took, what, flags.witness === true)] : explanation(what, flags.witness === true);
   const lines = withinTime(leftMs(), () => linesOf(judged));
   for (const line of lines ?? linesOf(unexplained(judged))) out(line);
-  if (flags.html !== undefined && lines === undefined) complain(`${flags.html}: not written, as the time was up`);
+  if (flags.html !== undefined && lines === undefined) complain(`${flags.html}: not written, because --timeout expired`);
   else if (flags.html !== undefined) {
     const { operations, faults } = history;
     const found = judgementOf(operations, model, judgement);

@@ -72,7 +72,7 @@ export function promiseOf(flags: PromiseFlags): (() => PromiseCheck) | undefined
 function isolation(kind: TransactionModel, level: IsolationLevel, { initial, assume, nil }: PromiseFlags): () => PromiseCheck {
   if (initial !== undefined && kind === "list-append")
     throw new UsageError(
-      `--initial ${initial}: expected lists that are empty at first; record what they hold as a first transaction`,
+      `--initial ${initial}: expected lists that start empty; record their initial contents as a first transaction`,
       "option-value",
     );
   const promises = assume === "nothing" ? [] : assume?.split(",");
@@ -138,7 +138,7 @@ function weak(reads: string, check: WeakCheck, { model: name, initial, nil }: Pr
     !(reads.endsWith("register") ? init === null || typeof init !== "object" : name === "bank" && typeof init === "number")
   )
     throw new UsageError(
-      `--initial ${initial}: this check takes only the first value of a register, or the total of a bank`,
+      `--initial ${initial}: this check takes only the initial value of a register, or the total of a bank`,
       "option-value",
     );
   const describe = (input: unknown, output: unknown): string => {

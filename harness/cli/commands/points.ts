@@ -16,7 +16,7 @@ interface PointsFlags {
 export const add: Add = (cli, end) => {
   cli
     .command("points")
-    .description("list the moments of a run at which a fault can strike")
+    .description("list the moments of a run at which a fault can be injected")
     .argument("<scenario>", scenarioDoc)
     .addOption(caseOption())
     .addOption(new Option("--seed <n>", "the seed of the run").argParser(count(0)).default(usualSeed))

@@ -13,6 +13,6 @@ it("has all optional packages in a checkout, and says which one to install elsew
   const needs = Object.assign({}, ...stops.map((stop) => stop.needs)) as Record<string, string>;
   expect(whyLeftOut(needs, import.meta.dirname)).toBeUndefined();
   expect(whyLeftOut({ ...needs, "an-engine": "1.0.0" }, import.meta.dirname)).toBe(
-    "This part is left out, as an-engine is not installed. To see it, run: npm install --save-dev --save-exact an-engine@1.0.0",
+    "This part is skipped, because an-engine is not installed. To see it, run: npm install --save-dev --save-exact an-engine@1.0.0",
   );
 });

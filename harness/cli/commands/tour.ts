@@ -32,7 +32,7 @@ export interface Stop {
 export const stops: readonly Stop[] = [
   {
     title: "A correct protocol passes",
-    says: "Raft replicates a key-value store on five servers, and its leader is cut off together with one of the clients. Every run draws different times and operations from its seed, and every history is checked for linearizability.",
+    says: "Raft replicates a key-value store on five servers, and its leader is cut off together with one of the clients. Every run generates different times and operations from its seed, and every history is checked for linearizability.",
     args: ["run", "scenarios/raft-partitioned-leader.yaml", "--case", "right", "--runs", "40"],
     status: exit.asExpected,
   },
@@ -44,7 +44,7 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "A recorded history is checked",
-    says: "The history can come from any system, also from Jepsen. Here one client reads a value that had been replaced before it asked.",
+    says: "The history can come from any system, also from Jepsen. Here one client reads a value that had been overwritten before it sent the request.",
     args: ["check", "scenarios/histories/stale-read.jsonl", "--model", "register"],
     status: exit.violation,
   },
@@ -56,14 +56,14 @@ export const stops: readonly Stop[] = [
   },
   {
     title: "An app is tested together with a real PostgreSQL",
-    says: "A server books payments, and tries again when its connection to the database breaks. Here it breaks just after a commit, whose answer is lost, so a payment is charged twice.",
+    says: "A server books payments, and retries when its database connection breaks. Here it breaks just after a commit, whose response is lost, so a payment is charged twice.",
     args: ["run", "scenarios/apps/payments", "--case", "charged-twice", "--futures", "1"],
     status: exit.asExpected,
     needs: { [pglite.name]: pglite.version, pg: "8" },
   },
   {
-    title: "An alert is put to the test",
-    says: "A monitor scrapes a load balancer and its workers, and evaluates Prometheus rules. The alert on dead workers is meant to tell that clients suffer. It fires when one worker crashes, although the others answer every request.",
+    title: "An alerting rule is tested",
+    says: "A monitor scrapes a load balancer and its workers, and evaluates Prometheus rules. The alert on dead workers is meant to signal that clients are affected. It fires when one worker crashes, although the others answer every request.",
     args: ["run", "scenarios/alerts/load-balancer.yaml", "--case", "on-workers", "--seed", "1"],
     status: exit.asExpected,
   },
@@ -109,7 +109,7 @@ export function whyLeftOut(needs: Readonly<Record<string, string>>, folder: stri
   const missing = Object.keys(needs).filter((name) => !search.paths(name)?.some((one) => existsSync(resolve(one, name))));
   if (missing.length === 0) return undefined;
   const install = `npm install --save-dev --save-exact ${missing.map((name) => `${name}@${needs[name]}`).join(" ")}`;
-  return `This part is left out, as ${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} not installed. To see it, run: ${install}`;
+  return `This part is skipped, because ${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} not installed. To see it, run: ${install}`;
 }
 
 /** Runs a command line in this process; returns its exit status. */

@@ -18,10 +18,10 @@ interface WorkerFlags {
 export const add: Add = (cli, end) => {
   cli
     .command("worker")
-    .description("make the runs of `run --queue` on this machine")
-    .requiredOption("--queue <url>", "the Redis or Valkey that has the jobs, e.g. redis://host:6379")
+    .description("execute runs for `run --queue` on this machine")
+    .requiredOption("--queue <url>", "the URL of the Redis or Valkey server that holds the queue, e.g. redis://host:6379")
     .addOption(workersOption())
-    .addOption(new Option("--idle <duration>", "end after this long without a campaign, e.g. 2m").argParser(duration))
+    .addOption(new Option("--idle <duration>", "exit after this long without a campaign, e.g. 2m").argParser(duration))
     .addHelpText(
       "after",
       `

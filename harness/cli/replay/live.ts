@@ -38,7 +38,8 @@ function checkFlags({ live, protocol }: Scenario, flags: LiveFlags): void {
   if (flags.live !== true) refuse("--runs: a simulated run is the same every time; add --live, or remove --runs");
   if (live !== true) refuse(`--live: ${protocol} is a protocol, which runs only in the simulator; remove --live`);
   const other = (["until", "mutation", "save"] as const).find((name) => flags[name] !== undefined);
-  if (other !== undefined) refuse(`--${other} needs a run that repeats, and those of --live do not; remove one of the two`);
+  if (other !== undefined)
+    refuse(`--${other} needs a deterministic run, and runs with --live are not deterministic; remove one of the two`);
 }
 
 /** Loads a scenario for real processes. A counterexample whose faults wait for moments is simulated first, which tells their times. */
@@ -71,7 +72,7 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
   ensureWritable(flags.out);
   const how = setting(catalogue, join(flags.out, "live"));
   const tries: { readonly run: TracedRun; readonly page: string }[] = [];
-  const interrupts = catchInterrupts("finishing the current try");
+  const interrupts = catchInterrupts("finishing the current attempt");
   await withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
     while (tries.length < (flags.runs ?? usualTries) && !interrupts.came()) {
       const { scenario: own, times } = scenarioOfTry(scenario, tries.length + 1);
@@ -97,8 +98,9 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
   }
   const judged = tries.filter((one) => one.run.verdict !== "unknown").length;
   const of = `of ${tries.length} ${tries.length === 1 ? "try" : "tries"} on real processes`;
-  if (sought.length > 0) out(`the violation showed in ${sought.length} ${of}`);
-  else if (judged > 0) out(`the violation showed in none ${of}, which does not prove that it cannot; --runs tries more often`);
+  if (sought.length > 0) out(`the violation occurred in ${sought.length} ${of}`);
+  else if (judged > 0)
+    out(`the violation occurred in none ${of}, which does not prove that it cannot occur; use --runs for more attempts`);
   out(doesNotRepeat);
   out(`report ${page}`);
   if (interrupts.came()) return exit.interrupted;

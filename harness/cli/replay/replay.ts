@@ -63,7 +63,7 @@ export const add: Add = (cli, end) => {
     .addOption(strategyOption())
     .option("--save <name>", "save a violation as scenarios/regressions/<name>.yaml, which `run` runs first from then on")
     .option("--mutation <id>", "plant a bug, by the id that `seedquake mutate` prints")
-    .option("--live", "try the plan on real processes several times, and say how often the violation shows")
+    .option("--live", "run the plan on real processes several times, and report how often the violation occurs")
     .addOption(new Option("--runs <n>", `with --live: how many times (default: ${usualTries})`).argParser(count(1)))
     .addOption(futuresOption())
     .addOption(outOption())
@@ -137,7 +137,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   }
   if (flags.inspectBrk !== undefined)
     throw new UsageError(
-      "--inspect-brk: expected --until <moment> beside it, which says where the debugger pauses, found none",
+      "--inspect-brk: expected --until <moment> as well, which sets where the debugger pauses, found none",
       "until",
     );
   ensureWritable(flags.out);
@@ -212,7 +212,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const recorded = isComparable ? readRecorded(file, scenario, seed, flags.out) : undefined;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       complain(
-        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario or seedquake has changed, or the version of Node.js, on whose own code apps run (this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,
+        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,
         "other-digest",
       );
       return exit.undecided;

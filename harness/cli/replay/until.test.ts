@@ -27,7 +27,7 @@ describe("replay --until", () => {
     expect(await complaint("--until", "soon")).toMatch(/^2: .*such as 812ms/);
     expect(await complaint("--until", "999s")).toMatch(/^2: .*expected a time before .*, when the run ends/);
     expect(await complaint("--until", "999999")).toMatch(/^2: .*expected a record from 1 to \d+/);
-    expect(await complaint("--inspect-brk")).toMatch(/^2: .*expected --until <moment> beside it/);
+    expect(await complaint("--inspect-brk")).toMatch(/^2: .*expected --until <moment> as well/);
   });
 
   it.each([

@@ -34,12 +34,12 @@ export class Gate {
     this.bail = bail === true;
     if (updateBaseline === true && this.file === undefined)
       throw new UsageError(
-        "--update-baseline: expected --baseline <file> beside it, found none; add for example --baseline scenarios/baseline.json",
+        "--update-baseline: expected --baseline <file> as well, found none; add for example --baseline scenarios/baseline.json",
         "update-baseline",
       );
     if (updateBaseline === true && (this.bail || shard !== undefined))
       throw new UsageError(
-        `--update-baseline with ${this.bail ? "--bail" : "--shard"}: only a part of the failures would be found; remove ${this.bail ? "--bail" : "--shard"}`,
+        `--update-baseline with ${this.bail ? "--bail" : "--shard"}: only some of the failures would be found; remove ${this.bail ? "--bail" : "--shard"}`,
         "update-baseline",
       );
     if (this.file === undefined) return;

@@ -22,7 +22,7 @@ function find(word: string): Reporter {
   const found = reporters.find((reporter) => reporter.name === name);
   if (found !== undefined) return found;
   const isPath = /[/\\]|\.ya?ml$/.test(word);
-  const hint = isPath ? "write files and folders before the options" : didYouMean(name, names);
+  const hint = isPath ? "put files and folders before the options" : didYouMean(name, names);
   throw new UsageError(`--reporter ${word}: there is no such reporter; ${hint}`, "unknown-name");
 }
 

@@ -52,7 +52,7 @@ export function changedFiles(folder: string, ref: string | undefined): readonly 
       throw new UsageError("--changed: expected a commit to compare with, found none in this repository", "git");
     throw new UsageError(
       existsSync(ref)
-        ? `${option}: git has no commit with this name, but there is a file or folder; write files and folders before the options`
+        ? `${option}: git has no commit with this name, but there is a file or folder; put files and folders before the options`
         : `${option}: git has no commit with this name; fetch it first (in a shallow clone: git fetch --unshallow)`,
       "git",
     );
@@ -78,7 +78,7 @@ export function headCommit(folder: string, apart: string): Commit {
   const root = rootOf(folder, "seedquake trend");
   const commit = tryGit(["log", "-1", "--format=%H%n%cI%n%s", "HEAD"], folder);
   if (commit === undefined)
-    throw new UsageError("seedquake trend: expected a commit to write a line for, found none in this repository", "git");
+    throw new UsageError("seedquake trend: expected a commit to record the figures for, found none in this repository", "git");
   const [hash = "", date = "", subject = ""] = commit.split("\n");
   const changed = splitPaths(git(["diff", "--name-only", "--no-renames", "-z", "HEAD", "--"], root));
   const own = join(realpathSync(folder), apart);

@@ -21,7 +21,7 @@ const usualTimeoutMs = 600_000;
 export function queueOf({ queue, queueTimeout, shard }: QueueFlags): Address | undefined {
   if (queue === undefined) {
     if (queueTimeout !== undefined)
-      throw new QueueError("--queue-timeout has no effect without --queue; add that, or remove this");
+      throw new QueueError("--queue-timeout has no effect without --queue; add --queue, or remove --queue-timeout");
     return undefined;
   }
   if (shard !== undefined) throw new QueueError("--queue and --shard are two ways to divide the seeds; remove one of them");
@@ -47,12 +47,12 @@ export async function joinQueue(
   const outside = files.find((file) => !isInCheckout(file));
   if (outside !== undefined)
     throw new QueueError(
-      `${outside}: workers read only scenarios below the folder that they run in; start the command above this file`,
+      `${outside}: workers can only read scenarios inside their working directory; run the command from a folder that contains this file`,
     );
   const live = scenarios.find((scenario) => scenario.live !== undefined);
   if (live !== undefined)
     throw new QueueError(
-      `${live.file}: a queue takes only simulated runs, which any machine can repeat; run real processes without --queue`,
+      `${live.file}: a queue supports only simulated runs, which any machine can reproduce; run real processes without --queue`,
     );
   const announce = async (executor: Executor) => ({
     ...installation(ourPackage.version),

@@ -99,16 +99,20 @@ export const add: Add = (cli, end) => {
     .description("run scenarios with many seeds and report what fails")
     .argument("[paths...]", "files, folders or globs", ["scenarios"])
     .addOption(
-      new Option("--seed <n>", "the first seed; `random` draws one, `next` continues after the seeds that were run before")
+      new Option(
+        "--seed <n>",
+        "the first seed; `random` picks one at random, `next` continues after the seeds that were run before",
+      )
         .argParser(seedOrNext)
         .default(usualSeed),
     )
     .addOption(new Option("--runs <n>", "the number of runs for each scenario, instead of its own").argParser(count(1)))
     .addOption(new Option("--time <duration>", "keep starting runs for this long, e.g. 60s").argParser(duration))
     .addOption(
-      new Option("--slice", "make a tenth of each scenario's runs, and more only where its expectation is not met yet").conflicts(
-        ["time", "shard", "queue", "resume"],
-      ),
+      new Option(
+        "--slice",
+        "do a tenth of each scenario's runs, and continue only where the expected result has not been reached yet",
+      ).conflicts(["time", "shard", "queue", "resume"]),
     )
     .option("--bail", "stop at the first scenario with an unexpected result, at its lowest failing seed")
     .addOption(workersOption())
@@ -125,7 +129,7 @@ export const add: Add = (cli, end) => {
     .addOption(new Option("--retries [n]").hideHelp())
     .option("--watch", "watch the files and run the affected scenarios after every change")
     .addOption(logLevelOption("the lowest level that run.log contains"))
-    .option("--verbose", "also print faults, answers, goals and latencies, and how each expected failure was found")
+    .option("--verbose", "also print faults, responses, goals and latencies, and how each expected failure was found")
     .addOption(futuresOption())
     .addOption(outOption())
     .addOption(shrinkOption().default("first"))
@@ -134,11 +138,14 @@ export const add: Add = (cli, end) => {
       "--shard <i/n>",
       "run only this machine's part of the seeds, e.g. 2/8; auto reads the part from the CI server. See merge",
     )
-    .option("--queue <url>", "let the workers of this Redis or Valkey make the runs, e.g. redis://host:6379. See worker")
+    .option(
+      "--queue <url>",
+      "distribute the runs to workers through this Redis or Valkey server, e.g. redis://host:6379. See worker",
+    )
     .addOption(
       new Option(
         "--queue-timeout <duration>",
-        "end as incomplete after this long without the queue or a worker (default: 10m)",
+        "stop with an incomplete result if the queue or all workers are unavailable for this long (default: 10m)",
       ).argParser(duration),
     )
     .option("--suggest", "after a scenario has passed, print invariants that held in all its runs and in fresh ones")
@@ -194,7 +201,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   for (const { file } of into) ensureWritable(dirname(file), `--reporter, for ${file}`);
   const ledger = ledgerOf(flags.out, flags.ledger);
   if (flags.seed === nextSeedMark && shard !== undefined)
-    throw new UsageError("--seed next: each shard has a ledger of its own; give all of them the same --seed", "selection");
+    throw new UsageError("--seed next: each shard has its own ledger; give all of them the same --seed", "selection");
   if (flags.seed === nextSeedMark || flags.seed === randomSeedMark) {
     const chosen = (): number => (given.seed === nextSeedMark ? freshSeed(ledger, scenarios) : seed("random"));
     // The interrupted command has made its choice.

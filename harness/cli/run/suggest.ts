@@ -18,11 +18,11 @@ export async function printSuggestions(
     print("");
     const hasPassed = verdict === "as expected" || code === "nothing-checked";
     if (!hasPassed || scenario.expect.kind !== "valid" || scenario.explicit !== undefined) {
-      print(`# ${name}: no suggestions, as they need a scenario with many runs that all pass.`);
+      print(`# ${name}: no suggestions, because they need a scenario with many runs that all pass.`);
       continue;
     }
     if (scenario.live === true) {
-      print(`# ${name}: no suggestions, as they need more runs than real processes can make.`);
+      print(`# ${name}: no suggestions, because they need more runs than are practical with real processes.`);
       continue;
     }
     const search = suggest(prepare(scenario, catalogue), baseSeed, runs, freshRuns);
@@ -31,7 +31,7 @@ export async function printSuggestions(
     const { suggestions, failed, fresh } = step.value;
     if (failed !== undefined) {
       print(
-        `# ${name}: no suggestions, as seed ${failed.seed} violates ${failed.violation!.check}. Run it with --seed ${failed.seed} --runs 1.`,
+        `# ${name}: no suggestions, because seed ${failed.seed} violates ${failed.violation!.check}. Run it with --seed ${failed.seed} --runs 1.`,
       );
     } else if (suggestions.length === 0) {
       print(

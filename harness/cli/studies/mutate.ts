@@ -55,7 +55,7 @@ export const add: Add = (cli, end) => {
         count(1),
       ),
     )
-    .addOption(new Option("--seed <n>", "first seed; `random` draws one").argParser(seed).default(usualSeed))
+    .addOption(new Option("--seed <n>", "first seed; `random` picks one at random").argParser(seed).default(usualSeed))
     .addOption(caseOption())
     .addOption(new Option("--at-least <share>", "exit with 1 if fewer are caught, e.g. 80%").argParser(parsePercentage))
     .option("--json", "print the score as JSON")

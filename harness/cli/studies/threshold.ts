@@ -50,7 +50,7 @@ export const add: Add = (cli, end) => {
     .command("threshold")
     .description("find the smallest duration, rate or number that makes a scenario fail")
     .argument("<scenario>", scenarioDoc)
-    .requiredOption("--over <path>", "the amount to vary, e.g. nap.for, skewed.drift, workload.lease, options.heartbeat")
+    .requiredOption("--over <path>", "the value to vary, e.g. nap.for, skewed.drift, workload.lease, options.heartbeat")
     .option("--from <value>", "the lowest value to try (default: found by halving the scenario's own)")
     .option("--to <value>", "the highest value to try (default: found by doubling)")
     .option("--precision <value>", "the precision of the threshold (default: 1% of it)")

@@ -58,7 +58,7 @@ describe("the page of a failure", () => {
   it("says what the violated check requires: the invariant's statement, or a built-in definition", () => {
     const asked = { ...setting, demands: () => "At most one leader is elected in a term." };
     expect(runPage(reported, asked).demands).toBe("At most one leader is elected in a term.");
-    expect(runPage(reported, setting).demands).toMatch(/^There is one order/);
+    expect(runPage(reported, setting).demands).toMatch(/^There is an ordering/);
   });
 
   it("inserts the violation among the records, with the wrong answer as its cause", () => {

@@ -32,7 +32,7 @@ export function protocolPages(
       ]),
     ),
     `Each page has the paper, the fault model, what is left out of the real system, and the options, invariants, scenarios and mutants.`,
-    `The ${all.length} protocols have ${mutants} mutants: variants with one deliberate mistake. A mutant names the real system that had it, where a source is known; that it is the same mistake is model-labelled. Those marked "made up" or "typical" break a rule of the paper, and have no source. \`npx seedquake mutants\` finds every one of them.`,
+    `The ${all.length} protocols have ${mutants} mutants: variants with one deliberate bug. A mutant names the real system that had it, where a source is known; that it is the same bug is model-labelled. Those marked "made up" or "typical" break a rule of the paper, and have no source. \`npx seedquake mutants\` finds every one of them.`,
   ];
   const page = (parts: readonly string[]): string => `${parts.join("\n\n")}\n`;
   return new Map([

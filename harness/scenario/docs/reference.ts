@@ -90,7 +90,7 @@ runs: 500
 | value | examples | meaning |
 |---|---|---|
 | duration | \`250us\`, \`500ms\`, \`1.5s\`, \`2m\` | virtual time |
-| range | \`1s..3s\` | each run draws a value from it uniformly |
+| range | \`1s..3s\` | each run picks a value from it, uniformly at random |
 | share | \`20%\`, \`0.5%\` | |
 
 These commands help to write one:
@@ -100,7 +100,7 @@ These commands help to write one:
 | \`seedquake schema > schema.json\` | completion, explanations and checks in an editor; in a project with seedquake: \`node_modules/seedquake/schema.json\` |
 | \`seedquake why FILE\` | describes a scenario in English |
 | \`seedquake points FILE\` | lists the moments at which faults can happen |
-| \`seedquake show FILE --explicit --seed 7\` | prints one run with everything that was drawn |
+| \`seedquake show FILE --explicit --seed 7\` | prints one run with all generated values |
 | \`seedquake fmt FILE\` | formats the file |`;
 
 const cases = `
@@ -151,8 +151,8 @@ const limits = `
 | figure | what it measures |
 |---|---|
 | \`failover\` | from the first effect of a fault to the next answered operation |
-| \`unavailable\` | the longest time of a run in which operations were open and none was answered |
-| \`latency\` | from the invocation of an operation to its answer |
+| \`unavailable\` | the longest period of a run in which operations were pending and none got a response |
+| \`latency\` | from the invocation of an operation to its response |
 | \`messages\` | the messages of a run, divided by its answered operations |
 
 With \`.p50\`, \`.p95\` or \`.p99\` the limit applies to that quantile over all runs. Without one, or with \`.max\`, it applies to every single value.`;
@@ -170,12 +170,12 @@ faults:
 | target | meaning |
 |---|---|
 | \`n1\`, \`[n1, n3]\` | these nodes |
-| \`2\` | this many servers, drawn for each occurrence |
+| \`2\` | this many servers, chosen at random for each occurrence |
 | \`any\`, \`one\` | one server |
 | \`minority\`, \`majority\`, \`all\` | that many servers |
 | \`one client\` | one client |
 | \`worker\` | a node with this role, for protocols with several roles |
-| \`a\`, \`zone\` | the nodes of this zone, or of one drawn zone (see \`zones\`) |
+| \`a\`, \`zone\` | the nodes of this zone, or of one random zone (see \`zones\`) |
 | \`leader\` | a selector of the protocol: the node that leads at that moment |
 
 Spares count as servers in all of these. Name the nodes when you mean only members.
@@ -209,7 +209,7 @@ What goes beyond the faults is asked for by a key, and the general scenarios (\`
 | \`nodes: 3..5\` | a size of their own; faults and zones may name only the nodes of the smallest | quorums that are wrong for even sizes |
 
 \`mixture\` also tries what a protocol declares to be safe: other values of its options, orders of an operator, a minority that stays down, and wall clocks that jump.
-The first three can cost answers, as a long outage can. So \`require: { answered }\` is also met if the runs without them answer enough, provided that there are at least ten.
+The first three can leave requests without a response, as a long outage can. So \`require: { answered }\` is also met if the runs without them have enough responses, provided that there are at least ten.
 
 Counterexamples contain the whole plan, so they replay without the strategy. With \`limits\` the default is \`random\`, so that the figures describe the scenario itself.
 

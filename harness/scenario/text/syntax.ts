@@ -31,7 +31,7 @@ function describeError({ code, message, pos }: YAMLError, text: string): string 
   const bracket = /^Flow .* end with a (.)$/.exec(message);
   if (bracket !== null) return `a bracket that was opened above is not closed before this line; add the missing ${bracket[1]}`;
   const quote = /^Missing closing (.)quote$/.exec(message);
-  if (quote !== null) return `a quoted text that starts above has no end; add the missing ${quote[1]}`;
+  if (quote !== null) return `a quoted string that starts above is not closed; add the missing ${quote[1]}`;
   switch (code) {
     case "TAB_AS_INDENT":
       return "this line is indented with a tab, and YAML allows only spaces; replace the tab with two spaces";

@@ -33,7 +33,7 @@ function describeCluster(scenario: Scenario, catalogue: Catalogue): string {
   const some = (role: string, noun: string): string =>
     `${scenario.fewest?.[role] === undefined ? "" : `${scenario.fewest[role]} to `}${countOf(counted(role), noun)}`;
   const members = all.length === 1 ? some(all[0]!.name, "node") : joinWithAnd(roles.map((role) => some(role, role)));
-  const nodes = spare === 0 ? members : `${members}, with ${countOf(spare, "spare")} beside them,`;
+  const nodes = spare === 0 ? members : `${members}, with ${countOf(spare, "spare")} in addition,`;
   const run = servers.length === 1 ? "runs" : "run";
   if (mutant === undefined) return `${capitalize(nodes)} ${run} ${protocol}.`;
   const breaks = mutants.find(({ name }) => name === mutant)?.breaks.replace(/\.$/, "");
@@ -80,7 +80,7 @@ function describeConnections(scenario: Scenario, catalogue: Catalogue): string[]
   if (protocolOf(scenario, catalogue).transport !== "stream") return [];
   const { streamTimeoutUs } = scenario;
   const after = streamTimeoutUs === undefined ? "" : ` of ${formatUs(streamTimeoutUs)}`;
-  return [`Servers use connections, which send lost messages again and break after a silence${after}.`];
+  return [`Servers use connections, which retransmit lost messages and break after an idle timeout${after}.`];
 }
 
 function describeLatency(latency: NetworkConditions["latency"]): string {
@@ -127,9 +127,9 @@ const happenings = {
   receive: (name: string) => `${name} arrives`,
   write: (name: string) => `${name} is written to disk`,
   sync: () => "the disk is synced",
-  reply: (name: string) => `the answer ${name} is given`,
+  reply: (name: string) => `the response ${name} is sent`,
   timer: (name: string) => `the timer ${name} fires`,
-  fact: (name: string) => `the fact ${name} is stated`,
+  fact: (name: string) => `the fact ${name} is recorded`,
   sql: (name: string) => `a database runs ${name}`,
   command: (name: string) => `Redis runs ${name}`,
   effect: () => "any effect happens",
@@ -148,7 +148,7 @@ function describeMoment({ place, what, name, by, nth }: MomentRange): string {
 
 function describeHeal({ settleUs, faults }: Scenario): string {
   const then = faults.length === 0 ? "At the end" : "Then all faults end:";
-  return `${then} every client must be answered within ${formatUs(settleUs)}.`;
+  return `${then} every client must get a response within ${formatUs(settleUs)}.`;
 }
 
 function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
@@ -159,7 +159,7 @@ function describeChecks(scenario: Scenario, catalogue: Catalogue): string {
     if (own !== undefined) return [`${check} (${uncapitalize(own.demands).replace(/\.$/, "")})`];
     if (check === linearizability)
       return [
-        `linearizability (the answers match one sequential order of all operations that respects real time, with the model of ${name})`,
+        `linearizability (the responses match one sequential ordering of all operations that respects real time, with the model of ${name})`,
       ];
     const stated = check === "invariants" ? invariants : invariants.filter((invariant) => invariant.name === check);
     return stated.map((invariant) => `${invariant.name} (${uncapitalize(invariant.states).replace(/\.$/, "")})`);

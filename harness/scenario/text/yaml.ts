@@ -50,7 +50,7 @@ export function readYaml(written: string): Yaml | readonly Flaw[] {
     // Too many nested aliases: the library counts the values that they would expand to.
     if (!(error instanceof ReferenceError)) throw error;
     const last = [...aliases.keys()].at(-1);
-    const message = "the aliases up to here expand to far more than a scenario can hold; write the values out";
+    const message = "the aliases up to here expand to more data than a scenario may contain; write the values out";
     return [{ ...at(last?.range?.[0] ?? 0), code: "alias", message }];
   }
 }

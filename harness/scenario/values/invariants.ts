@@ -7,21 +7,24 @@ import { worldOf } from "../catalogue.ts";
 import { doc } from "../fields.ts";
 import type { Path, Report } from "../problems/problems.ts";
 
-const text = z.string().min(1, { error: "expected a name, found an empty text" });
+const text = z.string().min(1, { error: "expected a name, found an empty string" });
 const value = "fact.field, or a field of the nodes' inspect()";
 
 const item = z.strictObject({
-  name: doc(text, "Its name in reports and under expect (default: its words).", "one leader").optional(),
-  "at-most-one": doc(text, "A fact that at most one node states.", "leader").optional(),
+  name: doc(text, "Its name in reports and under expect (default: built from its keys and values).", "one leader").optional(),
+  "at-most-one": doc(text, "A fact that at most one node records.", "leader").optional(),
   agree: doc(text, `A value that is always the same: ${value}.`, "applied.request").optional(),
-  "only-grows": doc(text, `A number that never falls: ${value}.`, "currentTerm").optional(),
-  "survives-restart": doc(text, "A field of the nodes' inspect() that a restart does not take back.", "votedFor").optional(),
-  never: doc(text, "A fact that no node states.", "data-corrupt").optional(),
+  "only-grows": doc(text, `A number that never decreases: ${value}.`, "currentTerm").optional(),
+  "survives-restart": doc(text, "A field of the nodes' inspect() that must survive a restart.", "votedFor").optional(),
+  never: doc(text, "A fact that no node may record.", "data-corrupt").optional(),
   after: doc(text, "A fact that the fact under eventually must follow.", "accepted").optional(),
   eventually: doc(text, "The fact that must follow before the run ends.", "done").optional(),
-  before: doc(text, "A fact that may be stated only after the fact under always.", "shipped").optional(),
-  always: doc(text, "The fact that must have been stated earlier.", "paid").optional(),
-  by: doc(z.enum(["majority"]), "With before: more than half of the servers of a role have stated the earlier fact.").optional(),
+  before: doc(text, "A fact that may be recorded only after the fact under always.", "shipped").optional(),
+  always: doc(text, "The fact that must have been recorded earlier.", "paid").optional(),
+  by: doc(
+    z.enum(["majority"]),
+    "With before: more than half of the servers of a role have recorded the earlier fact.",
+  ).optional(),
   per: doc(
     z.union([text, z.array(text).min(1)], { error: "expected a field such as term, or a list such as [node, term]" }),
     "The invariant holds for each value of these fields. node is the node itself.",
@@ -31,7 +34,7 @@ const item = z.strictObject({
     z.enum(["node", "incarnation", "cluster"]),
     "Where a number only grows: at each node (default), at each node until it restarts, or over all nodes.",
   ).optional(),
-  strictly: doc(z.boolean(), "The number of a fact does not repeat either.").optional(),
+  strictly: doc(z.boolean(), "The number in the fact must strictly increase.").optional(),
   once: doc(
     z.union([z.boolean(), text], { error: "expected true, sent, or the type of a message" }),
     "true: the fact is not repeated. With survives-restart: the type of the message that makes the value binding (default: sent, any message).",
@@ -105,12 +108,13 @@ function mistakeOf(written: Item, showsOnlyFacts: boolean): readonly [Path, stri
   const subject = written[word]!;
   if (word === "after" && eventually === undefined)
     return [[], 'expected the fact that must follow, found none; add for example "eventually: done"'];
-  if (eventually === subject) return [["eventually"], `expected another fact than under after, found ${subject} twice`];
+  if (eventually === subject)
+    return [["eventually"], `expected a different fact from the one under after, found ${subject} twice`];
   if (word === "before" && always === undefined)
     return [[], 'expected the fact that must come earlier, found none; add for example "always: paid"'];
-  if (always === subject) return [["always"], `expected another fact than under before, found ${subject} twice`];
+  if (always === subject) return [["always"], `expected a different fact from the one under before, found ${subject} twice`];
   if (by !== undefined && perOf(written as PromiseShape).includes("node"))
-    return [["per"], 'one node is no majority; remove "node", or "by: majority"'];
+    return [["per"], 'a single node cannot form a majority; remove "node", or "by: majority"'];
   if (word === "survives-restart" && typeof once === "boolean")
     return [["once"], `expected sent or the type of a message, found ${once}`];
   if (word !== "survives-restart" && typeof once === "string")
@@ -126,7 +130,7 @@ function mistakeOf(written: Item, showsOnlyFacts: boolean): readonly [Path, stri
       "survives-restart reads a field of a protocol's inspect(); for a fact, write only-grows, or agree with per: node",
     ];
   if (fact === undefined && showsOnlyFacts)
-    return [[word], `an app shows only facts; expected a fact and its field such as saved.${field}, found ${field}`];
+    return [[word], `an app exposes only facts; expected a fact and its field such as saved.${field}, found ${field}`];
   if (perOf(written as PromiseShape).includes(field))
     return [["per"], `${field} is the value itself, so the invariant always holds; remove it from per`];
   if (fact === undefined && (strictly === true || within === "cluster"))

@@ -11,10 +11,10 @@ import type { FigureName, Limit } from "../scenario.ts";
 /** What each figure measures. */
 const figureDocs: Readonly<Record<FigureName, string>> = {
   failover: "From the first effect of a fault to the next answered operation",
-  unavailable: "The longest time of a run in which operations were open and none was answered",
-  latency: "From an operation's invocation to its ok",
+  unavailable: "The longest period of a run in which operations were pending and none got a response",
+  latency: "From the invocation of an operation to its successful response",
   messages: "Messages of a run per answered operation",
-  staleness: "How old the reads of a run must be allowed to be, as the check bounded-staleness measures it",
+  staleness: "The staleness of the reads of a run, as measured by the check bounded-staleness",
 };
 
 const quantiles = { p50: "half of the values", p95: "95% of the values", p99: "99% of the values", max: "every value" } as const;

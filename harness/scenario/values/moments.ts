@@ -23,12 +23,12 @@ const keys = z.strictObject({
   ...named,
   by: doc(
     z.string(),
-    "Counts only moments at this node, role or selector (default: with before and after the fault's target, with when all nodes).",
+    "Counts only moments at this node, role or selector (default: the fault's target for `before` and `after`, all nodes for `when`).",
     "leader",
   ).optional(),
   nth: doc(
     z.union([z.int().min(1), z.string().regex(/^\d{1,6}\.\.\d{1,6}$/, someNth)], someNth),
-    "Which of these moments, counted from 1 (default: 1), or a range to draw from.",
+    "Which occurrence of the moment, counted from 1 (default: 1), or a range to pick from at random.",
     2,
     "1..5",
   ).optional(),
@@ -70,7 +70,7 @@ export function compileMoment(
   }
   const nth = nthOf(written.nth ?? 1, [...path, "nth"], report);
   if (explicit && nth.min !== nth.max) {
-    report([...path, "nth"], "explicit", `an explicit scenario draws nothing; write one number such as ${nth.min}`);
+    report([...path, "nth"], "explicit", `an explicit scenario cannot have random values; write one number such as ${nth.min}`);
   }
   const { by } = written;
   if (by !== undefined && by !== anyName) checkBy(by, [...path, "by"], cluster, report);

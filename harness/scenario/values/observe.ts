@@ -26,14 +26,17 @@ const oneOrMore = <T extends z.ZodType>(one: T, error: string) => z.union([one, 
 
 const job = z.strictObject({
   every: doc(duration, "The time between two scrapes (default: 15s).").optional(),
-  timeout: doc(duration, "After this time a scrape has failed (default: 10s, or `every` if that is shorter).").optional(),
+  timeout: doc(duration, "The scrape timeout (default: 10s, or `every` if that is shorter).").optional(),
   role: doc(z.string(), "The role that is scraped (default: every role that serves metrics).").optional(),
   job: doc(z.string(), "The value of the label `job` (default: the name of the role).").optional(),
   path: doc(
     z.string().regex(/^\/\S*$/, { error: "expected a path such as /metrics" }),
-    "Of an app's page (default: /metrics).",
+    "The path of an app's metrics endpoint (default: /metrics).",
   ).optional(),
-  port: doc(z.int().min(1).max(65_535), "Of an app's page (default: the first on which the process serves one).").optional(),
+  port: doc(
+    z.int().min(1).max(65_535),
+    "The port of an app's metrics endpoint (default: the first port on which the process serves metrics).",
+  ).optional(),
   labels: doc(z.record(z.string(), z.string()), "Further labels of its series, such as `namespace`.").optional(),
 });
 
@@ -41,9 +44,15 @@ const detector = z.strictObject({
   watch: doc(z.string(), "The signal, in PromQL. Without it, a detector that learns watches every metric.").optional(),
   above: doc(z.number(), "A fixed threshold: it fires above this value.").optional(),
   below: doc(z.number(), "A fixed threshold: it fires below this value.").optional(),
-  "moving-average": doc(duration, "It fires when the signal leaves its own average over this time.").optional(),
-  deviations: doc(z.number().positive(), "By how many standard deviations it must leave that average (default: 3).").optional(),
-  learn: doc(count.max(100), "It fires outside the range that so many seeds without faults had.").optional(),
+  "moving-average": doc(duration, "It fires when the signal deviates from its moving average over this window.").optional(),
+  deviations: doc(
+    z.number().positive(),
+    "By how many standard deviations the signal must deviate from that average (default: 3).",
+  ).optional(),
+  learn: doc(
+    count.max(100),
+    "It learns the normal range from this many runs without faults, and fires outside that range.",
+  ).optional(),
   for: doc(duration, "How long it waits before it fires (default: four scrapes).").optional(),
 });
 
@@ -57,9 +66,12 @@ export const observe = doc(
       z.union([z.string(), z.array(z.string()).min(1), z.strictObject({ groups: z.array(z.unknown()) })], {
         error: 'expected the path of a rule file, a list of paths, or a map with "groups"',
       }),
-      "Prometheus rule files, plain or as PrometheusRule, by their paths from this file. Or the content of one: a map with `groups`.",
+      "Prometheus rule files, plain or as PrometheusRule, by their paths relative to this file. Or the content of one: a map with `groups`.",
     ).optional(),
-    "evaluate-every": doc(duration, "For groups of rules without an interval (default: as often as it scrapes).").optional(),
+    "evaluate-every": doc(
+      duration,
+      "The evaluation interval of rule groups that set none (default: the scrape interval).",
+    ).optional(),
     alertmanager: doc(
       z.string(),
       "The path of Alertmanager's configuration. Alerts are then judged by when they page.",
@@ -84,12 +96,15 @@ const demand = z.strictObject({
       ],
       { error: conditions },
     ),
-    "When it must fire: a harm that clients see, or a fault by its name or word.",
+    "When it must fire: errors or latency that clients see, or a fault by its name or type.",
   ),
-  "fires-within": doc(duration, "From the beginning of that (default: twice its duration, and 5m).").optional(),
+  "fires-within": doc(
+    duration,
+    "How soon after the condition begins it must fire (default: twice the condition's duration, plus 5m).",
+  ).optional(),
   "clears-within": doc(
     duration,
-    "From the end of that (default: 15m, or 5m more than the rule looks back and keeps firing).",
+    "How soon after the condition ends it must clear (default: the rule's lookback window and keep_firing_for plus 5m, and at least 15m).",
   ).optional(),
 });
 
@@ -205,7 +220,7 @@ function compileJob(written: z.output<typeof job>, at: Path, { cluster, report }
   const everyMs = intervalOf(written.every, [...at, "every"], report) ?? 15_000;
   const timeoutMs = intervalOf(written.timeout, [...at, "timeout"], report) ?? Math.min(10_000, everyMs);
   if (timeoutMs > everyMs)
-    report([...at, "timeout"], "wrong-range", `expected at most the time between two scrapes, found ${written.timeout}`);
+    report([...at, "timeout"], "wrong-range", `expected at most the scrape interval, found ${written.timeout}`);
   return (named === undefined ? roles : [named]).map((role) => {
     const labels = { job: written.job ?? role, ...written.labels };
     return { role, labels, path, ...(port !== undefined && { port }), everyMs, timeoutMs, isGuessed: named === undefined };

@@ -247,7 +247,7 @@ describe("a node without a handler that is needed", () => {
     );
     cluster.boot();
     cluster.runUntil(ms(50));
-    expect(cluster.stop?.sentence).toBe("n2 got a message, but its node has no onMessage; give it one, or check how it is spelt");
+    expect(cluster.stop?.sentence).toBe("n2 got a message, but its node has no onMessage; add one, or check its spelling");
   });
   it("but a node needs no more than onMessage", () => {
     const cluster = buildWith(() => ({ onMessage: never }), ["n1"]);
@@ -384,7 +384,7 @@ describe("names", () => {
   });
 
   it("of clients are not for messages", () => {
-    const hears = "answer a client with ctx.reply, ctx.fail or ctx.redirect";
+    const hears = "respond to a client with ctx.reply, ctx.fail or ctx.redirect";
     expect(sentenceOf({ onStart: (ctx) => ctx.send("c1", null) }, { clients: 1 })).toBe(
       `n1 sent a message to the client c1 with ctx.send; ${hears}, in start`,
     );
@@ -430,7 +430,7 @@ describe("a protocol that never ends", () => {
       },
       { budgets: { effects: 100 } },
     );
-    expect(sentence).toBe("n1 recorded more than 100 effects in one handler (start); it seems to loop");
+    expect(sentence).toBe("n1 recorded more than 100 effects in one handler (start); it is probably in an infinite loop");
   });
 
   it("may record exactly the maximum number of effects", () => {
@@ -468,7 +468,7 @@ describe("a protocol that never ends", () => {
     cluster.runUntil(ms(1_000));
     expect(cluster.stop?.family).toBe("budget");
     expect(cluster.stop?.sentence).toMatch(
-      /^more than 1000 messages and timers were under way at once; the last event was at n[12]$/,
+      /^more than 1000 messages and timers were pending at once; the last event was at n[12]$/,
     );
   });
 });

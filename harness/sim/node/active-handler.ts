@@ -47,7 +47,7 @@ export class ActiveHandler {
     if (events > budgets.events) {
       recorder.halt("budget", "events", `the run did not end within ${budgets.events} events; the last one was at ${node.id}`);
     } else if (loop.queue.size > budgets.pending) {
-      const sentence = `more than ${budgets.pending} messages and timers were under way at once; the last event was at ${node.id}`;
+      const sentence = `more than ${budgets.pending} messages and timers were pending at once; the last event was at ${node.id}`;
       recorder.halt("budget", "pending", sentence);
     }
     if (beat !== undefined) beat(events, node.index, loop.nowUs);

@@ -37,7 +37,7 @@ export class ContextChecks {
     }
     if (handler.effects.count >= handler.maxEffects) {
       throw handler.breakContract(
-        `${this.id} recorded more than ${handler.maxEffects} effects in one handler (${handler.label()}); it seems to loop`,
+        `${this.id} recorded more than ${handler.maxEffects} effects in one handler (${handler.label()}); it is probably in an infinite loop`,
         "too-many-effects",
         { node: this.id, most: handler.maxEffects, handler: handler.label() },
       );

@@ -230,7 +230,7 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
   private server(name: NodeId, call: string): SimNode {
     const node = this.deps.membership.find(name, call);
     if (node.isClient && !this.deps.membership.hasOwnClients) {
-      const sentence = `sent a message to the client ${name} with ${call}; answer a client with ctx.reply, ctx.fail or ctx.redirect`;
+      const sentence = `sent a message to the client ${name} with ${call}; respond to a client with ctx.reply, ctx.fail or ctx.redirect`;
       this.refuse(sentence, "wrong-call", { call: "to a client", client: name, method: call });
     }
     return node;

@@ -277,9 +277,9 @@ export class HandlerCalls {
     const subject = String(handler.subject);
     const sentences = {
       onRequest: `${id} got a request, but its node has no onRequest; a ${role} that clients talk to must have one`,
-      onMessage: `${id} got a message, but its node has no onMessage; give it one, or check how it is spelt`,
+      onMessage: `${id} got a message, but its node has no onMessage; add one, or check its spelling`,
       onTimer: `${id} set the timer "${subject}", but its node has no onTimer`,
-      onOrder: `${id} got the order "${subject}", but its node has no onOrder; give it one, or aim the order at another role`,
+      onOrder: `${id} got the order "${subject}", but its node has no onOrder; add one, or send the order to another role`,
     };
     throw handler.breakContract(sentences[call], "handler-missing", { call, node: id, role, subject });
   }

@@ -51,7 +51,7 @@ it("a node without onOrder breaks the contract", () => {
   cluster.runUntil(ms(1));
   expect(cluster.stop).toMatchObject({
     family: "contract",
-    sentence: 'n1 got the order "dance", but its node has no onOrder; give it one, or aim the order at another role',
+    sentence: 'n1 got the order "dance", but its node has no onOrder; add one, or send the order to another role',
   });
 });
 

@@ -20,7 +20,7 @@ function checkDoneOnce({ history }: Recording): ConsistencyResult {
   for (const [place, { input, output, outcome }] of history.entries()) {
     if (input.f !== "done" || outcome !== "ok") continue;
     if (!Array.isArray(output)) {
-      found.add("no-list", [place], () => `T1 should answer a list of jobs, and answered ${show(output)}.`);
+      found.add("no-list", [place], () => `T1 should return a list of jobs, but returned ${show(output)}.`);
       continue;
     }
     const times = new Map<unknown, number>();
@@ -46,19 +46,24 @@ function checkDoneOnce({ history }: Recording): ConsistencyResult {
   const anomalies = found.list();
   if (anomalies.length > 0) return { consistency, verdict: "invalid", reason: anomalies[0]!.sentence, anomalies };
   if (!isSettled)
-    return { consistency, verdict: "unknown", reason: "No last read was answered, so lost jobs could not be seen.", anomalies };
+    return {
+      consistency,
+      verdict: "unknown",
+      reason: "No final read got a response, so lost jobs could not be detected.",
+      anomalies,
+    };
   return { consistency, verdict: "valid", reason: "Every job that was accepted was done once.", anomalies };
 }
 
 const drawn = inBursts<JobOp>({
   name: "jobs",
-  doc: "Clients `submit` a `job`, which is a number. `done` answers the list of jobs that were done, each as often as it was. Jobs have the time to settle.",
+  doc: "Clients `submit` a `job`, which is a number. `done` returns the list of completed jobs, with one entry for each time that a job ran. Jobs have the settle time to finish.",
   operation: ({ number, choice }) => (choice < 50 ? { f: "submit", job: number } : { f: "done" }),
   read: { f: "done" },
   words: (op) => (op.f === "done" ? "done" : `submit job ${op.job}`),
 });
 
-const demands = "Every job that was accepted is done by the end of the time to settle, and none is done twice.";
+const demands = "Every job that was accepted is done by the end of the settle time, and none is done twice.";
 
 export const jobs: Workload<Timed> = {
   ...drawn,

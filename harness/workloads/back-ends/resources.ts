@@ -56,7 +56,7 @@ const model: Model<readonly Resource[], ResourceOp, unknown> = {
 
 export const resources = inBursts<ResourceOp>({
   name: "resources",
-  doc: "Clients `create` a resource with a `name` and a `value`, which answers an id that the server never gives again; `update` and `delete` one by its name, which answer whether it was there; and `list` all as `{ id, name, value }`.",
+  doc: "Clients `create` a resource with a `name` and a `value`, which returns an id that the server never reuses; `update` and `delete` one by its name, which return whether it existed; and `list` all as `{ id, name, value }`.",
   operation({ number, burst, size, choice }) {
     // Each operation of an odd burst creates. Those of the next one meet at two of the resources, so that they collide.
     if (burst % 2 === 1) return { f: "create", name: `r${number}`, value: number };

@@ -21,7 +21,7 @@ const model: Model<number, StockOp, unknown> = {
 
 export const stock = inBursts<StockOp>({
   name: "stock",
-  doc: "Clients `restock` and `buy` a `quantity` of one item, of which there is none at first, and `read` what is left. `buy` answers true, or false if too little is left.",
+  doc: "Clients `restock` and `buy` a `quantity` of one item, which starts out of stock, and `read` what is left. `buy` returns true, or false if too little is left.",
   operation({ choice }) {
     const quantity = 1 + (choice % 2);
     return choice < 18 ? { f: "restock", quantity } : choice < 54 ? { f: "buy", quantity } : { f: "read" };

@@ -30,7 +30,7 @@ function nameOf(nth: number): string {
 
 export const uniqueNames = inBursts<NameOp>({
   name: "unique-names",
-  doc: "Clients `claim` the same `name` at about the same moment, which answers true for one and false for the others, and `list` all names that are taken.",
+  doc: "Clients `claim` the same `name` at about the same moment, which returns true for one and false for the others, and `list` all names that are taken.",
   // Now and then a name of the burst before, which must still be taken.
   operation: ({ burst, choice }) =>
     choice < 6 ? { f: "list" } : { f: "claim", name: nameOf(Math.max(0, burst - (choice < 12 ? 2 : 1))) },

@@ -43,7 +43,7 @@ describe("an escape", () => {
   ])("to %s ends the run, and says what to do", async (what, work) => {
     const sentence = (await says(work)).at(-1);
     expect(sentence).toContain(`reaches ${what}`);
-    expect(sentence).toContain("where no run can be repeated; ");
+    expect(sentence).toContain("which makes the run nondeterministic; ");
   });
 });
 

@@ -49,7 +49,7 @@ export class EscapeError extends AmbientError {
   constructor(type: string, line: string | undefined) {
     const [what, instead] = escapes[type]!;
     super(what, instead);
-    this.message = `${line ?? "a package"} reaches ${what} (${type}), where no run can be repeated; ${instead}`;
+    this.message = `${line ?? "a package"} reaches ${what} (${type}), which makes the run nondeterministic; ${instead}`;
   }
 }
 

@@ -18,7 +18,7 @@ export function findFacts(facts: Facts, line: string): [name: string, data: obje
 /** A fact's name as a target of faults. */
 export function selectorOf(fact: string): Selector {
   return {
-    states: `The server that stated "${fact}" last.`,
+    states: `The server that recorded "${fact}" last.`,
     track({ nodes }) {
       let last: NodeId | undefined;
       return {

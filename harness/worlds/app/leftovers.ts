@@ -62,7 +62,7 @@ const reported = new Set<string>();
 function reportState(holder: string, key: string | symbol, value: unknown): void {
   if (value === undefined || typeof value === "function" || typeof value === "symbol") return;
   const name = typeof key === "string" ? key : (key.description ?? "");
-  const sentence = `"${name}" is kept in ${holder}, which all simulated processes of a run share, so it survives a kill; keep it in a variable of a module, or in globalThis`;
+  const sentence = `"${name}" is kept in ${holder}, which all simulated processes of a run share, so it survives a kill; keep it in a module-level variable, or in globalThis`;
   if (reported.has(sentence)) return;
   reported.add(sentence);
   const line = lineOfAssignment(key);

@@ -28,9 +28,9 @@ const app = (fields: string): string =>
 const operate = "async operate() {}";
 
 it.each([
-  ["src/server.ts", 'write "../src/server.ts", the path from this file'],
-  ["./src/server.ts", 'write "../src/server.ts", the path from this file'],
-  ["./sever.ts", 'write its path from this file, such as "../src/server.ts", or install the package'],
+  ["src/server.ts", 'write "../src/server.ts", the path relative to this file'],
+  ["./src/server.ts", 'write "../src/server.ts", the path relative to this file'],
+  ["./sever.ts", 'write its path relative to this file, such as "../src/server.ts", or install the package'],
 ])("reports that the entry %s does not exist", async (entry, hint) => {
   await expect(prepareApp("counter", app(`roles: { api: { entry: "${entry}" } }, ${operate}`))).rejects.toThrow(
     `counter: the entry of the role api is "${entry}", and there is no such file or package; ${hint}`,

@@ -109,7 +109,7 @@ export async function bundleRole(
   const { entry, files = [], modules = [] } = fields;
   if (typeof entry !== "string") {
     throw new BundleError(
-      `${name}: the role ${role} has no \`entry\`; write the program's first file, such as "../src/server.ts"`,
+      `${name}: the role ${role} has no \`entry\`; write the program's entry file, such as "../src/server.ts"`,
     );
   }
   const file = entry.startsWith(".") || entry.startsWith("/") ? resolve(dirname(path), entry) : entry;
@@ -160,7 +160,7 @@ function envFilesOf(
   if (typeof envFile === "string" && statSync(resolve(from, envFile), { throwIfNoEntry: false })?.isFile() === true)
     return { secretFiles: [...new Set([...secretFiles, fromRoot(envFile)])], envFile: fromRoot(envFile) };
   throw new BundleError(
-    `${name}: the \`envFile\` of the role ${role} is ${JSON.stringify(envFile)}, and there is no such file; write its path from this file, such as "../.env"`,
+    `${name}: the \`envFile\` of the role ${role} is ${JSON.stringify(envFile)}, and there is no such file; write its path relative to this file, such as "../.env"`,
   );
 }
 
@@ -175,7 +175,7 @@ function serviceOf(name: string, role: string, { service }: ServiceRole): Promis
 /** `whose` begins the message. @throws BundleError */
 async function bundleSetup(whose: string, setup: unknown, options: BundleOptions): Promise<ProgramBundle> {
   const missing = new BundleError(
-    `${whose} is ${JSON.stringify(setup)}, and there is no such file; write the path of a program from this file, such as "../migrate.ts"`,
+    `${whose} is ${JSON.stringify(setup)}, and there is no such file; write the path of a program relative to this file, such as "../migrate.ts"`,
   );
   const { entry = setup, args = [] } = Object(setup) as Partial<AppRole>;
   if (typeof entry !== "string") throw missing;
@@ -254,8 +254,10 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
   // A common mistake is a path relative to the project's folder.
   const meant = resolve(root, entry);
   const near = relative(dirname(path), meant).replaceAll("\\", "/");
-  const right = existsSync(meant) ? `write "${near.startsWith("../") ? near : `./${near}`}", the path from this file` : undefined;
-  const hint = right ?? 'write its path from this file, such as "../src/server.ts", or install the package';
+  const right = existsSync(meant)
+    ? `write "${near.startsWith("../") ? near : `./${near}`}", the path relative to this file`
+    : undefined;
+  const hint = right ?? 'write its path relative to this file, such as "../src/server.ts", or install the package';
   return `the entry of the role ${role} is "${entry}", and there is no such file or package; ${hint}`;
 }
 

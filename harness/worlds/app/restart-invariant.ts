@@ -31,7 +31,7 @@ export const starts: Invariant = {
         const { times, error } = failure;
         const line = lines.get(failure);
         const place = line === undefined ? "" : ` (${line})`;
-        fail(`${node} cannot start any more: it died at ${times} starts in a row with ${error}${place}`, "cannot-start", {
+        fail(`${node} cannot be restarted: it crashed on startup ${times} times in a row with ${error}${place}`, "cannot-start", {
           node,
           error,
         });

@@ -27,7 +27,7 @@ const refused: Readonly<Record<string, string>> = {
   replay: `${connections}: nothing is sent again`,
   resubmit: "the app's own file decides when its clients retry; remove the item",
   "half-open": "for a half-open connection in an app, use disconnect with heard: one, or a partition with direction: out",
-  operate: "the processes of an app take no orders; remove it",
+  operate: "the fault operate is not supported for apps; remove it",
 };
 
 /** In one turn of a process. An app that fills an SQLite database row by row has about ten for each. */

@@ -45,8 +45,8 @@ const nearest: Readonly<Record<string, string>> = {
 /** A fault of the user's own goes by its path, and is left to do what it can. */
 function refuses(fault: string): string | undefined {
   if (offered.includes(fault) || fault.startsWith(".")) return undefined;
-  const instead = Object.hasOwn(nearest, fault) ? `write ${nearest[fault]}` : `they can get ${offered.join(", ")}`;
-  return `real processes cannot get ${fault}; ${instead}`;
+  const instead = Object.hasOwn(nearest, fault) ? `write ${nearest[fault]}` : `the supported faults are ${offered.join(", ")}`;
+  return `real processes do not support the fault ${fault}; ${instead}`;
 }
 
 /** `folder`: the URL of the folder that contains the app's bundles. */

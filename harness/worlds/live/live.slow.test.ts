@@ -59,7 +59,7 @@ describe("an ordinary app with --live", () => {
     expect((await run(file, "--live", "--shrink", "none")).said).toMatch(/linearizable is violated.*counterexample.yaml --live/);
     expect((await run(file, "--shrink", "none", "--out", "simulated")).status).toBe(1);
     const { said } = await start("replay", "simulated", "--live", "--runs", "2").ended;
-    expect(said).toMatch(/the violation showed in [12] of 2 tries on real processes/);
+    expect(said).toMatch(/the violation occurred in [12] of 2 tries on real processes/);
   });
 
   it("is refused the faults and moments that real processes cannot get", async () => {
@@ -157,7 +157,7 @@ describe("a role with a command", () => {
     const { status, said } = await run(commanding("broken", '["sh", "-c", "echo bad flag >&2; exit 7"]'));
     expect([status, said]).toEqual([
       3,
-      expect.stringContaining("api exited with code 7 while it was starting; it printed last: bad flag"),
+      expect.stringContaining("api exited with code 7 while it was starting; its last output was: bad flag"),
     ]);
   });
 

@@ -29,7 +29,7 @@ export const starts: Invariant = {
         deaths.set(node, (deaths.get(node) ?? 0) + 1);
         if (deaths.get(node) === mostDeaths)
           fail(
-            `${node} cannot start any more: it exited ${mostDeaths} times after the heal, last with code ${code}`,
+            `${node} cannot be restarted: it exited ${mostDeaths} times after the heal, last with code ${code}`,
             "cannot-start",
             { node },
           );

@@ -69,14 +69,14 @@ export async function prepareLive(name: string, path: string, definition?: App):
 
 function checkRole(whose: string, { entry, command, ports, service, options }: RoleOutline): void {
   if (service !== undefined && options?.replicas)
-    throw new BundleError(`${whose} has a replica, which only the simulation brings; remove it, or run without --live`);
+    throw new BundleError(`${whose} has a replica, which is available only in the simulation; remove it, or run without --live`);
   if (service === undefined && (entry === undefined) === (command === undefined))
     throw new BundleError(
       `${whose} has ${entry === undefined ? "neither `entry` nor" : "both `entry` and"} \`command\`; write one`,
     );
   if (command !== undefined && command !== true && !Array.isArray(command))
     throw new BundleError(
-      `${whose}: expected a list of words as \`command\`, or a function that returns one, found ${JSON.stringify(command)}; write it as in (node) => ["etcd", "--name", node.id]`,
+      `${whose}: expected a list of strings as \`command\`, or a function that returns one, found ${JSON.stringify(command)}; write it as in (node) => ["etcd", "--name", node.id]`,
     );
   const isPort = (port: unknown): boolean => Number.isInteger(port) && (port as number) > 0 && (port as number) < 65_536;
   if (ports !== undefined && (typeof ports !== "object" || Array.isArray(ports) || !Object.values(ports ?? {}).every(isPort)))
@@ -138,7 +138,7 @@ function resolveEntry(whose: string, entry: string, path: string): string {
     return createRequire(path).resolve(entry);
   } catch {
     throw new BundleError(
-      `${whose} starts "${entry}", and there is no such file or package; write its path from this file, such as "../src/server.ts"`,
+      `${whose} starts "${entry}", and there is no such file or package; write its path relative to this file, such as "../src/server.ts"`,
     );
   }
 }

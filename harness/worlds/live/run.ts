@@ -52,6 +52,6 @@ export function runLive(setup: Setup, plan: Plan, seed: number, { beat }: WorldO
 
 export function overloadOf({ lateMs }: Pick<LiveCluster, "lateMs">): string | undefined {
   const [load, cores] = [loadavg()[0]!, availableParallelism()];
-  if (lateMs > overload.lateMs) return `the machine stood still for ${Math.round(lateMs)} ms`;
+  if (lateMs > overload.lateMs) return `the machine stalled for ${Math.round(lateMs)} ms`;
   return load > overload.load * cores ? `the machine was overloaded (a load of ${load.toFixed(1)} on ${cores} cores)` : undefined;
 }

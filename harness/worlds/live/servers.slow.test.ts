@@ -44,7 +44,7 @@ describe("real servers", () => {
       const bank = join(scenarios, "apps/bank/bank.yaml");
       await run(bank, "--case", "lost-update", "--shrink", "none", "--strategy", "random", "--out", "bank");
       const { said } = await start("replay", "bank", "--live", "--runs", "2").ended;
-      expect(said).toMatch(/linearizable is violated.*the violation showed in [12] of 2 tries/);
+      expect(said).toMatch(/linearizable is violated.*the violation occurred in [12] of 2 tries/);
       expect((await run(bank, "--case", "for-update", "--live", "--runs", "1")).status).not.toBe(1);
       expect(leftOver()).toEqual([]);
     },

@@ -38,8 +38,10 @@ const startMs = 10_000;
 
 function refusing(offered: readonly string[]): World["refuses"] {
   return (fault, role) => {
-    const instead = fault.startsWith("crash") ? "write kill" : `it can get ${offered.join(", ")}`;
-    return offered.includes(fault) || fault.startsWith(".") ? undefined : `a program's ${role} cannot get ${fault}; ${instead}`;
+    const instead = fault.startsWith("crash") ? "write kill" : `the supported faults are ${offered.join(", ")}`;
+    return offered.includes(fault) || fault.startsWith(".")
+      ? undefined
+      : `a program's ${role} does not support the fault ${fault}; ${instead}`;
   };
 }
 

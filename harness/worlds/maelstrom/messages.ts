@@ -45,11 +45,11 @@ export function readMessage(line: string): Envelope | string {
   try {
     data = JSON.parse(keepingDigits(line));
   } catch {
-    return line.includes("}{") ? "is no JSON; end each message with a line break" : "is no JSON; print logs to stderr";
+    return line.includes("}{") ? "is not JSON; end each message with a line break" : "is not JSON; print logs to stderr";
   }
-  if (!isMap(data)) return "is no object with src, dest and body";
+  if (!isMap(data)) return "is not an object with src, dest and body";
   const missing = ["src", "dest"].find((field) => typeof data[field] !== "string");
-  if (missing !== undefined) return `has no text as "${missing}"`;
+  if (missing !== undefined) return `has no string as "${missing}"`;
   return isMap(data["body"]) && typeof data["body"]["type"] === "string"
     ? (data as unknown as Envelope)
     : 'has no "body" with a "type"';

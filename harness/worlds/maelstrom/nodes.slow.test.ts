@@ -25,13 +25,13 @@ write(
 );
 const lastWords = "n\\d printed last: my last words";
 const bugs = {
-  chatter: "n2 printed `hello`, which is no JSON",
+  chatter: "n2 printed `hello`, which is not JSON",
   exit: `n2 exited with code 4.*${lastWords}`,
   form: `n2 answered echo with .*at echo: `,
   nobody: 'n2 sent echo_ok to "n9", which is none of n1, n2, n3, c1',
   wrong: 'got "boo" back',
   hang: `(sent echo to n2|asking n2: echo).*(${lastWords}|but the machine)`,
-  mute: `n\\d hangs: it did not answer init within 10 s.*(${lastWords}|but the machine)`,
+  mute: `n\\d hangs: it did not respond to init within 10 s.*(${lastWords}|but the machine)`,
 };
 const cases = Object.keys(bugs).map((bug) => `  ${bug}: { env: { BUG: ${bug} }${bug === "hang" ? ", settle: 4s" : ""} }`);
 write(

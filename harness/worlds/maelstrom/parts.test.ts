@@ -19,10 +19,10 @@ describe("a message", () => {
 
   it("that is none says why", () => {
     expect(["hello", "{}{}", "[]", '{"src":"n1","body":{}}', '{"src":"n1","dest":"c1","body":{}}'].map(readMessage)).toEqual([
-      "is no JSON; print logs to stderr",
-      "is no JSON; end each message with a line break",
-      "is no object with src, dest and body",
-      'has no text as "dest"',
+      "is not JSON; print logs to stderr",
+      "is not JSON; end each message with a line break",
+      "is not an object with src, dest and body",
+      'has no string as "dest"',
       'has no "body" with a "type"',
     ]);
   });

@@ -70,7 +70,7 @@ export class Wire {
   }
 
   exited(code: number): void {
-    this.breach("error-exit", `exited with code ${code}, although a node must go on reading its input`);
+    this.breach("error-exit", `exited with code ${code}, although a node must keep reading its input`);
   }
 
   receive(from: NodeId, message: unknown): void {
@@ -111,7 +111,7 @@ export class Wire {
       else
         this.breach(
           "silent-node",
-          `hangs: it did not answer ${this.greetings![0]!.type} within ${initMs / 1000} s; flush stdout after each message`,
+          `hangs: it did not respond to ${this.greetings![0]!.type} within ${initMs / 1000} s; flush stdout after each message`,
         );
       return true;
     }

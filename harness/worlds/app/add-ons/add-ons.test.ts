@@ -89,7 +89,7 @@ describe("replace", () => {
 
   it.each([
     [{ resize: "./fake.ts" }, '`replace` names "./fake.ts", and there is no such file or package'],
-    [{ "node:fs": "./main.js" }, "which is a module of Node"],
+    [{ "node:fs": "./main.js" }, "which is a Node built-in module"],
     [["resize"], 'found ["resize"]; write it as in'],
   ])("refuses %j", async (replace, sentence) => {
     const role = { entry: "./main.js", replace } as AppRole;
@@ -135,8 +135,8 @@ describe("setup", () => {
   it.each([
     ['throw new Error("no such column");', /^the setup of the role app dies of Error: no such column \(.*migrate.js:1\)$/],
     ['console.error("failed"); process.exitCode = 2;', /exits with code 2; it printed: failed$/],
-    ["setInterval(() => {}, 60000);", /does not end; let it close/],
-    ['require("net").connect(5432, "db");', /it asked for the host db, but has only its role's disk/],
+    ["setInterval(() => {}, 60000);", /does not exit; close its/],
+    ['require("net").connect(5432, "db");', /it tried to connect to the host db, but can only access its role's disk/],
   ])("says what went wrong in %s", async (text, sentence) => {
     expect(await refusalOf({ "migrate.js": text }, { setup: "./migrate.js" })).toMatch(sentence);
   });

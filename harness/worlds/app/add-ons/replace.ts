@@ -18,14 +18,14 @@ export function findReplacements(whose: string, replace: unknown, path: string):
     const file = resolver.find(name, path, "import");
     if (file !== undefined) return file;
     throw new BundleError(
-      `${whose}: \`replace\` names "${name}", and there is no such file or package; write its path from this file, beginning with ./ or ../`,
+      `${whose}: \`replace\` names "${name}", and there is no such file or package; write its path relative to this file, beginning with ./ or ../`,
     );
   };
   return Object.fromEntries(
     Object.entries(replace as Record<string, string>).map(([name, other]) => {
       if (isBuiltin(name) || name.startsWith("node:"))
         throw new BundleError(
-          `${whose}: \`replace\` names "${name}", which is a module of Node; replace the file or package that uses it`,
+          `${whose}: \`replace\` names "${name}", which is a Node built-in module; replace the file or package that uses it`,
         );
       return [isPath(name) ? find(name) : name, find(other)];
     }),

@@ -17,7 +17,7 @@ const servers = [
     port: 27_017,
     drivers: ["mongodb"],
     instead:
-      "swap the module that stores the app's data with `replace`, for one that uses SQLite, a postgres() role or a role of your own",
+      "swap the module that stores the app's data with `replace`, for one that uses SQLite, a postgres() role or a custom role",
   },
 ];
 

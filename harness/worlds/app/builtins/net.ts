@@ -178,7 +178,7 @@ class Socket extends Duplex {
     }
     if (peer === this[owner].host.id && isOfService(port) && !this[owner].host.tcp.listens(port) && isLoopback(name))
       notice(
-        `nothing listens at ${name}:${port}, as each role has a machine of its own; use the name of a node, or add a role such as ${roleFor(name, port)}`,
+        `nothing listens at ${name}:${port}, because each role runs on its own machine; use the name of a node, or add a role such as ${roleFor(name, port)}`,
       );
     const address = name === "localhost" ? loopback : name.startsWith("127.") ? name : this[owner].host.address(peer);
     this.remotePort = port;

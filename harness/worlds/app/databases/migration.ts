@@ -86,11 +86,11 @@ function runSetup(role: string, id: string, { program, env, image, entry, argv =
     end?.error === undefined
       ? `exits with code ${end?.code}`
       : `dies of ${String(end.error)}${line === undefined ? "" : ` (${line})`}`;
-  const what = end === undefined ? "does not end; let it close its connections and timers, or call process.exit()" : died;
+  const what = end === undefined ? "does not exit; close its connections and clear its timers, or call process.exit()" : died;
   const network =
     wanted === undefined
       ? ""
-      : `; it asked for the host ${wanted}, but has only its role's disk: migrate a database server with the \`setup\` of that server's role`;
+      : `; it tried to connect to the host ${wanted}, but can only access its role's disk: migrate a database server with the \`setup\` of that server's role`;
   const output = printed.length === 0 ? "" : `; it printed: ${printed.slice(-linesShown).join(" | ").slice(0, 1_000)}`;
   throw new CannotHostError(`the setup of the role ${role} ${what}${network}${output}`);
 }

@@ -31,11 +31,15 @@ export function readHosts(lists: Readonly<Record<string, unknown>>): HostName[] 
       }
       const name = isLoopback(written) ? "localhost" : written;
       if (name === "localhost" && port === undefined)
-        throw new Error(`${where} has "${written}", which is each machine's own name; add the port, as in "${written}:6379"`);
+        throw new Error(
+          `${where} has "${written}", which always refers to the local machine; add the port, as in "${written}:6379"`,
+        );
       const one = { name, role, ...(port !== undefined && { port: Number(port) }) };
       const rival = Object.hasOwn(lists, name) ? name : all.find((other) => other.name === name && other.port === one.port)?.role;
       if (rival !== undefined && rival !== role)
-        throw new Error(`${where} has "${String(text)}", which is a name of the role ${rival} already; leave it to one of them`);
+        throw new Error(
+          `${where} has "${String(text)}", which is already a host name of the role ${rival}; remove it from one of them`,
+        );
       all.push(one);
     }
   }

@@ -65,7 +65,8 @@ export async function getReady(
     if (app.ready === undefined) {
       const [deaf] = readiness.deaf;
       return (
-        deaf && `${deaf} listens on no port; if it is not meant to, say with \`ready\` in the app's file when clients may begin`
+        deaf &&
+        `${deaf} is not listening on any port; if that is intended, define \`ready\` in the app's file to signal when clients may start`
       );
     }
     return inTime(timeoutMs, (signal) => app.ready!({ ...asked, signal })).then(

@@ -145,7 +145,7 @@ export class AppRun {
 
   private takePort(): number {
     const port = this.ports.shift();
-    if (port === undefined) throw new Error("the commands ask for the addresses of more ports than the roles have");
+    if (port === undefined) throw new Error("the commands request the addresses of more ports than the roles define");
     return port;
   }
 
@@ -240,7 +240,7 @@ export class AppRun {
       try {
         const words = typeof fields.command === "function" ? fields.command(node) : fields.command;
         if (!Array.isArray(words) || words.length === 0)
-          throw new Error(`expected a list of words, found ${JSON.stringify(words)}`);
+          throw new Error(`expected a list of strings, found ${JSON.stringify(words)}`);
         return { command: words.map(String), env: { ...this.plainEnv(id, folder), ...this.envOf(node, fields) } };
       } catch (error) {
         throw new Error(`the command of the role ${role}: ${(error as Error).message}`);

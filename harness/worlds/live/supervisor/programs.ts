@@ -45,9 +45,7 @@ export function findProgram(whose: string, name: string, from: string): string {
   if (found !== undefined) return found;
   if (isPath) {
     const path = resolve(from, name);
-    const todo = existsSync(path)
-      ? `may not be executed; run: chmod +x ${path}`
-      : "does not exist; build it, or correct the path";
+    const todo = existsSync(path) ? `is not executable; run: chmod +x ${path}` : "does not exist; build it, or correct the path";
     throw new Error(`${whose} needs the program ${name}, and ${path} ${todo}`);
   }
   const [debian, conda] = Object.hasOwn(packages, name) ? packages[name]! : [];

@@ -75,7 +75,7 @@ export class Supervisor {
 
   failureOf({ id, printed }: Child, what: string): Error {
     const last = printed.map((line) => line.trim().slice(0, 300)).filter((line) => line !== "");
-    return new Error(`${id} ${what}${last.length === 0 ? "" : `; it printed last: ${last.join(" | ")}`}`);
+    return new Error(`${id} ${what}${last.length === 0 ? "" : `; its last output was: ${last.join(" | ")}`}`);
   }
 
   started(): void {

@@ -75,6 +75,6 @@ it.each([
 
 it("names the line of a migration that fails", async () => {
   await expect(prepareFile(scenario("wrong", "kill"))).rejects.toThrow(
-    /wrong\.sql:4: PostgreSQL refuses this statement: column "nothing" does not exist/,
+    /wrong\.sql:4: PostgreSQL rejected this statement: column "nothing" does not exist/,
   );
 });

@@ -114,7 +114,9 @@ function checkOptions(options: PostgresOptions, { role }: Site, folder: string, 
   }
   for (const name of extensions) {
     if (!hasExtension(folder, name) && !otherLibraries.includes(name))
-      refuse(`the role ${role} lists the extension "${name}", which does not come with PGlite; those of PostgreSQL's contrib do`);
+      refuse(
+        `the role ${role} lists the extension "${name}", which PGlite does not include; only PostgreSQL's contrib extensions are available`,
+      );
   }
   if (replicas !== 0 && replicas !== 1)
     refuse(`expected 0 or 1 as \`replicas\` of the role ${role}, found ${JSON.stringify(replicas)}`);
@@ -127,7 +129,7 @@ function checkOptions(options: PostgresOptions, { role }: Site, folder: string, 
 function readMigrations(given: string, { role, from }: Site, refuse: Refuse): Migration[] {
   const path = resolve(from, given);
   const where = `"${given}" is listed under \`sql\` of the role ${role}`;
-  if (!existsSync(path)) refuse(`${where}, but there is no such file or folder; write its path from this file`);
+  if (!existsSync(path)) refuse(`${where}, but there is no such file or folder; write its path relative to this file`);
   const files = migrationsAt(path);
   if (files.length === 0)
     refuse(`${where}, but holds no .sql file; for migrations in JavaScript, name a program under \`setup\``);
@@ -151,7 +153,7 @@ function migrate(engine: Engine, image: Image, migrations: readonly Migration[])
     if (problem === undefined) continue;
     const { line, text: sql } = statements[Math.min(failed, statements.length - 1)]!;
     const at = line + sql.slice(0, problem.position ?? 0).split("\n").length - 1;
-    throw new BundleError(`${path}:${at}: PostgreSQL refuses this statement: ${problem.text} (${problem.code})`);
+    throw new BundleError(`${path}:${at}: PostgreSQL rejected this statement: ${problem.text} (${problem.code})`);
   }
   return workshop.close();
 }

@@ -95,7 +95,8 @@ export async function runSetup(server: Server, host: string, port: number, role:
     });
     cluster.boot();
     for (let [ms, before] = [quietMs, -1]; before !== statements && (end?.code ?? 0) === 0; ms += quietMs) {
-      if (ms > longestMs) throw new Error(`it still sends statements after ${longestMs / 60_000} simulated minutes; let it end`);
+      if (ms > longestMs)
+        throw new Error(`it still sends statements after ${longestMs / 60_000} simulated minutes; make sure that it exits`);
       before = statements;
       cluster.runUntil(ms * 1_000);
     }

@@ -30,7 +30,7 @@ function guarded(proc: AppProcess, work: () => void): void {
     if (thrown instanceof DiskError || thrown instanceof FileError)
       proc.print(`Can't persist the append-only file: ${thrown.message}. Exiting...`);
     else if (thrown instanceof NotModelled) {
-      const sentence = `the app uses ${thrown.message}, which the simulated Redis of the role ${host.id} does not have; do without it in this test, or swap the module that uses it with \`replace\``;
+      const sentence = `the app uses ${thrown.message}, which the simulated Redis of the role ${host.id} does not support; avoid it in this test, or swap the module that uses it with \`replace\``;
       host.escaped(new CannotHostError(sentence));
     } else host.escaped(thrown as Error);
     host.exited(proc, 1);

@@ -107,7 +107,7 @@ export class Connection {
     const { driver } = this.defaults;
     return endRun(
       this.engine.proc,
-      `${driver} is asked for ${what}, which the simulated SQLite does not have; turn that part of the app off for these runs, or swap its module with \`replace\``,
+      `${driver} was called with ${what}, which the simulated SQLite does not support; turn that part of the app off for these runs, or swap its module with \`replace\``,
     );
   }
 

@@ -29,7 +29,7 @@ export function makeLibsql(proc: AppProcess): object {
   const lacks = (what: string) => (): never =>
     endRun(
       proc,
-      `libsql is asked for ${what}, and only its plain local files are simulated; give it a URL such as "file:/data/app.db", and no other options`,
+      `libsql was called with ${what}, but only plain local files are simulated; give it a URL such as "file:/data/app.db", and no other options`,
     );
   const opened = ({ connection, isClosed }: Database): Connection => {
     if (isClosed) throw new TypeError("The database connection is not open");
