@@ -1,4 +1,4 @@
-/** What is new in a run, to a corpus: handlers after one another, and what a node handles in which class of states. */
+/** What the strategy `coverage` counts as new in a run: handlers that follow each other at a node. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,8 +19,8 @@ const [scenario] = loadScenarios(readFileSync(path, "utf8"), "raft-harsh.yaml", 
 const prepared = prepare({ ...scenario!, strategy: "random" }, catalogue);
 const plan = prepared.plan(1);
 
-/** A handler at a node, and the state that it leaves. */
-type Step = readonly [node: NodeId, handler: string, state: unknown];
+/** A handler at a node. */
+type Step = readonly [node: NodeId, handler: string];
 
 /** How many features a run of these steps has that a run of those had not. */
 function news(those: readonly Step[], these: readonly Step[]): number {
@@ -36,13 +36,8 @@ function news(those: readonly Step[], these: readonly Step[]): number {
         throw new Error("nobody asks for a profile");
       },
       dry: (_seed, _plan, observer) => {
-        for (const [id, handler, state] of steps) {
-          const inspected = <T>(read: (state: unknown) => T): T => {
-            if (state instanceof Error) throw state;
-            return read(state);
-          };
-          observer({ id, isClient: false }, handler, new Effects(), { atUs: 0, subject: undefined, inspected });
-        }
+        const handled = { atUs: 0, subject: undefined, inspected: <T>(read: (state: unknown) => T): T => read({}) };
+        for (const [id, handler] of steps) observer({ id, isClient: false }, handler, new Effects(), handled);
       },
     };
     return featuresOf(site, 1, plan);
@@ -52,40 +47,20 @@ function news(those: readonly Step[], these: readonly Step[]): number {
 }
 
 describe("what is new in a run", () => {
-  const vote = "message RequestVote";
-  const run = (state: unknown, handler = vote, id = "n1"): readonly Step[] => [
-    [id, "start", state],
-    [id, handler, state],
-  ];
+  const at = (node: NodeId, ...handlers: readonly string[]): readonly Step[] => handlers.map((handler) => [node, handler]);
 
-  it("includes a message in a new class of states, even if the answer is the same", () => {
-    expect(news(run({ role: "follower" }), run({ role: "candidate" }))).toBe(1);
-    expect(news(run({ votedFor: "n1" }), run({ votedFor: "n2" }))).toBe(1);
-    expect(news(run({ term: 5, votedFor: "n3" }), run({ term: 9, votedFor: "n2" }))).toBe(0);
-    expect(news(run({ votedFor: "n1" }), run({ votedFor: "n2" }, vote, "n2"))).toBe(0);
+  it("is another order of handlers at one node", () => {
+    expect(news(at("n1", "start", "vote", "append"), at("n1", "start", "append", "vote"))).toBe(2);
   });
 
-  it("is the state that the handler finds, not the one that it leaves", () => {
-    const end = (state: unknown): readonly Step[] => [...run({ role: "follower" }), ["n1", vote, state]];
-    expect(news(end({ role: "follower" }), end({ role: "leader" }))).toBe(0);
-    expect(news([...end({ role: "follower" }), ["n1", vote, {}]], [...end({ role: "leader" }), ["n1", vote, {}]])).toBe(1);
+  it("is not the same order at another node of the role, or another interleaving of nodes", () => {
+    const [one, other] = [at("n1", "start", "vote"), at("n2", "start", "append")];
+    expect(news(one, at("n2", "start", "vote"))).toBe(0);
+    expect(news([...one, ...other], [one[0]!, ...other, one[1]!])).toBe(0);
   });
 
-  it("is, at a restart, the state before the crash", () => {
-    const again = (state: unknown): readonly Step[] => [...run(state), ["n1", "start", {}]];
-    const elsewhere = run({ role: "leader" }, vote, "n2");
-    expect(news([...elsewhere, ...again({ role: "follower" })], [...elsewhere, ...again({ role: "leader" })])).toBe(1);
-  });
-
-  it("ignores ids in timer names when it classifies states", () => {
-    // The pair of handlers is another one, and nothing else.
-    expect(news(run({}, "timer hold c1#7"), run({}, "timer hold c2#9"))).toBe(1);
-    expect(news(run({}, "timer hold c1#7"), run({}, "timer lease c1#7"))).toBe(2);
-  });
-
-  it("does not need an inspectable state", () => {
-    const fails = new Error("inspect() failed");
-    expect(news(run(fails), run(new Error("for another reason")))).toBe(0);
-    expect(news(run(fails), run({ role: "follower" }))).toBe(1);
+  it("is a pair that occurs twice as often", () => {
+    const pairs = (count: number): readonly Step[] => at("n1", ...Array.from({ length: count + 1 }, () => "tick"));
+    expect([3, 4].map((count) => news(pairs(2), pairs(count)))).toEqual([0, 1]);
   });
 });

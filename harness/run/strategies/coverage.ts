@@ -1,8 +1,7 @@
 /**
  * Coverage-guided search: keeps the plans whose runs did something new, and changes them a little to make the next ones.
  *
- * Two things count as new: two handlers that follow each other at a node, and a handler that runs in a new class of states
- * (state-class.ts).
+ * What counts as new is a pair of handlers that follow each other at a node, each with the kinds of effects that it had.
  *
  * Seeds are divided into slices, and each slice has its own corpus. So a plan depends only on the scenario and the seed, and a shard gives
  * the same runs as the whole campaign. A worker that begins in the middle of a slice repeats the earlier runs of the slice first.
@@ -13,7 +12,6 @@ import type { Plan } from "../../scenario/scenario.ts";
 import { finish, hashText, mix, momentOf } from "../../sim/index.ts";
 import { Chance } from "./chance.ts";
 import { groupFaults, withFaults } from "./groups.ts";
-import { StateClasses } from "./state-class.ts";
 import type { Site, Transform } from "./strategy.ts";
 
 /**
@@ -79,24 +77,14 @@ export function coverage(site: Site, drawn: (seed: number) => Plan, other: Trans
   };
 }
 
-/** A salt that separates state features from handler-pair features. */
-const inState = hashText("in a class of states");
-
 /** What happened in the run of a plan, as hashes. */
 export function featuresOf(site: Site, seed: number, plan: Plan): ReadonlySet<number> {
   const roles = new Map(site.scenario.servers.map(({ id, role }) => [id, hashText(role)]));
-  const classes = new StateClasses([...site.scenario.servers.map(({ id }) => id), ...site.scenario.clients]);
   const last = new Map<string, number>();
-  const states = new Map<string, number>();
   const counts = new Map<number, number>();
   const features = new Set<number>();
-  site.dry(seed, plan, (node, handler, { count, kinds, subjects, details, numbers }, handled) => {
-    // Only handlers change state, so this one ran in the state that the previous one left. For a restart, that is the
-    // state before the crash.
-    const role = roles.get(node.id) ?? 0;
-    features.add(finish(mix(mix(mix(inState, role), hashText(typeOf(handler))), states.get(node.id) ?? 0)));
-    states.set(node.id, classes.of(handled, node.id));
-    let hash = mix(role, hashText(handler));
+  site.dry(seed, plan, (node, handler, { count, kinds, subjects, details, numbers }) => {
+    let hash = mix(roles.get(node.id) ?? 0, hashText(handler));
     let before = 0;
     for (let i = 0; i < count; i++) {
       const moment = momentOf(kinds[i]!, subjects[i], details[i], numbers[i]!);
@@ -113,11 +101,6 @@ export function featuresOf(site: Site, seed: number, plan: Plan): ReadonlySet<nu
     if ((times & (times - 1)) === 0) features.add(finish(mix(pair, times)));
   });
   return features;
-}
-
-/** A message's or timer's name without the ids in it: "timer hold c1#7" and "timer hold c2#9" are of one type. */
-function typeOf(handler: string): string {
-  return handler.replace(/\d+/g, "0");
 }
 
 /** Mutates a plan from the corpus: a few faults are dropped, moved, redrawn, or taken from a fresh plan. */

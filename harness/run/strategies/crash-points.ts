@@ -12,7 +12,6 @@ import { Chance } from "./chance.ts";
 import { comeback, findRefusedInputs } from "./comebacks.ts";
 import { briefCrashAt, briefest, type CrashPoint, crashAt, drawCompanionFault, Recorder, withoutCrashes } from "./deviations.ts";
 import { type Rivalry, rivalries, rivalry } from "./rivals.ts";
-import { crashWithJitter, isLoose } from "./shaken.ts";
 import type { Site, Strategy } from "./strategy.ts";
 
 /** The id prefix of the crash that each run adds. */
@@ -76,7 +75,6 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
     findRefusedInputs(inputs).map((input) => ({ ...input, kind: input.handler })),
     chance,
   );
-  const loose = byKind(points.filter(isLoose), chance);
   const order: Trial[] = [];
   const falls = ({ one, again }: Turn<CrashPoint>): void =>
     void order.push((id, own) => addCrash(site, base, one, again, id, own));
@@ -93,8 +91,6 @@ function trials(site: Site, base: Plan, seed: number, others: boolean, chance: C
     const half = i >> 1;
     const refusal = i % 2 === 0 ? refusals[half % refusals.length]?.one : undefined;
     if (refusal !== undefined) order.push((id, own) => comeback(site, base, refusal, id, own));
-    const several = i % 2 === 1 ? loose[half % loose.length]?.one : undefined;
-    if (several !== undefined) order.push((id, own, at) => crashWithJitter(site, base, at, several, id, own));
   }
   return order;
 }

@@ -22,8 +22,6 @@ export interface CrashPoint {
   /** The node has sent a message whose state may not be durable: a write is unsynced, or the handler writes later. */
   readonly exposed: boolean;
   readonly atUs: number;
-  /** The number of unsynced writes at this point. */
-  readonly unsynced: number;
   /** The servers to which this handler has already sent a message. */
   readonly receivers: readonly NodeId[];
 }
@@ -67,7 +65,6 @@ export class Recorder {
   readonly sent: SentMessage[] = [];
   /** Messages and requests. */
   readonly inputs: Input[] = [];
-  private readonly pending = new Map<NodeId, number>();
   private readonly sendings = new Map<unknown, readonly (SendPoint & { readonly to: NodeId })[]>();
   private readonly booted = new Set<NodeId>();
   private readonly counts = new Map<NodeId, number>();
@@ -116,15 +113,12 @@ export class Recorder {
       const idle = kinds[i] === effectKind.setTimer && i < lastLasting;
       const exposed = (hasSent && i <= lastWrite) || this.unsynced.get(node.id) === "exposed";
       const kind = [handler, ...done, "", previous, names[i]].join("\n");
-      const unsynced = this.pending.get(node.id) ?? 0;
-      const point = { node: node.id, nth, kind, idle, exposed, atUs, unsynced, receivers: [...receivers] };
+      const point = { node: node.id, nth, kind, idle, exposed, atUs, receivers: [...receivers] };
       points.push(point);
       if (!node.isClient) this.points.push(point);
       previous = names[i]!;
       done.add(previous);
       if (kinds[i] === effectKind.disk && !this.unsynced.has(node.id)) this.unsynced.set(node.id, "written");
-      if (kinds[i] === effectKind.disk) this.pending.set(node.id, unsynced + 1);
-      if (kinds[i] === effectKind.sync) this.pending.delete(node.id);
       if (kinds[i] === effectKind.sync) this.unsynced.delete(node.id);
       if (kinds[i] !== effectKind.send) continue;
       hasSent = true;
