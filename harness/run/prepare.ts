@@ -93,11 +93,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     dry(seed, plan, observer) {
       const byUs = leadUs();
       const earlier: typeof observer = (node, handler, effects, handled) =>
-        observer(node, handler, effects, {
-          atUs: Math.max(0, handled.atUs - byUs),
-          subject: handled.subject,
-          inspected: (read) => handled.inspected(read),
-        });
+        observer(node, handler, effects, { ...handled, atUs: Math.max(0, handled.atUs - byUs) });
       record(withoutLemmas(prepared), seed, { plan: postponed(plan, byUs), observer: byUs === 0 ? observer : earlier });
     },
   };

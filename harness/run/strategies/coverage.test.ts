@@ -36,7 +36,7 @@ function news(those: readonly Step[], these: readonly Step[]): number {
         throw new Error("nobody asks for a profile");
       },
       dry: (_seed, _plan, observer) => {
-        const handled = { atUs: 0, subject: undefined, inspected: <T>(read: (state: unknown) => T): T => read({}) };
+        const handled = { atUs: 0, subject: undefined };
         for (const [id, handler] of steps) observer({ id, isClient: false }, handler, new Effects(), handled);
       },
     };

@@ -8,8 +8,6 @@ export interface Handled {
   readonly atUs: number;
   /** What it was called with: the message, the timer's name ... */
   readonly subject: unknown;
-  /** Returns what `read` makes of the node's `inspect()` after the handler, and throws what they throw. */
-  inspected<T>(read: (state: unknown) => T): T;
 }
 
 /** Called after each handler with its label ("message AppendEntries") and its effects, whose arrays are overwritten afterwards. */

@@ -299,11 +299,7 @@ export class HandlerCalls {
     }
     if (monitors.observesAhead) this.announceFacts(node);
     if (observer !== undefined) {
-      observer(node, handler.label(), handler.effects, {
-        atUs: loop.nowUs,
-        subject: handler.subject,
-        inspected: (read) => inspect(node, read),
-      });
+      observer(node, handler.label(), handler.effects, { atUs: loop.nowUs, subject: handler.subject });
     }
     if (node.slowBy.size > 0) {
       faultEffects.countAll(node.slowBy.keys());

@@ -3,7 +3,6 @@
 import { describe, expect, it } from "vitest";
 import type { Context, Node } from "../../protocol.ts";
 import { Cluster } from "../cluster.ts";
-import type { Observer } from "../contract/observer.ts";
 import { roots } from "../core/chance.ts";
 import { stormy } from "../testing/stormy.ts";
 import { records } from "../testing/world.ts";
@@ -42,7 +41,7 @@ class Counter implements Node {
 
 function counting(
   look: (node: Counter) => unknown,
-  options: { readonly trace?: boolean; readonly states?: boolean; readonly observer?: Observer } = {},
+  options: { readonly trace?: boolean; readonly states?: boolean } = {},
 ): Cluster {
   const cluster = new Cluster({
     roots: roots(1),
@@ -112,51 +111,6 @@ describe("the states in a trace", () => {
   it("change nothing: the digest of a storm is the same with and without them", () => {
     expect(stormy(3, true).nodeStates.length).toBeGreaterThan(20);
     expect(stormy(3, true).digestText()).toBe(stormy(3, false).digestText());
-  });
-});
-
-describe("a observer", () => {
-  const heard = (look: (node: Counter) => unknown, read: (state: unknown) => unknown, trace = false) => {
-    const states: unknown[] = [];
-    const observer: Observer = (_node, handler, _effects, { inspected }) => {
-      try {
-        states.push([handler, inspected(read)]);
-      } catch (error) {
-        states.push([handler, (error as Error).message]);
-      }
-    };
-    const cluster = counting(look, { trace, observer });
-    cluster.runUntil(15_000);
-    return { cluster, states };
-  };
-
-  it("sees the state as the handler has left it, without a trace", () => {
-    const { states } = heard(({ ticks }) => ({ ticks }), structuredClone);
-    expect(states).toEqual([
-      ["start", { ticks: 0 }],
-      ["timer tick", { ticks: 1 }],
-    ]);
-  });
-
-  it("receives the error when inspect() or its result throws, and the run continues", () => {
-    const lazy = (node: Counter): unknown => ({
-      get late(): number {
-        return node.context.elapsed();
-      },
-    });
-    for (const look of [({ context }: Counter) => ({ now: context.now() }), lazy, () => ({ now: Date.now() })]) {
-      const { cluster, states } = heard(look, toDisplayValue, look === lazy);
-      expect(cluster.stop).toBeUndefined();
-      expect(states).toHaveLength(2);
-    }
-    expect(heard(({ context }) => context.now(), toDisplayValue).states[1]).toEqual([
-      "timer tick",
-      "ctx.now was used in inspect(), which may only read the node's fields",
-    ]);
-    expect(heard(lazy, toDisplayValue).states[1]).toEqual([
-      "timer tick",
-      "ctx.elapsed was used in inspect(), which may only read the node's fields",
-    ]);
   });
 });
 
