@@ -303,7 +303,7 @@ describe("the source tree", () => {
         const types = source.lines.some((line) => line.includes("import type") && line.includes(from.split("/").at(-1)!));
         if (from.startsWith("harness/workloads/") && types) continue;
         wrong.push(
-          `${source.path} imports ${from}: a protocol imports protocol.ts, promises/index.ts, its own folder, types of its workload, and other protocols' index.ts`,
+          `${source.path} imports ${from}: a protocol imports protocol.ts, check/invariants/index.ts, its own folder, types of its workload, and other protocols' index.ts`,
         );
       }
     }
