@@ -238,7 +238,7 @@ describe("seedquake check", () => {
     const { status, out } = await seedquake(...args);
     expect(status).toBe(3);
     // The time may end while the model loads, or in the search.
-    expect(out).toMatch(/undecided, because (?:it ran out of time|--timeout ended)/);
+    expect(out).toMatch(/undecided, because (?:it ran out of time|--timeout expired)/);
   });
 
   it("prints only one object per file with --json", async () => {

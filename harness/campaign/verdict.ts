@@ -220,7 +220,7 @@ function uncheckedOf(prepared: Prepared, totals: CampaignTotals): string | undef
     return `nothing was checked in ${runs}: there is no invariant to check, and the workload ${workload.name} has no model to judge histories by`;
   }
   const { check, waitsFor } = first;
-  const waits = waitsFor.length === 0 ? "answers of clients" : waitsFor.map((name) => `"${name}"`).join(", ");
+  const waits = waitsFor.length === 0 ? "responses to clients" : waitsFor.map((name) => `"${name}"`).join(", ");
   const near = waitsFor.flatMap((name) => closest(name, facts) ?? []);
   const stated =
     facts.length === 0

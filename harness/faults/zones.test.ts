@@ -42,7 +42,7 @@ describe("as a target", () => {
 
   test("a cluster without zones has none", () => {
     const { zones: _zones, ...bare } = cluster;
-    expect(problemsOf({ crash: "zone" }, bare)).toContain("this cluster has no zones; write them beside its nodes");
+    expect(problemsOf({ crash: "zone" }, bare)).toContain("this cluster has no zones; add them next to");
     expect(problemsOf({ crash: "east" }, bare)).toContain('"east" is not a node');
     expect(problemsOf({ partition: "zones" }, { ...cluster, zones: { east: ["n1"] } })).toContain("fewer than two zones");
   });

@@ -99,7 +99,7 @@ function readOperation(raw: object, path: Path, report: Report): Op {
       report(
         [...path, others[0]!],
         "explicit",
-        `expected all fields of the operation under "op", found "${others[0]}" beside it`,
+        `expected all fields of the operation under "op", found "${others[0]}" next to it`,
         "key",
       );
     }

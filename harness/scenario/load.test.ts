@@ -489,7 +489,7 @@ test("what only an explicit scenario has", () => {
     8:23: plan[0].client: there is no client "c9"; expected one of c1, c2.
     8:31: plan[0].at: expected a duration such as 500ms or 2s, found the number 5; write 5s or 5ms.
     8:5: plan[0].f: expected the name of the operation, such as "f: write", found nothing.
-    8:36: plan[0].f: expected all fields of the operation under "op", found "f" beside it.
+    8:36: plan[0].f: expected all fields of the operation under "op", found "f" next to it.
     9:11: plan[1].id: another operation also has the id "o1"; give each operation its own id.
     6:10: clients: two nodes of this cluster are named "c1"; rename one of them.
     8:10: faults[0]: an explicit scenario cannot have random values, and this fault has several possible targets; write one of them, such as { crash: [n1, n2] }.

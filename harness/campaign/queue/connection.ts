@@ -77,7 +77,7 @@ export class Connection {
       this.trouble = why;
     });
     this.redis.on("ready", () => {
-      if (this.trouble !== undefined && this.refusal === undefined) say(`${shown} answers`);
+      if (this.trouble !== undefined && this.refusal === undefined) say(`${shown} is reachable again`);
       this.trouble = undefined;
       this.wasReady = true;
     });

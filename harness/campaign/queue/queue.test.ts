@@ -64,7 +64,7 @@ describe("a worker", () => {
 
   it("goes by the packages that are installed now, but not on with another seedquake", () => {
     expect(installedNow("0.2.0", { ...here, packages: "older ones" })).toEqual(here);
-    expect(() => installedNow("0.2.0", { ...here, seedquake: "0.2.0 0123" })).toThrow("start the worker again");
+    expect(() => installedNow("0.2.0", { ...here, seedquake: "0.2.0 0123" })).toThrow("restart the worker");
   });
 
   it("asks for the packages that the tests run", () => {

@@ -33,7 +33,7 @@ const meanings: Readonly<Record<Role, string>> = {
   f: "the name of the operation",
   key: "the key",
   value: "the value",
-  output: "the answer",
+  output: "the result",
   from: "the value that a cas expects",
   to: "the value that a cas writes",
   call: "the time of the call",

@@ -49,7 +49,7 @@ export function checkTransactions(
     const row = steps.add(given, isAnswered);
     if (row === -1)
       throw new HistoryError(
-        `expected ${isAnswered ? "the answer to" : "the value of"} operation ${i} to be ${stepsExample(model)}, found ${show(given)}`,
+        `expected ${isAnswered ? "the result of" : "the value of"} operation ${i} to be ${stepsExample(model)}, found ${show(given)}`,
       );
     return { process, outcome: outcome === "ok" && output === false ? "fail" : outcome, invoked, returned, row };
   });

@@ -46,7 +46,7 @@ export const add: Add = (cli, end) => {
     .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
     .option("--consistency <level>", "the consistency level, such as snapshot-isolation (default: linearizable)")
     .addOption(new Option("--bound <duration>", "for bounded-staleness: how old a read may be").argParser(duration))
-    .option("--assume <promises>", "for rw-register, as in Elle: wfr-keys, sequential-keys, linearizable-keys, or nothing")
+    .option("--assume <guarantees>", "for rw-register, as in Elle: wfr-keys, sequential-keys, linearizable-keys, or nothing")
     .addOption(new Option("--format <name>", "the format of the files").choices(["auto", ...formatNames]).default("auto"))
     .option("--initial <value>", "the object's initial value (default: the model's)")
     .addOption(

@@ -65,7 +65,8 @@ describe("an ordinary app with --live", () => {
   it("is refused the faults and moments that real processes cannot get", async () => {
     const faults = "faults: [{ power-cut: api }, { clock-jump: api }, { kill: api, before: { send: any } }]";
     const { status, said } = await run(scenario("refused.yaml", counter, counting("1s"), faults), "--live");
-    const reasons = /cannot get power-cut; write kill.*cannot get clock-jump; they can get partition.*the moment "send"/;
+    const reasons =
+      /support the fault power-cut; write kill.*support the fault clock-jump; the supported faults are partition.*the moment "send"/;
     expect([status, said]).toEqual([2, expect.stringMatching(reasons)]);
   });
 
