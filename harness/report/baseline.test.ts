@@ -130,7 +130,7 @@ it("says in a sentence what is wrong with a baseline", () => {
     }
   };
   expect(wrong("failures: []")).toMatch(/^scenarios\/baseline\.json: expected a baseline, which is JSON, found something else: /);
-  expect(wrong('{"format":2,"failures":[]}')).toMatch(/found a mistake in the field "format": .*expected 1/);
+  expect(wrong('{"format":2,"failures":[]}')).toMatch(/found an error in the field "format": .*expected 1/);
   expect(wrong('{"format":1,"failures":[{"scenario":"a","verdict":"flaky"}]}')).toMatch(/in the field "failures\.0\.verdict": /);
   expect(wrong('{"format":1,"failures":[{"scenario":"a","verdict":"unknown","seed":3}]}')).toMatch(
     /in the field "failures\.0": .*"seed"/,

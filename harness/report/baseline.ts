@@ -63,7 +63,7 @@ export function readBaseline(text: string, file: string): readonly BaselineEntry
   const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
   const place = path.length === 0 ? "" : ` in the field "${path.join(".")}"`;
   throw new BaselineError(
-    `${file}: expected a baseline written by --update-baseline ({ "format": ${format}, "failures": [...] }), found a mistake${place}: ${message}`,
+    `${file}: expected a baseline written by --update-baseline ({ "format": ${format}, "failures": [...] }), found an error${place}: ${message}`,
     "baseline-file",
   );
 }

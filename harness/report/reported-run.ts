@@ -81,7 +81,7 @@ export function asFound({ origin, run, failure }: ReportedRun): string {
 const liveFlag = ({ live }: Scenario): string => (live === true ? " --live" : "");
 
 /** What every report of a run on real processes says. */
-export const doesNotRepeat = "these runs do not repeat exactly: the plan is the same each time, and what comes of it may differ";
+export const doesNotRepeat = "these runs do not repeat exactly: the plan is the same each time, and the outcome may differ";
 
 /** The command that continues shrinking, if the budget ran out. A counterexample is shrunk like any other scenario. */
 export function smallerOf({ origin, folder, failure }: ReportedRun, out: string): string | undefined {

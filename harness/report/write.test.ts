@@ -211,7 +211,7 @@ describe("a write that fails", () => {
         },
       },
     };
-    leavesAllAsItWas(() => writeReports(out, other, vanishing), /junit\.xml" cannot be written: the system says ENOENT; /);
+    leavesAllAsItWas(() => writeReports(out, other, vanishing), /junit\.xml" cannot be written: the system reported ENOENT; /);
   });
 
   it("is one whole sentence when the reports folder is a file, or lies below one", () => {

@@ -42,7 +42,7 @@ const reasons: Readonly<Record<string, string>> = {
   EPERM: "the operation is not permitted",
   EROFS: "the file system is read-only",
   ENOSPC: "no space is left on the device",
-  EDQUOT: "the disk quota is used up",
+  EDQUOT: "the disk quota is exceeded",
   ENOTDIR: "a part of the path is a file, where a folder was expected",
   EEXIST: "it is a file, where a folder was expected",
   EISDIR: "it is a folder, where a file was expected",
@@ -56,7 +56,7 @@ const reasons: Readonly<Record<string, string>> = {
 function toReportError(error: unknown, what: string, option: string): unknown {
   if (!(error instanceof Error) || !("syscall" in error && "code" in error)) return error;
   const code = String(error.code);
-  const why = reasons[code] ?? `the system says ${code}`;
+  const why = reasons[code] ?? `the system reported ${code}`;
   return new ReportError(
     `${what} cannot be written: ${why}; correct that, or choose another folder with ${option}.`,
     "reports-folder",

@@ -110,7 +110,7 @@ function withEvidence(sentence: string, evidence: () => Evidence): Pick<Judgemen
   try {
     return { sentence, evidence: evidence() };
   } catch (error) {
-    return { sentence: `${sentence} Its evidence could not be worked out: ${String(error)}`, evidence: { core: [] } };
+    return { sentence: `${sentence} Its evidence could not be computed: ${String(error)}`, evidence: { core: [] } };
   }
 }
 
@@ -131,7 +131,7 @@ function verdictOf(
   }
   const last = unknown ?? excused(liveness(scenario.settleUs, scenario.policy.timeoutMs).judge(recording), recording);
   if (last.verdict === "valid" && plan.operations.length > 0 && history.every(({ outcome }) => outcome !== "ok"))
-    return { verdict: "unknown", sentence: "no operation was answered in this run, so it shows nothing", code: "not-answered" };
+    return { verdict: "unknown", sentence: "no operation succeeded in this run, so it is inconclusive", code: "not-answered" };
   return last;
 }
 

@@ -85,10 +85,10 @@ describe("the score of a scenario", () => {
       `"the scenario catches 11 of 20 mutations, 55%; 5 are equivalent; 1 was never triggered"`,
     );
     expect(survivorSentence(of(/^no-send:ack/))).toMatch(
-      /^the send of ack at harness\/run\/testing\/notebook.ts:\d+ can be removed and nothing notices$/,
+      /^the send of ack at harness\/run\/testing\/notebook.ts:\d+ can be removed and no check fails$/,
     );
     expect(survivorSentence(of(/^late-sync.*\+/))).toMatch(
-      /^the sync at harness\/run\/testing\/notebook.ts:\d+ \(through notebook.ts:\d+\) can be delayed until after the sends that follow it and nothing/,
+      /^the sync at harness\/run\/testing\/notebook.ts:\d+ \(through notebook.ts:\d+\) can be delayed until after the sends that follow it and no check fails/,
     );
     expect(scoreMarkdown(score)).toContain("npx seedquake replay scenarios/notebook.yaml --seed");
   });

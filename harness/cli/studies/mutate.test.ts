@@ -49,7 +49,7 @@ describe("seedquake mutate", () => {
     expect([said.status, said.err]).toEqual([0, ""]);
     expect(said.out).toMatch(/^abd-register-harsh passes 3 runs from seed 1; trying \d+ mutations with up to 3 runs each\n/);
     expect(said.out).toMatch(/the scenario catches \d+ of \d+ mutations, [\d.]+%/);
-    expect(said.out).toMatch(/ {2}the \S+.* at \S*abd-register\/abd\.[jt]s:\d+ can be removed and nothing notices\n/);
+    expect(said.out).toMatch(/ {2}the \S+.* at \S*abd-register\/abd\.[jt]s:\d+ can be removed and no check fails\n/);
     expect(said.out).toMatch(/never executed\n {2}\S*abd\.[jt]s:\d+\n/);
     expect(readFileSync(join(folder, "reports", "abd-register-harsh-mutate", "score.md"), "utf8")).toContain("## Survivors");
     // A green suite in the same folder says so from then on.

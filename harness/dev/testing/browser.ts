@@ -515,7 +515,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
   it("draws the history with what no order explains", async () => {
     const { page } = await open(late);
     await page.getByRole("button", { name: "what cannot be explained" }).click();
-    expect(await page.locator("#history .panel").innerText()).toContain("no order explains its answer");
+    expect(await page.locator("#history .panel").innerText()).toContain("no ordering explains its response");
     await page.locator("#history").screenshot({ path: join(shots, "history.png") });
     await page.close();
   });

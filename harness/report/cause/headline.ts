@@ -150,7 +150,7 @@ function phrases(operations: OperationWords & ResultWords): Phrase {
         ? `${client}'s ${isShort(words) ? words : `"${words}"`}`
         : `${times === 2 ? "two" : times} operations "${words}" of ${client}`;
     const had = tense === "had" ? "had " : "";
-    if (outcome === "info") return `${asked} ${tense === "had" ? "had had" : "had"} no known outcome`;
+    if (outcome === "info") return `${asked} ${had}ended with an unknown outcome`;
     const answer = answerText(operations, operation);
     if (answer === "ok") return `${asked} ${tense === "had" ? "had been" : "was"} acknowledged`;
     if (outcome === "fail") return `${asked} ${had}${answer}`;
@@ -188,9 +188,9 @@ function unansweredHeadline(run: TracedRun, words: Words): Headline | undefined 
   // Repeated messages show what the nodes are waiting for.
   const [repeat] = tried === undefined ? findRepeats(run, clients, 1) : [];
   const meanwhile = repeat === undefined ? "" : `; meanwhile ${repeat.who} ${describeRepeat(repeat)}`;
-  const before = tried === undefined ? "" : `; the request before it ended with: ${tried}`;
+  const before = tried === undefined ? "" : `; the request before it failed with: ${tried}`;
   const waited = formatRoughDuration(run.violation!.atUs - sinceUs);
-  const missing = tried === undefined ? "no answer" : "no successful answer";
+  const missing = tried === undefined ? "no response" : "no successful response";
   return {
     sentence: `${clients.join(", ")} got ${missing} for ${waited}, although ${calm}; ${asked}${before}${meanwhile}.`,
     operations: open,

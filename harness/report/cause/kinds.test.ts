@@ -36,7 +36,7 @@ describe("the cause", () => {
     const { text, places } = explainCause("abd-register-disks.from-a-backup-2");
     expect(text).toMatch(/^c1's read returned null, although \d+ ms earlier c1's write 1 had been acknowledged\.$/m);
     expect(text).toMatch(/n5 +gets back an older copy of its disk/);
-    expect(places.join()).toMatch(/abd\.ts:\d+, n5 answers c1:/);
+    expect(places.join()).toMatch(/abd\.ts:\d+, n5 responds to c1:/);
   });
 
   it("of two leaders is the vote that a restart forgot, and the line that did not write it", () => {
@@ -63,7 +63,7 @@ describe("the cause", () => {
   it("of a standstill is what is sent over and over", () => {
     const { text } = explainCause("lock-ticket-holder-dies.waits-for-the-dead-1");
     expect(text).toMatch(
-      /^c1 got no answer for 8 s, although all faults had ended; the last request was "use the lock for 100ms, write \d+"; meanwhile \w+ sent \w+ to \w+ \d+ times\.$/m,
+      /^c1 got no response for 8 s, although all faults had ended; the last request was "use the lock for 100ms, write \d+"; meanwhile \w+ sent \w+ to \w+ \d+ times\.$/m,
     );
     expect(text).toMatch(/server +sent wait to c1 \d+ times/);
   });

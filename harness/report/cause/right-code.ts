@@ -138,7 +138,7 @@ function compareEvents({ right, wrong }: Pair): Omit<Departure, "mends"> {
     atUs: first.atUs,
     node: "",
     occasion: "",
-    right: isOver ? ["goes on"] : listOf(right).map(describeEvent),
+    right: isOver ? ["continues"] : listOf(right).map(describeEvent),
     wrong: isOver ? ["ends with the violation"] : listOf(wrong).map(describeEvent),
     sites: { ...siteOf("right", right), ...siteOf("wrong", wrong) },
   };

@@ -150,7 +150,7 @@ function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
     ...written.flatMap((record) =>
       record.site === undefined || !listed.includes(nameOf(record))
         ? []
-        : [{ site: record.site, says: `${node} writes ${nameOf(record)}, which its crash loses` }],
+        : [{ site: record.site, says: `${node} writes ${nameOf(record)}, which is lost in the crash` }],
     ),
   ];
 }
@@ -159,7 +159,7 @@ function crashMarks(crash: Crash, trace: readonly TraceRecord[]): Mark[] {
 function answerMark(record: TraceRecord, trace: readonly TraceRecord[]): Mark[] {
   if (record.kind !== "deliver" || record.channel !== "answer") return [];
   const site = trace[record.cause - 1]?.site;
-  return site === undefined ? [] : [{ site, says: `${record.from} answers ${record.node}` }];
+  return site === undefined ? [] : [{ site, says: `${record.from} responds to ${record.node}` }];
 }
 
 /** Merges a crash with its restart and the state it lost, or a pause with its end, into one step. */
@@ -172,7 +172,7 @@ export function mergeWithEnd(
   const end = record?.kind === "crash" ? "restart" : record?.kind === "pause" ? "resume" : undefined;
   if (end === undefined) return step;
   const over = trace.slice(step.n).find(({ kind, node }) => kind === end && node === step.who);
-  if (over === undefined) return { ...step, text: `${step.text}, for good` };
+  if (over === undefined) return { ...step, text: `${step.text}, permanently` };
   const lasted = formatRoughDuration(over.atUs - step.atUs);
   if (end === "resume") return { ...step, text: `${step.text} for ${lasted}` };
   // The machine of an app shows only its connections, whose loss goes without saying.

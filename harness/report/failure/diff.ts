@@ -53,7 +53,7 @@ export function diffLines(where: string, left: Side, right: Side, found: Differe
     [left, found.follows.left],
     [right, found.follows.right],
   ] as const) {
-    lines.push(`from there on, only in ${side.name}${records.length === 0 ? ": no facts or answers" : ""}`);
+    lines.push(`from there on, only in ${side.name}${records.length === 0 ? ": no facts or responses" : ""}`);
     const left = records.length - following.first - following.last;
     if (left <= 1) lines.push(...own(side, records));
     else {

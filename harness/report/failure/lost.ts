@@ -13,7 +13,7 @@ const lostFrom = 0.95;
 const longest = { part: 28, what: 52, line: 200 } as const;
 
 /**
- * "Point of no return: n1's crash at 386.000 ms. With other random choices from just before it, 12 of 100 runs failed; from just after it,
+ * "Point of no return: n1's crash at 386.000 ms. With different random choices from just before it, 12 of 100 runs failed; from just after it,
  * 100 of 100."
  */
 export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun): string | undefined {
@@ -23,13 +23,13 @@ export function noReturnSentence(noReturn: NoReturn | undefined, run: TracedRun)
   if (jump === undefined) {
     if (first === undefined || first.of === 0) return undefined;
     return isLost(first)
-      ? `No event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed too.`
-      : `No single event decided it: with other random choices from the start, ${formatFailedRuns(first)} failed.`;
+      ? `No event was decisive: with different random choices from the start, ${formatFailedRuns(first)} failed too.`
+      : `No single event was decisive: with different random choices from the start, ${formatFailedRuns(first)} failed.`;
   }
   const record = withoutFaultIds(run)[jump.n - 1];
   const event = record === undefined ? "an event" : nameEvent(record);
   const how = isLost(jump.after) ? "Point of no return" : "Turning point";
-  return `${how}: ${event} at ${ms(jump.atUs)} ms. With other random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
+  return `${how}: ${event} at ${ms(jump.atUs)} ms. With different random choices from just before it, ${formatFailedRuns(jump.before)} failed; from just after it, ${jump.after.failed} of ${jump.after.of}.`;
 }
 
 function isLost({ failed, of }: Share): boolean {
@@ -61,7 +61,7 @@ function nameEvent(record: TraceRecord): string {
     case "pause":
       return `${node}'s pause`;
     case "resume":
-      return `${node}'s return from its pause`;
+      return `${node}'s resumption`;
     default:
       return `${node}'s ${record.kind}`;
   }

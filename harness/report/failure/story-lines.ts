@@ -83,7 +83,7 @@ function trigger({ cause: n, request }: RecordOf<"fact">, causes: Causes): strin
   const old = sent !== undefined && cause.atUs - sent.atUs >= longUnderWayUs ? `, sent at ${ms(sent.atUs)} ms` : "";
   const copy = causes.cameAgain?.(n) === true ? "a second copy of " : "";
   // An HTTP answer names its request already.
-  return `, ${request === messageName(cause) ? `asked by ${cause.from}` : occasionText(cause, copy)}${old}`;
+  return `, ${request === messageName(cause) ? `requested by ${cause.from}` : occasionText(cause, copy)}${old}`;
 }
 
 /** The line of a record; `undefined` when a story does without it. */

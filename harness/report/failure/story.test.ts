@@ -51,7 +51,7 @@ describe("a story", () => {
 
   it("lists faults, operations, facts and network events, and ends in the violation", () => {
     expect(story(run, words).join("\n")).toMatchInlineSnapshot(`
-      " 12.000 ms  n1     Heartbeat to n3 is sent twice
+      " 12.000 ms  n1     Heartbeat to n3 is duplicated
        13.700 ms  n1     leader {term: 1}
        20.000 ms  c1     write x = 1 -> ok, from n1 (after 3.250 ms)
       100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3
@@ -92,7 +92,7 @@ describe("a story", () => {
     ]);
     expect(texts(story(traced, words)).slice(0, 5)).toEqual([
       "n1  is connected to n2",
-      "n1  loses its connection to n2: nothing arrived for too long (split)",
+      "n1  loses its connection to n2: timed out (split)",
       "n1  Heartbeat to n2 is lost, unconnected (split)",
       "n1  leader (raft.ts:309)",
       "n1  crashes in its handler of start, after 1 of 2 effects, before raft.ts:9 (c)",

@@ -190,7 +190,7 @@ export const storyFile: RunFile = {
       ...lastLinesOf(reported.run),
       "",
       ...excerpts.flatMap((excerpt) => [...excerptLines(excerpt), ""]),
-      `See it again: ${replayOf(reported, out)}`,
+      `To reproduce: ${replayOf(reported, out)}`,
       "",
       ...analysisLines(reported),
       // The single events of half an hour add nothing to the story of an alert.

@@ -34,8 +34,8 @@ const meanings: Readonly<Record<string, string>> = {
   ww: "ww: it wrote after the other.",
   wr: "wr: it read what the other wrote.",
   rw: "rw: the other read without seeing its write.",
-  process: "process: the same client began it later.",
-  realtime: "realtime: it began after the other had ended.",
+  process: "process: the same client started it later.",
+  realtime: "realtime: it started after the other had finished.",
 };
 
 /** Pixels from one operation to the next. */

@@ -21,14 +21,14 @@ export function label(record: TraceRecord, operations: Operations): string {
 
 /** What the page knows of a message's whole way, and its record does not. */
 const later: Partial<Record<MessageFate, string>> = {
-  late: ", which comes late",
+  late: ", which is delayed",
   dropped: ", which is dropped on arrival",
   flying: ", which is still in flight at the end",
 };
 const earlier: Partial<Record<MessageFate, string>> = {
   late: ", late",
   held: ", which was held back",
-  doubled: ", which was sent twice",
+  doubled: ", which was duplicated",
 };
 
 export function describeRecord(record: TraceRecord, view: View, operations: Operations): string {

@@ -80,7 +80,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
           {judged.anomalies !== undefined
             ? judged.reason
             : judged.verdict === "valid"
-              ? `One order explains every answer (model: ${judged.model}): follow the line from tick to tick.`
+              ? `One ordering explains every response (model: ${judged.model}): follow the line from tick to tick.`
               : judged.verdict === "unknown"
                 ? `Undecided: ${judged.reason}`
                 : `${judged.reason} (model: ${judged.model})`}
@@ -140,7 +140,7 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
               " Ticks joined by a line: when each operation may have taken effect."}
             {judged?.verdict === "invalid" &&
               judged.anomalies === undefined &&
-              " Red with a cross: the operation that fits no order. Red and dashed: the operations that it contradicts."}
+              " Red with a cross: the operation that fits no ordering. Red and dashed: the operations that it contradicts."}
           </p>
           <div aria-live="polite" class="panel">
             {current === undefined ? (
@@ -170,8 +170,8 @@ export function HistorySection({ history, faults, endUs, said, theme, onFollow }
             <>
               <h3>
                 {judged.core.length === 1
-                  ? "This answer cannot be right"
-                  : `These ${judged.core.length} operations cannot all be right`}
+                  ? "This response cannot be correct"
+                  : `These ${judged.core.length} operations cannot all be correct`}
               </h3>
               <ol class="links">
                 {judged.core.map((place) => (
@@ -200,8 +200,8 @@ function OperationDetails({ history, place }: { readonly history: PageHistory; r
       <strong>{text}</strong>{" "}
       <span class="faint">
         {client ?? `process ${process}`}, {time(fromUs)} to {toUs === null ? "the end" : time(toUs)}, {id}
-        {point >= 0 && `; number ${point + 1} in the order, and then the state is ${history.judged!.order[point]!.state}`}
-        {place === history.judged?.culprit && "; no order explains its answer"}
+        {point >= 0 && `; number ${point + 1} in the ordering, and then the state is ${history.judged!.order[point]!.state}`}
+        {place === history.judged?.culprit && "; no ordering explains its response"}
       </span>
     </span>
   );

@@ -1,4 +1,4 @@
-/** The point of no return as a curve: how many runs fail that continue from each moment with other random choices, and where that jumps. */
+/** The point of no return as a curve: how many runs fail that continue from each moment with different random choices, and where that jumps. */
 
 import type { JSX } from "preact";
 import type { FaultBand, NoReturnCurve } from "../html/model.ts";
@@ -23,7 +23,7 @@ export function NoReturnFigure({ lost, faults, endUs, onStep }: Props): JSX.Elem
   const path = shares.map(({ atUs, share }, i) => `${i === 0 ? "M" : "L"}${x(atUs)} ${y(share)}`).join(" ");
   return (
     <figure class="chart futures">
-      <figcaption>Point of no return: how many runs fail if they continue from here with other random choices</figcaption>
+      <figcaption>Point of no return: how many runs fail if they continue from here with different random choices</figcaption>
       <p>{sentence}</p>
       <svg viewBox={`0 0 ${wide} ${high}`} role="img" aria-label={sentence}>
         <Bands faults={faults.filter(({ fromUs }) => fromUs <= untilUs)} x={x} top={top} height={high - top - below} />

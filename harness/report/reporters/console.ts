@@ -83,7 +83,7 @@ export function campaignLine(
     ...(verbose
       ? [
           faults.planned === 0 ? noFaults(scenario) : `faults ${faults.effective}/${faults.planned} effective`,
-          operations.asked === 0 ? "nothing asked" : `answered ${percent(operations.ok + operations.fail, operations.asked)}`,
+          operations.asked === 0 ? "no operations" : `answered ${percent(operations.ok + operations.fail, operations.asked)}`,
           ...(Object.keys(goals).length === 0 ? [] : [`goals ${reached}/${Object.keys(goals).length}`]),
         ]
       : []),

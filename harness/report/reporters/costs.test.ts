@@ -15,7 +15,7 @@ describe("what runs cost, in a line", () => {
     };
     const campaign = { ...valid, operations: { asked: 1_200, ok: 900, fail: 100, info: 200 }, metrics };
     expect(campaignCosts(campaign)).toBe(
-      "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.41 s; 12.3 messages per answer, 1.9% lost, 0.8% cut",
+      "latency p50 11.2 ms, p95 58 ms, max 1.31 s; longest outage 2.41 s; 12.3 messages per response, 1.9% lost, 0.8% cut",
     );
   });
 

@@ -9,7 +9,7 @@ import { count, percent } from "../words/text.ts";
 export function campaignCosts({ metrics, operations }: Campaign): string {
   const { sent, lost, cut } = metrics.messages;
   const answers = operations.ok + operations.fail;
-  const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages per answer`;
+  const each = answers === 0 ? count(sent, "message") : `${Math.round((sent * 10) / answers) / 10} messages per response`;
   return [...formatDurations(metrics, metrics.unavailable.max), [each, ...formatShares(sent, { lost, cut })].join(", ")].join(
     "; ",
   );

@@ -44,7 +44,7 @@ describe("junit.xml", () => {
             <failure type="linearizable" message="c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.">c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.
       seed 408; 5 nodes -&gt; 3, 47 operations -&gt; 4, 9 faults -&gt; 2, in 212 runs
 
-       12.000 ms  n1     Heartbeat to n3 is sent twice
+       12.000 ms  n1     Heartbeat to n3 is duplicated
        13.700 ms  n1     leader {term: 1}
        20.000 ms  c1     write x = 1 -&gt; ok, from n1 (after 3.250 ms)
       100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3

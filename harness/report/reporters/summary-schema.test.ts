@@ -58,9 +58,9 @@ describe("the schema of summary.json", () => {
     const [text] = kept as [string];
     const wrong: readonly (readonly [string, RegExp])[] = [
       [text.slice(1), /^r\/summary\.json: expected the summary of a run, found no JSON; `seedquake run` writes a new one$/],
-      [text.replace('"schemaVersion": 1', '"schemaVersion": 2'), /version 1, found another at schemaVersion /],
-      [text.replace('"runs": 20', '"runs": "20"'), /found another at \S+\.runs /],
-      ["[]", /found another at its top /],
+      [text.replace('"schemaVersion": 1', '"schemaVersion": 2'), /version 1, found something else at schemaVersion /],
+      [text.replace('"runs": 20', '"runs": "20"'), /found something else at \S+\.runs /],
+      ["[]", /found something else at the top level /],
     ];
     for (const [bad, sentence] of wrong) {
       expect(() => readSummary(bad, "r/summary.json")).toThrow(SummaryError);

@@ -41,11 +41,11 @@ const scenario = z.looseObject({
   limits: z.array(z.looseObject({ figure: z.string(), quantile: z.string(), most: z.number() })),
   runs: count,
   strategy: z.string().optional().describe("How schedules are searched; of an explicit scenario none"),
-  explicit: z.boolean().describe("True: it carries its one plan, and nothing is drawn"),
+  explicit: z.boolean().describe("True: it carries its one plan, and nothing is generated"),
 });
 
 const failure = z.looseObject({
-  seed: count.describe("At which it was found"),
+  seed: count.describe("The seed at which it was found"),
   violation: z.looseObject({
     family: z.enum(["linearizable", "invariant", "liveness", "contract", "checker"]),
     check: z.string(),
@@ -55,6 +55,7 @@ const failure = z.looseObject({
       .optional()
       .describe("What went wrong within the check, however the sentence is worded; absent: the check gives none"),
     data: record(z.unknown()).optional().describe("The values that the sentence names"),
+    site: z.string().optional().describe("For an error in a handler: its file and line"),
     atUs: us,
   }),
   headline: z
@@ -67,12 +68,21 @@ const failure = z.looseObject({
   before: sizes.describe("Before shrinking"),
   after: sizes.describe("After shrinking"),
   shrinkRuns: count.describe("Runs that shrinking took; 0: it was not tried"),
-  minimal: z.boolean().describe("True: nothing that is left can be taken away"),
-  signature: z.string().optional().describe("Equal for failures that are the same bug, as far as their stories tell"),
+  minimal: z.boolean().describe("True: nothing that remains can be removed"),
+  signature: z.string().optional().describe("Equal for failures that are the same bug, judging by their traces"),
   necessity: z
-    .array(z.looseObject({ part: z.string(), what: z.string(), needed: z.boolean(), without: z.string() }))
+    .array(
+      z.looseObject({
+        part: z.string(),
+        kind: z.string().optional().describe("fault, duration (of a fault) or operation; absent for other parts"),
+        id: z.string().optional().describe("The id of that fault or operation"),
+        what: z.string(),
+        needed: z.boolean(),
+        without: z.string(),
+      }),
+    )
     .optional()
-    .describe("What becomes of the violation without each part that is left; absent: nothing was taken away"),
+    .describe("The result of removing each remaining part; absent if the run was not shrunk"),
   noReturn: z
     .looseObject({
       prefixes: z.array(z.looseObject({ handlers: count, atUs: us, failed: count, of: count })),
@@ -93,8 +103,8 @@ const failure = z.looseObject({
   otherSeeds: z.array(count),
   moreSeeds: count.optional().describe("How many further ones are not named"),
   folder: z.string(),
-  replay: z.string().describe("The command that repeats the run after shrinking"),
-  asFound: z.string().describe("The command that repeats the run as it was found"),
+  replay: z.string().describe("The command that replays the run after shrinking"),
+  asFound: z.string().describe("The command that replays the run as it was found"),
   foundAfter: count.describe("How many runs it took"),
 });
 
@@ -104,7 +114,7 @@ const campaign = z.looseObject({
   verdict: z
     .string()
     .describe("as expected, violation, not found, inconclusive, unknown or interrupted; later versions may have further ones"),
-  known: z.literal(true).optional().describe("The baseline knows all that went wrong: it does not break the gate"),
+  known: z.literal(true).optional().describe("All failures are listed in the baseline, so they do not fail the run"),
   reason: z.string().describe("Why, in a sentence"),
   runs: count,
   valid: count,
@@ -115,7 +125,7 @@ const campaign = z.looseObject({
   operations: z.looseObject({ asked: count, ok: count, fail: count, info: count }),
   effects: record(z.looseObject({ planned: count, effective: count, effects: count })).describe("By fault item"),
   goals: record(count).describe("In how many runs each was reached"),
-  figures: record(z.number()).describe("What each limited figure came to: virtual microseconds, or messages"),
+  figures: record(z.number()).describe("The value of each figure that has a limit: virtual microseconds, or messages"),
   metrics: z.looseObject({
     messages: z.looseObject({ sent: count, delivered: count, lost: count, cut: count }),
     latency: quantiles,
@@ -152,7 +162,7 @@ const campaign = z.looseObject({
           kind: z.string().describe('"rule", or the kind of a detector'),
           isJudged: z.boolean().describe("Whether the scenario demands something of it"),
           when: z.string().describe("Its condition, if it has one").optional(),
-          due: count.describe("How often it had to fire; without a demand, how often clients suffered"),
+          due: count.describe("How often it had to fire; without a demand, how often clients were affected"),
           missed: count,
           late: count,
           delayMs: count.describe("The sum of the delays of the times that it was due and fired"),
@@ -163,7 +173,7 @@ const campaign = z.looseObject({
           why: z.string().describe("Why they do not").optional(),
         }),
       ),
-      blindSpots: count.describe("How often clients suffered and nothing fired"),
+      blindSpots: count.describe("How often clients were affected and nothing fired"),
       firstBlindSpots: z.array(
         z.looseObject({ seed: count, fromMs: count, toMs: count, harm: z.string(), faults: z.array(z.string()) }),
       ),
@@ -262,7 +272,7 @@ export function readSummary(text: string, file: string): Summary {
   if (read.success) return read.data;
   const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
   throw new SummaryError(
-    `${file}: expected the summary of a run, version ${schemaVersion}, found another at ${path.join(".") || "its top"} (${message}); \`seedquake run\` writes a new one`,
+    `${file}: expected the summary of a run, version ${schemaVersion}, found something else at ${path.join(".") || "the top level"} (${message}); \`seedquake run\` writes a new one`,
     "no-report",
   );
 }

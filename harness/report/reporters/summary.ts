@@ -146,7 +146,7 @@ function summary(suite: Suite, setting: Setting): object {
 
 export const summaryReporter: Reporter = {
   name: "json",
-  doc: "everything that counts, as JSON with a schema version",
+  doc: "all results, as JSON with a schema version",
   file: "summary.json",
   render: (suite, setting) => `${json(summary(suite, setting), 2)}\n`,
 };

@@ -25,7 +25,7 @@ function describeMutation({ operator, name, places, through }: Outcome): readonl
     case "no-send":
       return [`the send${of} ${at}`, "can be removed"];
     case "no-reply":
-      return [`the ${answers[name] ?? "answer"} ${at}`, "can be removed"];
+      return [`the ${answers[name] ?? "response"} ${at}`, "can be removed"];
     case "no-timer":
       return [`the setTimer${called} ${at}`, "can be removed"];
     case "no-cancel":
@@ -49,9 +49,9 @@ function shortenSite(place: string, other: string): string {
   return place.startsWith(folder) ? place.slice(folder.length) : place;
 }
 
-/** "the sync at mine.ts:88 can be removed and nothing notices". */
+/** "the sync at mine.ts:88 can be removed and no check fails". */
 export function survivorSentence(outcome: Outcome): string {
-  return `${mutationSentence(outcome)} and nothing notices`;
+  return `${mutationSentence(outcome)} and no check fails`;
 }
 
 function mutationSentence(outcome: Outcome): string {
@@ -60,9 +60,9 @@ function mutationSentence(outcome: Outcome): string {
 
 /** Why the mutation may have survived. */
 function hint({ differed, played, operator, mattered }: Outcome): string {
-  if (differed > 0) return `${differed} of ${count(played, "run")} went differently, and every check held`;
+  if (differed > 0) return `${differed} of ${count(played, "run")} behaved differently, and every check held`;
   if (operator.startsWith("late-")) return `no crash happened during the delay, in ${count(mattered, "run")} that reached it`;
-  return `it took effect in ${count(mattered, "run")}, but no run went differently`;
+  return `it took effect in ${count(mattered, "run")}, but no run behaved differently`;
 }
 
 /** "the scenario catches 41 of 52 mutations, 78.8%; 6 are equivalent". */

@@ -58,7 +58,7 @@ describe("a line of the trend", () => {
   it("is rejected with its location if it is malformed", () => {
     for (const bad of ["{}", "<html>"])
       expect(() => readTrend(`${trendText([first])}${bad}\n`, "t.jsonl")).toThrow(
-        /^t\.jsonl:2: expected a line as `seedquake trend` writes it, found another/,
+        /^t\.jsonl:2: expected a line as `seedquake trend` writes it, found something else/,
       );
   });
 });

@@ -90,7 +90,7 @@ export function readTrend(text: string, file: string): readonly TrendLine[] {
     }
     if (read?.success === true) return [read.data];
     throw new TrendError(
-      `${file}:${i + 1}: expected a line as \`seedquake trend\` writes it, found another; name another file with --file`,
+      `${file}:${i + 1}: expected a line as \`seedquake trend\` writes it, found something else; choose another file with --file`,
       "kept-lines",
     );
   });

@@ -59,10 +59,10 @@ export function scoreParts({ runs, alerts, blindSpots, firstBlindSpots, notes }:
       ...proven.flatMap(([name, { when, due }]) =>
         when === undefined || due > 0
           ? []
-          : [`${name} never had to fire: no run had twice its condition (${when}) and time for the alert`],
+          : [`${name} never had to fire: no run reached twice its threshold (${when}) for long enough`],
       ),
-      ...told.map(([reason, names]) => `nothing is proved about ${names.join(", ")}${reason}`),
-      ...(untold.length > 0 ? [`nothing is proved about ${untold.join(", ")} either; summary.json has the reasons`] : []),
+      ...told.map(([reason, names]) => `no conclusion about ${names.join(", ")}${reason}`),
+      ...(untold.length > 0 ? [`no conclusion about ${untold.join(", ")} either; summary.json has the reasons`] : []),
       ...spots,
       ...(blindSpots > spots.length ? [count(blindSpots - spots.length, "more blind spot")] : []),
     ].map(visible),

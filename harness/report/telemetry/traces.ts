@@ -44,7 +44,7 @@ export function tracesOf({ run, scenario }: ReportedRun, words: Words): object {
         const { input, output, outcome, reason, returnedAtUs, infoAtUs = returnedAtUs } = kept.get(record.op)!;
         const described = words.describe(input, outcome === "ok" ? output : undefined);
         const attributes = { "seedquake.operation": record.op, "seedquake.description": described, "seedquake.outcome": outcome };
-        const error = outcome === "ok" ? undefined : (reason ?? "no answer");
+        const error = outcome === "ok" ? undefined : (reason ?? "no response");
         return { name: input.f, kind: kinds.client, endUs: Math.min(infoAtUs, run.virtualUs), attributes, error };
       }
       case "send": {

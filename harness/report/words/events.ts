@@ -28,14 +28,14 @@ export const legend: readonly string[] = [
   "<-  receives   x-  arrives, not received  @   timer                 w a t  disk: write, append, truncate; s  sync",
   "[   invokes    ]   returns                *   fact                  !   goal             #   log",
   "X   crash (x while down)                  ^   start, restart        Z   pause (z while paused)",
-  "<>  is connected                          ><  its connection is gone               o   order             c   clock",
+  "<>  is connected                          ><  loses its connection                 o   order             c   clock",
 ];
 
 const sendSigns = { sent: "->", doubled: "=>", lost: "-x", cut: "-/", held: "-h" } as const;
-const fates = { lost: "is lost", cut: "is cut off", held: "is held back", doubled: "is sent twice" } as const;
+const fates = { lost: "is lost", cut: "is cut off", held: "is held back", doubled: "is duplicated" } as const;
 const unsent = { unconnected: ", unconnected", "half-open": ", the connection is half-open" } as const;
-const drops = { down: "is down", cut: "is cut off", broken: "has lost the connection", full: "has no room for it" } as const;
-const breaks = { crash: "the other end crashed", "time-out": "nothing arrived for too long", fault: "broken" } as const;
+const drops = { down: "is down", cut: "is cut off", broken: "has lost the connection", full: "has a full queue" } as const;
+const breaks = { crash: "the other end crashed", "time-out": "timed out", fault: "broken" } as const;
 const stops = { crash: "crashes", "power-cut": "loses power", kill: "is killed", terminate: "has stopped" } as const;
 
 const say = (sign: string, text: string, label = text): EventWords => ({ sign, text, label });
@@ -73,7 +73,7 @@ export function eventWords(record: TraceRecord, operations: OperationWords): Eve
     case "timer": {
       // A process of an app has one timer without a name, for whatever it waits for.
       const name = visible(record.name);
-      return say("@", name === "" ? "goes on" : `acts on its ${name} timer`, withData(name, record.data));
+      return say("@", name === "" ? "continues" : `acts on its ${name} timer`, withData(name, record.data));
     }
     case "write":
       return say("w", `writes ${visible(record.record)}`, `${visible(record.record)} ${formatData(record.value)}`);
@@ -138,7 +138,7 @@ function blame(by: readonly string[] = []): string {
 
 /** "is falsified and is lost (liar)": what became of a message. Empty for one that was simply sent. */
 export function fateText({ fate, why, by, meant, again }: RecordOf<"send">): string {
-  const lie = again === true ? ["is replayed"] : meant === undefined ? [] : ["is falsified"];
+  const lie = again === true ? ["is replayed"] : meant === undefined ? [] : ["is corrupted"];
   const became = [...lie, ...(fate === "sent" ? [] : [fates[fate]])].join(" and ");
   return became === "" ? "" : `${became}${why === undefined ? "" : unsent[why]}${blame(by)}`;
 }
@@ -202,8 +202,8 @@ export function sentText(record: RecordOf<"statement">, isLost: boolean): string
   const hasEffect = record.verb === "COMMIT" ? !record.rolledBack : record.writes !== undefined;
   if (!isLost || !hasEffect || record.error !== undefined) return `runs ${statementText(record)}`;
   return record.verb === "COMMIT"
-    ? "COMMIT took effect, its answer was lost"
-    : `runs ${text}; it took effect, its answer was lost`;
+    ? "COMMIT took effect, its response was lost"
+    : `runs ${text}; it took effect, its response was lost`;
 }
 
 /** Shortens a source location to "raft.ts:214". */
@@ -233,6 +233,6 @@ export function crashText(
 export function clockText({ offsetUs, ppm, frozen }: Pick<RecordOf<"clock">, "offsetUs" | "ppm" | "frozen">): string {
   const size = Math.abs(offsetUs);
   const offset = `${offsetUs < 0 ? "-" : "+"}${size >= 1_000_000 ? `${size / 1_000_000} s` : `${size / 1000} ms`}`;
-  const still = frozen === undefined ? "" : `, ${frozen === "both" ? "both stand" : `the ${frozen} stands`} still`;
+  const still = frozen === undefined ? "" : `, ${frozen === "both" ? "both are" : `the ${frozen} is`} frozen`;
   return ppm === 0 ? `${offset}${still}` : `${offset}, ${Math.abs(ppm)} ppm ${ppm < 0 ? "slow" : "fast"}${still}`;
 }

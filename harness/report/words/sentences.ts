@@ -73,7 +73,7 @@ export function bugsLine({ failures, invalid }: Campaign): string[] {
 /** Reports that a campaign ended early because no operation succeeded in its first runs. */
 export function fruitlessLine({ runs, invalid, operations }: Campaign): string[] {
   if (runs !== fruitlessRuns || invalid !== runs || operations.asked === 0 || operations.ok > 0) return [];
-  return [`no operation succeeded in the first ${runs} runs: further ones would show the same`];
+  return [`no operation succeeded in the first ${runs} runs: further runs would show the same`];
 }
 
 /** Whether this campaign set out to find a violation, and did. */

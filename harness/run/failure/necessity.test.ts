@@ -46,7 +46,7 @@ describe("the necessity of parts", () => {
 
   it("says which nodes a protocol cannot do without, and what an operation asks", () => {
     const found = needs("paxos-promise-not-persisted");
-    expect(found.get("node acceptor")).toMatchObject({ needed: true, without: "paxos needs it to run at all" });
+    expect(found.get("node acceptor")).toMatchObject({ needed: true, without: "paxos cannot run without it" });
     expect(found.get("operation o1")).toMatchObject({ needed: true, what: "c1: propose 1 for d1" });
   });
 

@@ -40,7 +40,7 @@ export function necessity(prepared: Prepared, catalogue: Catalogue, violation: V
   return [...faults(whole, catalogue), ...operations(whole, catalogue), ...nodes(prepared, whole), ...noise(whole)]
     .slice(0, mostNeeds)
     .map(({ candidate, ...part }) => {
-      if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} needs it to run at all` };
+      if (candidate === undefined) return { ...part, needed: true, without: `${prepared.protocol.name} cannot run without it` };
       const run = runOnce(preparedFor(prepared, candidate), candidate.networkSeed, { budgets: defaultBudgets });
       return { ...part, needed: !sameKind(run.violation, violation), without: verdict(run, violation) };
     });
@@ -106,7 +106,7 @@ function* noise(whole: Candidate): Iterable<Reduction> {
   const under = (other: typeof weather): Candidate => ({ ...whole, scenario: { ...whole.scenario, weather: other } });
   const { latency, lossPpm, duplicatePpm, links, ...rest } = weather;
   const base = { ...rest, latency, lossPpm, duplicatePpm };
-  if (links !== undefined) yield { part: "slow links", what: `${links.length} with delays of their own`, candidate: under(base) };
+  if (links !== undefined) yield { part: "slow links", what: `${links.length} with custom latency`, candidate: under(base) };
   if (lossPpm > 0) yield { part: "loss", what: formatShare(lossPpm), candidate: under({ ...weather, lossPpm: 0 }) };
   if (duplicatePpm > 0)
     yield { part: "doubling", what: formatShare(duplicatePpm), candidate: under({ ...weather, duplicatePpm: 0 }) };

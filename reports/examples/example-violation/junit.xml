@@ -12,7 +12,7 @@
     <testcase name="example-violation" classname="seedquake.raft" time="150.967">
       <system-out>linearizable violated at seed 30, after 30 runs
 
-key y: process c1, &quot;read y -&gt; null&quot; in [928.000 ms, 934.000 ms]: the operations before it do not lead to that answer (the state then is 14).
+key y: process c1, &quot;read y -&gt; null&quot; in [928.000 ms, 934.000 ms]: the operations before it cannot produce that result (the state then is 14).
 seed 30; 5 nodes -&gt; 3, 40 operations -&gt; 2, 1 fault -&gt; 1, in 205 runs
 
 418.953 ms  n2     term {term: 1}, on RequestVote from n1 (server.ts:60)

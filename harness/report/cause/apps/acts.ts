@@ -78,7 +78,7 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
         ...common,
         record,
         kind: isCall ? "call" : "answer",
-        text: `${text}${isCall && said !== "" ? ` ${shown(said)}` : ""}${to === undefined ? "" : `, asked by ${to}`}`,
+        text: `${text}${isCall && said !== "" ? ` ${shown(said)}` : ""}${to === undefined ? "" : `, requested by ${to}`}`,
         writes: !/^(?:GET|HEAD) /.test(record.request) && status < 300 && !isIdle,
         isOdd: status >= 500,
         isRoutine: isIdle,

@@ -96,7 +96,7 @@ describe("the story of an app", () => {
       "plan:\n  - { id: o1, client: c1, at: 100ms, f: add, value: 1 }\n  - { id: o2, client: c2, at: 101ms, f: add, value: 2 }";
     const cause = await tell(counterexample("race", { api }, `network: { latency: 1ms }\nheal: 200ms\n${plan}`));
     expect(cause.headline).toMatch(/^c1's read returned 1, and should have returned 3/);
-    expect(cause.nearest).toMatch(/^With one operation after the other, the run passes/);
+    expect(cause.nearest).toMatch(/^With the operations run sequentially, the run passes/);
     expect(causeLines({ headline: "", steps: cause.steps, race: cause.race! }, 80, noPaint).join("\n")).toMatchInlineSnapshot(`
       "                 c1: add 1                      | c2: add 2
                        -------------------------------+-------------------------------

@@ -34,7 +34,7 @@ export function crossedClose(trace: readonly TraceRecord[], handler: TraceRecord
   const isUnread = !trace.slice(asked.n, close.n).some(({ kind, cause }) => kind === "deliver" && cause === asked.n);
   const idle =
     isUnread && answer !== undefined ? `, which has been idle for ${formatRoughDuration(close.atUs - answer.atUs)}` : "";
-  const how = isUnread ? "on that connection; the request and the close cross" : "and gets no answer";
+  const how = isUnread ? "on that connection; the request and the close cross" : "and gets no response";
   return [
     stepAt(close, `closes its connection to ${close.to}${idle}`),
     stepAt(

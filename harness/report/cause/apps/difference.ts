@@ -52,7 +52,7 @@ export function differenceOf(
   const there = [
     ...first.map(
       ({ who, text, site, kind }) =>
-        `${who} ${kind === "call" ? "answers " : kind === "stated" ? "states " : ""}${text}${site === undefined ? "" : ` (${shortSite(site)})`}`,
+        `${who} ${kind === "call" ? "responds to " : kind === "stated" ? "records " : ""}${text}${site === undefined ? "" : ` (${shortSite(site)})`}`,
     ),
     ...(twin?.outcome === "ok" && formatData(twin.output) !== formatData(culprit!.output) ? [outcomeOf(other, twin, words)] : []),
   ];
@@ -68,8 +68,8 @@ function outcomeOf(run: TracedRun, { id, client }: RecordedOperation, words: Wor
 }
 
 function changeText(change: NearestRun["change"], { trace }: TracedRun): string {
-  if (change.kind === "apart") return "With one operation after the other";
-  if (change.kind === "delays") return "With other delays";
+  if (change.kind === "apart") return "With the operations run sequentially";
+  if (change.kind === "delays") return "With different delays";
   const faults = trace.filter((record) => record.kind === "fault").filter((one) => one.phase === "begin" && !isSearchFault(one));
   const fault = faults.find(({ id }) => id === change.id);
   return `Without the ${fault?.fault ?? "fault"}${fault === undefined || faults.length < 2 ? "" : ` at ${ms(fault.atUs)} ms`}`;

@@ -114,7 +114,7 @@ function operationSteps(
   const marks =
     site === undefined || answer?.kind !== "deliver"
       ? {}
-      : { site, marks: [{ site, says: `${answer.from} answers ${end.node}` }] };
+      : { site, marks: [{ site, says: `${answer.from} responds to ${end.node}` }] };
   const text = side >= 0 ? `gets ${operations.result(end)}` : eventWords(end, operations).text;
   return [...opening, { ...step(end, text), ...marks }];
 }

@@ -77,7 +77,7 @@ function Lanes({ dashboard: { alerts, suffered, endUs }, faults }: Props): JSX.E
   const [width, start, step] = [960, 190, 20];
   const lanes: (readonly [string, readonly Stretch[]])[] = [
     ["faults", faults.map((fault) => ({ ...fault, cls: "fault", says: fault.what }))],
-    ["clients suffer", suffered.map((harm) => ({ ...harm, cls: "harm", says: "operations fail or are slow" }))],
+    ["clients affected", suffered.map((harm) => ({ ...harm, cls: "harm", says: "operations fail or are slow" }))],
     ...[...Map.groupBy(alerts, ({ name }) => name)].map(
       ([name, own]) => [name, own.map((band) => ({ ...band, cls: band.state, says: band.state }))] as const,
     ),

@@ -57,7 +57,7 @@ export function MeasuresSection({
         )}
         {metrics !== undefined && <Figure name="longest outage" value={`${figure(metrics.unavailable / 1000)} ms`} />}
         {metrics !== undefined && <Figure name="messages" value={String(metrics.messages.sent)} />}
-        {perAnswer !== undefined && <Figure name="messages per answer" value={figure(perAnswer)} />}
+        {perAnswer !== undefined && <Figure name="messages per response" value={figure(perAnswer)} />}
         {metrics !== undefined && <Figure name="lost or cut off" value={String(metrics.messages.lost + metrics.messages.cut)} />}
         {metrics !== undefined && <Figure name="retries" value={String(metrics.requests.again)} />}
         {metrics !== undefined && <Figure name="redirected" value={String(metrics.requests.redirected)} />}
@@ -65,10 +65,10 @@ export function MeasuresSection({
       <div class="charts">
         <Chart
           {...common}
-          title="latency of answers"
+          title="response latency"
           unit="ms"
           series={[
-            { name: "each answer", cls: "dot", look: "dots", points: answers },
+            { name: "each response", cls: "dot", look: "dots", points: answers },
             {
               name: "p50",
               cls: "one",
@@ -86,10 +86,10 @@ export function MeasuresSection({
         <Chart
           {...common}
           title="throughput"
-          unit="answers per second"
+          unit="responses per second"
           series={[
             {
-              name: "answers",
+              name: "responses",
               cls: "one",
               look: "bars",
               points: per(({ ok, fromUs, toUs }) => (ok * 1_000_000) / (toUs - fromUs)),
@@ -130,7 +130,7 @@ export function MeasuresSection({
         />
         <Chart
           {...common}
-          title="messages per answer"
+          title="messages per response"
           unit="messages"
           series={[
             {
@@ -175,7 +175,7 @@ export function MeasuresSection({
       {page.held !== undefined && <Holders held={page.held} faults={faults} endUs={endUs} />}
       {silent.length > 0 && (
         <p>
-          Outages (operations were open, but none was answered):{" "}
+          Outages (operations were open, but none got a response):{" "}
           {silent.map(({ fromUs, toUs }) => `${figure(fromUs / 1000)} to ${figure(toUs / 1000)} ms`).join("; ")}.
         </p>
       )}

@@ -1,4 +1,4 @@
-# linearizable is violated: key y: process c1, "read y -> null" in [928.000 ms, 934.000 ms]: the operations before it do not lead to that answer (the state then is 14).
+# linearizable is violated: key y: process c1, "read y -> null" in [928.000 ms, 934.000 ms]: the operations before it cannot produce that result (the state then is 14).
 format: 1
 description: "an old leader, cut off with one of its clients, answers from what it last knew"
 protocol: raft
