@@ -184,7 +184,7 @@ describe("an impossible partition is reported", () => {
     [{ partition: "ring", direction: "in" }, ["direction"], "a ring has none"],
     [{ partition: "n1 -> n2", with: "c1" }, ["with"], "a link has none"],
     [{ partition: [["n1"], ["n2"], ["n3"]], direction: "in" }, ["direction"], "there are 3"],
-    [{ partition: [["n1"], ["n2"]], with: "c1" }, ["with"], "write the client into its group"],
+    [{ partition: [["n1"], ["n2"]], with: "c1" }, ["with"], "put the client into its group"],
   ])("%j", (item, path, sentence) => {
     const problems = partition.check(partition.schema.parse(item), cluster(3));
     expect(problems.map((problem) => problem.path)).toEqual([path]);

@@ -77,7 +77,7 @@ describe("ready and setup", () => {
 
   it.each([
     ["ready: () => false", 0, "the app was not ready after 30 s: `ready` last returned false"],
-    ["setup() {}", 99_000, "the app was not ready after 30 s: api listens on no port"],
+    ["setup() {}", 99_000, "the app was not ready after 30 s: api is not listening on any port"],
     ['setup() { throw new Error("status 401") }', 0, "the `setup` of the client c1 failed before any fault: status 401"],
     ["setup: () => new Promise(() => {})", 0, "failed before any fault: no answer within 30000 ms"],
   ])("gives no verdict after %s", async (field, afterMs, sentence) => {
@@ -118,7 +118,7 @@ describe("hosts", () => {
     [{ a: "pay.example" }, 'write ["pay.example"]'],
     [{ a: ["https://pay.example/v1"] }, 'write "pay.example"'],
     [{ a: ["localhost"] }, 'add the port, as in "localhost:6379"'],
-    [{ a: ["x.example"], b: ["x.example"] }, "a name of the role a already"],
+    [{ a: ["x.example"], b: ["x.example"] }, "already a host name of the role a"],
   ])("refuses %j", (lists, sentence) => {
     expect(() => readHosts(lists)).toThrow(sentence);
   });
