@@ -55,6 +55,8 @@ export interface AppRole {
    * simulated disk under the same paths as in the project, with /app as the project's folder.
    */
   readonly files?: readonly string[];
+  /** Files that are created empty on the simulated disk, and with a slash at the end folders: `["../uploads/", "../.env"]`. */
+  readonly empty?: readonly string[];
   /**
    * Packages, files and folders that are bundled although the program does not name them: `["ejs", "../test/plugins"]`. Their files are
    * on the simulated disk too. Computed names work without this; list what a warning says is missing.
@@ -98,7 +100,7 @@ export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"
   readonly env?: CommandNode["env"] | ((node: CommandNode) => CommandNode["env"]);
 }
 
-/** A server that seedquake brings, as `postgres()` and `redis()` describe it. It has one node. */
+/** A server that seedquake brings, such as `postgres()` or `smtp()`. It has one node. */
 export interface ServiceRole {
   readonly service: string;
   readonly options: object;
@@ -143,8 +145,9 @@ export interface App<Op = Operation, Session = unknown> {
   /**
    * Says whether the app is ready for clients. The first client asks every 50 ms, for at most 30 s, until it neither throws nor returns
    * `false`. Default: the app is ready when every node of the first role listens on a port.
+   * `sqlIdleMs`: for how long those nodes have listened without a new SQL statement. On real processes, statements are not counted.
    */
-  ready?(asked: Omit<Asked, "session">): unknown;
+  ready?(asked: Omit<Asked, "session"> & { readonly sqlIdleMs: number }): unknown;
   /**
    * Runs once in each client when the app is ready, before any operation or fault: it logs in, or creates first data. The first client ends
    * its setup before the others begin theirs, and they get its result as `first`. If it throws, the run ends without a verdict.
@@ -217,4 +220,20 @@ export interface RedisOptions extends Pick<AppRole, "hosts"> {
 /** A role that is seedquake's own Redis server on port 6379, for any user and password. It answers as Redis 7.0 does. */
 export function redis(options: RedisOptions = {}): ServiceRole {
   return { service: "redis", options };
+}
+
+/** The options of a stub for outside HTTP services. */
+export interface HttpStubOptions extends Pick<AppRole, "hosts"> {
+  /** JSON bodies by method and path: `{ "POST /v1/charges": { id: "ch_1" } }`. A path also covers those below it. Default: `{}` for every request. */
+  readonly responses?: Readonly<Record<string, unknown>>;
+}
+
+/** A role that stands in for outside HTTP services. It answers every request with status 200, and lists them at `:8025/requests`. */
+export function httpStub(options: HttpStubOptions = {}): ServiceRole {
+  return { service: "httpStub", options };
+}
+
+/** A role that accepts all mail on the ports 25, 465, 587, 1025 and 2525, for any user and password, and lists it at `:8025/messages`. */
+export function smtp(options: Pick<AppRole, "hosts"> = {}): ServiceRole {
+  return { service: "smtp", options };
 }

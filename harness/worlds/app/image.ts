@@ -12,7 +12,7 @@ export interface Entry {
   readonly to?: string;
 }
 
-/** Paths and contents in base64. */
+/** Paths and contents in base64. A path that ends in a slash is a folder. */
 export type StartFiles = readonly (readonly [path: string, contents: string])[];
 
 export interface Image {
@@ -23,8 +23,8 @@ export interface Image {
 
 export function makeImage(folders: readonly string[], files: StartFiles = []): Image {
   return imageOf(
-    folders,
-    files.map(([path, text]) => [path, Buffer.from(text, "base64")]),
+    [...folders, ...files.flatMap(([path]) => (path.endsWith("/") ? [path.slice(0, -1)] : []))],
+    files.filter(([path]) => !path.endsWith("/")).map(([path, text]) => [path, Buffer.from(text, "base64")]),
   );
 }
 

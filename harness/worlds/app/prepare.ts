@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { didYouMean } from "../../text/suggest.ts";
 import { findReplacements } from "./add-ons/replace.ts";
 import { services } from "./databases/index.ts";
@@ -106,7 +106,7 @@ export async function bundleRole(
   envFiles: readonly string[] = [],
 ): Promise<BundledRole & { readonly first: ProgramBundle | undefined }> {
   const [root, from] = [rootOf(path), dirname(path)];
-  const { entry, files = [], modules = [] } = fields;
+  const { entry, files = [], modules = [], empty = [] } = fields;
   if (typeof entry !== "string") {
     throw new BundleError(
       `${name}: the role ${role} has no \`entry\`; write the program's entry file, such as "../src/server.ts"`,
@@ -133,6 +133,7 @@ export async function bundleRole(
       ...envFiles.map((one) => resolve(from, one)),
     ],
     root,
+    empty.map((one) => [toSimulatedPath(resolve(from, one), root).replace(/\/?$/, one.endsWith("/") ? "/" : ""), ""]),
   );
   return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
 }
@@ -202,6 +203,7 @@ const roleFields = [
   "args",
   "nodes",
   "files",
+  "empty",
   "modules",
   "replace",
   "setup",
@@ -231,8 +233,8 @@ function checkFields(name: string, { roles, facts = {}, ready, setup, login, flo
   }
   for (const [role, fields] of Object.entries(roles)) {
     if ("service" in fields || "command" in fields) continue;
-    const { args, files, modules } = fields;
-    for (const [field, list = []] of Object.entries({ args, files, modules })) {
+    const { args, files, modules, empty } = fields;
+    for (const [field, list = []] of Object.entries({ args, files, modules, empty })) {
       if (Array.isArray(list) && list.every((one) => typeof one === "string")) continue;
       throw new BundleError(
         `${name}: expected a list of strings as \`${field}\` of the role ${role}, found ${JSON.stringify(list)}; write ${JSON.stringify([list].flat().map(String))}`,
@@ -262,12 +264,17 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
 }
 
 /** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
-function packFiles(paths: readonly string[], root: string): Bundle {
-  const files: StartFiles = paths.map((path) => [toSimulatedPath(path, root), readFileSync(path, "base64")]);
+function packFiles(paths: readonly string[], root: string, empty: StartFiles): Bundle {
+  const files: StartFiles = [
+    ...empty,
+    ...paths.map((path) => [toSimulatedPath(path, root), readFileSync(path, "base64")] as const),
+  ];
   const text = JSON.stringify(files);
   return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.json`, text };
 }
 
+/** Large parts of a Next.js build that its server does not read. */
+const unusedByNext = /^(?:cache|standalone|trace|types|diagnostics|dev)$/;
 const isModule = /(?<!\.d|\.test|\.spec)\.(?:[cm]?[jt]sx?|json)$/;
 
 /** A file, or all files of a folder without the packages in it. `field`: where the role names it. @throws BundleError */
@@ -276,7 +283,9 @@ function listFiles(path: string, field: string): string[] {
   if (found === undefined)
     throw new BundleError(`${path}: this path is listed under \`${field}\`, but there is no such file or folder`);
   if (!found.isDirectory()) return [path];
-  const names = readdirSync(path).filter((name) => name !== "node_modules");
+  const names = readdirSync(path).filter(
+    (name) => name !== "node_modules" && !(basename(path) === ".next" && unusedByNext.test(name)),
+  );
   return names.sort().flatMap((name) => listFiles(join(path, name), field));
 }
 

@@ -68,6 +68,10 @@ export async function prepareLive(name: string, path: string, definition?: App):
 }
 
 function checkRole(whose: string, { entry, command, ports, service, options }: RoleOutline): void {
+  if (service === "httpStub" || service === "smtp")
+    throw new BundleError(
+      `${whose} is ${service}(), which only the simulation provides; give it an \`entry\`, or run without --live`,
+    );
   if (service !== undefined && options?.replicas)
     throw new BundleError(`${whose} has a replica, which is available only in the simulation; remove it, or run without --live`);
   if (service === undefined && (entry === undefined) === (command === undefined))

@@ -4,6 +4,7 @@ import { CannotHostError } from "../../../sim/contract/breach.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
 import { RefusedError } from "../builtins/refused.ts";
 import { notice } from "../diagnostics/notices.ts";
+import { observe } from "../diagnostics/observations.ts";
 import { packagesNow } from "../places.ts";
 
 /** These only find or carry add-ons for others. */
@@ -24,6 +25,7 @@ export function refuseAddOn(file?: string): never {
   const sentence = `${what} a native add-on, which cannot run in a simulated process; write a stand-in, and add replace: { ${JSON.stringify(key)}: "${standIn}" } to the role`;
   if (!accelerators.test(key)) {
     notice(sentence);
+    if (name !== undefined) observe(() => ({ kind: "add-on", name }));
     const proc = currentProcess();
     if (proc !== undefined) refused.set(proc, sentence);
   }

@@ -2,6 +2,7 @@
 
 import type { AppProcess } from "../app-process.ts";
 import { endRun } from "../builtins/refused.ts";
+import { observe } from "../diagnostics/observations.ts";
 import { packagesNow } from "../places.ts";
 
 const servers = [
@@ -21,10 +22,24 @@ const servers = [
   },
 ];
 
+/** Without a port it is a DNS lookup. */
+export function observeConnection({ host }: AppProcess, name: string, port?: number): void {
+  if (!host.isClient)
+    observe(() => ({
+      kind: "connection",
+      node: host.id,
+      host: name,
+      port,
+      peer: host.resolve(name, port),
+      packages: packagesNow(),
+    }));
+}
+
 /** Ends the run if a connection is meant for such a server, and no role of the app answers for it. */
 export function checkServer(proc: AppProcess, name: string, port: number | undefined): void {
   const { host } = proc;
   const peer = host.resolve(name, port);
+  observeConnection(proc, name, port);
   const usual = servers.find((server) => server.port === port);
   if (peer !== undefined && (peer !== host.id || usual === undefined || host.tcp.listens(usual.port))) return;
   const [caller = ""] = packagesNow();

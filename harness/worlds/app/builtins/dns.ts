@@ -2,7 +2,7 @@
 
 import dns from "node:dns";
 import { callbackify, promisify } from "node:util";
-import { checkServer } from "../add-ons/servers.ts";
+import { checkServer, observeConnection } from "../add-ons/servers.ts";
 import type { AppProcess } from "../app-process.ts";
 import { like } from "./like.ts";
 import { unknownHost } from "./net.ts";
@@ -26,6 +26,7 @@ export function makeDns(proc: AppProcess): {
   };
   const lookup = (name: string, given: Options | number | Done, last?: Done): void => {
     const done = last ?? (given as Done);
+    observeConnection(proc, name);
     const all = typeof given === "object" && given?.all === true;
     proc.soon(() => {
       let address: string;
@@ -57,17 +58,33 @@ export function makeDns(proc: AppProcess): {
   const refused = (real: object): Record<string, unknown> =>
     Object.fromEntries(
       Object.keys(real)
-        .filter((name) => /^(?:resolve|reverse|lookupService|Resolver)/.test(name))
+        .filter((name) => /^(?:resolve|reverse|lookupService)/.test(name))
         .map((name) => [name, (wanted: unknown) => refuseCall(name, String(wanted))]),
     );
+  const resolve4 = (name: string): Promise<string[]> => {
+    observeConnection(proc, name);
+    return later(() => [find(name)]);
+  };
+  // Machines have no IPv6 addresses.
+  const resolve6 = (name: string): Promise<string[]> =>
+    later(() => {
+      find(name);
+      throw Object.assign(new Error(`queryAaaa ENODATA ${name}`), { code: "ENODATA", syscall: "queryAaaa", hostname: name });
+    });
+  /** Adds the class Resolver, with the same functions as methods. nodemailer finds its server that way. */
+  const withResolver = (functions: object): object => ({
+    ...functions,
+    Resolver: function Resolver(this: object) {
+      Object.assign(this, functions, { cancel() {}, setServers() {}, getServers: () => [] });
+    },
+  });
   const promises = like(dns.promises, {
-    ...refused(dns.promises),
+    ...withResolver({ ...refused(dns.promises), resolve: resolve4, resolve4, resolve6 }),
     lookup: (name: string, options?: Options) =>
       later(() => (options?.all === true ? [{ address: find(name), family: 4 }] : { address: find(name), family: 4 })),
-    resolve4: (name: string) => later(() => [find(name)]),
-    resolve: (name: string) => later(() => [find(name)]),
   });
   Object.defineProperty(lookup, promisify.custom, { value: promises["lookup"] });
-  const resolve = callbackify((name: string) => later(() => [find(name)]));
-  return { module: like(dns, { ...refused(dns), lookup, resolve, resolve4: resolve, promises }), promises };
+  const resolve = callbackify(resolve4);
+  const resolving = withResolver({ ...refused(dns), resolve, resolve4: resolve, resolve6: callbackify(resolve6) });
+  return { module: like(dns, { ...resolving, lookup, promises }), promises };
 }

@@ -4,6 +4,7 @@ import { constants, type Stats } from "node:fs";
 import { DiskError } from "../../../protocol.ts";
 import { isMutated } from "../acts.ts";
 import type { AppProcess } from "../app-process.ts";
+import { observe } from "../diagnostics/observations.ts";
 import type { Entry } from "../image.ts";
 import { FileError } from "../kernel/files.ts";
 import {
@@ -230,7 +231,11 @@ export function makeFileCalls(proc: AppProcess) {
     },
     exists(path: PathLike): boolean {
       try {
-        return path !== "" && files.find(files.split(textOf(path))) !== undefined;
+        if (path === "") return false;
+        const parts = files.split(textOf(path));
+        if (files.find(parts) !== undefined) return true;
+        observe(() => ({ kind: "missing-file", path: `/${parts.join("/")}` }));
+        return false;
       } catch {
         return false;
       }

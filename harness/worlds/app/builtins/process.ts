@@ -7,6 +7,8 @@ import { Readable, Writable } from "node:stream";
 import { format, inspect, parseEnv } from "node:util";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import { type AppProcess, exit } from "../app-process.ts";
+import { isObserving, observe } from "../diagnostics/observations.ts";
+import { packagesNow } from "../places.ts";
 import { checkFunction } from "./arguments.ts";
 import { fileError } from "./fs-values.ts";
 import { refuse } from "./refused.ts";
@@ -29,6 +31,12 @@ const emitting = [
   "setMaxListeners",
   "getMaxListeners",
 ] as const;
+
+function readVariable(all: object, name: string | symbol): unknown {
+  if (typeof name === "string" && !(name in all))
+    observe(() => ({ kind: "unset-variable", name, isOwn: packagesNow().length === 0 }));
+  return Reflect.get(all, name);
+}
 
 export function makeProcess(proc: AppProcess, argv: readonly string[]): { readonly process: object; readonly console: object } {
   const { host } = proc;
@@ -83,7 +91,13 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
   const memory = { rss: 5e7, heapTotal: 2e7, heapUsed: 1e7, external: 1e6, arrayBuffers: 1e5 };
   const refused = (name: string) => () =>
     refuse(`process.${name} would reach out of the simulated process; leave the call out in the test`);
-  const env = new Proxy({ ...proc.env }, { set: (all, name, value) => Reflect.set(all, name, String(value)) });
+  const env = new Proxy<Record<string, string>>(
+    { ...proc.env },
+    {
+      set: (all, name, value) => Reflect.set(all, name, String(value)),
+      ...(isObserving() && !host.isClient && { get: readVariable }),
+    },
+  );
   const stdin = Object.assign(new Readable({ read() {} }), { isTTY: false, fd: 0 });
   // One literal, because adding so many properties one by one is a large part of a process's start.
   const simulated: Record<string, unknown> = {

@@ -70,7 +70,7 @@ it("fetch tells its diagnostics channels what it tells them in Node, and sends t
 
 it.each([
   ["api.stripe.com", 443, 'stripe: { entry: "./fake-stripe.js", hosts: ["api.stripe.com"] }'],
-  ["smtp.mail.example", 587, 'mail: { entry: "./fake-mail.js", hosts: ["smtp.mail.example:587"] }'],
+  ["smtp.mail.example", 587, 'mail: smtp({ hosts: ["smtp.mail.example"] })'],
   ["db.shop.example", 5432, 'db: postgres({ hosts: ["db.shop.example"] })'],
   ["store", 6379, "store: redis()"],
   ["127.0.0.1", 6379, 'cache: redis({ hosts: ["127.0.0.1:6379"] })'],

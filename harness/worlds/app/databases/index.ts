@@ -6,4 +6,6 @@ import type { Service } from "./service.ts";
 export const services: Readonly<Record<string, () => Promise<Service>>> = {
   postgres: async () => (await import("./postgres/service.ts")).postgresService,
   redis: async () => (await import("./redis/service.ts")).redisService,
+  httpStub: async () => (await import("../stubs/http-stub.ts")).httpStubService,
+  smtp: async () => (await import("../stubs/smtp.ts")).smtpService,
 };

@@ -6,6 +6,7 @@ import type { AppProcess } from "../app-process.ts";
 import { home } from "../machine.ts";
 import { isEnvFile } from "../startup/env-files.ts";
 import { noticeLater } from "./notices.ts";
+import { observe } from "./observations.ts";
 
 /** `root`: the project's folder. `from`: the folder of the app's file, to which the role's paths are relative. */
 export function warnOfMissed(role: string, root: string, from: string): AppProcess["missed"] {
@@ -23,11 +24,13 @@ export function warnOfMissed(role: string, root: string, from: string): AppProce
       .replaceAll("\\", "/")
       .replace(/^(?!\.\.\/)/, "./");
   };
-  return (kind, name) =>
+  return (kind, name) => {
+    observe(() => ({ kind: "missing-file", path: name }));
     noticeLater(`${from} ${role} ${kind} ${name}`, () => {
       const entry = written(name);
       if (entry === undefined) return undefined;
       const field = isEnvFile(name) ? `envFile: ${JSON.stringify(entry)}` : `files: [${JSON.stringify(entry)}]`;
       return `${name} is in the project, but not on the simulated disk; if the program needs it, add ${field} to the role ${role}`;
     });
+  };
 }

@@ -8,6 +8,7 @@ import { writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { currentProcess } from "../app-process.ts";
 import { lineNow } from "../places.ts";
+import { isObserving, observe } from "./observations.ts";
 
 /** A program that makes up names must not fill the memory or the terminal. */
 const mostRemembered = 1_000;
@@ -54,7 +55,9 @@ export function printNotices(folder: string, mask = (text: string) => text): voi
   waiting = [];
   for (const { line, sentence } of due) {
     const text = sentence();
-    if (text === undefined || printed++ >= mostPrinted) continue;
+    if (text === undefined) continue;
+    observe(() => ({ kind: "warning", text: mask(text) }));
+    if (isObserving() || printed++ >= mostPrinted) continue;
     try {
       writeFileSync(join(folder, `${createHash("sha256").update(text).digest("hex")}.said`), "", { flag: "wx" });
       writeSync(2, `warning: ${line === undefined ? "" : `${line}: `}${mask(text)}\n`);

@@ -9,10 +9,11 @@ import { fileURLToPath } from "node:url";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
 import { notice } from "../diagnostics/notices.ts";
+import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
 import { laterWayOf, wayOf } from "./bundle.ts";
 import type { Code, Rebind } from "./code.ts";
-import { isInPackage, isPath, type Way } from "./resolve.ts";
+import { isInPackage, isPath, splitName, type Way } from "./resolve.ts";
 import { isProvided, type Source } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
 
@@ -201,6 +202,8 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     if (module !== undefined && module === api._cache[path]) return module;
     const fresh = module ?? create(path, parent);
     api._cache[path] = fresh;
+    if (isObserving() && isInPackage(path))
+      observe(() => ({ kind: "package", name: splitName(path.split("/node_modules/").at(-1)!)[0] }));
     try {
       fresh.load(path);
     } catch (error) {
@@ -329,6 +332,11 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   const first = Object.assign(create(entry, null), { id: "." });
   if (code.read(entry).isNative !== true) main = first;
   Object.assign(proc.globals["process"] as object, { mainModule: main });
+  // Packages such as @fastify/autoload load TypeScript files only if they see one of the signs that ts-node leaves.
+  if (/\.[cm]?ts$/.test(entry) && !proc.host.isClient) {
+    api._extensions[".ts"] = (module, path) => api._extensions[".js"]!(module, path);
+    Object.assign(proc.globals["process"] as object, { [Symbol.for("ts-node.register.instance")]: {} });
+  }
   runtime.offer(api, (name) => {
     const file = callingFile();
     return importLater(name, file === undefined ? first : create(code.pathOf(file)), "import");

@@ -1,14 +1,14 @@
 /** The further names of roles, as `hosts` lists them: "api.stripe.com", "*.amazonaws.com", "localhost:6379". */
 
 export interface HostName {
-  /** In lower case. One that begins with "*." stands for every name with that ending. */
+  /** In lower case. One that begins with "*." stands for every name with that ending, and "*", which needs a port, for every other machine. */
   readonly name: string;
   /** Default: any. */
   readonly port?: number;
   readonly role: string;
 }
 
-const form = /^((?:\*\.)?[a-z\d_-]+(?:\.[a-z\d_-]+)*)(?::(\d{1,5}))?$/;
+const form = /^(\*(?=:)|(?:\*\.)?[a-z\d_-]+(?:\.[a-z\d_-]+)*)(?::(\d{1,5}))?$/;
 
 export function isLoopback(name: string): boolean {
   return name === "localhost" || name === "::1" || name === "0.0.0.0" || name === "::" || name.startsWith("127.");
@@ -54,6 +54,7 @@ export function roleOfHost(hosts: readonly HostName[], host: string, port?: numb
   const wanted = isLoopback(host) ? "localhost" : host.toLowerCase().replace(/\.$/, "");
   return hosts.find(
     (one) =>
+      (one.name !== "*" || (wanted !== "localhost" && port !== undefined)) &&
       (one.name.startsWith("*") ? wanted.endsWith(one.name.slice(1)) : one.name === wanted) &&
       (one.port === undefined || port === undefined || one.port === port),
   )?.role;
@@ -64,6 +65,8 @@ export function forwardedPorts(hosts: readonly HostName[], role: string): number
   return hosts.flatMap((one) => (one.role !== role ? [] : one.port === undefined ? [80, 443] : [one.port]));
 }
 
+export const smtpPorts: readonly number[] = [25, 465, 587, 1025, 2525];
+
 const services: Readonly<Record<number, string>> = { 5432: "postgres", 6379: "redis" };
 
 /** Whether PostgreSQL or Redis usually listens on this port. */
@@ -73,6 +76,7 @@ export function isOfService(port: number): boolean {
 
 /** The role that would answer at this address, as an app's file has it. */
 export function roleFor(host: string, port: number): string {
+  if (smtpPorts.includes(port)) return `mail: smtp({ hosts: ["${isLoopback(host) ? `localhost:${port}` : host}"] })`;
   // A name without a dot, as in a Compose file, can be that of the role.
   if (/^[a-z]\w*$/.test(host) && !isLoopback(host))
     return isOfService(port) ? `${host}: ${services[port]}()` : `${host}: { entry: "./fake-${host}.js" }`;

@@ -4,6 +4,7 @@ import type { NodeId } from "../../../protocol.ts";
 import type { AppProcess } from "../app-process.ts";
 import type { App, Asked } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
+import { watchSql } from "./sql-activity.ts";
 
 /** How long an app may take until all clients are ready, in virtual ms. */
 export const longestStartMs = 30_000;
@@ -61,6 +62,7 @@ export async function getReady(
       timer.cancel();
     }
   };
+  let activeAtMs = proc.host.elapsed();
   const whyNot = async (): Promise<string | undefined> => {
     if (app.ready === undefined) {
       const [deaf] = readiness.deaf;
@@ -69,7 +71,9 @@ export async function getReady(
         `${deaf} is not listening on any port; if that is intended, define \`ready\` in the app's file to signal when clients may start`
       );
     }
-    return inTime(timeoutMs, (signal) => app.ready!({ ...asked, signal })).then(
+    if (readiness.deaf.length > 0) activeAtMs = proc.host.elapsed();
+    const sqlIdleMs = proc.host.elapsed() - activeAtMs;
+    return inTime(timeoutMs, (signal) => app.ready!({ ...asked, signal, sqlIdleMs })).then(
       (answer) => (answer === false ? "`ready` last returned false" : undefined),
       (error: unknown) => `\`ready\` last threw: ${explain(error)}`,
     );
@@ -78,11 +82,17 @@ export async function getReady(
   const first = clients[0]!;
   if (asked.client !== first) while (!sessions.has(first)) await sleep(lookEveryMs);
   else {
+    let isActive = false;
+    const stopWatching = watchSql(() => {
+      isActive = true;
+    });
     for (let why = await whyNot(); why !== undefined; why = await whyNot()) {
       if (proc.host.elapsed() >= longestStartMs)
         throw new Error(`the app was not ready after ${longestStartMs / 1_000} s: ${why}`);
       await sleep(app.ready === undefined ? lookEveryMs : askEveryMs);
+      if (isActive) [activeAtMs, isActive] = [proc.host.elapsed(), false];
     }
+    stopWatching();
   }
   const session = await inTime(longestStartMs, (signal) => app.setup?.({ ...asked, signal, first: sessions.get(first) })).catch(
     (error: unknown) => {

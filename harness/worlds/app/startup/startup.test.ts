@@ -35,6 +35,16 @@ const api = 'roles: { api: { entry: "./server.js" } }';
 const ask = 'async (signal) => Number(await (await fetch("http://api:3000", { signal })).text())';
 const operate = `operate: (_, { signal }) => (${ask})(signal)`;
 
+it("waits for start-up SQL that follows the listen, but not for polling", async () => {
+  const late = `const db = new (require("node:sqlite").DatabaseSync)(":memory:");
+    setInterval(() => db.exec("select " + Date.now()), 100);
+    for (const ms of [300, 700]) setTimeout(() => db.exec("create table t" + ms + " (n)"), ms);`;
+  const ready = "ready: ({ sqlIdleMs }) => sqlIdleMs >= 500";
+  const { timesOf } = await run(`${api}, ${ready}, ${operate}`, { "server.js": server(0)["server.js"] + late });
+  expect(timesOf("invoke")[0]).toBeGreaterThanOrEqual(1_200);
+  expect(timesOf("invoke")[0]).toBeLessThan(2_000);
+});
+
 describe("an app that listens only after two seconds", () => {
   it("meets no client and no fault before that", async () => {
     const { timesOf, answers } = await run(

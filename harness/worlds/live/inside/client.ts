@@ -33,9 +33,11 @@ function say(answer: Answer): void {
 
 async function awaitReady(app: App): Promise<void> {
   let why = "it returned false";
+  const startMs = Date.now();
   for (const until = Date.now() + readyMs; Date.now() < until; await sleep(pauseMs)) {
     try {
-      if ((await app.ready!({ ...common, signal: AbortSignal.timeout(timeoutMs) })) !== false) return;
+      if ((await app.ready!({ ...common, sqlIdleMs: Date.now() - startMs, signal: AbortSignal.timeout(timeoutMs) })) !== false)
+        return;
     } catch (error) {
       why = explain(error);
     }

@@ -5,6 +5,7 @@ import type { Files } from "../../kernel/files.ts";
 import type { Connection } from "../../kernel/tcp.ts";
 import { afterRun } from "../../leftovers.ts";
 import type { Task } from "../../loop.ts";
+import { reportSql } from "../../startup/sql-activity.ts";
 import type { Server } from "../service.ts";
 import { Database } from "./database.ts";
 import type { Engine } from "./engine/engine.ts";
@@ -82,7 +83,7 @@ function listen(proc: AppProcess, database: Database, port: number): void {
       node: connection.peer,
       send: (bytes) => connection.write(bytes),
       close: () => connection.close(),
-      statement: (statement) => host.statement({ ...statement, from: connection.peer, connection: Math.abs(connection.number) }),
+      statement: (statement) => reportSql(host, { ...statement, from: connection.peer, connection: Math.abs(connection.number) }),
     });
     const hangUp = (): void => act(() => session.hangUp());
     // A real server finds a client that has vanished by keep-alive too, only much later.

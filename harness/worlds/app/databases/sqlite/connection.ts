@@ -3,6 +3,7 @@
 import type { Statement } from "../../../../sim/model/trace.ts";
 import type { AppProcess } from "../../app-process.ts";
 import { endRun } from "../../builtins/refused.ts";
+import { reportSql } from "../../startup/sql-activity.ts";
 import { type Engine, engineOf, Failure, nameOfCode, readValue, type Value, writeValue } from "./engine.ts";
 import { lackOf } from "./lacks.ts";
 import { describeRun } from "./statements.ts";
@@ -160,7 +161,7 @@ export class Connection {
     const { proc } = this.engine;
     if (proc.dead) return;
     const said = outcome instanceof Failure ? { error: `${nameOfCode(this.engine, outcome.code)}: ${outcome.message}` } : outcome;
-    proc.host.statement({ ...describeRun(sql, said, tables), from: proc.host.id, connection: this.number });
+    reportSql(proc.host, { ...describeRun(sql, said, tables), from: proc.host.id, connection: this.number });
   }
 
   /** Stands in for SQLITE_DEFAULT_WAL_SYNCHRONOUS, which the WebAssembly build has at FULL. */

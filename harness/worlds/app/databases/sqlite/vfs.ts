@@ -5,6 +5,7 @@
 
 import { DiskError } from "../../../../protocol.ts";
 import type { AppProcess } from "../../app-process.ts";
+import { observe } from "../../diagnostics/observations.ts";
 import type { Entry } from "../../image.ts";
 import { FileError } from "../../kernel/files.ts";
 import { type Holder, level, lockFile, lockSlots, newHolder } from "./locks.ts";
@@ -170,6 +171,7 @@ export class Vfs {
 
   private open(path: string, flags: number): OpenFile | undefined {
     const { files } = this.proc.host;
+    if ((flags & opens.database) !== 0) observe(() => ({ kind: "sqlite-file", path }));
     let entry = files.find(files.split(path));
     if (entry === undefined && (flags & opens.database) !== 0) this.proc.missed("file", path);
     const creates = (flags & opens.creates) !== 0;

@@ -1,0 +1,50 @@
+/**
+ * Reports what hosted programs ask of their surroundings, so that `init` can supply it. The observations of all threads go to one file,
+ * because a run that fails often leaves no trace. Observing changes nothing in a run.
+ */
+
+import { appendFileSync } from "node:fs";
+import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+
+export type Observation =
+  /** A connection, or without a port a DNS lookup. `peer`: the node that the host leads to. `packages`: those on the stack, innermost first. */
+  | {
+      readonly kind: "connection";
+      readonly node: string;
+      readonly host: string;
+      readonly port?: number | undefined;
+      readonly peer?: string | undefined;
+      readonly packages: readonly string[];
+    }
+  /** `path`: on the simulated disk. */
+  | { readonly kind: "missing-file" | "sqlite-file"; readonly path: string }
+  /** An environment variable that was read and is not set. `isOwn`: the project's code read it, and not a package. */
+  | { readonly kind: "unset-variable"; readonly name: string; readonly isOwn: boolean }
+  /** A package that was loaded, or one that needs a native add-on. */
+  | { readonly kind: "package" | "add-on"; readonly name: string }
+  /** A warning that would have been printed, or the error of an SQL statement. */
+  | { readonly kind: "warning" | "sql-error"; readonly text: string };
+
+const key = "seedquake.observations";
+/** A program that makes up names must not fill the disk. */
+const maxObservations = 20_000;
+
+let written = { file: "", lines: new Set<string>() };
+
+/** Appends observations to `file` as lines of JSON, in this thread and in workers that start later. `undefined` stops that. */
+export function observeInto(file: string | undefined): void {
+  setEnvironmentData(key, file);
+}
+
+export const isObserving = (): boolean => getEnvironmentData(key) !== undefined;
+
+/** `make` is called only while somebody observes. Each thread reports an observation once. */
+export function observe(make: () => Observation): void {
+  const file = getEnvironmentData(key) as string | undefined;
+  if (file === undefined) return;
+  if (written.file !== file) written = { file, lines: new Set() };
+  const line = `${JSON.stringify(make())}\n`;
+  if (written.lines.has(line) || written.lines.size >= maxObservations) return;
+  written.lines.add(line);
+  appendFileSync(file, line);
+}

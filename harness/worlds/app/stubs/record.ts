@@ -1,0 +1,25 @@
+/** What the HTTP stub and the SMTP sink have in common: Node's modules as their process sees them, and a page with what they received. */
+
+import type * as Http from "node:http";
+import type * as Net from "node:net";
+import type { AppProcess } from "../app-process.ts";
+
+/** The port on which a client can read what a stub has received. */
+export const recordPort = 8025;
+
+export function builtinOf(proc: AppProcess, name: "http"): typeof Http;
+export function builtinOf(proc: AppProcess, name: "net"): typeof Net;
+export function builtinOf(proc: AppProcess, name: string): unknown {
+  return (proc.globals["process"] as { getBuiltinModule(name: string): unknown }).getBuiltinModule(name);
+}
+
+/** Serves `items` as JSON at `path`. Call it last, because a role's `hosts` lead to the first port on which it listens. */
+export function serveRecord(proc: AppProcess, path: string, items: readonly object[]): void {
+  builtinOf(proc, "http")
+    .createServer((request, response) => {
+      const isFound = request.method === "GET" && request.url === path;
+      response.writeHead(isFound ? 200 : 404, { "content-type": "application/json" });
+      response.end(JSON.stringify(isFound ? items : { error: `only GET ${path} is served` }));
+    })
+    .listen(recordPort);
+}
