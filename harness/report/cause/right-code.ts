@@ -183,9 +183,9 @@ function formatValue(value: unknown): string {
 
 /** "writes ballot", "sends AppendEntries to n3" */
 function nameEffect(record: TraceRecord): string {
-  if (record.kind === "fact") return `states ${visible(record.name)}`;
+  if (record.kind === "fact") return `records ${visible(record.name)}`;
   if (record.kind !== "send") return eventWords(record, { asked: (op) => op, outcome: () => "returns" }).text;
-  return record.channel === "answer" ? `answers ${record.to}` : `sends ${messageName(record)} to ${record.to}`;
+  return record.channel === "answer" ? `responds to ${record.to}` : `sends ${messageName(record)} to ${record.to}`;
 }
 
 /** Describes an effect with its contents, but without its time or delivery outcome. */
