@@ -23,10 +23,10 @@ function digestsIn(out: string): string[] {
   return campaigns.map(({ digest }) => digest);
 }
 
-// The folder edition2 has the same two shards as 51a35b4 ran them.
-describe.each([1, 2])("its journals of edition %i", (edition) => {
+// The folders edition2 and edition3 have the same two shards as 51a35b4 and cd6afa3 ran them.
+describe.each([1, 2, 3])("its journals of edition %i", (edition) => {
   beforeEach(() => {
-    if (edition === 2) cpSync(join(folder, "edition2"), folder, { recursive: true });
+    if (edition > 1) cpSync(join(folder, `edition${edition}`), folder, { recursive: true });
     // The shards ran before the regression was saved.
     for (const path of ["regressions", "regressions.yaml"]) rmSync(join(folder, "scenarios", path), { recursive: true });
   });
