@@ -15,6 +15,7 @@ import { makeFetch } from "./fetch/fetch.ts";
 import { publish } from "./globals.ts";
 import type { Rebind } from "./modules/code.ts";
 import type { Runtime } from "./modules/loader.ts";
+import { loading } from "./modules/loading.ts";
 import { makeModules } from "./modules/modules.ts";
 import { parameters } from "./program.ts";
 
@@ -114,6 +115,7 @@ export function makeScope(
     builtin,
     offer(module, importLater) {
       moduleSystem = module;
+      loading.onStart?.(proc, module);
       publish(proc, "__import", importLater);
     },
     rebindWith: (rebind) => void rebinds.push(rebind),

@@ -1,0 +1,237 @@
+/** Learns from the running app which requests it takes and how a user signs in, and writes that down for later runs. */
+
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { parse } from "yaml";
+import { count } from "../../../report/words/text.ts";
+import { prepare } from "../../../run/prepare.ts";
+import type { Prepared } from "../../../run/prepared.ts";
+import { type Api, readOpenApi, whyNoOpenApi } from "../../../workloads/api/requests/openapi.ts";
+import { loadNamed } from "../../open-scenario.ts";
+import { readCodebase } from "../survey/codebase.ts";
+import type { Login } from "./account/login.ts";
+import { isUsual, loginText } from "./account/login-text.ts";
+import { seededAccounts } from "./account/seeded.ts";
+import { type Client, Host } from "./client.ts";
+import { entryOf, LearnedDocument, lineOf } from "./document.ts";
+import { Explorer, listOperations } from "./explore.ts";
+import { generated, isLeaf, omit } from "./fields.ts";
+import { nextRoutes } from "./observe/routers/next.ts";
+import { fieldsOf, isRead, type Operation, sentFieldsOf } from "./operation.ts";
+import { stuckWrites } from "./stuck.ts";
+
+export interface LearnOptions {
+  readonly project: string;
+  /** The files are scenarios/<name>.*. */
+  readonly name: string;
+  /** The text of an app file in scenarios/ with one node of the server, and with `fields` inside `defineApp({ ... })`. */
+  appText(fields: string): string;
+  /** The project's own OpenAPI document, as the setting `openapi` takes it. */
+  readonly document?: string | undefined;
+  /** The server's environment, in which the credentials of a first account are looked for. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly progress?: (line: string) => void;
+}
+
+export interface Learned {
+  /** For the settings `openapi` and `skip` of the workload. Without `openapi`, no operation was found. */
+  readonly openapi: string | undefined;
+  readonly skip: readonly string[];
+  /** The files that were written or updated, from the project's folder. */
+  readonly files: readonly string[];
+  /** For inside `defineApp({ ... })`: the function `login`, or nothing. */
+  readonly fields: string;
+  /** What was learned, and what is still needed, the most blocking first. An item may have several lines. */
+  readonly found: readonly string[];
+  readonly needed: readonly string[];
+}
+
+const folder = "scenarios";
+let loads = 0;
+
+/** Loads the app from files that are removed at once. */
+async function load({ project, appText }: LearnOptions, document: string | undefined): Promise<Prepared> {
+  const stem = `.trial-${process.pid}-learn-${++loads}`;
+  const [app, scenario] = [join(project, folder, `${stem}.app.ts`), join(project, folder, `${stem}.yaml`)];
+  try {
+    writeFileSync(app, appText(""), { flag: "wx" });
+    writeFileSync(scenario, JSON.stringify({ app: `./${stem}.app.ts`, clients: 1, workload: { api: { openapi: document } } }), {
+      flag: "wx",
+    });
+    const loaded = await loadNamed(scenario);
+    return prepare(loaded.scenario, loaded.catalogue);
+  } finally {
+    for (const file of [app, scenario]) rmSync(file, { force: true });
+  }
+}
+
+function servedDocument(client: Client, path: string): unknown {
+  const body = client.send({ f: `GET ${path}`, url: path }).response?.body;
+  try {
+    return typeof body === "string" ? parse(body, { merge: true, uniqueKeys: false, logLevel: "error" }) : body;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Starts the app several times inside the simulation. If the OpenAPI file exists, it continues from that.
+ * @throws the errors of loading a scenario, also for an OpenAPI file that is not valid
+ */
+export async function learnRequests(options: LearnOptions): Promise<Learned> {
+  const { project, name, env = {}, progress = () => {} } = options;
+  const own = `./${name}.openapi.yaml`;
+  const file = posix.join(folder, own);
+  const before = existsSync(join(project, file)) ? readFileSync(join(project, file), "utf8") : undefined;
+  const source = before === undefined ? options.document : own;
+  const prepared = await load(options, source);
+  const document = new LearnedDocument(name, before);
+  const host = new Host(prepared);
+
+  let api: Api | undefined;
+  let operations: Operation[] = [];
+  let hasLogin = false;
+  const stop = await host.run((client) => {
+    const data = source?.startsWith("/") === true ? servedDocument(client, source) : Object.values(prepared.documents ?? {})[0];
+    api = whyNoOpenApi(data) === undefined ? readOpenApi(data) : undefined;
+    hasLogin = client.hasOwnLogin();
+    operations = listOperations(client, api?.endpoints ?? [], nextRoutes(project)).filter(
+      ({ f, documented }) => documented !== undefined || !document.isEdited(f),
+    );
+  });
+  if (operations.length === 0) {
+    const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/api.md)`;
+    return { openapi: source, skip: [], files: [], fields: "", found: [], needed: [advice] };
+  }
+  for (const operation of operations) {
+    operation.isEdited = before !== undefined && document.isEdited(operation.f);
+    const body = operation.documented?.body;
+    if (typeof body === "object" || body === "text") operation.skipped = unsupportedBody;
+  }
+  progress(`learning ${count(operations.length, "operation")}`);
+  const fieldsBefore = new Map(operations.map((one) => [one, signatureOf(one)]));
+  const roles = prepared.protocol.roles?.map((role) => role.name) ?? [];
+  const resources = {
+    operations,
+    seeded: seededAccounts(readCodebase(project), env),
+    mailRoles: ["mail", "outside"].filter((role) => roles.includes(role)),
+    postgresRole: roles.find((role) => role === "db"),
+  };
+  const explorer = new Explorer(host, resources, progress);
+  await explorer.explore(hasLogin ? (client, nth) => client.runOwnLogin(nth) : undefined);
+
+  const { login } = explorer;
+  const needsLogin = login !== undefined && !isUsual(login);
+  const inLogin =
+    login?.steps.flatMap(({ purpose, operation, comment }) =>
+      purpose === "sign-up" && comment === undefined ? [] : (operation ?? []),
+    ) ?? [];
+  const existing = withoutAbsent(operations);
+  const tested = existing.filter((one) => !inLogin.includes(one));
+  const addsToDocument = (one: Operation): boolean =>
+    !isRead(one) && one.outcome === "works" && (one.documented === undefined || signatureOf(one) !== fieldsBefore.get(one));
+  const writesFile = before !== undefined || api === undefined || tested.some(addsToDocument);
+  const listed = existing.filter((one) =>
+    inLogin.includes(one)
+      ? !needsLogin
+      : one.skipped !== unsupportedBody && (!isRead(one) || one.documented !== undefined || isUsefulRead(one, existing)),
+  );
+  if (writesFile) {
+    if (before === undefined) document.setComponents(Object(api?.document).components);
+    for (const one of listed)
+      if (
+        before === undefined ||
+        one.documented === undefined ||
+        (!isRead(one) && !inLogin.includes(one) && addsOrStuck(one, document))
+      )
+        document.set(one.f, entryOf(inLogin.includes(one) ? asLogIn(one, login!) : one));
+  }
+  const text = writesFile ? String(document) : undefined;
+  if (text !== undefined && text !== before) writeFileSync(join(project, file), text);
+
+  const inDocument: Parameters<typeof stuckWrites>[2]["inDocument"] = ({ f }, field) => {
+    const path = writesFile ? file : posix.join(folder, source!);
+    if (!writesFile && source!.startsWith("/")) return `the document that the app serves at ${source}`;
+    const line = lineOf(text ?? readFileSync(join(project, path), "utf8"), f, field);
+    return line === undefined ? path : `${path}:${line}`;
+  };
+  const skipped = tested.filter((one) => one.skipped !== undefined && !isRead(one));
+  return {
+    openapi: writesFile ? own : source,
+    skip: tested.flatMap(({ f, skipped: why }) =>
+      why === undefined || why === unsupportedBody || !listed.some((one) => one.f === f) ? [] : [f],
+    ),
+    files: text !== undefined && text !== before ? [file] : [],
+    fields: needsLogin ? loginText(login) : "",
+    found: [
+      summaryOf(tested, host.hasDatabase),
+      ...(login === undefined ? [] : [accountOf(login)]),
+      ...skipped.map(({ f, skipped: why }) => `${f} is left out, as ${why}`),
+    ],
+    needed: [
+      ...(explorer.cutShort === undefined ? [] : [`learning ended early: ${explorer.cutShort}`]),
+      ...stuckWrites(tested, hasLogin || login !== undefined, { appFile: `${folder}/${name}.app.ts`, inDocument }),
+    ],
+  };
+}
+
+const unsupportedBody = "its body is neither JSON nor a form";
+
+/** Changes when a field is added, or gets a value that its document does not suggest. */
+function signatureOf(operation: Operation): string {
+  return JSON.stringify(
+    sentFieldsOf(operation)
+      .filter(({ stated }) => stated === undefined || stated.type === undefined)
+      .map(({ place }) => place)
+      .filter(([root]) => root !== "path"),
+  );
+}
+
+const addsOrStuck = (operation: Operation, document: LearnedDocument): boolean =>
+  document.wasStuck(operation.f) || operation.outcome !== "works";
+
+/** A route for any method stands for those methods only that the app does not refuse. */
+function withoutAbsent(operations: readonly Operation[]): Operation[] {
+  const isAbsent = ({ isGuessed, outcome, last }: Operation): boolean =>
+    isGuessed === true && outcome !== "works" && (outcome === "accepted" || [0, 404, 405, 501].includes(last?.status ?? 0));
+  return operations.filter((one) => !isAbsent(one));
+}
+
+/** Pages are compared only where the app has no reads that return data. */
+function isUsefulRead(read: Operation, all: readonly Operation[]): boolean {
+  const returnsData = ({ outcome, last }: Operation): boolean => outcome === "works" && typeof last?.response?.body === "object";
+  return (
+    read.outcome === "works" &&
+    (returnsData(read) || !all.some((one) => isRead(one) && returnsData(one)) || !/^\s*</.test(String(read.last?.response?.body)))
+  );
+}
+
+/** The log-in operation with the fields that the log-in sends. */
+function asLogIn(operation: Operation, { steps }: Login): Operation {
+  const { body, form } = steps.find((step) => step.operation === operation)!.requests[0]!;
+  for (const field of fieldsOf(operation)) {
+    const value = field.place.slice(1).reduce<unknown>((at, key) => Reflect.get(Object(at), key), body ?? form);
+    if (value === undefined) field.choice = omit;
+    else if (isLeaf(field) && field.stated?.const === undefined)
+      [field.choice, field.isRequired] = [generated({ type: "string" }), true];
+  }
+  const { last: _, ...rest } = operation;
+  return rest;
+}
+
+function summaryOf(operations: readonly Operation[], hasDatabase: boolean): string {
+  const [reads, writes] = [operations.filter(isRead), operations.filter((one) => !isRead(one))];
+  const working = (all: readonly Operation[]): number =>
+    all.filter(({ outcome, skipped }) => outcome === "works" && skipped === undefined).length;
+  const effect = hasDatabase ? "changed a store" : "succeeded (the app uses no database, so only their status was checked)";
+  return `requests: ${working(writes)} of ${count(writes.length, "write")} ${effect}, and ${working(reads)} of ${count(reads.length, "read")} succeeded`;
+}
+
+function accountOf({ steps, token }: Login): string {
+  const operations = steps.flatMap(({ operation }) => operation?.f ?? []).join(", then ");
+  const comments = steps
+    .flatMap(({ comment }) => comment ?? [])
+    .map((comment) => `\n${comment}`)
+    .join("");
+  return `account: ${operations}, with ${token === undefined ? "a cookie" : `a token in the header ${token.header}`}${comments}`;
+}

@@ -1,0 +1,24 @@
+/** Reads the routes of Hono. */
+
+import { type Adapter, before, type RawRoute, type Reporter } from "../adapter.ts";
+
+/** Each application has a router, which may delegate to others. The outermost is the first that is asked for a match. */
+const roots = new WeakMap<Reporter, readonly RawRoute[]>();
+
+export const hono: Adapter = {
+  file: /\/node_modules\/hono\/dist\/(?:cjs\/)?router\/[\w-]+\/router\.m?js$/,
+  attach({ exports }, reporter) {
+    const added = new Map<object, RawRoute[]>();
+    for (const exported of Object.values(exports as object)) {
+      const { prototype } = Object(exported) as { readonly prototype?: object };
+      before<object>(prototype, "add", (self, [method, path]) => {
+        added.set(self, [...(added.get(self) ?? []), { method: String(method), path: String(path) }]);
+      });
+      before<object>(prototype, "match", (self) => {
+        if (!roots.has(reporter)) roots.set(reporter, added.get(self) ?? []);
+      });
+    }
+    // Middleware is registered for all methods.
+    reporter.routes(() => (roots.get(reporter) ?? []).filter(({ method, path }) => method !== "ALL" || /graphql/i.test(path)));
+  },
+};

@@ -1,0 +1,173 @@
+/** Decides what to change in a request after a response: by what the app was seen to do, then by its messages, and last by trial. */
+
+import type { Exchange } from "./client.ts";
+import { array, type Choice, childOf, type Field, isLeaf, isPassword, object, omit, state } from "./fields.ts";
+import { choicesAskedIn, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
+import { fieldAt, fieldsOf, isGraphql, type Operation, sentFieldsOf } from "./operation.ts";
+
+const mostFields = 60;
+const deepest = 5;
+
+function choose(field: Field, choice: Choice): void {
+  if (!field.choices.includes(choice)) field.choices.unshift(choice);
+  field.choice = choice;
+}
+
+/** Adds what the app read and validated to the operation. Returns whether the next request will differ. */
+export function applyObservation(operation: Operation, exchange: Exchange): boolean {
+  if (operation.isEdited === true) return false;
+  if (isGraphql(operation)) return operation.narrow?.(exchange) ?? false;
+  const { schemas, reads, types } = exchange.observation;
+  const probes = fieldsOf(operation).filter(({ choice }) => choice.kind === "probe");
+  let isChanged = probes.length > 0;
+  for (const { place, schema } of schemas) {
+    const field = fieldAt(operation, place);
+    if (field === undefined || place[0] === "header" || field.children.size > mostFields) continue;
+    const before = [...field.children.values()].filter(({ stated }) => stated !== undefined).length;
+    if (before > 0) continue;
+    // Validators check what the handler has added, too, so a field that it only read is not lost.
+    state(field, schema, true);
+    isChanged ||= [...field.children.values()].some(({ stated }) => stated !== undefined);
+  }
+  for (const place of reads) {
+    const parent = place[0] === "header" ? undefined : fieldAt(operation, place.slice(0, -1));
+    if (parent === undefined || place.length > deepest || fieldsOf(operation).length > mostFields) continue;
+    if (parent.choice.kind === "probe") choose(parent, object);
+    if (parent.children.has(place.at(-1)!)) continue;
+    const field = childOf(parent, place.at(-1)!);
+    if (parent.stated?.properties !== undefined && Object.keys(parent.stated.properties).length > 0 && place.length > 2)
+      choose(field, omit);
+    isChanged ||= field.choice !== omit;
+  }
+  for (const field of probes.filter(({ choice }) => choice.kind === "probe")) {
+    const type = types.find(({ place }) => fieldAt(operation, place) === field)?.type;
+    const hasType = (choice: Choice): boolean =>
+      choice.kind === "generated" && choice.schema.type === (type === "number" ? "integer" : type);
+    field.choices = field.choices.filter((choice) => choice !== field.choice);
+    choose(field, type === "array" ? array : (field.choices.find(hasType) ?? field.choices.find((choice) => choice !== omit)!));
+  }
+  return isChanged;
+}
+
+/** One change to a request. */
+export type Move = ReadonlyMap<Field, Choice>;
+
+export class Repair {
+  private readonly operation: Operation;
+  private readonly isUsable: (field: Field, choice: Choice) => boolean;
+  private readonly tried = new Map<Field, Set<string>>();
+
+  /** `isUsable`: false for a link that leads to nothing. */
+  constructor(operation: Operation, isUsable: (field: Field, choice: Choice) => boolean) {
+    this.operation = operation;
+    this.isUsable = isUsable;
+  }
+
+  /** The fields that the response's messages name. */
+  blamed(exchange: Exchange): Field[] {
+    const messages = messagesOf(exchange);
+    const named = fieldsOf(this.operation).filter(
+      (field) => field.place[0] !== "path" && messages.some((message) => mentions(message, field.name)),
+    );
+    return named.filter(
+      (field) => isLeaf(field) || !named.some((other) => other !== field && other.place.join().startsWith(field.place.join())),
+    );
+  }
+
+  /** Changes the fields that the messages name, and adds those that are new. Returns false if that changes nothing. */
+  followMessages(exchange: Exchange): boolean {
+    const { operation } = this;
+    const messages = messagesOf(exchange);
+    let isChanged = false;
+    for (const field of this.blamed(exchange)) {
+      const asked = messages.filter((message) => mentions(message, field.name)).flatMap((message) => this.asked(field, message));
+      // An object that is named is usually named for something inside it.
+      const others = isLeaf(field) || field.children.size === 0 ? field.choices : [];
+      const next = [...asked, ...others].find(
+        (choice) => this.isUntried(field, choice) && (choice !== omit || field.choice !== omit),
+      );
+      if (next === undefined) continue;
+      this.apply(new Map([[field, next]]));
+      isChanged = true;
+    }
+    if (isChanged || operation.isEdited === true || isGraphql(operation)) return isChanged;
+    const root = operation.method === "GET" ? operation.roots.query : operation.roots.body;
+    const [only, second] = root.children.values();
+    const parent = second === undefined && only?.choice === object ? only : root;
+    const isKnown = (name: string): boolean =>
+      fieldsOf(operation).some((field) => mentions(field.name, name) || mentions(name, field.name));
+    for (const name of messages.flatMap(fieldsNamedIn)) {
+      if (isKnown(name) || parent.children.has(name)) continue;
+      const field = childOf(parent, name);
+      choose(field, field.choices.find(({ kind }) => kind !== "probe" && kind !== "omit")!);
+      isChanged = true;
+    }
+    return isChanged;
+  }
+
+  /** Single changes that may help where no message says what is wrong, the likeliest first. */
+  guesses(exchange: Exchange): Move[] {
+    const { operation } = this;
+    const sent = sentFieldsOf(operation).filter(isLeaf);
+    const lastRead = exchange.observation.reads
+      .map((place) => fieldAt(operation, place))
+      .findLast((field) => field !== undefined && isLeaf(field));
+    const others = (field: Field): Choice[] => field.choices.filter((choice) => this.isUntried(field, choice));
+    const single = (field: Field, choices: readonly Choice[]): Move[] => choices.map((choice) => new Map([[field, choice]]));
+    const links = sent.filter(({ choice }) => choice.kind === "link").toReversed();
+    const relinked = links.flatMap((field) =>
+      single(
+        field,
+        others(field).filter(({ kind }) => kind === "link" || kind === "constant"),
+      ),
+    );
+    if ([401, 403, 404].includes(exchange.status)) return relinked;
+    const messages = messagesOf(exchange);
+    const hinted = sent.flatMap((field) =>
+      single(
+        field,
+        messages.flatMap((message) => this.asked(field, message)).filter((choice) => this.isUntried(field, choice)),
+      ),
+    );
+    const omitted = fieldsOf(operation).filter(({ choice }) => choice === omit);
+    const byRank = [0, 1, 2, 3, 4, 5].flatMap((rank) =>
+      [...omitted, ...sent].flatMap((field) => single(field, others(field).slice(rank, rank + 1))),
+    );
+    return [
+      ...hinted.slice(0, 4),
+      ...relinked,
+      ...(lastRead === undefined ? [] : single(lastRead, others(lastRead).slice(0, 3))),
+      ...byRank,
+    ];
+  }
+
+  apply(move: Move): void {
+    for (const [field, choice] of move) {
+      this.markTried(field, field.choice);
+      this.markTried(field, choice);
+      choose(field, choice);
+      // A confirmation must equal its password.
+      if (isPassword(field) && choice !== omit)
+        for (const other of sentFieldsOf(this.operation).filter(isPassword)) choose(other, choice);
+    }
+  }
+
+  private asked(field: Field, message: string): Choice[] {
+    if (this.operation.isEdited === true || isPassword(field) || field.place[0] === "path") return [];
+    const type = field.stated?.type;
+    return choicesAskedIn(message).filter((choice) =>
+      choice === omit
+        ? !field.isRequired
+        : type === undefined || choice.kind === "constant" || (choice.kind === "generated" && choice.schema.type === type),
+    );
+  }
+
+  private markTried(field: Field, choice: Choice): void {
+    this.tried.set(field, (this.tried.get(field) ?? new Set()).add(JSON.stringify(choice)));
+  }
+
+  private isUntried(field: Field, choice: Choice): boolean {
+    const key = JSON.stringify(choice);
+    return key !== JSON.stringify(field.choice) && this.tried.get(field)?.has(key) !== true && this.isUsable(field, choice);
+  }
+}
