@@ -3,6 +3,6 @@
 import { fileURLToPath } from "node:url";
 
 export function helperFile(name: "supervisor" | "preload" | "client"): string {
-  const folder = import.meta.url.endsWith(".ts") ? "../../dist/bundle" : "../../bundle";
+  const folder = import.meta.url.endsWith(".ts") ? "../../../dist/bundle" : "../../../bundle";
   return fileURLToPath(new URL(`${folder}/live-${name}.cjs`, import.meta.url));
 }
