@@ -172,7 +172,9 @@ export function mergeWithEnd(
   const end = record?.kind === "crash" ? "restart" : record?.kind === "pause" ? "resume" : undefined;
   if (end === undefined) return step;
   const over = trace.slice(step.n).find(({ kind, node }) => kind === end && node === step.who);
-  if (over === undefined) return { ...step, text: `${step.text}, permanently` };
+  // A run that is stopped by its violation may end before a planned restart.
+  const isCutShort = record?.kind === "crash" && record.how !== undefined && !trace.some(({ kind }) => kind === "heal");
+  if (over === undefined) return isCutShort ? step : { ...step, text: `${step.text}, permanently` };
   const lasted = formatRoughDuration(over.atUs - step.atUs);
   if (end === "resume") return { ...step, text: `${step.text} for ${lasted}` };
   // The machine of an app shows only its connections, whose loss goes without saying.

@@ -1,23 +1,58 @@
-/** What a node printed last before it failed. A server that gives up usually says why only there. */
+/** What a node printed last before it failed or got stuck. A server that gives up usually says why only there. */
 
 import type { TracedRun } from "../../run/run.ts";
 import { cut, visible } from "../words/text.ts";
+import { connectionStates, isStuck } from "./stuck.ts";
 
 const mostLines = 5;
 const longest = 300;
 const mostNodes = 3;
+const maxStuckNodes = 5;
 
-/** Of the node that a breach of the contract or a failed start names, or of the processes that are down while clients wait in vain. */
+/**
+ * Of the node that a breach of the contract or a failed start names, or of the processes that are down while clients wait in vain. If
+ * something got stuck in an app, of its other processes too, with the state of their connections.
+ */
 export function lastLinesOf(run: TracedRun): string[] {
-  const { violation, trace } = run;
+  const failed = failedNodes(run);
+  if (!isStuck(run)) return failed.flatMap((node) => printedLines(run, node));
+  const states = connectionStates(run);
+  const clients = run.history.map(({ client }) => client);
+  const databases = run.trace.flatMap((record) =>
+    record.kind === "statement" && record.from !== record.node ? [record.node] : [],
+  );
+  const excluded = new Set([...clients, ...databases, ""]);
+  const printing = run.trace.flatMap(({ kind, node }) => (kind === "log" && !excluded.has(node) ? [node] : []));
+  // A process that has lost a peer for good is the likeliest cause.
+  const isCutOff = (node: string): boolean => states.get(node)!.some((line) => line.startsWith("no open"));
+  const nodes = [...new Set([...failed, ...[...states.keys()].filter(isCutOff), ...states.keys(), ...printing])];
+  const omitted = nodes.slice(maxStuckNodes);
+  return [
+    ...nodes
+      .slice(0, maxStuckNodes)
+      .flatMap((node) => [
+        ...(states.has(node) ? ["", `${node} at the end:`, ...states.get(node)!.map((line) => `  ${line}`)] : []),
+        ...printedLines(run, node),
+      ]),
+    ...(omitted.length === 0 ? [] : ["", `not shown: ${omitted.join(", ")}; see run.log`]),
+  ];
+}
+
+/** A line that is repeated is shown once, so that a retry loop does not hide what came before it. */
+function printedLines({ violation, trace }: TracedRun, node: string): string[] {
+  const lines = trace.flatMap((record) => (record.kind === "log" && record.node === node ? [String(record.message)] : []));
   const printed = violation?.data?.["printed"];
-  return failedNodes(run).flatMap((node) => {
-    const lines = trace.flatMap((record) => (record.kind === "log" && record.node === node ? [String(record.message)] : []));
-    // The lines of the handler that ended the run are not in the trace.
-    if (typeof printed === "string") lines.push(...printed.split("\n"));
-    const last = lines.slice(-mostLines).map((line) => `  ${visible(cut(line, longest))}`);
-    return last.length === 0 ? [] : ["", `${node} printed last:`, ...last];
-  });
+  // The lines of the handler that ended the run are not in the trace.
+  if (typeof printed === "string") lines.push(...printed.split("\n"));
+  const runs: { readonly line: string; times: number }[] = [];
+  for (const line of lines) {
+    if (runs.at(-1)?.line === line) runs.at(-1)!.times++;
+    else runs.push({ line, times: 1 });
+  }
+  const last = runs
+    .slice(-mostLines)
+    .map(({ line, times }) => `  ${visible(cut(line, longest))}${times > 1 ? ` (${times} times)` : ""}`);
+  return last.length === 0 ? [] : ["", `${node} printed last:`, ...last];
 }
 
 function failedNodes({ violation, states }: TracedRun): readonly string[] {

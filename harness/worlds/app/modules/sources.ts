@@ -8,6 +8,7 @@ import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { withStandIns } from "../add-ons/rewrites.ts";
+import { withoutAlias } from "./aliases.ts";
 import { isInPackage, isPath, Resolver, type Way } from "./resolve.ts";
 import { type Translation, translate } from "./translate.ts";
 
@@ -79,7 +80,7 @@ export class Sources {
     const file = this.files.get(path)!;
     this.packed.sources[path] ??= file.endsWith(".node")
       ? { file, kind: "add-on", code: "" }
-      : this.translate(file, withStandIns(file, readFileSync(file, "utf8")));
+      : this.translate(file, readWithStandIns(file));
     return this.packed.sources[path];
   }
 
@@ -119,4 +120,11 @@ export function toSimulatedPath(path: string, root: string): string {
   const near = relative(root, path).replaceAll("\\", "/");
   const inside = near.startsWith("../") ? near.replace(/^(?:\.\.\/)+/, "outside/") : near;
   return `/app/${inside}`;
+}
+
+/** A package is known by its folder, or else by the name in its package.json. */
+function readWithStandIns(file: string): string {
+  const text = readFileSync(file, "utf8");
+  const changed = withStandIns(file, text);
+  return changed === text ? withStandIns(withoutAlias(file.replaceAll("\\", "/")), text) : changed;
 }
