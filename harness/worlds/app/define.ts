@@ -55,7 +55,7 @@ export interface AppRole {
    * simulated disk under the same paths as in the project, with /app as the project's folder.
    */
   readonly files?: readonly string[];
-  /** Files that are created empty on the simulated disk, and with a slash at the end folders: `["../uploads/", "../.env"]`. */
+  /** Files that are created empty on the simulated disk, and with a slash at the end folders: `["../uploads/", "../.env", "/var/log/app/"]`. */
   readonly empty?: readonly string[];
   /**
    * Packages, files and folders that are bundled although the program does not name them: `["ejs", "../test/plugins"]`. Their files are
@@ -192,7 +192,7 @@ export function defineApp<Op = Operation, Session = unknown>(app: App<Op, Sessio
 
 /** The options of a PostgreSQL server. Paths count from the file that defines the app. */
 export interface PostgresOptions extends Pick<AppRole, "hosts"> {
-  /** Files of SQL, and folders of migrations, applied once and in order. Every run starts from the result. */
+  /** Files of SQL, folders of migrations, and Prisma schemas, applied once and in order. Every run starts from the result. */
   readonly sql?: readonly string[];
   /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. */
   readonly setup?: string | Omit<AppRole, "nodes" | "hosts" | "envFile">;

@@ -133,7 +133,10 @@ export async function bundleRole(
       ...envFiles.map((one) => resolve(from, one)),
     ],
     root,
-    empty.map((one) => [toSimulatedPath(resolve(from, one), root).replace(/\/?$/, one.endsWith("/") ? "/" : ""), ""]),
+    empty.map((one) => [
+      one.startsWith("/") ? one : `${toSimulatedPath(resolve(from, one), root)}${one.endsWith("/") ? "/" : ""}`,
+      "",
+    ]),
   );
   return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
 }

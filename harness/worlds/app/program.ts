@@ -1,5 +1,7 @@
 /** A bundled program, compiled once, and run at every start of a process, with its own globals. */
 
+import { readFileSync } from "node:fs";
+import type { PackedProgram } from "./modules/bundle.ts";
 import { Code } from "./modules/code.ts";
 import { type Runtime, runProgram } from "./modules/loader.ts";
 
@@ -40,14 +42,21 @@ export interface Program {
   start(values: readonly unknown[]): unknown;
 }
 
+/** The names of the global variables that each process has to itself. */
+export const ownGlobals = parameters.filter((name) => name !== "__seedquake" && name !== "require");
+
 /** `file`: a bundle from bundle.ts. */
 export function loadProgram(file: string): Program {
-  const globals = parameters.filter((name) => name !== "__seedquake" && name !== "require");
+  return programOf(file, () => new Code(JSON.parse(readFileSync(file, "utf8")) as PackedProgram, ownGlobals));
+}
+
+/** `makeCode` is called at the first start. */
+export function programOf(file: string, makeCode: () => Code): Program {
   let code: Code | undefined;
   return {
     file,
     start([runtime]) {
-      code ??= new Code(file, globals);
+      code ??= makeCode();
       return runProgram(code, runtime as Runtime);
     },
   };

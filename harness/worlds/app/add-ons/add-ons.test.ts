@@ -65,13 +65,13 @@ describe("what cannot be hosted", () => {
     expect(await refusalOf(files)).toMatch(/^the app connects to MySQL at db:3306, .* postgres\(\) role/);
   });
 
-  it("names Prisma's engine when a client is made", async () => {
+  it("refuses a Prisma without an engine in WebAssembly when a client is made", async () => {
     const files = {
       "main.js":
         'const { getPrismaClient, Decimal } = require("@prisma/client/runtime/library.js"); Decimal(); new (getPrismaClient())();',
       "node_modules/@prisma/client/runtime/library.js": "module.exports = { getPrismaClient() {}, Decimal() {} };",
     };
-    expect(await refusalOf(files)).toContain('set engineType = "client"');
+    expect(await refusalOf(files)).toContain("use Prisma 5.11 or later");
   });
 });
 

@@ -1,18 +1,11 @@
 /** The places where packages load native code, and what a hosted program has there instead. */
 
 import { driverRewrites } from "../databases/drivers.ts";
+import { withWebAssemblyEngine } from "./prisma.ts";
 import type { StandIn } from "./stand-ins.ts";
 
 const load = (name: StandIn): string => `require("seedquake:${name}")`;
 const whole = (name: StandIn) => (): string => `module.exports = ${load(name)};`;
-
-/** Apps also import error classes from these files of Prisma, so only the client itself is refused. */
-const withoutPrismaEngine = (text: string, file: string): string => {
-  if (!text.includes("getPrismaClient")) return text;
-  return file.endsWith(".mjs")
-    ? `export * from "./${file.slice(file.lastIndexOf("/") + 1, -".mjs".length)}.js";`
-    : `${text}\nmodule.exports = { ...module.exports, getPrismaClient: () => ${load("PrismaClient")} };`;
-};
 
 const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: string) => string])[] = [
   // Up to version 12, and from version 13.
@@ -40,7 +33,7 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
   // These would search the disk for an add-on, and fail with a sentence about building it.
   [/\/node_modules\/(?:bindings\/bindings|node-gyp-build(?:-optional-packages)?\/index)\.js$/, whole("add-on-finder")],
   [/\/node-pre-gyp\/lib\/node-pre-gyp\.js$/, whole("add-on-finder")],
-  [/\/runtime\/(?:library|binary)\.m?js$/, withoutPrismaEngine],
+  [/\/runtime\/(?:library|binary)\.m?js$/, withWebAssemblyEngine],
   ...driverRewrites,
 ];
 

@@ -1,7 +1,6 @@
 /** What a hosted program gets in the place of native code. Each process has its own. */
 
 import type { AppProcess } from "../app-process.ts";
-import { endRun } from "../builtins/refused.ts";
 import { makeLineKeeper } from "../databases/drivers.ts";
 import { makeBetterSqlite3 } from "../databases/sqlite/better-sqlite3.ts";
 import { makeLibsql } from "../databases/sqlite/libsql.ts";
@@ -9,11 +8,9 @@ import { makeNodeSqlite } from "../databases/sqlite/node-sqlite.ts";
 import { makeSqlite3 } from "../databases/sqlite/sqlite3.ts";
 import { makeArgon2, makeRustArgon2 } from "./argon2.ts";
 import { makeBcrypt, makeRustBcrypt } from "./bcrypt.ts";
+import { makePrismaWrapper } from "./prisma.ts";
 import { refuseAddOn } from "./refusal.ts";
 import { makeThreadStream } from "./thread-stream.ts";
-
-const prismaEngine =
-  'Prisma\'s query engine is native code, which cannot run in a simulated process; use Prisma 7, or set engineType = "client" in the generator of schema.prisma (6.16 and later), and give PrismaClient a driver adapter such as @prisma/adapter-pg or @prisma/adapter-better-sqlite3';
 
 const makers = {
   "better-sqlite3": makeBetterSqlite3,
@@ -29,12 +26,7 @@ const makers = {
     const find = (): never => refuseAddOn();
     return Object.assign(find, { find, path: find, resolve: find });
   },
-  PrismaClient: (proc: AppProcess) =>
-    class PrismaClient {
-      constructor() {
-        endRun(proc, prismaEngine);
-      }
-    },
+  prisma: makePrismaWrapper,
 } as const;
 
 export type StandIn = keyof typeof makers;

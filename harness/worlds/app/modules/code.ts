@@ -1,6 +1,5 @@
 /** The compiled modules of a program. A thread compiles each once, and all its processes call the same functions. */
 
-import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
 import { outsideProcess } from "../app-process.ts";
@@ -32,9 +31,9 @@ export class Code {
   /** What names lead to, by the importing file, including those that were computed. */
   private readonly links: Record<Way, Map<string, Map<string, string | undefined>>> = { import: new Map(), require: new Map() };
 
-  /** `file`: a bundle from bundle.ts. `globals`: the names that each process has values of its own for. */
-  constructor(file: string, globals: readonly string[]) {
-    this.packed = JSON.parse(readFileSync(file, "utf8")) as PackedProgram;
+  /** `packed`: a bundle from bundle.ts. `globals`: the names that each process has values of its own for. */
+  constructor(packed: PackedProgram, globals: readonly string[]) {
+    this.packed = packed;
     this.sources = new Sources({ ...this.packed, links: {} });
     this.globals = new RegExp(`\\b(?:${globals.join("|")})\\b`, "g");
   }

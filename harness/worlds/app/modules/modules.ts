@@ -16,6 +16,7 @@ import { makeNet } from "../builtins/net.ts";
 import { makeOs } from "../builtins/os.ts";
 import { makeRefused } from "../builtins/refused.ts";
 import { makeHttps, makeTls } from "../builtins/tls.ts";
+import { makeVm } from "../builtins/vm.ts";
 import { makeZlib } from "../builtins/zlib.ts";
 import { afterRun, watchShared } from "../leftovers.ts";
 
@@ -23,7 +24,7 @@ const nodeRequire = createRequire(import.meta.url);
 
 /** Builtins that are passed through unchanged, because they use no time, randomness, network or disk. */
 const passed =
-  /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util\/types|vm)(?:\/|$)/;
+  /^(?:assert|buffer|constants|events|path|punycode|querystring|readline|stream|_stream_(?!wrap)\w+|string_decoder|sys|url|util\/types)(?:\/|$)/;
 
 type Loaders = Readonly<Record<string, () => unknown>>;
 
@@ -63,6 +64,7 @@ export function makeModules(proc: AppProcess, ofGlobals: Loaders): Modules {
     "fs/promises": () => fs().promises,
     crypto: () => crypto().module(),
     zlib: () => makeZlib(proc),
+    vm: () => makeVm(proc),
     os: () => makeOs(proc),
     dns: () => dns().module,
     "dns/promises": () => dns().promises,

@@ -9,25 +9,31 @@ import { cacheFolder } from "../../modules/cache.ts";
 import { pglite } from "./engine/pglite.ts";
 
 /** Raised when the same inputs give another value than before. */
-const format = 2;
+const format = 3;
 /** Each change of a migration adds two files, so those that were used longest ago are deleted. */
 const mostBytes = 400 << 20;
 const blockBytes = 2_048;
 const checksumOf = (bytes: Buffer): Buffer => createHash("sha1").update(bytes).digest();
 const checksumBytes = 20;
 
-/** Returns what `make` gave for these inputs before, if the cache beside the package still has it. Its buffers must not be changed. */
-export async function cached<Value>(packageFolder: string, inputs: unknown, make: () => Value | Promise<Value>): Promise<Value> {
+/** Returns what `make` gave for these inputs before, if the cache beside the package still has it and it `isValid`. Its buffers must not be changed. */
+export async function cached<Value>(
+  packageFolder: string,
+  inputs: unknown,
+  make: () => Value | Promise<Value>,
+  isValid = (_value: Value) => true,
+): Promise<Value> {
   const folder = cacheFolder(join(packageFolder, "../../.."));
   const key = createHash("sha256").update(JSON.stringify([format, pglite.sha256, inputs]));
   const file = join(folder, `postgres-${key.digest("hex").slice(0, 16)}.bin`);
   try {
     const value = decode(readFileSync(file)) as Value;
+    if (!isValid(value)) throw new Error("the file is out of date");
     // While a user's module loads, Date stands still.
     whereAllowed(() => utimesSync(file, performance.timeOrigin / 1_000, performance.timeOrigin / 1_000));
     return value;
   } catch {
-    // A file that is missing or damaged is made again.
+    // A file that is missing, damaged or out of date is made again.
   }
   const value = await make();
   whereAllowed(() => store(file, encode(value)));

@@ -13,9 +13,11 @@ import { Engine, MissingExtension } from "./engine/engine.ts";
 import { findPglite, hasExtension, pglite } from "./engine/pglite.ts";
 import { newImage, packImage, unpackImage } from "./images.ts";
 import { migrationsAt, statementsOf } from "./migrations.ts";
+import { prismaFilesAt, sqlOfPrismaSchema } from "./prisma-schema.ts";
 import { type Replication, serverOf } from "./server.ts";
 import { allSettings, fixedSettings } from "./settings.ts";
 import { envOfSetup, runSetup } from "./setup.ts";
+import { isUnchanged, type Reads } from "./setup-reads.ts";
 import { message, query } from "./wire.ts";
 import { freezingCode, Workshop } from "./workshop.ts";
 
@@ -52,14 +54,17 @@ export const postgresService: Service<PostgresOptions, Built> = {
     checkOptions(options, site, folder, refuse);
     const own = Object.fromEntries(Object.entries(options.settings ?? {}).map(([name, value]) => [name, String(value)]));
     const settings = allSettings(own);
-    const migrations = (options.sql ?? []).flatMap((one) => readMigrations(one, site, refuse));
+    const migrations = (await Promise.all((options.sql ?? []).map((one) => readMigrations(one, site, refuse)))).flat();
     const role = typeof options.setup === "string" ? { entry: options.setup } : options.setup;
     const bundled = role && (await site.bundle(role));
-    const make = async (extensions: readonly string[]): Promise<{ image: string; extensions: readonly string[] }> => {
+    const make = async (
+      extensions: readonly string[],
+    ): Promise<{ image: string; extensions: readonly string[]; reads: Reads }> => {
       try {
         // All of a migration's locks must fit, and the copies of shared memory are few.
         const engine = await Engine.load(folder, extensions, { ...settings, max_locks_per_transaction: "128" });
         let image = migrate(engine, unpackImage(await newImage(folder)), migrations);
+        let reads: Reads = [];
         if (role !== undefined) {
           const server = serverOf(engine, new Workshop(engine, image).freeze(), portOf(settings), "none");
           const after = await runSetup(server, site.role, portOf(settings), role, bundled!).catch((error: Error) =>
@@ -67,24 +72,24 @@ export const postgresService: Service<PostgresOptions, Built> = {
               ? Promise.reject(error)
               : refuse(`the setup of the role ${site.role}, ${role.entry}, failed: ${error.message}`),
           );
-          image = new Workshop(engine, after).close();
+          image = new Workshop(engine, after.image).close();
+          reads = after.reads;
         }
-        return { image: packImage(image), extensions };
+        return { image: packImage(image), extensions, reads };
       } catch (error) {
         if (error instanceof MissingExtension && !extensions.includes(error.extension))
           return make([...extensions, error.extension]);
         throw error instanceof BundleError ? error : refuse(`the role ${site.role}: ${(error as Error).message}`);
       }
     };
-    const setup = [
-      site.role,
-      bundled?.program.name,
-      bundled?.disk.name,
-      role?.args,
-      role && envOfSetup(role, site.role, portOf(settings)),
-    ];
+    const setup = [site.role, site.root, bundled?.entry, role?.args, role && envOfSetup(role, site.role, portOf(settings))];
     const inputs = [migrations.map(({ text }) => text), options.extensions, settings, role && setup];
-    const { image, extensions } = await cached(folder, inputs, () => make(options.extensions ?? []));
+    const { image, extensions } = await cached(
+      folder,
+      inputs,
+      () => make(options.extensions ?? []),
+      ({ reads }) => bundled === undefined || isUnchanged(bundled, reads),
+    );
     const name = `${createHash("sha256").update(image).digest("hex").slice(0, 16)}.postgres`;
     const replication = !options.replicas ? "none" : own["synchronous_standby_names"] ? "synchronous" : "asynchronous";
     return {
@@ -126,10 +131,12 @@ function checkOptions(options: PostgresOptions, { role }: Site, folder: string, 
   }
 }
 
-function readMigrations(given: string, { role, from }: Site, refuse: Refuse): Migration[] {
+async function readMigrations(given: string, { role, from }: Site, refuse: Refuse): Promise<Migration[]> {
   const path = resolve(from, given);
   const where = `"${given}" is listed under \`sql\` of the role ${role}`;
   if (!existsSync(path)) refuse(`${where}, but there is no such file or folder; write its path relative to this file`);
+  const schema = prismaFilesAt(path);
+  if (schema.length > 0) return [{ path: relative(process.cwd(), path), text: await sqlOfPrismaSchema(schema, from) }];
   const files = migrationsAt(path);
   if (files.length === 0)
     refuse(`${where}, but holds no .sql file; for migrations in JavaScript, name a program under \`setup\``);

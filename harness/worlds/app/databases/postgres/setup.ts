@@ -1,21 +1,19 @@
 /** Runs the `setup` program of a PostgreSQL role once, on a small cluster without faults. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Context } from "../../../../protocol.ts";
 import { Cluster } from "../../../../sim/cluster.ts";
 import { roots } from "../../../../sim/core/chance.ts";
 import type { AppProcess } from "../../app-process.ts";
 import type { AppRole } from "../../define.ts";
+import { observe } from "../../diagnostics/observations.ts";
 import { inMacrotask } from "../../drain.ts";
 import { leadGlobals } from "../../globals.ts";
-import { type Image, makeImage, type StartFiles } from "../../image.ts";
+import type { Image } from "../../image.ts";
 import type { Segment } from "../../kernel/tcp.ts";
-import { Machine, usualFolders } from "../../machine.ts";
-import { loadProgram } from "../../program.ts";
+import { Machine } from "../../machine.ts";
 import type { BundledRole, Server } from "../service.ts";
 import { ServiceMachine } from "../service-machine.ts";
+import { type Reads, recordingReads } from "./setup-reads.ts";
 import { imageOfFiles } from "./workshop.ts";
 
 /** A program that does not exit counts as done when it has sent no statement for this long. */
@@ -33,10 +31,15 @@ export function envOfSetup(role: AppRole, host: string, port: number) {
   };
 }
 
-/** Returns the server's files after the program. @throws Error with what it threw or printed last */
-export async function runSetup(server: Server, host: string, port: number, role: AppRole, bundled: BundledRole): Promise<Image> {
-  const folder = mkdtempSync(join(tmpdir(), "seedquake-setup-"));
-  const { program, disk, entry } = bundled;
+/** Returns the server's files after the program, and what the program has read. @throws Error with what it threw or printed last */
+export async function runSetup(
+  server: Server,
+  host: string,
+  port: number,
+  role: AppRole,
+  bundled: BundledRole,
+): Promise<{ readonly image: Image; readonly reads: Reads }> {
+  const { program, image: disk, reads } = recordingReads(bundled);
   const printed: string[] = [];
   let end: { readonly code: number; readonly error: unknown } | undefined;
   let statements = 0;
@@ -70,14 +73,8 @@ export async function runSetup(server: Server, host: string, port: number, role:
   }
   const env = envOfSetup(role, host, port);
   const run = (): void => {
-    const start = makeImage(usualFolders, JSON.parse(disk.text) as StartFiles);
-    const options = {
-      program: loadProgram(join(folder, program.name)),
-      env: () => env,
-      argv: role.args ?? [],
-      entry,
-      image: start,
-    };
+    const missed = (_kind: "file", path: string): void => observe(() => ({ kind: "missing-file", path }));
+    const options = { program, env: () => env, argv: role.args ?? [], entry: bundled.entry, image: disk, missed };
     const cluster = new Cluster({
       roots: roots(1),
       servers: [host, `${host}-setup`].map((id) => ({ id, role: id })),
@@ -104,22 +101,17 @@ export async function runSetup(server: Server, host: string, port: number, role:
     cluster.operate("setup", host, "copy");
     cluster.runUntil(cluster.nowUs + 1);
   };
-  try {
-    writeFileSync(join(folder, program.name), program.text);
-    await inMacrotask(() => {
-      const release = leadGlobals({ warns: false });
-      try {
-        run();
-      } finally {
-        release();
-      }
-    });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  await inMacrotask(() => {
+    const release = leadGlobals({ warns: false });
+    try {
+      run();
+    } finally {
+      release();
+    }
+  });
   if (end?.error !== undefined) throw end.error;
   const last = printed.length === 0 ? "" : `, after it printed: ${printed.slice(-5).join(" ")}`;
   if (end !== undefined && end.code !== 0) throw new Error(`it exited with code ${end.code}${last}`);
   if (statements === 0 || image === undefined) throw new Error(`it sent no statement to ${env.DATABASE_URL}${last}`);
-  return image;
+  return { image, reads: reads() };
 }
