@@ -1,28 +1,34 @@
 /** The texts of the app file, the scenario and the small programs that `init` writes for a server. */
 
-import { flowsText } from "./flows-text.ts";
-import type { Migrations } from "./survey/migrations.ts";
-import type { Program } from "./survey/programs.ts";
+import type { Learned } from "./learn/learn.ts";
+import { type Config, environmentOf, migrationsOf, roleNames, type Service } from "./start/config.ts";
+import type { Codebase } from "./survey/codebase.ts";
 import type { Survey } from "./survey/survey.ts";
 
-/** One way to start the server. */
-export interface Start {
-  readonly entry: Program;
-  readonly env: Readonly<Record<string, string>>;
-  readonly migrations: Migrations | undefined;
+/** A server for which files can be written. */
+export interface Server {
+  readonly project: string;
+  /** What its files are called. */
+  readonly name: string;
+  readonly base: Codebase;
+  readonly survey: Survey;
 }
 
 const quoted = (text: string): string => JSON.stringify(text);
-const pathOf = (file: string): string => quoted(`../${file}`);
+const pathOf = (file: string): string => quoted(file.startsWith("/") ? file : `../${file}`);
 const list = (items: readonly string[]): string => `[${items.join(", ")}]`;
-const object = (fields: readonly (string | false)[]): string => `{ ${fields.filter((one) => one !== false).join(", ")} }`;
+const listed = (field: string, items: readonly string[]): string | false => items.length > 0 && `${field}: ${list(items)}`;
+const object = (fields: readonly (string | false)[]): string =>
+  fields.some(Boolean) ? `{ ${fields.filter((one) => one !== false).join(", ")} }` : "";
 
 /** The programs beside the app file, by their names. */
-export function helperTexts(name: string, { migrations, isPlugin, entries }: Survey): Map<string, string> {
-  const texts = new Map<string, string>();
-  if (migrations?.text !== undefined) texts.set(`${name}.migrate.mjs`, migrations.text);
-  if (isPlugin) texts.set(`${name}.start.mjs`, pluginStart(entries[0]!.file));
-  return texts;
+export function helperTexts({ name, base, survey: { launcher } }: Server, config: Config): Map<string, string> {
+  const texts = {
+    [`${name}.migrate.mjs`]: migrationsOf(base, config)?.text,
+    [`${name}.start.mjs`]: launcher && (launcher === "next" ? nextStart : pluginStart(config.entry.file)),
+    [`${name}.add-on.cjs`]: config.addOns.length > 0 ? addOnStandIn : undefined,
+  };
+  return new Map(Object.entries(texts).flatMap(([file, text]) => (text === undefined ? [] : [[file, text]])));
 }
 
 const pluginStart = (file: string): string => `// Starts the server as \`fastify start\` does.
@@ -35,68 +41,136 @@ await app.register(plugin.default.default ?? plugin.default);
 await app.listen({ port: Number(process.env.PORT) });
 `;
 
-/** `fields`: what follows the roles. `hosts`: further names of the server. */
-export function appText(
-  name: string,
-  survey: Survey,
-  { entry, env, migrations }: Start,
-  { helpers = "", fields = "", hosts = [] as readonly string[] },
-): string {
-  const { stores, files, worker, environment } = survey;
-  const variables = Object.entries(env).map(
+const nextStart = `// Serves the build in .next as Next's standalone server does. Run \`next build\` after each change of the app.
+
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+
+const require = createRequire(import.meta.url);
+const { config } = JSON.parse(readFileSync(".next/required-server-files.json", "utf8"));
+process.env.__NEXT_PRIVATE_STANDALONE_CONFIG = JSON.stringify(config);
+require("next");
+const { startServer } = require("next/dist/server/lib/start-server");
+await startServer({ dir: process.cwd(), isDev: false, config, hostname: "0.0.0.0", port: Number(process.env.PORT), allowRetry: false });
+`;
+
+const addOnStandIn = `// Takes the place of packages with a native add-on, which cannot run in the simulation. They can be imported, and throw when they are used.
+
+function unavailable() {
+  throw new Error("a package with a native add-on was used; write a stand-in for it, and name that under \`replace\` in the app file");
+}
+
+module.exports = new Proxy(unavailable, {
+  get: (target, name) => (name in target || typeof name === "symbol" || name === "then" || name === "__esModule" ? target[name] : module.exports),
+});
+`;
+
+/** `fields`: what follows the roles. */
+export function appText({ name, base, survey }: Server, config: Config, fields = ""): string {
+  const { entry, worker, stores, hosts, addOns, sqlIdleMs } = config;
+  const [{ values, example }, migrations] = [environmentOf(base, config), migrationsOf(base, config)];
+  const variables = Object.entries(values).map(
     ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quoted(key)}: ${quoted(value)}`,
   );
-  const own = migrations?.text === undefined ? undefined : quoted(`./${name}.migrate.mjs`);
-  const setup = migrations?.program === undefined ? own : pathOf(migrations.program);
-  const listed = (field: string, items: readonly string[]): string | false => items.length > 0 && `${field}: ${list(items)}`;
+  const files = [...new Set([...(migrations?.files ?? []), ...config.files])];
   const role = (file: string, args: readonly string[], ...more: (string | false)[]): string =>
-    object([`entry: ${file}`, listed("args", args.map(quoted)), "env", listed("files", files.map(pathOf)), ...more]);
-  const args = migrations?.args ?? [];
-  const database = [
-    listed("sql", (migrations?.sql ?? []).map(pathOf)),
-    setup !== undefined && `setup: ${role(setup, args)}`,
-    listed("hosts", survey.hosts.postgres.map(quoted)),
-  ].filter((one) => one !== false);
-  const server = survey.isPlugin ? quoted(`./${name}.start.mjs`) : pathOf(entry.file);
-  const roles = [
-    `api: ${role(server, entry.args, stores.sqlite && setup !== undefined && `setup: ${args.length === 0 ? setup : object([`entry: ${setup}`, listed("args", args.map(quoted))])}`, listed("hosts", hosts.map(quoted)))}`,
-    worker !== undefined && `worker: ${role(pathOf(worker.file), worker.args)}`,
-    stores.postgres && `db: postgres(${database.length === 0 ? "" : object(database)})`,
-    stores.redis && `cache: redis(${object(['appendfsync: "always"', listed("hosts", survey.hosts.redis.map(quoted))])})`,
-  ].filter((one) => one !== false);
-  const imports = ["defineApp", ...(stores.postgres ? ["postgres"] : []), ...(stores.redis ? ["redis"] : [])];
-  const source = environment.example === undefined ? "" : `, from ${environment.example}`;
-  const shared = `// The programs' whole environment${source}. Nothing else is set, and .env is not read.\nconst env = {\n${variables.map((line) => `  ${line},\n`).join("")}};\n\n`;
-  return `import { ${imports.join(", ")} } from "seedquake/app";
+    object([
+      `entry: ${file}`,
+      listed("args", args.map(quoted)),
+      "env",
+      listed("files", files.map(pathOf)),
+      listed("empty", config.empty.map(pathOf)),
+      addOns.length > 0 && `replace: ${object(addOns.map((one) => `${quoted(one)}: ${quoted(`./${name}.add-on.cjs`)}`))}`,
+      ...more,
+    ]);
+  const service = (kind: Service, ...options: (string | false)[]): string =>
+    `${roleNames[kind]}: ${kind}(${object([...options, listed("hosts", hosts[kind].map(quoted))])})`;
 
-${shared}${helpers}export default defineApp({
+  const own = migrations?.text === undefined ? undefined : quoted(`./${name}.migrate.mjs`);
+  const [setup, args] = [migrations?.program === undefined ? own : pathOf(migrations.program), migrations?.args ?? []];
+  const onDisk =
+    !stores.postgres &&
+    setup !== undefined &&
+    (args.length === 0 ? setup : object([`entry: ${setup}`, listed("args", args.map(quoted))]));
+  const server = survey.launcher === undefined ? pathOf(entry.file) : quoted(`./${name}.start.mjs`);
+  const hasStub = hosts.httpStub.length > 0;
+  const roles = [
+    `api: ${role(server, entry.args, onDisk !== false && `setup: ${onDisk}`)},`,
+    worker !== undefined && (stores.postgres || stores.redis) && `worker: ${role(pathOf(worker.file), worker.args)},`,
+    stores.postgres &&
+      `${service("postgres", listed("sql", (migrations?.sql ?? []).map(pathOf)), setup !== undefined && `setup: ${role(setup, args)}`)},`,
+    stores.redis && `${service("redis", 'appendfsync: "always"')},`,
+    stores.smtp && `${service("smtp")},`,
+    hasStub &&
+      '// Answers every request with 200 and {}. If the app needs more, add responses: { "POST /v1/charges": { id: "ch_1" } }.',
+    hasStub && `${service("httpStub")},`,
+  ].filter((one) => one !== false);
+  const imports = [
+    "defineApp",
+    hasStub && "httpStub",
+    stores.postgres && "postgres",
+    stores.redis && "redis",
+    stores.smtp && "smtp",
+  ];
+  const ready =
+    sqlIdleMs === undefined
+      ? ""
+      : `  // The server listens before its start-up SQL has finished.\n  ready: ({ sqlIdleMs }) => sqlIdleMs >= ${sqlIdleMs},\n`;
+  return `import ${object(imports)} from "seedquake/app";
+
+// The programs' whole environment${example === undefined ? "" : `, from ${example}`}. Nothing else is set, and .env is not read.
+const env = {
+${variables.map((line) => `  ${line},\n`).join("")}};
+
+export default defineApp({
   roles: {
-${roles.map((line) => `    ${line},\n`).join("")}  },
-${fields === "" ? "" : `\n${fields}`}});
+${roles.map((line) => `    ${line}\n`).join("")}  },
+${ready}${fields === "" ? "" : `\n${fields}`}});
 `;
 }
 
-/** The app file that the user keeps. `schema`: its path from that file or on the server, if there is one. */
-export function finalAppText(name: string, survey: Survey, start: Start, schema: string | undefined): string {
-  return appText(name, survey, start, schema === undefined ? flowsText(survey.routes) : {});
+/** The text of any app file, with these fields added to its app or replacing its own. They may refer to the original as `app`. */
+export function extendedAppText(text: string, fields: string): string {
+  const original = text.replace(/^export default /m, "const originalApp = ");
+  return `${original}\nexport default ((app) => ({\n  ...app,\n${fields}}))(originalApp);\n`;
+}
+
+/** What a scenario's cases depend on. */
+export interface Cases {
+  readonly hasSql: boolean;
+  /** The roles of the databases to which the server connects. */
+  readonly links: readonly string[];
+  readonly hasTwoNodes: boolean;
 }
 
 /** A kill at a random time seldom falls between two statements, and never where they are synchronous. */
-const killsInWrites =
-  "  kills-in-writes: { faults: [{ kill: api, after: { sql: any, nth: 1..16 }, back-after: 50ms..200ms }] }\n";
+const killsInWrites = "kills-in-writes: { faults: [{ kill: api, after: { sql: any, nth: 1..16 }, back-after: 50ms..200ms }] }";
 
-export function scenarioText(name: string, { stores }: Survey, schema: string | undefined): string {
-  const links = [...(stores.postgres ? ["db"] : []), ...(stores.redis ? ["cache"] : [])];
+export function scenarioText(
+  name: string,
+  requests: Pick<Learned, "openapi" | "skip"> | undefined,
+  { hasSql, links, hasTwoNodes }: Cases,
+): string {
+  const { openapi, skip = [] } = requests ?? {};
+  const settings = object([
+    openapi !== undefined && `openapi: ${/^[\w./-]+$/.test(openapi) ? openapi : quoted(openapi)}`,
+    listed("skip", skip.map(quoted)),
+  ]);
   const disconnects = links.map((role) => `{ disconnect: api <-> ${role}, every: 100ms..600ms }`);
+  const cases = [
+    "races: {}",
+    hasTwoNodes && "two-nodes: { nodes: { api: 2 } }",
+    "kills: { faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }] }",
+    hasSql && killsInWrites,
+    links.length > 0 && `broken-connections: { faults: ${list(disconnects)} }`,
+  ];
   return `# yaml-language-server: $schema=../node_modules/seedquake/schema.json
 description: requests to ${name} that overlap or meet a fault act as if it took them one at a time
 app: ./${name}.app.ts
 clients: 3
-workload: { api: ${schema === undefined ? "{}" : `{ openapi: ${/^[\w./-]+$/.test(schema) ? schema : quoted(schema)} }`} }
+workload: { api: ${settings || "{}"} }
 check: [as-if-serial]
 runs: 50
 cases:
-  races: {}
-  kills: { faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }] }
-${stores.postgres || stores.sqlite ? killsInWrites : ""}${links.length === 0 ? "" : `  broken-connections: { faults: ${list(disconnects)} }\n`}`;
+${cases.map((line) => (line === false ? "" : `  ${line}\n`)).join("")}`;
 }

@@ -25,7 +25,7 @@ const server = (more: string): string => `import { createServer } from "node:htt
 function initApp(text: string): string {
   writeFiles(project, { "package.json": "{}", "src/server.ts": text });
   const options = { cwd: project, encoding: "utf8", env: { ...process.env, NO_COLOR: "1" } } as const;
-  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", "--app", "src/server.ts"], options);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", "--app", "src/server.ts", "--no-search"], options);
   expect(status, stderr).toBe(0);
   return stdout.replace(/\s+/g, " ");
 }
@@ -48,15 +48,15 @@ describe("seedquake init --app", () => {
     expect(text("server.app.ts")).toContain('entry: "../src/server.ts"');
     expect(text("server.yaml")).toContain("api: { openapi: /openapi.json }");
     expect(said).toContain("server: src/server.ts, on port 8080");
-    expect(said).toMatch(/answered with success: .*POST \/items not tested yet .*POST \/admin .*401/);
+    expect(said).toMatch(/answered with success: .*POST \/items .*POST \/admin .*401/);
     expect(said).toContain("next: npx seedquake run scenarios/server.yaml");
   });
 
-  it("makes up a variable that the server needs, and begins a flow where there is no schema", () => {
+  it("makes up a variable that the server needs, and asks for a document where it finds no routes", () => {
     const said = initApp(`if (!process.env.SITE_URL) throw new Error("SITE_URL is not set");\n${server("")}`);
     expect(said).toContain("made-up values: SITE_URL");
     expect(said).toContain("works the server starts");
-    expect(text("server.app.ts")).toContain("flows: {");
+    expect(said).toContain("no routes were found");
   });
 
   it("says why a server does not start", () => {

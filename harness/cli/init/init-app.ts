@@ -1,244 +1,233 @@
 /** Writes an app file and a scenario that fit a project's server, tries them, and says what works and what is still needed. */
 
-import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
-import { count, visible } from "../../report/words/text.ts";
-import { wrapped } from "../../report/words/wrap.ts";
-import type { TracedRun } from "../../run/run.ts";
-import { ourPackage } from "../package.ts";
-import { UsageError } from "../usage.ts";
-import { finalAppText, helperTexts, type Start, scenarioText } from "./app-text.ts";
-import { type Codebase, readCodebase } from "./survey/codebase.ts";
-import { missingIn } from "./survey/environment.ts";
-import { adviceOnTables } from "./survey/migrations.ts";
-import { type Survey, surveyProject } from "./survey/survey.ts";
-import { probeStart, problemOf, type Started, tryScenario } from "./trial.ts";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { CodedError } from "../../codes.ts";
+import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
+import { isUserError } from "../user-errors.ts";
+import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";
+import { usersText, writeGenerated } from "./generated.ts";
+import { type Learned, learnRequests } from "./learn/learn.ts";
+import { filesOf, folder } from "./server.ts";
+import { type Config, environmentOf, firstConfig, isSame, roleNames } from "./start/config.ts";
+import { findStart, type Start } from "./start/find-start.ts";
+import { missingPackages, missingPrerequisite } from "./start/prerequisites.ts";
+import { observing, probeStart, type Started } from "./start/probe.ts";
+import { observed, repair, serviceOf } from "./start/repairs.ts";
+import { compareNodes, deploymentOfSeveral } from "./start/two-nodes.ts";
+import { advice, findings, judgeTrial, section } from "./summary.ts";
+import { type Tried, tryScenario, withTrialFiles } from "./trial.ts";
 
-const folder = "scenarios";
-const width = 120;
-const mostStarts = 6;
-
-/** A server for which files can be written. */
-export interface Server {
-  readonly project: string;
-  /** What its files are called. */
-  readonly name: string;
-  readonly base: Codebase;
-  readonly survey: Survey;
-}
-
-/** The server with this first file. @throws UsageError if there is no such file, or if its files are there already */
-export function namedServer(entry: string, project = "."): Server {
-  const path = resolve(project, entry);
-  const found = statSync(path, { throwIfNoEntry: false });
-  if (found?.isFile() !== true) {
-    const what = found === undefined ? "nothing there" : "a folder";
-    throw new UsageError(`--app ${entry}: expected the first file of a server, such as src/server.ts, found ${what}`, "init");
-  }
-  const name = nameOf(path);
-  const [app, scenario] = filesOf(name);
-  const there = [app, scenario].filter((file) => existsSync(join(project, file)));
-  if (there.length > 0) {
-    throw new UsageError(
-      `--app ${entry}: expected neither ${app} nor ${scenario}, found ${there.join(" and ")}; rename it`,
-      "init",
-    );
-  }
-  const base = readCodebase(project);
-  return { project, name, base, survey: surveyProject(base, relative(project, path).replaceAll("\\", "/"))! };
-}
-
-/** The project's own server. Undefined if it has none, or if scenarios/ has an app or a scenario of that name already. */
-export function findServer(project: string, base: Codebase): Server | undefined {
-  const name =
-    String(base.manifest.name ?? "")
-      .replace(/^@.*\//, "")
-      .replace(/[^\w-]+/g, "-")
-      .replace(/^-+/, "") || "server";
-  if (base.hasApp || filesOf(name).some((file) => existsSync(join(project, file)))) return undefined;
-  const survey = surveyProject(base);
-  return survey && { project, name, base, survey };
-}
-
-const filesOf = (name: string) => [`${folder}/${name}.app.ts`, `${folder}/${name}.yaml`] as const;
-
-/** What the server is called: its file, or the folder of an index, server, main or app. */
-function nameOf(path: string): string {
-  const plain = (text: string): string => text.replace(/\.[^.]*$/, "").replace(/[^\w-]+/g, "-");
-  const own = plain(basename(path));
-  const above = basename(dirname(path));
-  return /^(?:index|main|app)$/.test(own) && !/^(?:src|lib|dist|)$/.test(above) ? plain(above) : own;
-}
-
-/** The packages of the database engines that a server needs and its project lacks, with their versions. */
-export function enginesOf({ base, survey: { stores } }: Server): Record<string, string> {
-  const names = [...(stores.postgres ? ["@electric-sql/pglite"] : []), ...(stores.sqlite ? ["@sqlite.org/sqlite-wasm"] : [])];
-  return Object.fromEntries(
-    names.filter((name) => base.uses(name).length === 0).map((name) => [name, ourPackage.devDependencies[name]!]),
-  );
-}
+export { findServer, namedServer } from "./server.ts";
 
 export interface Written {
-  /** From the project's folder. */
+  /** The files that are new or have changed, from the project's folder. */
   readonly files: readonly string[];
   /** What was found, what works, and what is still needed. */
   readonly lines: readonly string[];
   readonly scenario: string;
+  /** The packages, with their versions, that hosting the server needs and that its package.json does not list. */
+  readonly packages: Readonly<Record<string, string>>;
+  /** Whether requests succeeded in the trial run, so that a search makes sense. */
+  readonly isRunnable: boolean;
 }
 
-/** Overwrites nothing. The server runs only inside the simulation. */
-export async function initApp(server: Server): Promise<Written> {
-  const { project, name, survey } = server;
-  const files: string[] = [];
-  const write = (file: string, text: string): void => {
-    if (existsSync(join(project, file))) return;
-    writeFileSync(join(project, file), text, { flag: "wx" });
-    files.push(file);
-  };
-  mkdirSync(join(project, folder), { recursive: true });
-  for (const [file, text] of helperTexts(name, survey)) write(`${folder}/${file}`, text);
-  const { start, outcome } = await findStart(server);
-  const started = typeof outcome === "string" ? undefined : outcome;
-  const schema = survey.schemaFile === undefined ? started?.schema : `../${survey.schemaFile}`;
+/** One call of `initApp`. */
+interface Job extends Server {
+  readonly progress: (line: string) => void;
+  /** The text of the app file if the user has changed it. It is then tried as it is, and nothing is repaired. */
+  readonly own: string | undefined;
+  readonly written: Set<string>;
+}
+
+/** How often the requests are learned, if they keep showing that something is missing. */
+const maxRounds = 3;
+/** While requests are learned, the stub answers for every outside host. The app file then lists those that were called. */
+const anyHost = ["*:80", "*:443"];
+
+/** Overwrites nothing that the user has written or changed. The server runs only inside the simulation. */
+export async function initApp(server: Server, progress: (line: string) => void = () => {}): Promise<Written> {
+  const { project, name, base } = server;
   const [app, scenario] = filesOf(name);
-  write(app, finalAppText(name, survey, start, schema));
-  write(scenario, scenarioText(name, survey, schema));
+  const job: Job = { ...server, progress, own: usersText(join(project, app)), written: new Set() };
+  mkdirSync(join(project, folder), { recursive: true });
 
-  const tried = typeof outcome === "string" ? { problem: outcome } : await tryScenario(join(project, scenario), "races");
-  const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [tried.problem] };
-  const works = [...(started === undefined ? [] : ["the server starts"]), ...trial.works];
+  const explored = await explore(job);
+  const { requests } = explored;
+  const { config: first, outcome } = explored.start;
+  const hasStarted = typeof outcome !== "string";
+  const usesRedis = observed(explored.start, "connection").some((one) => serviceOf(one) === "redis");
+  const casesOf = ({ stores }: Config): Cases => ({
+    hasSql: stores.postgres || stores.sqlite,
+    links: [...(stores.postgres ? [roleNames.postgres] : []), ...(stores.redis && usesRedis ? [roleNames.redis] : [])].filter(
+      (role) => job.own?.includes(`${role}:`) !== false,
+    ),
+    hasTwoNodes: false,
+  });
+  const writeAndTry = async (config: Config): Promise<[Tried, readonly Observation[]]> => {
+    writeApp(job, config, requests);
+    // A second `init` that cannot start the server keeps the scenario of the first.
+    if (hasStarted || !existsSync(join(project, scenario))) write(job, scenario, scenarioText(name, requests, casesOf(config)));
+    if (!hasStarted) return [{ problem: outcome }, explored.start.observations];
+    return requests?.openapi === undefined && job.own === undefined ? [{ problem: "" }, []] : makeTrialRun(job);
+  };
+  let [tried, observations] = await writeAndTry(first);
+  const config = hasStarted && job.own === undefined ? repair(base, first, { ...explored.start, observations }) : first;
+  if (!isSame(config, first)) [tried, observations] = await writeAndTry(config);
+
+  const start = { ...explored.start, config, observations: [...observed(explored.start, "sql-error"), ...observations] };
+  const trial = "run" in tried ? judgeTrial(tried.run) : { works: [], needed: [tried.problem || undefined] };
+  const isRunnable = trial.works.length > 0;
+  const nodes = isRunnable ? await addTwoNodes(job, config, requests, casesOf(config)) : undefined;
   const lines = [
-    ...section("found", findings(server, start, started, schema)),
-    ...section("works", works),
-    ...section("not tested yet", "run" in tried ? (tried.run.notes ?? []) : []),
-    ...section("still needed", [...trial.needed, ...advice(server, schema, trial.needed.length > 0)]),
+    ...section("found", [
+      ...(job.own === undefined ? findings(server, start) : [`your changes to ${app}, which are kept`]),
+      ...(requests?.found ?? []),
+      nodes,
+    ]),
+    ...section("works", [hasStarted && "the server starts", ...trial.works]),
+    // The list of stuck writes says the same in more detail.
+    ...section("not tested yet", "run" in tried && !requests?.needed.length ? (tried.run.notes ?? []) : []),
+    ...section("still needed", [
+      ...trial.needed,
+      ...advice(server, start),
+      ...(requests?.needed ?? []),
+      lacksDocument(job, requests?.openapi) && `add \`openapi: ${requests!.openapi}\` to the workload in ${scenario}`,
+    ]),
   ];
-  return { files, lines, scenario };
+  return { files: [...job.written], lines, scenario, packages: missingPackages(project, base, config), isRunnable };
 }
 
-/** The first way to start the server that works; otherwise the likeliest, with its problem. */
-async function findStart({
-  project,
-  name,
-  base,
-  survey,
-}: Server): Promise<{ readonly start: Start; readonly outcome: Started | string }> {
-  const { values } = survey.environment;
-  const modes = [values, { ...values, NODE_ENV: values["NODE_ENV"] === "production" ? "development" : "production" }];
-  // In development, Adonis starts its own compiler.
-  if (base.uses("@adonisjs/core").length > 0 && values["NODE_ENV"] !== "production") modes.reverse();
-  const { migrations: plain, entries } = survey;
-  const tables = plain?.seeded === undefined ? [plain] : [{ ...plain, ...plain.seeded }, plain];
-  const starts: Start[] = modes.flatMap((env) =>
-    entries.flatMap((entry) => tables.map((migrations) => ({ entry, env, migrations }))),
-  );
-  const missing = Object.keys(base.manifest.dependencies ?? {}).filter((one) => !isInstalled(one, resolve(project)));
-  if (missing.length > 0 && missing.length === Object.keys(base.manifest.dependencies!).length)
-    return { start: starts[0]!, outcome: "install the project's packages; without them no trial run was made" };
-  let best: { readonly start: Start; readonly outcome: string } | undefined;
-  let isRetry = false;
-  for (let tries = 0; tries < mostStarts && starts.length > 0; tries++) {
-    const start = starts.shift()!;
-    const outcome = await probeStart(join(project, folder), name, survey, start);
-    if (typeof outcome !== "string") return { start, outcome };
-    if (best === undefined || isRetry) best = { start, outcome };
-    const more = missingIn(base, outcome, start.env);
-    isRetry = Object.keys(more).length > 0;
-    if (isRetry) starts.unshift({ ...start, env: { ...start.env, ...more } });
+function write({ project, written }: Job, file: string, text: string): void {
+  if (writeGenerated(join(project, file), text)) written.add(file);
+}
+
+function makeTrialRun({ project, name, progress }: Job): Promise<[Tried, Observation[]]> {
+  const file = join(project, filesOf(name)[1]);
+  progress("making a trial run");
+  const firstCase = /^cases:\s+([\w-]+):/m.exec(readFileSync(file, "utf8"))?.[1];
+  return observing(() => tryScenario(file, firstCase));
+}
+
+const lacksDocument = ({ project, name }: Job, openapi: string | undefined): boolean =>
+  openapi !== undefined && /\b(?:openapi|har):/.test(usersText(join(project, filesOf(name)[1])) ?? "openapi:") === false;
+
+/** Writes the programs that this configuration needs, and removes those that only an earlier trial needed. */
+function writeHelpers(job: Job, config: Config): void {
+  const texts = helperTexts(job, config);
+  for (const file of job.written) {
+    if (!/\.[cm]js$/.test(file) || texts.has(file.slice(folder.length + 1))) continue;
+    rmSync(join(job.project, file));
+    job.written.delete(file);
   }
-  return best!;
+  for (const [file, text] of texts) write(job, `${folder}/${file}`, text);
 }
 
-function isInstalled(name: string, from: string): boolean {
-  return existsSync(join(from, "node_modules", name)) || (dirname(from) !== from && isInstalled(name, dirname(from)));
-}
-
-function findings(
-  { survey }: Server,
-  { entry, env, migrations }: Start,
-  started: Started | undefined,
-  schema: string | undefined,
-): string[] {
-  const { stores, environment, worker, routes, schemaFile } = survey;
-  const databases = [
-    ...(stores.postgres ? ["PostgreSQL"] : []),
-    ...(stores.sqlite ? ["SQLite"] : []),
-    ...(stores.redis ? ["Redis"] : []),
-  ];
-  const invented = [...environment.invented, ...Object.keys(env).filter((name) => !(name in environment.values))];
-  const served =
-    schema === undefined ? `none; flows are begun from ${count(routes.length, "route")} in the code` : `served at ${schema}`;
-  return [
-    `server: ${entry.file}${started?.hasPort === false ? "" : `, on port ${survey.port}`}`,
-    ...(worker === undefined ? [] : [`worker: ${worker.file}`]),
-    ...(databases.length === 0 ? [] : [`databases: ${databases.join(", ")}`]),
-    ...(migrations === undefined ? [] : [`tables: ${migrations.says}`]),
-    ...(environment.example === undefined ? [] : [`environment: ${environment.example}`]),
-    ...(invented.length === 0 ? [] : [`made-up values: ${invented.join(", ")}`]),
-    `schema: ${schemaFile ?? served}`,
-  ];
-}
-
-/** What one run without faults shows. */
-function judgeTrial(run: TracedRun): { readonly works: readonly string[]; readonly needed: readonly string[] } {
-  const answered = (least: number, most: number): string[] => {
-    const own = run.history.filter(({ output }) => Object(output).status >= least && Object(output).status <= most);
-    return [...new Set(own.map(({ input }) => input.f))].sort();
-  };
-  const good = answered(200, 299);
-  const redirected = answered(300, 399).filter((f) => !good.includes(f));
-  const isFinding = run.violation?.family === "checker" && good.length > 0;
-  return {
-    works: [
-      ...(good.length === 0 ? [] : [`in one trial run these were answered with success: ${good.join(", ")}`]),
-      ...(isFinding ? [`that run has found something already: ${run.violation!.sentence}`] : []),
-    ],
-    needed: [
-      ...(isFinding || (run.verdict === "valid" && good.length + redirected.length > 0) ? [] : [problemOf(run)]),
-      ...(redirected.length === 0
-        ? []
-        : [
-            `see whether these took effect, as they got a redirect, which may also lead back to a form: ${redirected.join(", ")}`,
-          ]),
-    ],
-  };
-}
-
-function advice({ name, base, survey }: Server, schema: string | undefined, hasFailed: boolean): string[] {
-  const { stores, migrations, routes } = survey;
+/** A file that the user has changed only gains the log-in, if it has none. */
+function writeApp(job: Job, config: Config, requests: Learned | undefined): void {
+  const { project, name, own, written } = job;
   const [app] = filesOf(name);
-  const where = stores.postgres ? "under `sql` or `setup` of postgres()" : "as the `setup` of the role api";
-  const [guard] = base.uses("@adonisjs/shield", "csurf", "csrf-csrf", "csrf-sync", "@fastify/csrf-protection", "lusca");
-  const lacksAssets = base.uses("@adonisjs/vite").length > 0 && base.kindOf("public/assets/.vite/manifest.json") === undefined;
-  return [
-    ...(lacksAssets
-      ? [`pages need the manifest of Vite: run \`npx vite build\`, and list ../public/assets under \`files\` in ${app}`]
-      : []),
-    ...(guard === undefined
-      ? []
-      : [
-          `${guard} may refuse a write without a token: let the flows in ${app} fetch the page of each form, and send its hidden field`,
-        ]),
-    ...(stores.other === undefined
-      ? []
-      : [
-          `${stores.other} is not simulated: point the app at PostgreSQL or SQLite, or \`replace\` the module that stores its data`,
-        ]),
-    ...((stores.postgres || stores.sqlite) && migrations === undefined && hasFailed
-      ? [`no migrations were found: ${adviceOnTables(base)} ${where} in ${app}`]
-      : []),
-    ...(schema !== undefined
-      ? []
-      : [
-          routes.length === 0
-            ? `change the flow in ${app} to requests that your server answers; as written it is only an example`
-            : `read the flows in ${app}: their values are guesses`,
-        ]),
-  ];
+  if (own === undefined) {
+    writeHelpers(job, config);
+    write(job, app, appText(job, config, requests?.fields));
+    return;
+  }
+  const end = own.search(/^\}\);?\s*(?:\/\/.*\s*)*(?![\s\S])/m);
+  if (!requests?.fields || /^\s*(?:async )?login\b/m.test(own) || end < 0) return;
+  const head = own.slice(0, end);
+  writeFileSync(join(project, app), `${head.replace(/(?<=[}\]\w"])(?=\s*$)/, ",")}\n${requests.fields}${own.slice(end)}`);
+  written.add(app);
 }
 
-function section(title: string, items: readonly string[]): string[] {
-  const linesOf = (item: string): string[] =>
-    item.split("\n").flatMap((line, i) => wrapped(visible(line), i === 0 ? "  " : "    ", "    ", width));
-  return items.length === 0 ? [] : ["", title, ...items.flatMap(linesOf)];
+/** Gets the server running and learns its requests. What those turn out to need is repaired too. */
+async function explore(job: Job): Promise<{ readonly start: Start; readonly requests?: Learned }> {
+  const { project, name, base, survey, own } = job;
+  const document = `${folder}/${name}.openapi.yaml`;
+  const hadDocument = existsSync(join(project, document));
+  let start = await getRunning(job, firstConfig(base, survey));
+  for (let round = 1; typeof start.outcome !== "string"; round++) {
+    const { config } = start;
+    const [requests, more] = await observing(() => learn(job, start));
+    for (const file of requests.files) job.written.add(file);
+    const seen = { ...start, observations: [...start.observations, ...more] };
+    if (own !== undefined) return { start: seen, requests };
+    const repaired = repair(base, config, seen);
+    // The stub has answered for its new hosts already, unless they need another port or a DNS lookup.
+    const unanswered = observed(seen, "connection").filter(
+      ({ peer, port = 0 }) => peer !== roleNames.httpStub || ![80, 443].includes(port),
+    );
+    const others = seen.observations.filter(({ kind }) => kind !== "connection");
+    const hasLacked = !isSame(repair(base, config, { ...seen, observations: [...others, ...unanswered] }), config);
+    if (!hasLacked || requests.needed.length === 0 || round === maxRounds)
+      return { start: { ...seen, config: repaired }, requests };
+    const next = await getRunning(job, repaired);
+    if (typeof next.outcome === "string") return { start: seen, requests };
+    if (!hadDocument && job.written.delete(document)) rmSync(join(project, document));
+    start = { ...next, seedProblem: start.seedProblem };
+  }
+  return { start };
+}
+
+async function getRunning(job: Job, first: Config): Promise<Start> {
+  const { project, name, base, survey, own, progress } = job;
+  const probe = (text: string) => probeStart(join(project, folder), name, text, survey.schemaPaths);
+  if (own !== undefined) {
+    progress(`starting the server as ${filesOf(name)[0]} says`);
+    const evidence = await probe(own);
+    return { ...evidence, config: repair(base, first, evidence) };
+  }
+  const missing = missingPrerequisite(project, base, survey, first);
+  if (missing !== undefined) return { config: first, outcome: missing, printed: "", observations: [] };
+  return findStart(base, survey, first, async (config, trial) => {
+    progress(trial === 1 ? "starting the server" : `starting the server with a changed configuration (trial ${trial})`);
+    writeHelpers(job, config);
+    const evidence = await probe(appText(job, config));
+    if (typeof evidence.outcome === "string")
+      progress(`  ${evidence.outcome.replace(/^\S+\.app\.ts: |\n[\s\S]*/g, "").slice(0, 160)}`);
+    return evidence;
+  });
+}
+
+async function learn(job: Job, { config, outcome }: Start): Promise<Learned> {
+  const { project, name, base, survey, own, progress } = job;
+  const document = survey.schemaFile === undefined ? (outcome as Started).schema : `../${survey.schemaFile}`;
+  const withStub = { ...config, hosts: { ...config.hosts, httpStub: [...config.hosts.httpStub, ...anyHost] } };
+  const text = (fields: string): string => (own === undefined ? appText(job, withStub, fields) : extendedAppText(own, fields));
+  if (own === undefined) writeHelpers(job, config);
+  try {
+    return await learnRequests({ project, name, appText: text, document, env: environmentOf(base, config).values, progress });
+  } catch (error) {
+    if (!isUserError(error) && !(error instanceof CodedError)) throw error;
+    const problem = error.message.replace(/\.trial-[\w-]+/g, name);
+    // The user's edit of the learned document may be what is wrong, and the scenario must go on naming it.
+    const learned = `./${name}.openapi.yaml`;
+    const openapi = existsSync(join(project, folder, learned)) ? learned : document;
+    return { openapi, skip: [], files: [], fields: "", found: [], needed: [problem] };
+  }
+}
+
+/** Adds the case `two-nodes` to the scenario if it is meaningful. Returns the line that says so, or why not. */
+async function addTwoNodes(job: Job, config: Config, requests: Learned | undefined, cases: Cases): Promise<string | undefined> {
+  const { project, name, base, progress } = job;
+  const [app, scenario] = filesOf(name);
+  // Each node has a disk of its own.
+  if (config.stores.sqlite || cases.links.length === 0 || usersText(join(project, scenario)) !== undefined) return undefined;
+  progress("comparing one node with two");
+  const text = scenarioText(name, requests, { ...cases, hasTwoNodes: true });
+  const [result] = await observing(() =>
+    withTrialFiles(join(project, folder), readFileSync(join(project, app), "utf8"), text, compareNodes).catch(
+      (error: unknown) => {
+        if (error instanceof CodedError) return "fails" as const;
+        throw error;
+      },
+    ),
+  );
+  const deployment = deploymentOfSeveral(base);
+  if (result === "fails") return "two nodes: not tested, because two do not start together";
+  if (deployment === undefined && result !== "same")
+    return result === "unknown"
+      ? undefined
+      : "two nodes: not tested, because requests that alternate between two get other responses than on one";
+  write(job, scenario, text);
+  return `two nodes: tested, because ${deployment === undefined ? "requests that alternate between two behave as on one" : `${deployment} runs several`}`;
 }

@@ -148,6 +148,15 @@ describe("seedquake init in a project that exists", () => {
     });
   });
 
+  it.each([
+    ["unstarted", { "package.json": '{ "dependencies": { "express": "5" } }' }, "uses express, but no file was found"],
+    ["nested", { "package.json": "{}", "api/package.json": '{ "dependencies": { "koa": "2" } }' }, "api has a server"],
+    ["unbuilt", { "package.json": '{ "scripts": { "start": "next start" }, "dependencies": { "next": "15" } }' }, "next build"],
+  ])("writes no example protocol into the project %s, which has a server", async (name, files, advice) => {
+    expect((await init(at(project(name, files)), tarball)).join(" ")).toContain(advice);
+    expect(existsSync(at(`${name}/scenarios/mirror.ts`))).toBe(false);
+  });
+
   it("finds nothing to add the second time", async () => {
     const before = text("shop/package.json");
     expect((await init(at("shop"), tarball))[0]).toContain("nothing to add");

@@ -16,23 +16,28 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
+import { Command } from "commander";
 import { argument } from "../../report/words/names.ts";
 import type { Add } from "../command.ts";
 import { ourPackage, packageFolder } from "../package.ts";
-import { out } from "../terminal.ts";
+import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
-import { enginesOf, findServer, initApp, namedServer } from "./init-app.ts";
-import { type Folder, planProject, projectName } from "./project.ts";
-import { readCodebase } from "./survey/codebase.ts";
-import { findEntries } from "./survey/programs.ts";
+import { withCleanUp } from "./clean-up.ts";
+import { initApp } from "./init-app.ts";
+import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
+import { findServer, namedServer } from "./server.ts";
+import { type Codebase, readCodebase } from "./survey/codebase.ts";
+import { serverFrameworks } from "./survey/programs.ts";
+import { surveyProject } from "./survey/survey.ts";
 
-export const add: Add = (cli) => {
+export const add: Add = (cli, end) => {
   cli
     .command("init")
     .description("set up a new project, or add what an existing one lacks")
     .argument("[folder]", "the folder of the project; created if necessary", ".")
     .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
     .option("--app <entry>", "add an app and a scenario to the current project, for the server with this entry file")
+    .option("--no-search", "do not end with a search of up to a minute")
     .addHelpText(
       "after",
       `
@@ -42,41 +47,83 @@ Examples:
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.2.0.tgz`,
     )
-    .action(async (folder: string, flags: { package?: string; app?: string }) => {
-      const lines = await (flags.app === undefined ? init(folder, flags.package) : initNamed(flags.app, folder));
+    .action(async (folder: string, flags: { package?: string; app?: string; search: boolean }) => {
+      const { lines, next, search } = await withCleanUp(join(folder, "scenarios"), () =>
+        flags.app === undefined ? setUp(folder, flags.package, complain) : setUpNamed(flags.app, folder),
+      );
       for (const line of lines) out(line);
+      if (flags.search && search !== undefined && (await searchBriefly(folder, search)) === exit.interrupted)
+        return end(exit.interrupted);
+      for (const line of ["", ...next]) out(line);
     });
 };
 
-/** Adds the files for the server with this entry, and changes nothing else. Returns the lines to print. @throws UsageError */
-export async function initNamed(entry: string, folder = "."): Promise<string[]> {
-  const server = namedServer(entry, folder);
-  const { files, lines, scenario } = await initApp(server);
-  const engines = Object.entries(enginesOf(server)).map(([name, version]) => `${name}@${version}`);
-  return [
-    ...files.map((file) => `wrote ${file}`),
-    ...lines,
-    "",
-    ...(engines.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${engines.join(" ")}`]),
-    `next: npx seedquake run ${scenario}`,
-  ];
+interface Result {
+  readonly lines: readonly string[];
+  /** What to type next. */
+  readonly next: readonly string[];
+  /** The scenario of a server that works, from the project's folder. */
+  readonly search?: string | undefined;
+}
+
+/** Runs a scenario until its first failure, for at most a minute. Returns the exit status of `run`. */
+async function searchBriefly(project: string, scenario: string): Promise<number> {
+  const args = ["run", scenario, "--time", "60s", "--runs", "200", "--bail"];
+  out(`\nsearching for up to a minute: seedquake ${args.join(" ")}`);
+  const [cli, before] = [new Command(), process.cwd()];
+  let status: number = exit.asExpected;
+  (await import("../run/run.ts")).add(cli, (own) => {
+    status = own;
+  });
+  // Reports and counterexamples name files from the project's folder.
+  process.chdir(project);
+  await cli.parseAsync(args, { from: "user" }).finally(() => process.chdir(before));
+  return status;
+}
+
+/** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
+async function setUpNamed(entry: string, folder: string): Promise<Result> {
+  const { files, lines, scenario, packages, isRunnable } = await initApp(namedServer(entry, folder), complain);
+  const missing = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
+  return {
+    lines: [...files.map((file) => `wrote ${file}`), ...lines],
+    next: [
+      ...(missing.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${missing.join(" ")}`]),
+      isRunnable
+        ? `next: npx seedquake run ${scenario}`
+        : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,
+    ],
+    search: isRunnable ? scenario : undefined,
+  };
 }
 
 /** Writes the project into `folder`; returns the lines to print. `from`: a tarball, or a folder, with this package. */
-export async function init(folder: string, from: string = fileURLToPath(packageFolder)): Promise<string[]> {
+export async function init(folder: string, from?: string): Promise<string[]> {
+  const { lines, next } = await setUp(folder, from);
+  return [...lines, "", ...next];
+}
+
+async function setUp(folder: string, from: string | undefined, progress?: (line: string) => void): Promise<Result> {
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
   const staging = mkdtempSync(join(tmpdir(), "seedquake-init-"));
   try {
-    const packed = provideTarball(from, staging);
-    // It lies in the project, so that the project can be installed wherever it goes.
-    const tarball = `vendor/${packed}`;
     const isNew = !existsSync(join(target, "package.json"));
     const base = isNew ? undefined : readCodebase(target);
+    const hasPackage = from === undefined && base !== undefined && base.uses(ourPackage.name).length > 0;
+    const packed = hasPackage ? "" : provideTarball(from ?? fileURLToPath(packageFolder), staging);
+    // It lies in the project, so that the project can be installed wherever it goes.
+    const tarball = `vendor/${packed}`;
     const server = base && findServer(folder, base);
-    const engines = server && enginesOf(server);
-    const { texts, needsPackage, added, notes } = planProject(folderAt(target), projectName(basename(target)), tarball, engines);
+    const elsewhere = base === undefined || server !== undefined || base.apps.length > 0 ? [] : serversNotHosted(folder, base);
+    const hasServer = server !== undefined || elsewhere.length > 0;
+    const { texts, needsPackage, added, notes } = planProject(
+      folderAt(target),
+      projectName(basename(target)),
+      tarball,
+      hasServer,
+    );
     const written = [...texts.keys()].filter((path) => !existsSync(join(target, path)));
     for (const [path, text] of texts) {
       mkdirSync(dirname(join(target, path)), { recursive: true });
@@ -87,23 +134,31 @@ export async function init(folder: string, from: string = fileURLToPath(packageF
       mkdirSync(join(target, "vendor"), { recursive: true });
       copyFileSync(join(staging, packed), join(target, tarball));
     }
-    const app = server && (await initApp(server));
+    const app = server && (await initApp(server, progress));
     written.push(...(app?.files ?? []));
-    const inner =
-      server === undefined && base?.hasApp === false ? base.packages.filter((one) => hasServer(join(target, one))) : [];
-    const installs = needsPackage || Object.keys(engines ?? {}).length > 0;
-    return [
+    const packages = Object.keys(app?.packages ?? {});
+    if (packages.length > 0) {
+      const path = join(target, "package.json");
+      writeFileSync(path, withAdditions(readFileSync(path, "utf8"), { devDependencies: app!.packages }));
+    }
+    const additions = [...added, ...packages.map((name) => `package.json: devDependencies.${name}`)];
+    const lines = [
       ...written.map((path) => `wrote ${join(folder, path)}`),
-      ...added.map((what) => `added to ${join(folder, what)}`),
-      ...(written.length + added.length === 0 ? [`${folder}: nothing to add, the project has everything`] : []),
-      ...notes.map((note) => `note: ${note}`),
-      ...inner.map(
-        (one) => `note: ${join(folder, one)} has a server; to test it: npx seedquake init ${argument(join(folder, one))}`,
-      ),
+      ...additions.map((what) => `added to ${join(folder, what)}`),
+      ...(written.length + additions.length === 0 && !hasServer ? [`${folder}: nothing to add, the project has everything`] : []),
+      ...[...notes, ...elsewhere].map((note) => `note: ${note}`),
       ...(app?.lines ?? []),
-      "",
-      ...nextSteps(target, { isNew, installs, hasExample: texts.has("scenarios/mirror.yaml") }),
     ];
+    const last =
+      !hasServer || app?.isRunnable === true
+        ? texts.has("scenarios/mirror.yaml")
+          ? "example"
+          : "run"
+        : app
+          ? "init"
+          : undefined;
+    const next = nextSteps(target, { isNew, installs: needsPackage || packages.length > 0, last });
+    return { lines, next, search: app?.isRunnable === true ? app.scenario : undefined };
   } catch (error) {
     if (error instanceof SyntaxError)
       throw new UsageError(
@@ -117,7 +172,20 @@ export async function init(folder: string, from: string = fileURLToPath(packageF
   }
 }
 
-const hasServer = (folder: string): boolean => findEntries(readCodebase(folder)).length > 0;
+/** For a project in whose own folder no entry was found: a sentence for each sign of a server, with the way out. */
+function serversNotHosted(folder: string, base: Codebase): string[] {
+  const hasServer = (inner: Codebase): boolean => surveyProject(inner) !== undefined || serverFrameworks(inner).length > 0;
+  const inner = base.packages.map((one) => join(folder, one)).filter((one) => hasServer(readCodebase(one)));
+  const [framework] = surveyProject(base) === undefined ? serverFrameworks(base) : [];
+  return [
+    ...inner.map((one) => `${one} has a server; to test it: npx seedquake init ${argument(one)}`),
+    ...(framework === undefined
+      ? []
+      : [
+          `the project uses ${framework}, but no file was found that starts its server; name one that listens on a port, from the source or the build: npx seedquake init --app src/server.ts`,
+        ]),
+  ];
+}
 
 function folderAt(target: string): Folder {
   return {
@@ -180,17 +248,27 @@ function nameOf(file: string): string | undefined {
   }
 }
 
-/** `installs`: the project got a package just now. `hasExample`: the scenario that `init` writes where there is none. */
+const lastSteps = {
+  example: "npx seedquake run        # the correct protocol passes, and both mutants are found",
+  run: "npx seedquake run        # runs your scenarios",
+  init: "npx seedquake init       # after what is still needed; it keeps your changes",
+};
+
+/** `installs`: the project got a package just now. */
 function nextSteps(
   target: string,
-  { isNew, installs, hasExample }: { readonly isNew: boolean; readonly installs: boolean; readonly hasExample: boolean },
+  {
+    isNew,
+    installs,
+    last,
+  }: { readonly isNew: boolean; readonly installs: boolean; readonly last: keyof typeof lastSteps | undefined },
 ): string[] {
   const way = relative(process.cwd(), target);
-  return [
-    "next",
-    ...(way === "" ? [] : [`  cd ${/\s/.test(way) ? JSON.stringify(way) : way}`]),
-    ...(installs ? ["  npm install"] : []),
-    `  npx seedquake run        # ${hasExample ? "the correct protocol passes, and both mutants are found" : "runs your scenarios"}`,
-    ...(isNew ? ["  npm test"] : []),
+  const steps = [
+    ...(installs ? ["npm install"] : []),
+    ...(last === undefined ? [] : [lastSteps[last]]),
+    ...(isNew ? ["npm test"] : []),
   ];
+  const cd = way === "" ? [] : [`cd ${/\s/.test(way) ? JSON.stringify(way) : way}`];
+  return steps.length === 0 ? [] : ["next", ...[...cd, ...steps].map((step) => `  ${step}`)];
 }

@@ -41,11 +41,11 @@ export interface Project {
 }
 
 /**
- * `tarball`: the path of the seedquake package in the project. `engines`: for a project with a server, the packages that hosting it needs.
+ * `tarball`: the path of the seedquake package in the project. A project with a server gets no example protocol.
  * @throws SyntaxError when package.json is no JSON object
  */
-export function planProject(folder: Folder, name: string, tarball: string, engines?: Readonly<Record<string, string>>): Project {
-  return folder.has("package.json") ? planAdditions(folder, tarball, engines) : planNewProject(folder, name, tarball);
+export function planProject(folder: Folder, name: string, tarball: string, hasServer = false): Project {
+  return folder.has("package.json") ? planAdditions(folder, tarball, hasServer) : planNewProject(folder, name, tarball);
 }
 
 function textOf(from: string, name = ""): string {
@@ -83,8 +83,13 @@ interface Manifest {
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
+/** The text of a package.json with these entries, and with its byte order mark if it has one. */
+export function withAdditions(text: string, additions: Additions): string {
+  return text.replace(/^(\uFEFF?)([\s\S]*)/, (_, mark: string, json: string) => mark + withEntries(json, additions));
+}
+
 /** Neither tests nor tools: the project has its own. */
-function planAdditions(folder: Folder, tarball: string, engines: Readonly<Record<string, string>> | undefined): Project {
+function planAdditions(folder: Folder, tarball: string, hasServer: boolean): Project {
   const before = folder.read("package.json");
   const text = before.replace(/^\uFEFF/, "");
   const manifest = JSON.parse(text) as Manifest | null;
@@ -95,20 +100,17 @@ function planAdditions(folder: Folder, tarball: string, engines: Readonly<Record
   const notes: string[] = [];
 
   const isInstalled = { ...manifest.dependencies, ...manifest.devDependencies }[ourPackage.name] !== undefined;
-  const devDependencies = { ...engines, ...(isInstalled ? {} : { [ourPackage.name]: `file:${tarball}` }) };
   const additions: Additions = {
     ...(manifest.scripts?.["scenarios"] === undefined ? { scripts: { scenarios: "seedquake run" } } : {}),
-    ...(Object.keys(devDependencies).length === 0 ? {} : { devDependencies }),
+    ...(isInstalled ? {} : { devDependencies: { [ourPackage.name]: `file:${tarball}` } }),
   };
   for (const [where, entries] of Object.entries(additions))
     for (const key of Object.keys(entries)) added.push(`package.json: ${where}.${key}`);
-  if (Object.keys(additions).length > 0)
-    texts.set("package.json", `${before.slice(0, before.length - text.length)}${withEntries(text, additions)}`);
+  if (Object.keys(additions).length > 0) texts.set("package.json", withAdditions(before, additions));
 
   if (!folder.has("scenarios")) {
     // A server gets a scenario of its own instead.
-    for (const path of engines === undefined ? ["scenarios/mirror.yaml", "scenarios/mirror.ts"] : [])
-      texts.set(path, textOf(path));
+    for (const path of hasServer ? [] : ["scenarios/mirror.yaml", "scenarios/mirror.ts"]) texts.set(path, textOf(path));
     if (folder.has("tsconfig.json")) {
       texts.set("scenarios/tsconfig.json", scenariosTsconfig());
       notes.push("scenarios/ has its own tsconfig.json; if yours covers that folder too, add it to its `exclude`");

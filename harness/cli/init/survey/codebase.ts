@@ -15,14 +15,16 @@ export interface Manifest {
 /** Paths count from the project's folder, with forward slashes. */
 export interface Codebase {
   readonly manifest: Manifest;
-  /** All files but packages, builds, tests, and hidden ones other than `.env*`. The shallowest come first. */
+  /** All files but packages, builds, tests, and hidden ones other than those of variables. The shallowest come first. */
   readonly files: readonly string[];
   /** Those of them that are JavaScript or TypeScript. */
   readonly code: readonly string[];
   /** Folders that are packages of their own. Their files are left out. */
   readonly packages: readonly string[];
-  /** Whether scenarios/ holds the file of an app. */
-  readonly hasApp: boolean;
+  /** The files in scenarios/ that define an app. */
+  readonly apps: readonly string[];
+  /** Whether this is a folder of moderate size without a database, which may be copied to the simulated disk. */
+  isCopyable(folder: string): boolean;
   kindOf(path: string): "file" | "folder" | undefined;
   /** Empty if there is no such file, or if it is too large. Code comes without its comments. */
   text(path: string): string;
@@ -36,15 +38,17 @@ const skipped = [
   "**/*.{test,spec,e2e-spec,d,min}.{js,ts,mjs,cjs,mts,cts}",
 ];
 const [mostFiles, deepest, largestBytes] = [5_000, 8, 4_000_000];
+const maxCopied = { files: 300, bytes: 20_000_000 };
 const endings = ["ts", "js", "mts", "mjs", "cts", "cjs", "tsx"];
 export const isCode = (path: string): boolean => /\.(?:[cm]?[jt]s|tsx)$|^(?:\.\/)?bin\/www$/.test(path);
+export const isDatabaseFile = (path: string): boolean => /\.(?:db|sqlite3?)(?:-\w+)?$/.test(path);
 /** The files in which projects keep real values, as opposed to examples. */
 export const isSecret = (path: string): boolean =>
   /(?:^|\/)\.env(?:\.|$)|\.env$/.test(path) && !/example|sample|template|\.dist$|defaults/.test(posix.basename(path));
 
 export function readCodebase(root: string): Codebase {
   const depth = (path: string): number => path.split("/").length;
-  const all = globSync(["**", "**/.env*"], { cwd: root, ignore: skipped, deep: deepest, followSymbolicLinks: false });
+  const all = globSync(["**", "**/.env*", ".*env*"], { cwd: root, ignore: skipped, deep: deepest, followSymbolicLinks: false });
   const texts = new Map<string, string>();
   const stat = (path: string) => {
     try {
@@ -81,9 +85,15 @@ export function readCodebase(root: string): Codebase {
     // What a browser gets is not the server's code.
     code: files.filter((path) => isCode(path) && !/(?:^|\/)(?:public|static|assets|resources\/js)\//.test(path)),
     packages,
-    hasApp: globSync("scenarios/**/*.{ts,js,mts,mjs}", { cwd: root, ignore: ["**/node_modules/**"] }).some((file) =>
-      /["']seedquake\/app["']/.test(text(file)),
-    ),
+    apps: globSync("scenarios/**/*.{ts,js,mts,mjs}", { cwd: root, ignore: ["**/node_modules/**"] })
+      .filter((file) => /["']seedquake\/app["']/.test(text(file)))
+      .sort(),
+    isCopyable(folder) {
+      const isFolder = folder !== "." && stat(folder)?.isDirectory() === true;
+      const inside = isFolder ? globSync("**", { cwd: join(root, folder), ignore: ["**/node_modules/**"] }) : [];
+      const bytes = inside.slice(0, maxCopied.files).reduce((sum, file) => sum + (stat(join(folder, file))?.size ?? 0), 0);
+      return inside.length > 0 && inside.length <= maxCopied.files && bytes <= maxCopied.bytes && !inside.some(isDatabaseFile);
+    },
     kindOf(path) {
       const found = stat(path);
       return found === undefined ? undefined : found.isDirectory() ? "folder" : "file";

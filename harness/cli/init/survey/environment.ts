@@ -1,8 +1,8 @@
-/** The environment for a project's programs: that of its example file, with every address of a database led to the simulated one. */
+/** The environment for a project's programs: that of its example file, with every address of a database or mail server led to the simulated one. */
 
 import { parseEnv } from "node:util";
-import { type Codebase, matchesIn } from "./codebase.ts";
-import type { Stores } from "./stores.ts";
+import { type Codebase, isCode, matchesIn } from "./codebase.ts";
+import type { Store, Stores } from "./stores.ts";
 
 export interface Environment {
   /** The example file that was read. */
@@ -14,28 +14,15 @@ export interface Environment {
   readonly addressed: ReadonlySet<Store>;
 }
 
-type Store = "postgres" | "redis" | "sqlite";
-
-const examples = ["example", "sample", "template", "dist", "defaults"].flatMap((word) => [
-  `.env.${word}`,
-  `.env-${word}`,
-  `.env_${word}`,
-  `env.${word}`,
-  `${word}.env`,
-  `.${word}.env`,
-  `.env.local.${word}`,
-  `.env.development.${word}`,
-]);
-
 export const sqliteFile = "/data/app.db";
 /** 32 characters, which suits the usual demands on keys. */
-const madeUpSecret = "0123456789abcdef0123456789abcdef";
+export const madeUpSecret = "0123456789abcdef0123456789abcdef";
 const isSecretName = /SECRET|(?:^|_)(?:KEY|TOKEN|PASSWORD|SALT)$/;
-export const isPortName = /^(?:(?:APP|API|HTTP|SERVER|NODE|WEB)_)?PORT$/;
+const isPortName = /^(?:(?:APP|API|HTTP|SERVER|NODE|WEB)_)?PORT$/;
 
 export function readEnvironment(base: Codebase, stores: Stores): Environment {
-  const example = examples.find((name) => base.kindOf(name) === "file");
-  const given = (example === undefined ? {} : parseEnv(base.text(example))) as Readonly<Record<string, string>>;
+  const example = findExample(base);
+  const given = example === undefined ? {} : parseVariables(base.text(example));
   const values: Record<string, string> = {};
   const invented: string[] = [];
   const addressed = new Set<Store>();
@@ -54,35 +41,34 @@ export function readEnvironment(base: Codebase, stores: Stores): Environment {
     else if (isSecretName.test(name) && !new RegExp(`\\b${name}\\b["'\\]) ]*(?:\\?\\?|\\|\\|)|${name}\\b.*optional`).test(code)) {
       values[name] = madeUpSecret;
       invented.push(name);
-    } else if (isPortName.test(name) && !new RegExp(`\\b${name}\\b.{0,40}\\d\\d`).test(code)) values[name] = "3000";
+    } else if (isPortName.test(name)) values[name] = "3000";
   }
+  if (!Object.keys(values).some((name) => isPortName.test(name))) values["PORT"] = "3000";
   // In production, apps often demand TLS or a build.
   values["NODE_ENV"] = given["NODE_ENV"] || "development";
   return { example, values, invented, addressed };
 }
 
-/** Made-up values for the variables without one that a failed start names, in its message or on the line where it failed. */
-export function missingIn(base: Codebase, problem: string, values: Environment["values"]): Record<string, string> {
-  const lines = [...problem.matchAll(/\(([\w./-]+):(\d+)\)/g)].flatMap(([, name, line]) =>
-    base.code
-      .filter((file) => `/${file}`.endsWith(`/${name}`) || name!.endsWith(`/${file}`))
-      .map((file) => base.text(file).split("\n")[Number(line) - 1]),
+/** Of several example files, one for a database that is simulated. */
+function findExample(base: Codebase): string | undefined {
+  const all = base.files.filter(
+    (path) =>
+      /^[^/]*(?<![a-z])env(?![a-z])[^/]*$/.test(path) && /example|sample|template|dist|defaults/.test(path) && !isCode(path),
   );
-  const said = new Set([problem, ...lines].join(" ").match(/\w+/g));
-  const names = namesIn(base).filter((name) => said.has(name) && values[name] === undefined);
-  const kinds = [
-    [/UR[LI]$|ORIGINS?$|ENDPOINT$|DSN$/, "http://localhost:3000"],
-    [/PORT$|_MS$|TIMEOUT|TTL|LIMIT|MAX|SIZE|ROUNDS|COUNT/, "10"],
-    [/DIR$|PATH$|FOLDER$/, "/tmp"],
-    [/HOST$|DOMAIN$/, "localhost"],
-    [/MAIL(?:_FROM)?$/, "app@example.com"],
-    [/EXPIR/, "1h"],
-  ] as const;
-  return Object.fromEntries(names.map((name) => [name, kinds.find(([pattern]) => pattern.test(name))?.[1] ?? madeUpSecret]));
+  const rank = (path: string): number =>
+    Number(/test|prod|docker/.test(path)) + 2 * Number(/=\W*(?:mongodb|mysql)/.test(base.text(path)));
+  return all.toSorted((a, b) => rank(a) - rank(b) || a.length - b.length)[0];
+}
+
+/** Node 20 takes blank lines, indented comments and the spaces around "=" for parts of names. */
+function parseVariables(text: string): Readonly<Record<string, string>> {
+  const lines = text.split(/\r?\n/).map((line) => line.trim().replace(/^((?:export )?\w+)\s*=\s*/, "$1="));
+  const filled = lines.filter((line) => line !== "" && !line.startsWith("#")).map((line) => line.replace(/^(\w+)=$/, '$1=""'));
+  return parseEnv(filled.join("\n")) as Record<string, string>;
 }
 
 /** The variables that the code reads, directly or through a library that checks them. */
-function namesIn(base: Codebase): string[] {
+export function namesIn(base: Codebase): string[] {
   const files = [...base.code, ...base.files.filter((path) => path.endsWith(".prisma"))];
   const read = /(?:\benv(?:\.get\(|\.|\[|\()|\.get(?:OrThrow)?(?:<\w+>)?\()["'`]?([A-Z][A-Z\d_]{2,})\b/g;
   const declared = /\b([A-Z][A-Z\d_]{2,}):\s*(?:z\.|Joi\.|Env\.|Type\.|v\.|(?:str|port|url|host|num|bool)\()/g;
@@ -93,6 +79,8 @@ function namesIn(base: Codebase): string[] {
 }
 
 function storeOf(name: string, value: string, stores: Stores): Store | undefined {
+  if (/^smtps?:/.test(value) || /(?:MAIL|MAILER|SMTP)_(?:SMTP_)?(?:HOST|SERVER|PORT)$|^SMTP_URL$/.test(name))
+    return stores.smtp ? "smtp" : undefined;
   if (/^rediss?:/.test(value) || /REDIS|VALKEY/.test(name)) return stores.redis ? "redis" : undefined;
   if (/^(?:mysql|mongodb)/.test(value) && !stores.postgres && !stores.sqlite) return undefined;
   const isGeneral = /(?:^|_)(?:DB|DATABASE|TYPEORM|SQL)(?:_|$)|^DB[A-Z]+$|^CONNECTION_STRING$|^DIRECT_URL$/.test(name);
@@ -103,6 +91,7 @@ function storeOf(name: string, value: string, stores: Stores): Store | undefined
 /** Undefined for a setting that may stay as it is. */
 function valueFor(store: Store, name: string, value: string, base: Codebase): { value: string; isAddress?: true } | undefined {
   const isUrl = /(?:URL|URI|DSN|CONNECTION_STRING)$/.test(name) || /^\w+:\/\//.test(value);
+  if (store === "smtp") return { value: isUrl ? "smtp://mail:587" : name.endsWith("PORT") ? "587" : "mail" };
   if (store === "sqlite") {
     if (!isUrl && !/(?:PATH|FILE|FILE_?NAME|LOCATION|STORAGE)$/.test(name) && !/\.(?:db|sqlite3?)$/.test(value)) return undefined;
     const wantsUrl = value === "" && isUrl && base.uses("@libsql/client", "@prisma/client").length > 0;
@@ -117,7 +106,7 @@ function valueFor(store: Store, name: string, value: string, base: Codebase): { 
   if (/SSL_?MODE$/.test(name)) return { value: "disable" };
   if (/USER(?:NAME)?$/.test(name)) return { value: store === "redis" ? "default" : "postgres" };
   if (/PASS(?:WORD)?$/.test(name)) return { value: "secret" };
-  if (store === "postgres" && /(?:CLIENT|DIALECT|TYPE|DRIVER|CONNECTION)$/.test(name) && /^m(?:ysql|aria)/.test(value))
+  if (store === "postgres" && /(?:CLIENT|DIALECT|TYPE|DRIVER|CONNECTION)$/.test(name) && /^m(?:ysql|aria)|sqlite/.test(value))
     return { value: /CLIENT$/.test(name) ? "pg" : "postgres" };
   return store === "postgres" && value === "" && /(?:NAME|DATABASE|_DB)$/.test(name) ? { value: "app" } : undefined;
 }

@@ -1,8 +1,9 @@
 /** Finds out how a project's tables come to be, and writes the program for it where the project uses a tool's command line. */
 
 import { posix } from "node:path";
-import { type Codebase, fileAt, matchesIn } from "./codebase.ts";
+import { type Codebase, fileAt } from "./codebase.ts";
 import { programsOf } from "./programs.ts";
+import { findPrisma } from "./stores.ts";
 
 export interface Migrations {
   /** For the user: "prisma/migrations", "knex". */
@@ -21,25 +22,20 @@ export interface Migrations {
   readonly files?: readonly string[];
 }
 
-const migrates =
-  /\bmigrate\(|\.migrate\.latest\(|\brunMigrations\(|\bmigrateToLatest\(|\b(?:migrationsRun|synchronize)["']?:\s*true|\bsequelize\.sync\(|\bumzug\.up\(|create table if not exists/i;
 const importOf = (file: string): string => JSON.stringify(`../${file}`);
 
-/** `server`: the files that the server loads. `sqliteFile`: the database's path, if it is SQLite's. Undefined if nothing is found. */
-export function findMigrations(base: Codebase, server: readonly string[], sqliteFile?: string): Migrations | undefined {
-  const sql = findSql(base);
-  const readsSql = (file: string): boolean =>
-    sql !== undefined && new RegExp(`["'\`/]${posix.basename(sql).replace(/\W/g, "\\$&")}/?["'\`]`).test(base.text(file));
-  const starter = [...server.filter((file) => !/mysql/i.test(file)), "ormconfig.json"].find(
-    (file) => migrates.test(base.text(file)) || (readsSql(file) && /\bread(?:File|dir)/.test(base.text(file))),
-  );
+/** `sqliteFile`: the database's path, if it is SQLite's. Undefined if nothing is found. */
+export function findMigrations(base: Codebase, sqliteFile?: string): Migrations | undefined {
+  const prisma = sqliteFile === undefined ? findPrisma(base) : undefined;
+  const written = findSql(base);
+  // Stray files of SQL in a Prisma project do not describe its tables.
+  const sql = prisma === undefined || written?.endsWith("migrations") === true ? written : prisma.schema;
   const files = sql === undefined ? [] : [sql];
-  if (starter !== undefined) return { says: `the server makes them when it starts (${starter})`, files };
   const tool = byTool(base);
   if (tool !== undefined) return tool;
   if (sql !== undefined && sqliteFile === undefined) {
     const seeds = base.files.filter((path) => /seed[^/]*(?:\/[^/]*)?\.sql$/i.test(path) && !`${path}/`.startsWith(`${sql}/`));
-    const program = seeds.length > 0 ? undefined : base.code.find((path) => /(?:^|\/)seed\.\w+$/.test(path));
+    const program = seeds.length > 0 ? undefined : findSeedProgram(base);
     const more = program === undefined ? { sql: [sql, ...seeds] } : { program };
     const says = [sql, ...seeds, ...(program === undefined ? [] : [program])].join(", ");
     return { says: sql, sql: [sql], ...(says !== sql && { seeded: { says, ...more } }) };
@@ -52,6 +48,23 @@ export function findMigrations(base: Codebase, server: readonly string[], sqlite
   const [own] = scripts.flatMap(([, command]) => programsOf(base, String(command)));
   if (own !== undefined) return { says: own.file, program: own.file, args: own.args, files };
   return sql === undefined ? undefined : { says: sql, text: sqliteProgram(sql, sqliteFile!), files };
+}
+
+/** The project's program that loads first data. */
+function findSeedProgram(base: Codebase): string | undefined {
+  const scripts = Object.entries(base.manifest.scripts ?? {}).filter(
+    ([name]) => /seed/.test(name) && !/create|make|undo|test/.test(name),
+  );
+  const [named] = scripts.flatMap(([, command]) => programsOf(base, String(command)));
+  return named?.file ?? base.code.find((path) => /(?:^|\/)seed\.\w+$/.test(path));
+}
+
+/** Migrations by a program that `init` writes, which with --seed goes on to the project's seed program. */
+function withSeedProgram(base: Codebase, migrations: Migrations & { readonly text: string }): Migrations {
+  const program = findSeedProgram(base);
+  if (program === undefined) return migrations;
+  const text = `${migrations.text}if (process.argv.includes("--seed")) await import(${importOf(program)});\n`;
+  return { ...migrations, text, seeded: { says: `${migrations.says}, ${program}`, args: ["--seed"] } };
 }
 
 /** The folder of migrations in SQL, or else the file that creates the most tables. */
@@ -76,7 +89,8 @@ function byTool(base: Codebase): Migrations | undefined {
       ...(hasSeeds && { seeded: { says: "ace migration:fresh --seed", args: ["migration:fresh", "--seed", "--force"] } }),
     };
   const source = base.code.find((file) => /\bnew DataSource\(/.test(base.text(file)) && /\bexport/.test(base.text(file)));
-  if (has("typeorm") && source !== undefined) return { says: `TypeORM (${source})`, text: typeormProgram(source) };
+  if (has("typeorm") && source !== undefined)
+    return withSeedProgram(base, { says: `TypeORM (${source})`, text: typeormProgram(source) });
   if (steps.length === 0) return undefined;
   const folder = posix.dirname(steps[0]!);
   const knexfile = base.code.find((path) => /(?:^|\/)knexfile\.\w+$/.test(path));
@@ -87,23 +101,18 @@ function byTool(base: Codebase): Migrations | undefined {
       files: [folder],
       ...(hasSeeds && { seeded: { says: `knex (${folder}), with its seeds`, args: ["--seed"] } }),
     };
-  if (has("node-pg-migrate")) return { says: `node-pg-migrate (${folder})`, text: pgMigrateProgram(folder), files: [folder] };
+  if (has("node-pg-migrate"))
+    return withSeedProgram(base, { says: `node-pg-migrate (${folder})`, text: pgMigrateProgram(folder), files: [folder] });
   const models = base.code.find((file) => /\bnew Sequelize\(/.test(base.text(file)));
   if (has("sequelize-cli") && models !== undefined)
-    return { says: `Sequelize (${folder})`, text: sequelizeProgram(models, steps) };
+    return withSeedProgram(base, { says: `Sequelize (${folder})`, text: sequelizeProgram(models, steps) });
   return undefined;
 }
 
 /** What to do in a project whose tables have no migrations. */
 export function adviceOnTables(base: Codebase): string {
   if (base.uses("drizzle-kit").length > 0) return "run `npx drizzle-kit generate`, and list its folder";
-  if (base.uses("prisma").length > 0) return "run `npx prisma migrate dev`, and list prisma/migrations";
   return "list a dump of the schema, or a program that creates the tables,";
-}
-
-/** The path of an SQLite file that stands in the code. */
-export function sqliteFileIn(base: Codebase): string | undefined {
-  return matchesIn(base, base.code, /["'`](?:file:)?([\w./-]+\.(?:db|sqlite3?))["'`]/g)[0];
 }
 
 const head = "// Creates the tables. It runs once, and every run starts from the result.\n";
@@ -112,7 +121,8 @@ const knexProgram = (knexfile: string, folder: string): string => `${head}
 import knex from "knex";
 import * as knexfile from ${importOf(knexfile)};
 
-const all = knexfile.default ?? knexfile;
+const exported = knexfile.default ?? knexfile;
+const all = await (typeof exported === "function" ? exported() : exported);
 const settings = all[process.env.NODE_ENV] ?? all.development ?? all;
 const db = knex(settings);
 await db.migrate.latest({ directory: ${JSON.stringify(folder)} });

@@ -54,6 +54,13 @@ const usualFiles = ["src", ".", "server", "app", "api", "bin"].flatMap((folder) 
   ["main", "server", "index", "app", "www"].map((name) => `${folder}/${name}`),
 );
 
+/** The frameworks for HTTP servers among the project's dependencies. */
+export function serverFrameworks(base: Codebase): string[] {
+  const known =
+    /^(?:express|fastify|koa|hono|elysia|restify|polka|sails|egg|h3|next|nuxt|nitropack|graphql-yoga|apollo-server.*|serverless-http|parse-server|@(?:nestjs\/core|hapi\/hapi|adonisjs\/core|feathersjs\/feathers|apollo\/server|trpc\/server|loopback\/rest|strapi\/strapi|sveltejs\/kit|remix-run\/node|keystone-6\/core|medusajs\/medusa|vendure\/core))$/;
+  return Object.keys(base.manifest.dependencies ?? {}).filter((name) => known.test(name));
+}
+
 /** The files that may start the project's server, the likeliest first. Empty if the project has no server. */
 export function findEntries(base: Codebase): Program[] {
   const { scripts = {}, main } = base.manifest;
@@ -68,7 +75,9 @@ export function findEntries(base: Codebase): Program[] {
   const serves = ({ file }: Program): boolean => reachedFrom(base, [file]).some((one) => listens.test(base.text(one)));
   const sure = named.filter(serves);
   const guessed = usual.map((file) => ({ file, args: [] })).filter(serves);
-  const all = sure.length > 0 ? sure : guessed.slice(0, 1);
+  // A framework may listen without any call in the project's code. The trial shows whether it does.
+  const unsure = serverFrameworks(base).length > 0 ? named : [];
+  const all = [sure, guessed.slice(0, 1), unsure].find((list) => list.length > 0) ?? [];
   return all.filter(({ file }, i) => all.findIndex((other) => other.file === file) === i);
 }
 
@@ -89,19 +98,4 @@ export function findWorker(base: Codebase): Program | undefined {
 
 function procfile(base: Codebase): Map<string, string> {
   return new Map([...base.text("Procfile").matchAll(/^([\w-]+):\s*(.+)$/gm)].map(([, name, command]) => [name!, command!]));
-}
-
-/** The port that the code names, for a server that is given none. */
-export function portIn(base: Codebase, files: readonly string[]): number | undefined {
-  const patterns = [
-    /\blisten\(\s*(?:\{\s*port:\s*)?(\d{2,5})\b/,
-    /(?<![A-Z]_)\b(?:(?:APP|API|HTTP|SERVER)_)?PORT\b[^\d\n;]{0,40}(\d{2,5})\b/,
-    /\bport\b[^\d\n;]{0,20}(?!5432|6379|3306)(\d{4,5})\b/,
-  ];
-  for (const pattern of patterns)
-    for (const file of files) {
-      const found = pattern.exec(base.text(file))?.[1];
-      if (found !== undefined) return Number(found);
-    }
-  return undefined;
 }

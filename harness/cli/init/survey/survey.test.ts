@@ -6,8 +6,10 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { writeFiles } from "../../../worlds/app/testing/project.ts";
 import { readCodebase } from "./codebase.ts";
-import { missingIn } from "./environment.ts";
-import { type Survey, surveyProject } from "./survey.ts";
+import { readEnvironment } from "./environment.ts";
+import { findMigrations } from "./migrations.ts";
+import { possibleStores } from "./stores.ts";
+import { surveyProject } from "./survey.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "seedquake-survey-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,9 +21,10 @@ function codebase(manifest: object, files: Readonly<Record<string, string>>) {
   return readCodebase(project);
 }
 
-function survey(packages: readonly string[], files: Readonly<Record<string, string>>, scripts: object = {}): Survey {
+function survey(packages: readonly string[], files: Readonly<Record<string, string>>, scripts: object = {}) {
   const dependencies = Object.fromEntries(packages.map((name) => [name, "*"]));
-  return surveyProject(codebase({ dependencies, scripts }, { "server.js": listens, ...files }))!;
+  const base = codebase({ dependencies, scripts }, { "server.js": listens, ...files });
+  return { ...surveyProject(base)!, environment: readEnvironment(base, possibleStores(base)), migrations: findMigrations(base) };
 }
 
 describe("the entry", () => {
@@ -50,7 +53,7 @@ describe("the entry", () => {
     expect(surveyProject(codebase({ main: "index.js" }, files))).toBeUndefined();
   });
 
-  it("has a worker beside it if they share a database", () => {
+  it("has a worker beside it", () => {
     expect(survey(["bullmq"], { "work.js": "" }, { worker: "node work.js --all" }).worker).toEqual({
       file: "work.js",
       args: ["--all"],
@@ -62,7 +65,7 @@ describe("the environment", () => {
   it("is the example's, with the addresses of the simulated databases", () => {
     const example =
       'export DATABASE_URL="postgresql://u:p@prod.example.com/x?ssl=true"\r\nREDISHOST=\r\nPORT=8080 # web\r\nJWT_SECRET=\r\nMODE=a\r\n';
-    const { environment, port, hosts } = survey(["pg", "ioredis"], { ".env.example": example });
+    const { environment } = survey(["pg", "ioredis"], { ".env.example": example });
     expect(environment.values).toEqual({
       DATABASE_URL: "postgres://postgres:postgres@db:5432/app",
       JWT_SECRET: expect.stringMatching(/^\w{32}$/),
@@ -71,10 +74,9 @@ describe("the environment", () => {
       PORT: "8080",
       REDISHOST: "cache",
     });
-    expect([port, hosts]).toEqual([8080, { postgres: [], redis: [] }]);
   });
 
-  it("never comes from .env, which no role is given either", () => {
+  it("never comes from .env", () => {
     const server = `config({ path: ".env" }); load("settings"); use(process.env.API_TOKEN); ${listens}`;
     const found = survey([], {
       ".env": "API_TOKEN=real-secret",
@@ -83,23 +85,16 @@ describe("the environment", () => {
       "server.js": server,
     });
     expect(JSON.stringify(found)).not.toContain("real-secret");
-    expect(found.files).toEqual([]);
   });
 
-  it("leaves an address that stands in the code to `hosts`", () => {
-    expect(survey(["pg"], { "db.js": 'new Pool("postgres://me@pg-main:6543/x");' }).hosts.postgres).toEqual([
-      "pg-main:6543",
-      "localhost:5432",
-    ]);
+  it("is read from any spelling of an example file, with blank lines, indented comments and spaces", () => {
+    const { values } = survey([], { ".example-env": "A = 1\n \nB=2\n  # note\nEMPTY=\nC=3\n" }).environment;
+    expect(values).toEqual({ A: "1", B: "2", C: "3", NODE_ENV: "development", PORT: "3000" });
   });
 
-  it("gets a value for what a failed start names, or reads on the line where it failed", () => {
-    const base = codebase(
-      {},
-      { "src/a.js": "/* one\n two */\nserve(process.env.STATIC_DIR);\nuse(process.env.SITE_URL, process.env.DEBUG);" },
-    );
-    expect(missingIn(base, "api threw: root required (src/a.js:3)", {})).toEqual({ STATIC_DIR: "/tmp" });
-    expect(missingIn(base, "SITE_URL is missing", {})).toEqual({ SITE_URL: "http://localhost:3000" });
+  it("leads mail to the sink", () => {
+    const { values } = survey(["nodemailer"], { ".env.example": "MAIL_HOST=smtp.example.com\nMAIL_PORT=\n" }).environment;
+    expect(values).toMatchObject({ MAIL_HOST: "mail", MAIL_PORT: "587" });
   });
 });
 
@@ -119,12 +114,9 @@ describe("the tables", () => {
     });
   });
 
-  it("are left to a server that migrates when it starts", () => {
-    const { migrations, files } = survey(["postgres"], {
-      "drizzle/0.sql": table,
-      "server.js": `await migrate(db, {}); ${listens}`,
-    });
-    expect([migrations?.sql, files]).toEqual([undefined, ["drizzle"]]);
+  it("come from schema.prisma where Prisma has no migrations", () => {
+    const files = { "prisma/schema.prisma": 'datasource db {\n  provider = "postgresql"\n}', "docs/old.sql": table };
+    expect(survey(["@prisma/client"], files).migrations?.sql).toEqual(["prisma/schema.prisma"]);
   });
 
   it("come from the script that migrates, and not from the one that undoes it", () => {
@@ -133,46 +125,5 @@ describe("the tables", () => {
       program: "tool.ts",
       args: ["up"],
     });
-  });
-
-  it("are SQLite's if the configuration says so, although both drivers are installed", () => {
-    expect(survey(["pg", "sqlite3"], { "knexfile.js": 'module.exports = { client: "sqlite3" };' }).stores).toMatchObject({
-      postgres: false,
-      sqlite: true,
-    });
-  });
-});
-
-describe("the routes", () => {
-  const seen = (files: Readonly<Record<string, string>>): string[] =>
-    survey([], files).routes.map(({ method, path, fields, wrapper = "" }) =>
-      `${method} ${path} ${wrapper} ${fields}`.replace(/ +/g, " ").trim(),
-    );
-
-  it("of Express have the prefixes under which they are mounted, and the fields that their handlers read", () => {
-    expect(
-      seen({
-        "server.js": `const api = require("./api");\napp.use("/v1", api);\naxios.post("/other", {});\n${listens}`,
-        "api.js": 'import users from "./users.js";\nrouter.use("/users", auth, users);',
-        "users.js": 'import * as own from "./own.js";\nrouter.post("/", own.add);\nrouter.route("/:id").get(a).delete(b);',
-        "own.js": "export function add(req) {\n  const { name, age } = req.body;\n}",
-      }),
-    ).toEqual(["POST /v1/users name,age", "GET /v1/users/:id", "DELETE /v1/users/:id"]);
-  });
-
-  it("of Adonis have the prefixes of their groups, and a GET has the fields of its query", () => {
-    const routes = `router.group(() => { router.post("/login", [A, "store"]).use(guest()) }).as("auth").prefix("/auth")
-      router.get("/add-job", (req) => { const { id } = req.query; add(id, req.query.email) })`;
-    expect(seen({ "routes.ts": routes })).toEqual(["POST /auth/login", "GET /add-job id,email"]);
-  });
-
-  it("of NestJS have the fields of their classes", () => {
-    expect(
-      seen({
-        "server.js": `app.setGlobalPrefix("api");\n${listens}`,
-        "cats.ts": '@Controller("cats")\nclass A {\n  @Put(":id")\n  put(@Body("cat") cat: CatDto) {}\n}',
-        "dto.ts": "export class CatDto {\n  @IsString()\n  readonly name: string;\n  age?: number;\n}",
-      }),
-    ).toEqual(["PUT /api/cats/:id cat name"]);
   });
 });

@@ -1,0 +1,29 @@
+/** Makes sure that `init` leaves no temporary files, also after Ctrl-C. */
+
+import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { exit } from "../terminal.ts";
+
+/** Does `work` with a temporary folder of its own. That folder and the trial files in `scenarios` are removed however it ends. */
+export async function withCleanUp<T>(scenarios: string, work: () => Promise<T>): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-init-"));
+  const variable = process.platform === "win32" ? "TEMP" : "TMPDIR";
+  const before = process.env[variable];
+  const cleanUp = (): void => {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    const names = existsSync(join(scenarios, ".")) ? readdirSync(scenarios) : [];
+    for (const name of names) if (name.startsWith(".trial-")) rmSync(join(scenarios, name), { force: true });
+  };
+  const interrupt = (): never => process.exit(exit.interrupted);
+  process.env[variable] = folder;
+  process.on("SIGINT", interrupt).on("SIGTERM", interrupt).on("exit", cleanUp);
+  try {
+    return await work();
+  } finally {
+    process.off("SIGINT", interrupt).off("SIGTERM", interrupt).off("exit", cleanUp);
+    if (before === undefined) delete process.env[variable];
+    else process.env[variable] = before;
+    cleanUp();
+  }
+}

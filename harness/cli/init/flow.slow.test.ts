@@ -1,0 +1,84 @@
+/** The whole command on small servers: its repairs, a second `init`, Ctrl-C, and the search at its end. */
+
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { writeFiles } from "../../worlds/app/testing/project.ts";
+
+const root = join(import.meta.dirname, "../../..");
+const cli = join(root, "dist/harness/cli.js");
+const folder = mkdtempSync(join(tmpdir(), "init-flow-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+symlinkSync(join(root, "node_modules"), join(folder, "node_modules"), "junction");
+
+const responses = { 200: { description: "" } };
+const paths = { "/count": { get: { responses }, post: { responses } } };
+
+/** `before`: code that defines `read` and `add`. */
+function project(before: string): string {
+  const own = mkdtempSync(join(folder, "project-"));
+  writeFiles(own, {
+    "package.json": JSON.stringify({ name: "shop", devDependencies: { seedquake: "*" } }),
+    "openapi.json": JSON.stringify({ openapi: "3.0.0", info: { title: "", version: "" }, paths }),
+    "server.js": `${before}
+      require("node:http").createServer(async ({ method, url }, response) => {
+        if (url !== "/count") return response.writeHead(404).end();
+        response.end(JSON.stringify({ count: await (method === "POST" ? add() : read()) }));
+      }).listen(3000);`,
+  });
+  return own;
+}
+
+function init(cwd: string, ...args: string[]): string {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", ...args], { cwd, encoding: "utf8" });
+  expect(status, stderr).toBe(0);
+  return `${stdout} ${stderr}`.replace(/\s+/g, " ");
+}
+
+const withRedis = 'const redis = new (require("ioredis"))({ host: "keys" }).on("error", () => {});';
+
+it("finds a lock that lives in the memory of one process, with nothing written", () => {
+  const said = init(
+    project(`${withRedis} let last;
+      const read = async () => Number(await redis.get("n"));
+      const add = () => (last = Promise.resolve(last).then(async () => { const n = (await read()) + 1; await redis.set("n", n); return n; }));`),
+  );
+  expect(said).toContain("starting the server with a changed configuration");
+  expect(said).toContain("two nodes: tested, because requests that alternate between two behave as on one");
+  expect(said).toMatch(/as expected shop\.races .*✗ \w+ shop\.two-nodes/);
+});
+
+it("tests no second node where state is in memory, and leads an outside call to the stub", () => {
+  const own = project(`${withRedis} let n = 0; const read = () => n;
+    const add = async () => { await fetch("https://hooks.example/a"); await redis.incr("calls"); return ++n; };`);
+  expect(init(own, "--no-search")).toContain("two nodes: not tested, because requests that alternate between two get other");
+  expect(readFileSync(join(own, "scenarios/shop.yaml"), "utf8")).not.toContain("two-nodes");
+  expect(readFileSync(join(own, "scenarios/shop.app.ts"), "utf8")).toContain('httpStub({ hosts: ["hooks.example"] })');
+});
+
+it("continues after an edit of the app file, and keeps the edit", () => {
+  const own = project(
+    'if (process.env.mode !== "x") throw new Error("wrong mode"); let n = 0; const read = () => n, add = () => ++n;',
+  );
+  expect(init(own)).toMatch(/still needed api threw .*wrong mode .* npx seedquake init /);
+  const app = join(own, "scenarios/shop.app.ts");
+  const edited = readFileSync(app, "utf8").replace("const env = {", 'const env = { mode: "x",');
+  writeFileSync(app, edited);
+  expect(init(own, "--no-search")).toMatch(/answered with success: .*POST \/count/);
+  expect(readFileSync(app, "utf8")).toBe(edited);
+  expect(readFileSync(join(own, "scenarios/shop.yaml"), "utf8")).toContain("openapi: ");
+});
+
+it("leaves no temporary files after Ctrl-C", async () => {
+  const [own, temporary] = [project("for (;;);"), join(folder, "tmp")];
+  mkdirSync(temporary);
+  const child = spawn(process.execPath, [cli, "init"], { cwd: own, env: { ...process.env, TMPDIR: temporary } });
+  await once(child.stderr, "data");
+  await expect.poll(() => readdirSync(join(own, "scenarios")), { timeout: 60_000 }).toHaveLength(2);
+  child.kill("SIGINT");
+  expect((await once(child, "exit"))[0]).toBe(130);
+  expect([readdirSync(join(own, "scenarios")), readdirSync(temporary)]).toEqual([[], []]);
+});

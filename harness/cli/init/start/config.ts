@@ -1,0 +1,76 @@
+/** One way to start a project's server: what `init` tries, repairs, and in the end writes into the app file. */
+
+import type { Codebase } from "../survey/codebase.ts";
+import { type Environment, readEnvironment, sqliteFile } from "../survey/environment.ts";
+import { findMigrations, type Migrations } from "../survey/migrations.ts";
+import type { Program } from "../survey/programs.ts";
+import { possibleStores, type Stores } from "../survey/stores.ts";
+import type { Survey } from "../survey/survey.ts";
+
+/** The name of the role of each service. */
+export const roleNames = { postgres: "db", redis: "cache", smtp: "mail", httpStub: "outside" } as const;
+export type Service = keyof typeof roleNames;
+
+/** Plain data. Paths count from the project's folder. */
+export interface Config {
+  readonly entry: Program;
+  readonly worker: Program | undefined;
+  readonly stores: Stores;
+  /** Where the server was seen to open its SQLite database, on the simulated disk. */
+  readonly sqliteFile?: string;
+  /** Whether the project's migrations are applied before the start, and its seeds after them. */
+  readonly tables: "seeded" | "migrated" | "none";
+  /** For each variable that a repair has set, all values that were tried. The last one counts. */
+  readonly variables: Readonly<Record<string, readonly string[]>>;
+  readonly hosts: Readonly<Record<Service, readonly string[]>>;
+  readonly files: readonly string[];
+  readonly empty: readonly string[];
+  /** Packages with a native add-on, which are replaced by a module that throws when it is used. */
+  readonly addOns: readonly string[];
+  /** How long start-up SQL must have been idle before clients begin, in ms. */
+  readonly sqlIdleMs?: number | undefined;
+}
+
+/** Requests read these, and the first requests are sent only after the server has started. */
+const usualFolders = ["views", "public", "templates", "resources/views", "locales", "config"];
+
+export function firstConfig(base: Codebase, { entries, worker, launcher }: Survey): Config {
+  const possible = possibleStores(base);
+  // With drivers for both, the first trial shows which one the app's own configuration chooses.
+  const stores = possible.postgres && possible.sqlite ? { ...possible, postgres: false, sqlite: false } : possible;
+  const { addressed, values } = readEnvironment(base, stores);
+  const local = (store: "postgres" | "redis", port: number) =>
+    stores[store] && !addressed.has(store) ? [`localhost:${port}`] : [];
+  // In development, Adonis starts its own compiler, and Next.js does not use its build.
+  const needsProduction = launcher === "next" || (base.uses("@adonisjs/core").length > 0 && values["NODE_ENV"] !== "production");
+  return {
+    entry: entries[0]!,
+    worker,
+    stores,
+    tables: "seeded",
+    variables: needsProduction ? { NODE_ENV: ["production"] } : {},
+    hosts: { postgres: local("postgres", 5432), redis: local("redis", 6379), smtp: [], httpStub: [] },
+    files: launcher === "next" ? [".next"] : usualFolders.filter((folder) => base.isCopyable(folder)),
+    empty: [],
+    addOns: [],
+  };
+}
+
+export function environmentOf(base: Codebase, { stores, variables }: Config): Environment {
+  const read = readEnvironment(base, stores);
+  const set = Object.entries(variables).map(([name, values]) => [name, values.at(-1)!] as const);
+  const invented = [...new Set([...read.invented, ...Object.keys(variables)])].filter((name) => name !== "NODE_ENV");
+  return { ...read, values: { ...read.values, ...Object.fromEntries(set) }, invented };
+}
+
+/** The project's migrations for this database, whether or not `tables` applies them. */
+export function availableMigrations(base: Codebase, { stores, sqliteFile: seen = sqliteFile }: Config): Migrations | undefined {
+  return stores.postgres || stores.sqlite ? findMigrations(base, stores.postgres ? undefined : seen) : undefined;
+}
+
+export function migrationsOf(base: Codebase, config: Config): Migrations | undefined {
+  const found = config.tables === "none" ? undefined : availableMigrations(base, config);
+  return found && config.tables === "seeded" ? { ...found, ...found.seeded } : found;
+}
+
+export const isSame = (one: Config, other: Config): boolean => JSON.stringify(one) === JSON.stringify(other);

@@ -1,0 +1,59 @@
+/** Gets a server running by trial and repair: starts it, reads why it failed, changes the configuration, and tries again. */
+
+import type { Codebase } from "../survey/codebase.ts";
+import type { Survey } from "../survey/survey.ts";
+import { availableMigrations, type Config, isSame } from "./config.ts";
+import type { Evidence } from "./probe.ts";
+import { alternatives, isAboutTables, repair } from "./repairs.ts";
+
+export interface Start extends Evidence {
+  readonly config: Config;
+  /** Why the project's seeds are not loaded. */
+  readonly seedProblem?: string | undefined;
+}
+
+const maxTrials = 12;
+/** No change of the configuration helps against these. */
+const hopeless = /has no simulated|not installed|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine/;
+
+/** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
+export async function findStart(
+  base: Codebase,
+  { entries }: Survey,
+  first: Config,
+  probe: (config: Config, trial: number) => Promise<Evidence>,
+): Promise<Start> {
+  const [waiting, tried] = [[first], [] as Start[]];
+  /** Failures that pointed to no repair, each with another problem. */
+  const failures: Start[] = [];
+  let started: Start | undefined;
+  while (waiting.length > 0 && tried.length < maxTrials) {
+    const config = waiting.shift()!;
+    if (tried.some((one) => isSame(one.config, config))) continue;
+    const start = { config, ...(await probe(config, tried.length + 1)) };
+    const { outcome } = start;
+    tried.push(start);
+    if (typeof outcome !== "string") {
+      // Without its migrations a server may well start, and then fail in every request.
+      if (config.tables === "none" && !outcome.createsTables && availableMigrations(base, config) !== undefined) continue;
+      started = { ...start, config: { ...config, sqlIdleMs: outcome.sqlIdleMs } };
+    }
+    const repaired = repair(base, config, start);
+    if (!isSame(repaired, config)) waiting.unshift(repaired);
+    else if (typeof outcome !== "string") break;
+    else if (!failures.some((one) => one.outcome === outcome)) {
+      failures.push(start);
+      const others = alternatives(base, config, start, entries);
+      waiting.unshift(...others.filter(({ stores }) => !hopeless.test(outcome) || stores.postgres !== config.stores.postgres));
+    }
+  }
+  const seeds = failures.find(({ config, outcome }) => config.tables === "seeded" && isAboutTables(String(outcome)));
+  if (started !== undefined)
+    return { ...started, seedProblem: started.config.tables === "migrated" ? String(seeds?.outcome ?? "") : undefined };
+  return (
+    failures.find((one) => one !== seeds) ??
+    failures[0] ??
+    tried.findLast(({ outcome }) => typeof outcome === "string") ??
+    tried[0]!
+  );
+}

@@ -1,0 +1,108 @@
+/** Starts a server once inside the simulation, and collects what it did and what it lacked. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { type Observation, observeInto } from "../../../worlds/app/diagnostics/observations.ts";
+import { newStatementFilter } from "../../../worlds/app/startup/sql-activity.ts";
+import { extendedAppText } from "../app-text.ts";
+import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
+
+export interface Started {
+  readonly port: number;
+  /** The path at which it serves an OpenAPI document. */
+  readonly schema?: string | undefined;
+  readonly createsTables: boolean;
+  /** The value for `ready`, if the server still changes its database after it has begun to listen. */
+  readonly sqlIdleMs: number | undefined;
+}
+
+export interface Evidence {
+  /** What a server that has started did, or why it did not start. */
+  readonly outcome: Started | string;
+  /** Everything that the programs printed. */
+  readonly printed: string;
+  readonly observations: readonly Observation[];
+}
+
+/** Does `work`, and returns also what the programs of its runs asked for. Their warnings are among that, and are not printed. */
+export async function observing<T>(work: () => Promise<T>): Promise<[T, Observation[]]> {
+  const folder = mkdtempSync(join(tmpdir(), "seedquake-observations-"));
+  const file = join(folder, "observations.jsonl");
+  try {
+    writeFileSync(file, "");
+    observeInto(file);
+    const result = await work();
+    const lines = new Set(readFileSync(file, "utf8").split("\n").slice(0, -1));
+    return [result, [...lines].map((line) => JSON.parse(line) as Observation)];
+  } finally {
+    observeInto(undefined);
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** For this long the server gets no request, so that all its SQL belongs to its start. */
+const undisturbedMs = 3_000;
+
+/** Port 80 of server.test leads to whatever port the server listens on. */
+const probeFields = (schemaPaths: readonly string[]): string => `
+  roles: Object.fromEntries(Object.entries(app.roles).map(([name, role], i) => [name, i > 0 ? role : { ...role, hosts: [...(role.hosts ?? []), "server.test"] }])),
+  async setup() {
+    await new Promise((done) => setTimeout(done, ${undisturbedMs}));
+    const ask = (url) => fetch(url, { redirect: "manual", signal: AbortSignal.timeout(400) });
+    for (const schema of ${JSON.stringify(schemaPaths)}) {
+      const text = await ask("http://server.test" + schema).then((response) => (response.ok ? response.text() : ""), () => "");
+      if (/^(?!\\s*<)[^]*\\b(?:openapi|swagger)"?\\s*:\\s*["']?[23]/.test(text) && /\\bpaths"?\\s*:\\s*(?!\\s|\\{\\s*\\})/.test(text)) return { schema };
+    }
+    return {};
+  },
+  operate: (_op, { session }) => session,
+`;
+
+/** `folder`: where the app file with this text belongs. `name`: what messages call it. */
+export async function probeStart(folder: string, name: string, text: string, schemaPaths: readonly string[]): Promise<Evidence> {
+  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
+  const app = extendedAppText(text, probeFields(schemaPaths));
+  const [tried, observations] = await observing(() => withTrialFiles(folder, app, scenario, (file) => tryScenario(file)));
+  const named = (problem: string): string => problem.replace(/\.trial-[\d-]+/g, name);
+  if (!("run" in tried)) return { outcome: named(tried.problem), printed: "", observations };
+
+  const { trace, history, violation } = tried.run;
+  const logs = trace.flatMap((record) => (record.kind === "log" ? [record] : []));
+  const printed = [...logs.map(({ message }) => message), violation?.data?.["printed"] ?? ""].join("\n");
+  const server = trace[0]?.node;
+  const own = logs.filter(({ node }) => node === server);
+  const listens = own.find(({ message }) => /^listens on port \d+$/.test(message));
+  const answered = history.find(({ outcome }) => outcome === "ok");
+  if (answered === undefined || listens === undefined) {
+    const isSilent =
+      violation === undefined && listens === undefined && (answered !== undefined || /not ready/.test(problemOf(tried.run)));
+    const last = own.slice(-5).map(({ message }) => `  ${message.slice(0, 300)}`);
+    const silent = [`${server} never listens on a port`, ...(last.length === 0 ? [] : [`${server} printed last:`, ...last])];
+    return { outcome: isSilent ? silent.join("\n") : named(problemOf(tried.run)), printed, observations };
+  }
+  const started = {
+    port: Number(/\d+/.exec(listens.message)![0]),
+    schema: (answered.output as Pick<Started, "schema">).schema,
+    createsTables: trace.some((record) => record.kind === "statement" && /\bcreate\s+table\b/i.test(record.text)),
+    sqlIdleMs: idleTimeNeeded(trace, listens.atUs),
+  };
+  return { outcome: started, printed, observations };
+}
+
+/** Somewhat more than the longest pause before a start-up write. Undefined if there is no such write, or if the SQL never stops. */
+export function idleTimeNeeded(trace: readonly TraceRecord[], listensUs: number): number | undefined {
+  const isNew = newStatementFilter();
+  const late = trace
+    .flatMap((record) => (record.kind === "statement" && record.language === "sql" && isNew(record) ? [record] : []))
+    .map((record) => ({ ...record, afterMs: (record.atUs - listensUs) / 1_000 }))
+    .filter(({ afterMs }) => afterMs > 0 && afterMs < undisturbedMs);
+  const isSchemaChange = ({ verb }: (typeof late)[number]): boolean => /^(?:CREATE|ALTER|DROP|DO)$/.test(verb);
+  const lastWrite = late.findLastIndex((one) => isSchemaChange(one) || (one.verb !== "SELECT" && (one.rowCount ?? 0) > 0));
+  if (lastWrite < 0) return undefined;
+  const pauses = late.map(({ afterMs }, i) => afterMs - (late[i - 1]?.afterMs ?? 0));
+  const idleMs = Math.ceil((1.25 * Math.max(...pauses.slice(0, lastWrite + 1)) + 100) / 100) * 100;
+  const endsIdle = [...pauses.slice(lastWrite + 1), undisturbedMs - late.at(-1)!.afterMs].some((ms) => ms >= idleMs);
+  return endsIdle || isSchemaChange(late[lastWrite]!) ? idleMs : undefined;
+}

@@ -1,0 +1,178 @@
+/** Which repair follows from which evidence, and when the trials end. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { TraceRecord } from "../../../sim/model/trace.ts";
+import type { Observation } from "../../../worlds/app/diagnostics/observations.ts";
+import { writeFiles } from "../../../worlds/app/testing/project.ts";
+import { readCodebase } from "../survey/codebase.ts";
+import { surveyProject } from "../survey/survey.ts";
+import { type Config, environmentOf, firstConfig } from "./config.ts";
+import { findStart } from "./find-start.ts";
+import { type Evidence, idleTimeNeeded } from "./probe.ts";
+import { repair } from "./repairs.ts";
+import { deploymentOfSeveral } from "./two-nodes.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "seedquake-repairs-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const started = { port: 3000, createsTables: false, sqlIdleMs: undefined };
+
+function project(packages: readonly string[], files: Readonly<Record<string, string>> = {}) {
+  const root = mkdtempSync(join(folder, "project-"));
+  const dependencies = Object.fromEntries(packages.map((name) => [name, "*"]));
+  writeFiles(root, { "package.json": JSON.stringify({ dependencies }), "server.js": "app.listen(3000);", ...files });
+  const base = readCodebase(root);
+  const survey = surveyProject(base)!;
+  const first = firstConfig(base, survey);
+  return {
+    base,
+    repaired: (outcome: Evidence["outcome"], ...observations: Observation[]) =>
+      repair(base, first, { outcome, printed: "", observations }),
+    async trials(outcomeOf: (config: Config) => Evidence["outcome"]) {
+      let count = 0;
+      const start = await findStart(base, survey, first, async (config) => {
+        count++;
+        return { outcome: outcomeOf(config), printed: "", observations: [] };
+      });
+      return { ...start, count };
+    },
+  };
+}
+
+const connection = (host: string, port: number | undefined, driver?: string, peer?: string): Observation => ({
+  kind: "connection",
+  node: "api",
+  host,
+  port,
+  peer,
+  packages: driver === undefined ? [] : [driver],
+});
+
+describe("the database", () => {
+  it.each([
+    ["sqlite3", { postgres: false, sqlite: true }],
+    ["pg", { postgres: true, sqlite: false }],
+  ])("is that of the driver %s if the app loads it", (name, stores) => {
+    expect(project(["pg", "sqlite3"]).repaired(started, { kind: "package", name }).stores).toMatchObject(stores);
+  });
+
+  it("is PostgreSQL for an app that would choose MySQL and has both drivers", async () => {
+    const { config } = await project(["pg", "sqlite3"]).trials(({ stores }) =>
+      stores.postgres ? started : "has no simulated MySQL",
+    );
+    expect(config.stores.postgres).toBe(true);
+  });
+});
+
+it("leads each host to the service of its driver or port, and leaves the others alone", () => {
+  const { hosts, stores } = project([]).repaired(
+    started,
+    connection("keys", 7000, "ioredis"),
+    connection("localhost", 5432, undefined, "api"),
+    connection("smtp.example.com", undefined, "nodemailer"),
+    connection("api.example.com", 443, undefined, "outside"),
+    connection("search", 9200),
+    connection("localhost", 3000, undefined, "api"),
+    connection("rabbit", 5672, "amqplib"),
+  );
+  expect(hosts).toEqual({
+    redis: ["keys:7000"],
+    postgres: ["localhost:5432"],
+    smtp: ["smtp.example.com"],
+    httpStub: ["api.example.com", "search:9200"],
+  });
+  expect(stores).toEqual({ postgres: true, sqlite: false, redis: true, smtp: true });
+});
+
+describe("a missing file", () => {
+  const missing = (path: string): Observation => ({ kind: "missing-file", path: `/app/${path}` });
+  const opened = (path: string): Observation[] => [missing(path), { kind: "sqlite-file", path: `/app/${path}` }];
+
+  it("comes with its folder, but a .env file is only created empty", () => {
+    const { repaired } = project([], { "seeds/a.json": "", "seeds/b.json": "", ".env": "KEY=real" });
+    expect(repaired("ENOENT: .env", missing("seeds/a.json"), missing(".env"), missing("no.txt"))).toMatchObject({
+      files: ["seeds"],
+      empty: [".env"],
+    });
+  });
+
+  it("is copied if it is a database whose tables nothing else makes", () => {
+    const { repaired } = project(["sqlite3"], { "data/shop.db": "" });
+    expect(repaired(started, ...opened("data/shop.db")).files).toEqual(["data/shop.db"]);
+    expect(repaired({ ...started, createsTables: true }, ...opened("data/shop.db"))).toMatchObject({
+      files: [],
+      empty: ["data/"],
+    });
+  });
+});
+
+describe("a variable", () => {
+  const { base, repaired } = project([], {
+    ".env.example": "SIGNING_KEY=short\nNAME=shop",
+    "src/a.js": "/* one\n two */\nserve(process.env.STATIC_DIR);\nuse(process.env.SITE_URL, process.env.STORAGE_KIND);",
+  });
+  it.each([
+    ["api threw: root required (src/a.js:3)", { STATIC_DIR: ["/tmp"] }],
+    ["SITE_URL is missing", { SITE_URL: ["http://localhost:3000"] }],
+    ['"STORAGE_KIND" must be one of [disk, s3]', { STORAGE_KIND: ["disk"] }],
+    ["SIGNING_KEY must have at least 8 characters", { SIGNING_KEY: ["01234567"] }],
+    ["NAME is shop. To hide this, set QUIET_MODE", {}],
+  ])("after: %s", (problem, variables) => {
+    const config = repaired(problem, { kind: "unset-variable", name: "QUIET_MODE", isOwn: false });
+    expect(config.variables).toEqual(variables);
+    expect(environmentOf(base, config).values["NAME"]).toBe("shop");
+  });
+});
+
+describe("the trials", () => {
+  const files = { "migrations/1.sql": "create table a ();", "seed.sql": "insert" };
+
+  it("go on without seeds that fail, and say so", async () => {
+    const problem = "seed.sql:1: PostgreSQL refuses this statement";
+    const start = await project(["pg"], files).trials(({ tables }) => (tables === "seeded" ? problem : started));
+    expect([start.config.tables, start.seedProblem]).toEqual(["migrated", problem]);
+  });
+
+  it("do not count a start without tables as a success", async () => {
+    const problem = "migrations/1.sql:1: PostgreSQL refuses this statement";
+    expect((await project(["pg"], files).trials(({ tables }) => (tables === "none" ? started : problem))).outcome).toBe(problem);
+  });
+
+  it("end at once where no configuration helps", async () => {
+    expect((await project([]).trials(() => "seedquake has no simulated MongoDB")).count).toBe(1);
+  });
+
+  it("end although every one asks for another variable", async () => {
+    const names = Array.from({ length: 40 }, (_, i) => `VALUE_${i}`);
+    const { trials } = project([], { "a.js": names.map((name) => `process.env.${name};`).join("") });
+    expect((await trials(({ variables }) => `${names[Object.keys(variables).length]} is missing`)).count).toBe(12);
+  });
+});
+
+it.each([
+  [[[700, "CREATE a"]], 1_000],
+  [[[-5, "CREATE a"]], undefined],
+  [[[10, "SELECT a"]], undefined],
+  [Array.from({ length: 29 }, (_, i) => [100 * i + 100, `UPDATE ${i}`] as const), undefined],
+] as const)("waits for start-up SQL only if it writes and ends (%#)", (statements, expected) => {
+  const trace = statements.map(([ms, text]) => ({
+    kind: "statement",
+    language: "sql",
+    atUs: ms * 1_000,
+    text,
+    verb: text.split(" ")[0],
+    rowCount: 1,
+  }));
+  expect(idleTimeNeeded(trace as unknown as TraceRecord[], 0)).toBe(expected);
+});
+
+it.each([
+  ["compose.yml", "deploy: { replicas: 2 }", true],
+  ["ecosystem.config.js", 'instances: "max"', true],
+  ["k8s/api.yaml", "replicas: 1\n# replicas: 3", false],
+])("sees whether %s runs several instances", (file, text, runsSeveral) => {
+  expect(deploymentOfSeveral(project([], { [file]: text }).base)).toBe(runsSeveral ? file : undefined);
+});

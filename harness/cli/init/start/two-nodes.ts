@@ -1,0 +1,56 @@
+/** Decides whether a server is also tested on two nodes. That finds locks which live in the memory of one process. */
+
+import { withExecutor } from "../../../campaign/executors/open.ts";
+import { readCases } from "../../../campaign/project/load.ts";
+import type { TracedRun } from "../../../run/run.ts";
+import type { Plan, Scenario } from "../../../scenario/scenario.ts";
+import { registry } from "../../command.ts";
+import { loadNamed } from "../../open-scenario.ts";
+import type { Codebase } from "../survey/codebase.ts";
+
+const isDeployment = /(?:\.ya?ml|\.toml|(?:^|\/)(?:app|pm2|ecosystem|process)[\w.]*\.(?:json|[cm]?js))$/;
+const runsSeveral =
+  /\b(?:replicas|replicaCount|minReplicas|scale|instances|numInstances|instance_count|min_machines_running)["']?\s*[:=]\s*["']?(?:[2-9]|[1-9]\d|max|-1)\b/;
+
+/** The Compose, Kubernetes, PM2 or hosting file that runs several instances, if there is one. */
+export function deploymentOfSeveral(base: Codebase): string | undefined {
+  return base.files.find((path) => isDeployment.test(path) && runsSeveral.test(base.text(path).replace(/^\s*#.*/gm, "")));
+}
+
+const seeds = [1, 2, 3];
+
+/**
+ * `file`: a scenario with the cases `races` and `two-nodes`. Sends the requests of a few runs one at a time, to one node and alternately to
+ * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded.
+ */
+export async function compareNodes(file: string): Promise<"same" | "differs" | "fails" | "unknown"> {
+  const { catalogue, scenario: one } = await loadNamed(file, "races");
+  const two = readCases(file, catalogue).find((scenario) => scenario.case === "two-nodes")!;
+  return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
+    let hasSucceeded = false;
+    for (const seed of seeds) {
+      const plan = alternating(await executor.submit({ kind: "plan", scenario: one, seed }));
+      const run = (scenario: Scenario) =>
+        executor.submit({ kind: "trace", scenario: { ...scenario, check: [], explicit: { seed, plan } }, seed });
+      const [onOne, onTwo] = [await run(one), await run(two)];
+      if (onTwo.history.length === 0 && onOne.history.length > 0) return "fails";
+      if (responsesOf(onOne) !== responsesOf(onTwo)) return "differs";
+      hasSucceeded ||= onOne.history.some(({ input, output }) => !input.f.startsWith("GET ") && Object(output).status < 300);
+    }
+    return hasSucceeded ? "same" : "unknown";
+  });
+}
+
+function alternating(plan: Plan): Plan {
+  const operations = plan.operations.map((one, i) => {
+    const { group: _, ...call } = one.op as { readonly f: string; readonly group?: unknown };
+    return { ...one, op: { ...call, server: i % 2 } };
+  });
+  return { ...plan, operations, faults: [] };
+}
+
+/** Without strings and times, because each node draws its own ids and tokens. */
+function responsesOf({ history }: TracedRun): string {
+  const responses = history.map(({ input, output }) => [input.f.length, Object(output).status, Object(output).body]);
+  return JSON.stringify(responses, (_key, value: unknown) => (typeof value === "string" || Number(value) > 1e9 ? "" : value));
+}

@@ -1,0 +1,107 @@
+/** Makes up values for the environment variables that a failed start complains about. */
+
+import type { Codebase } from "../survey/codebase.ts";
+import { madeUpSecret, namesIn, readEnvironment } from "../survey/environment.ts";
+import { possibleStores } from "../survey/stores.ts";
+import { type Config, environmentOf } from "./config.ts";
+import type { Evidence } from "./probe.ts";
+
+const [url, email] = ["http://localhost:3000", "app@example.com"];
+
+const byName = [
+  [/SECRET|(?:^|_)(?:KEY|TOKEN|PASSWORD|SALT)$/, madeUpSecret],
+  [/(?:CALLBACK|REDIRECT|CLIENT|FRONTEND|APP|SITE|BASE|PUBLIC|AUTH)_UR[LI]$|ORIGINS?$/, url],
+  [/UR[LI]$|ENDPOINT$/, "https://service.example.com"],
+  [/DSN$/, "https://key@service.example.com/1"],
+  [/PORT$/, "3000"],
+  [/_MS$|TIMEOUT|TTL|LIMIT|MAX|SIZE|SECONDS/, "3600"],
+  [/ROUNDS|COUNT|DAYS|HOURS|MINUTES/, "10"],
+  [/DIR$|PATH$|FOLDER$/, "/tmp"],
+  [/HOST$|DOMAIN$/, "localhost"],
+  [/MAIL(?:_FROM|_ADDRESS)?$|_FROM$/, email],
+  [/EXPIR/, "1h"],
+  [/REGION$/, "us-east-1"],
+  [/LOG_LEVEL$/, "info"],
+  [/^(?:ENABLE|DISABLE|USE|IS)_|_(?:ENABLED|SECURE|SSL)$/, "false"],
+] as const;
+
+/** The values that a validator's message asks for. */
+function askedFor(message: string): string[] {
+  const option = /(?:one of(?: the following values)?|expected(?= ['"]\w+['"] ?\|))\W+([\w-]+)/i.exec(message)?.[1];
+  const length = Number(/(\d+) (?:char|hex)|(?:least|>=|equal to) ?(\d+)/i.exec(message)?.slice(1).find(Boolean));
+  const prefix = /start with\W+([\w-]+)/i.exec(message)?.[1];
+  return [
+    option,
+    prefix && prefix + madeUpSecret,
+    length > 0 && length <= 512 && madeUpSecret.repeat(16).slice(0, length),
+    /\b(?:ur[li]|isUrl)\b/i.test(message) && url,
+    /\b(?:e-?mail|isEmail)\b/i.test(message) && email,
+    /\b(?:number|integer|nan|isInt|isNumber)\b/i.test(message) && "10",
+    /\b(?:bool(?:ean)?|isBoolean)\b/i.test(message) && "false",
+  ].filter((one) => typeof one === "string");
+}
+
+const usualValue = (name: string): string => byName.find(([pattern]) => pattern.test(name))?.[1] ?? madeUpSecret;
+
+/** The variables that were read and are not set, except for those that wait for the choice of a database. */
+function unsetNames(base: Codebase, config: Config, { observations }: Evidence): { own: string[]; all: string[] } {
+  const { values } = environmentOf(base, config);
+  const { values: withDatabase } = readEnvironment(base, possibleStores(base));
+  const read = observations.flatMap((one) => (one.kind === "unset-variable" ? [one] : []));
+  const isUnset = (name: string): boolean => !(name in values || name in withDatabase);
+  const own = [...read.filter(({ isOwn }) => isOwn).map(({ name }) => name), ...namesIn(base)].filter(isUnset);
+  return { own, all: [...own, ...read.map(({ name }) => name).filter((name) => name.includes("_") && isUnset(name))] };
+}
+
+/** Sets the variables that the failure names, or that are read on the line where it happened. A rejected value is replaced by another. */
+export function repairVariables(base: Codebase, config: Config, evidence: Evidence): Config {
+  const { outcome, printed } = evidence;
+  if (typeof outcome !== "string") return config;
+  const lines = [...outcome.matchAll(/\(([\w./-]+):(\d+)\)/g)].flatMap(([, name, line]) =>
+    base.code
+      .filter((file) => `/${file}`.endsWith(`/${name}`) || name!.endsWith(`/${file}`))
+      .map((file) => base.text(file).split("\n")[Number(line) - 1]),
+  );
+  const { values } = environmentOf(base, config);
+  const { own, all } = unsetNames(base, config, evidence);
+  const unset = new Set(all);
+  // Each part begins with a name, and goes on until the next.
+  const parts = [outcome, printed.slice(-20_000)].flatMap((text) => text.split(/\b(?=[A-Z][A-Z\d_]{2,}\b)/));
+  const lineWith = (name: string): string => `${outcome}\n${printed}`.split("\n").find((line) => line.includes(name)) ?? "";
+  const variables = { ...config.variables };
+  for (const name of new Set([...parts, ...lines].join(" ").match(/\b[A-Z][A-Z\d_]{2,}\b/g))) {
+    if (name === "NODE_ENV" || !(unset.has(name) || name in values)) continue;
+    const message = parts
+      .filter((part) => /^\w+/.exec(part)?.[0] === name)
+      .map((part) => part.slice(name.length, 200))
+      .join(" ");
+    const isRejected = /invalid|must|should|expected|failed|short/i.test(message);
+    // Packages also mention variables that they can do without.
+    if (
+      unset.has(name) &&
+      !own.includes(name) &&
+      !isRejected &&
+      !/missing|required|not (?:set|defined|found)/i.test(message + lineWith(name))
+    )
+      continue;
+    const asked = isRejected ? askedFor(message) : [];
+    const tried = variables[name] ?? [];
+    const usual = usualValue(name);
+    const fresh = asked.includes(url) && usual.startsWith("http") ? [usual] : [...asked, usual];
+    const value = (unset.has(name) ? fresh : asked).find((one) => one !== values[name] && !tried.includes(one));
+    if (value !== undefined) variables[name] = [...tried, value];
+  }
+  return { ...config, variables };
+}
+
+/** For a failure that names no variable: SDKs refuse a missing key or client id in their own words. */
+export function withAllCredentials(base: Codebase, config: Config, evidence: Evidence): Config {
+  const isCredential = /(?:SECRET|_ID|_SID|KEY|TOKEN|_URL|_URI|REGION|BUCKET(?:_NAME)?)$/;
+  const names = unsetNames(base, config, evidence).own.filter(
+    (name) => isCredential.test(name) && !/PROXY|TEST|SHADOW/.test(name),
+  );
+  return {
+    ...config,
+    variables: { ...config.variables, ...Object.fromEntries(names.map((name) => [name, [usualValue(name)]])) },
+  };
+}

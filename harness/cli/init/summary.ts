@@ -1,0 +1,93 @@
+/** The lines in which `init` says what it found, what works, and what is still needed. */
+
+import { visible } from "../../report/words/text.ts";
+import { wrapped } from "../../report/words/wrap.ts";
+import type { TracedRun } from "../../run/run.ts";
+import type { Server } from "./app-text.ts";
+import { filesOf } from "./server.ts";
+import { availableMigrations, environmentOf, migrationsOf } from "./start/config.ts";
+import type { Start } from "./start/find-start.ts";
+import { newerThanBuild } from "./start/prerequisites.ts";
+import { observed } from "./start/repairs.ts";
+import { adviceOnTables } from "./survey/migrations.ts";
+import { problemOf } from "./trial.ts";
+
+const width = 120;
+
+export function section(title: string, items: readonly (string | false | undefined)[]): string[] {
+  const linesOf = (item: string): string[] =>
+    item.split("\n").flatMap((line, i) => wrapped(visible(line), i === 0 ? "  " : "    ", "    ", width));
+  const lines = [...new Set(items)].flatMap((item) => (typeof item === "string" ? linesOf(item) : []));
+  return lines.length === 0 ? [] : ["", title, ...lines];
+}
+
+/** What the configuration says, in words. */
+export function findings({ base, survey }: Server, { config, outcome }: Start): (string | false)[] {
+  const { entry, worker, stores, hosts, addOns } = config;
+  const started = typeof outcome === "string" ? undefined : outcome;
+  const { example, invented } = environmentOf(base, config);
+  const tables =
+    migrationsOf(base, config)?.says ?? (started?.createsTables === true ? "the server creates them when it starts" : undefined);
+  const line = (label: string, ...items: (string | false | undefined)[]): string | false =>
+    items.some(Boolean) && `${label}: ${items.filter(Boolean).join(", ")}`;
+  return [
+    line("server", survey.launcher === "next" ? "the Next.js build in .next" : entry.file, started && `on port ${started.port}`),
+    line("worker", (stores.postgres || stores.redis) && worker?.file),
+    line("databases", stores.postgres && "PostgreSQL", stores.sqlite && "SQLite", stores.redis && "Redis"),
+    line("tables", tables),
+    line("environment", example),
+    line("made-up values", ...invented),
+    line("mail", stores.smtp && "goes to the role mail, which delivers nothing"),
+    line("outside services, answered by a stub", ...hosts.httpStub),
+    line("native packages, replaced by a module that throws", ...addOns),
+  ];
+}
+
+/** What one run without faults shows. */
+export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly needed: string[] } {
+  const answered = (least: number, most: number): string[] => {
+    const own = run.history.filter(({ output }) => Object(output).status >= least && Object(output).status <= most);
+    return [...new Set(own.map(({ input }) => input.f))].sort();
+  };
+  const good = answered(200, 299);
+  const redirected = answered(300, 399).filter((f) => !good.includes(f));
+  const isFinding = run.violation?.family === "checker" && good.length > 0;
+  return {
+    works: [
+      ...(good.length === 0 ? [] : [`in one trial run these were answered with success: ${good.join(", ")}`]),
+      ...(isFinding ? [`that run has found something already: ${run.violation!.sentence}`] : []),
+    ],
+    needed: [
+      ...(isFinding || (run.verdict === "valid" && good.length + redirected.length > 0) ? [] : [problemOf(run)]),
+      ...(redirected.length === 0
+        ? []
+        : [
+            `see whether these took effect, as they got a redirect, which may also lead back to a form: ${redirected.join(", ")}`,
+          ]),
+    ],
+  };
+}
+
+/** `start.observations`: those of the last runs, so only what no repair has removed. */
+export function advice({ project, name, base, survey }: Server, start: Start): (string | false | undefined)[] {
+  const { config, outcome, seedProblem } = start;
+  const [app] = filesOf(name);
+  const where = config.stores.postgres ? "under `sql` or `setup` of postgres()" : "as the `setup` of the role api";
+  const noTable = observed(start, "sql-error").find(({ text }) => /no such table|relation \S+ does not exist/.test(text));
+  const lacksTables =
+    noTable !== undefined && availableMigrations(base, config) === undefined && Object(outcome).createsTables !== true;
+  const lacksAssets = base.uses("@adonisjs/vite").length > 0 && base.kindOf("public/assets/.vite/manifest.json") === undefined;
+  const newer = survey.launcher === "next" ? newerThanBuild(project, base) : undefined;
+  return [
+    /did not initialize yet|\.prisma\/client|generated\/(?:prisma|client)/.test(String(outcome)) && "run `npx prisma generate`",
+    newer && `${newer} is newer than the build, which is what is tested; run \`npx next build\``,
+    seedProblem && `the seeds are not loaded, because they failed: ${seedProblem}`,
+    lacksTables &&
+      `no migrations were found, and a statement failed with "${noTable.text}": ${adviceOnTables(base)} ${where} in ${app}`,
+    lacksAssets && `pages need the manifest of Vite: run \`npx vite build\`, and list ../public/assets under \`files\` in ${app}`,
+    ...observed(start, "warning")
+      .map(({ text }) => text)
+      .filter((text) => !String(outcome).includes(text))
+      .slice(0, 5),
+  ];
+}
