@@ -13,8 +13,11 @@ export interface Start extends Evidence {
 }
 
 const maxTrials = 12;
+/** Alternatives are tried after so many different failures. Later ones mostly stem from an earlier alternative. */
+const maxBranches = 3;
 /** No change of the configuration helps against these. */
-const hopeless = /has no simulated|not installed|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine/;
+const hopeless =
+  /has no simulated|needs a native add-on|not installed|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine/;
 
 /** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
 export async function findStart(
@@ -43,6 +46,7 @@ export async function findStart(
     else if (typeof outcome !== "string") break;
     else if (!failures.some((one) => one.outcome === outcome)) {
       failures.push(start);
+      if (failures.length > maxBranches) continue;
       const others = alternatives(base, config, start, entries);
       waiting.unshift(...others.filter(({ stores }) => !hopeless.test(outcome) || stores.postgres !== config.stores.postgres));
     }
@@ -50,8 +54,9 @@ export async function findStart(
   const seeds = failures.find(({ config, outcome }) => config.tables === "seeded" && isAboutTables(String(outcome)));
   if (started !== undefined)
     return { ...started, seedProblem: started.config.tables === "migrated" ? String(seeds?.outcome ?? "") : undefined };
+  const areSeedsToBlame = !tried.some(({ config, outcome }) => config.tables === "migrated" && outcome === seeds?.outcome);
   return (
-    failures.find((one) => one !== seeds) ??
+    failures.find((one) => one !== seeds || !areSeedsToBlame) ??
     failures[0] ??
     tried.findLast(({ outcome }) => typeof outcome === "string") ??
     tried[0]!

@@ -3,6 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import { type Observation, observeInto } from "../../../worlds/app/diagnostics/observations.ts";
 import { newStatementFilter } from "../../../worlds/app/startup/sql-activity.ts";
@@ -65,12 +66,14 @@ export async function probeStart(folder: string, name: string, text: string, sch
   const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
   const app = extendedAppText(text, probeFields(schemaPaths));
   const [tried, observations] = await observing(() => withTrialFiles(folder, app, scenario, (file) => tryScenario(file)));
-  const named = (problem: string): string => problem.replace(/\.trial-[\d-]+/g, name);
+  const named = (problem: string): string => problem.replace(/\.trial-[\d-]+/g, name).replace(/\\u001b\[[\d;]*m/g, "");
   if (!("run" in tried)) return { outcome: named(tried.problem), printed: "", observations };
 
   const { trace, history, violation } = tried.run;
   const logs = trace.flatMap((record) => (record.kind === "log" ? [record] : []));
-  const printed = [...logs.map(({ message }) => message), violation?.data?.["printed"] ?? ""].join("\n");
+  const printed = stripVTControlCharacters(
+    [...logs.map(({ message }) => message), violation?.data?.["printed"] ?? ""].join("\n"),
+  );
   const server = trace[0]?.node;
   const own = logs.filter(({ node }) => node === server);
   const listens = own.find(({ message }) => /^listens on port \d+$/.test(message));
@@ -78,7 +81,7 @@ export async function probeStart(folder: string, name: string, text: string, sch
   if (answered === undefined || listens === undefined) {
     const isSilent =
       violation === undefined && listens === undefined && (answered !== undefined || /not ready/.test(problemOf(tried.run)));
-    const last = own.slice(-5).map(({ message }) => `  ${message.slice(0, 300)}`);
+    const last = own.slice(-5).map(({ message }) => `  ${stripVTControlCharacters(message).slice(0, 300)}`);
     const silent = [`${server} never listens on a port`, ...(last.length === 0 ? [] : [`${server} printed last:`, ...last])];
     return { outcome: isSilent ? silent.join("\n") : named(problemOf(tried.run)), printed, observations };
   }

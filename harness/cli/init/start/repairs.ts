@@ -122,7 +122,9 @@ const repairTables: Repair = (base, config, evidence) => {
 const repairAddOns: Repair = (_base, config, evidence) => {
   const { outcome } = evidence;
   const names = observed(evidence, "add-on").filter(({ name }) => typeof outcome === "string" && outcome.includes(name));
-  return { ...config, addOns: [...new Set([...config.addOns, ...names.map(({ name }) => name)])] };
+  // No app can do without its database driver.
+  const replaceable = names.map(({ name }) => name).filter((name) => !/sql|^pg|oracle/.test(name));
+  return { ...config, addOns: [...new Set([...config.addOns, ...replaceable])] };
 };
 
 /** Applies every repair that the evidence calls for. */

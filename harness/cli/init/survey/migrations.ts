@@ -88,7 +88,7 @@ function byTool(base: Codebase): Migrations | undefined {
       args: ["migration:run", "--force"],
       ...(hasSeeds && { seeded: { says: "ace migration:fresh --seed", args: ["migration:fresh", "--seed", "--force"] } }),
     };
-  const source = base.code.find((file) => /\bnew DataSource\(/.test(base.text(file)) && /\bexport/.test(base.text(file)));
+  const source = base.code.find((file) => /^\w.*\bnew DataSource\(/m.test(base.text(file)) && /\bexport/.test(base.text(file)));
   if (has("typeorm") && source !== undefined)
     return withSeedProgram(base, { says: `TypeORM (${source})`, text: typeormProgram(source) });
   if (steps.length === 0) return undefined;

@@ -6,6 +6,7 @@ import { RefusedError } from "../builtins/refused.ts";
 import { notice } from "../diagnostics/notices.ts";
 import { observe } from "../diagnostics/observations.ts";
 import { packagesNow } from "../places.ts";
+import { blameStub } from "../stubs/invented.ts";
 
 /** These only find or carry add-ons for others. */
 const finders =
@@ -32,8 +33,9 @@ export function refuseAddOn(file?: string): never {
   throw new RefusedError(sentence);
 }
 
-/** Ends the run if this error, of which a process dies, comes from a refused add-on. Packages often wrap it in advice of their own. */
+/** Ends the run if this error, of which a process dies, comes from a refused add-on or a stub's invented response. Packages often wrap it in advice of their own. */
 export function blameAddOn(proc: AppProcess, error: unknown): void {
+  blameStub(proc, error);
   const sentence = refused.get(proc);
   if (sentence !== undefined && error instanceof Error && /\bnative|binding|add-?on\b|prebuil/i.test(error.message))
     proc.host.escaped(new CannotHostError(sentence));

@@ -16,6 +16,11 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
   [/\/better-sqlite3[\w-]*\/lib\/binding\.js$/, () => `exports.getBinding = () => ${load("better-sqlite3")};`],
   [/\/better-sqlite3[\w-]*\/lib\/\w+-\w+64\.js$/, (text) => text.replace(/require\('[^']+\.node'\)/, load("better-sqlite3"))],
   [/\/node_modules\/sqlite3\/lib\/sqlite3-binding\.js$/, whole("sqlite3")],
+  // Up to version 5.0.0.
+  [
+    /\/node_modules\/sqlite3\/lib\/sqlite3\.js$/,
+    (text) => text.replace(/binary\.find\(.*\);/, '"";').replace("require(binding_path)", load("sqlite3")),
+  ],
   [
     /\/node_modules\/libsql\/(?:index|promise)\.js$/,
     (text) =>

@@ -1,8 +1,10 @@
 /** node:fs and node:fs/promises on the machine's simulated disk. */
 
+import { EventEmitter } from "node:events";
 import fs from "node:fs";
 import { callbackify, promisify } from "node:util";
 import type { AppProcess } from "../app-process.ts";
+import { notice } from "../diagnostics/notices.ts";
 import { checkFunction } from "./arguments.ts";
 import { makeFileCalls } from "./fs-calls.ts";
 import { checkArguments } from "./fs-checks.ts";
@@ -65,12 +67,19 @@ export function makeFs(proc: AppProcess): { module(): Module; readonly promises:
     const handle = await open(file, options.flag, options.mode);
     return handle.writeFile(data, options).finally(() => handle.close());
   };
-  const watch = () =>
-    refuse("fs.watch is not simulated, as only the process itself changes its files; turn watching off in the test");
+  // Many packages watch their templates or translations in development, and only the process itself could change those.
+  const watch = (): object => {
+    notice(
+      "fs.watch reports no changes in a simulated process; this matters only if the app waits for changes that it makes itself",
+    );
+    const watcher = Object.assign(new EventEmitter(), { close() {}, ref: () => watcher, unref: () => watcher });
+    return watcher;
+  };
   Object.assign(promises, {
     open,
     opendir,
-    watch,
+    watch: () =>
+      refuse("fs.promises.watch is not simulated, as only the process itself changes its files; turn watching off in the test"),
     readFile: (file: unknown, options: unknown) => promised("readFile", file instanceof FileHandle ? file.fd : file, options),
     writeFile: writeWith("w"),
     appendFile: writeWith("a"),

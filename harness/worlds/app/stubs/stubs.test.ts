@@ -45,6 +45,14 @@ describe("httpStub()", () => {
     expect(JSON.parse(lines[3]!).at(-1)).toEqual({ method: "POST", url: "b.example/send", body: "hi" });
   });
 
+  it("gives no verdict if the app dies of an invented response, but does for a listed one", async () => {
+    const program = 'console.log((await (await fetch("https://a.example/rates")).json()).rates.eur);';
+    const invented = await run('outside: httpStub({ hosts: ["a.example"] })', program);
+    expect([invented.verdict, invented.unknown]).toEqual(["unknown", expect.stringContaining('add responses: { "GET /rates": ')]);
+    const listed = await run('outside: httpStub({ hosts: ["a.example"], responses: { "GET /rates": {} } })', program);
+    expect(listed.verdict).toBe("invalid");
+  });
+
   it("refuses a response without a method", async () => {
     await expect(run('outside: httpStub({ responses: { "/v1": 1 } })', "")).rejects.toThrow(
       'expected a method and a path as each key of `responses` of the role outside, found "/v1"',

@@ -1,8 +1,8 @@
 /** Turns a Prisma schema into the SQL that creates its tables, with Prisma's schema engine in WebAssembly. No database is needed. */
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
 import { createRequire } from "node:module";
+import { dirname, join, relative } from "node:path";
 import { webAssembly } from "../../builtins/webassembly.ts";
 import { BundleError } from "../../modules/bundle.ts";
 import { cached } from "./cache.ts";
@@ -18,6 +18,10 @@ export function prismaFilesAt(path: string): string[] {
   return hasMigrations ? [] : names.filter((name) => name.endsWith(".prisma")).map((name) => join(path, name));
 }
 
+/** This engine demands an address in the datasource, and Prisma 7 has none there. */
+const withAddress = (schema: string): string =>
+  schema.replace(/^(datasource\s+\w+\s*\{)(?![^}]*\burl\s*=)/m, '$1\n  url = "postgresql://db"');
+
 function findEngine(from: string): string | undefined {
   const folder = join(from, "node_modules", schemaEngine.name);
   return existsSync(folder) ? folder : dirname(from) === from ? undefined : findEngine(dirname(from));
@@ -31,11 +35,7 @@ export async function sqlOfPrismaSchema(paths: readonly string[], from: string):
     throw new BundleError(
       `${name}: tables from a Prisma schema need ${schemaEngine.name}, which is not installed; run: npm install --save-dev --save-exact ${schemaEngine.name}@${schemaEngine.version}`,
     );
-  // This engine refuses a datasource with an address. Lines keep their numbers.
-  const files = paths.map((path) => ({
-    path: relative(process.cwd(), path),
-    content: readFileSync(path, "utf8").replace(/^[ \t]*(?:url|directUrl|shadowDatabaseUrl)[ \t]*=.*/gm, ""),
-  }));
+  const files = paths.map((path) => ({ path: relative(process.cwd(), path), content: withAddress(readFileSync(path, "utf8")) }));
   const inputs = [readFileSync(join(folder, "package.json"), "utf8"), files.map(({ content }) => content)];
   return cached(join(folder, "dist"), inputs, () =>
     diffFromEmpty(folder, files).catch((error: unknown) => {
