@@ -18,6 +18,7 @@ export const codes = [
   "other-violation",
   "limit-exceeded",
   "not-answered",
+  "not-exercised",
   "no-effect",
   "nothing-checked",
   "goal-not-reached",

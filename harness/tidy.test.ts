@@ -81,7 +81,16 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
   worlds: ["scenario/scenario.ts", "alerts/monitoring", "workloads", "check/checkers", "faults", "sim", "text", "protocol.ts"],
   scenario: lower,
-  "worlds/app": ["worlds", "workloads/api/http.ts", "alerts/monitoring", "sim", "text", "protocol.ts"],
+  "worlds/app": [
+    "worlds",
+    "workloads/api/http.ts",
+    "workloads/api/graphql.ts",
+    "check/checkers/instruments.ts",
+    "alerts/monitoring",
+    "sim",
+    "text",
+    "protocol.ts",
+  ],
   "worlds/live": ["worlds/app", "scenario/scenario.ts", "worlds", "check/checkers", "sim", "text", "protocol.ts"],
   "worlds/maelstrom": [
     ...hosted,

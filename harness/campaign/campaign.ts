@@ -1,6 +1,7 @@
 /** The result of all runs of a scenario, with its failures, and of a whole suite. Plain data. */
 
 import type { Scores } from "../alerts/monitoring/scores.ts";
+import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import type { Failure } from "../run/failure/failure.ts";
 import type { CampaignMetrics } from "../run/metrics/metrics.ts";
@@ -41,6 +42,8 @@ export interface Campaign {
   readonly silent?: readonly string[];
   /** What checkers want the user to know, such as which operations of an API were never answered with success. */
   readonly notes?: readonly string[];
+  /** With the workload `api`: which operations, pairs and interleavings were tested. */
+  readonly coverage?: Coverage;
   /** In how many runs more durable state was destroyed than the protocol tolerates, and what was in the first of them. */
   readonly exceeded?: { readonly runs: number; readonly seed: number; readonly sentence: string };
   /**

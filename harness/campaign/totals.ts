@@ -1,6 +1,7 @@
 /** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
 
 import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
+import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import { shapeKey } from "../run/failure/violation-shape.ts";
 import { type FiguresData, FigureTotals } from "../run/metrics/figures.ts";
@@ -61,6 +62,7 @@ export interface TotalsData {
   readonly silent?: readonly (readonly [string, SilentRuns])[];
   readonly facts?: readonly string[];
   readonly notes?: readonly string[];
+  readonly coverage?: Coverage;
   /** Absent in journals of the first release. */
   readonly behaviours?: DistinctData;
   readonly withoutExtras?: Readonly<Answers>;
@@ -94,6 +96,7 @@ export class CampaignTotals {
   unjudged: Unjudged | undefined;
   exceeded: Exceeded | undefined;
   alerts: Scores | undefined;
+  coverage: Coverage | undefined;
   /** By the invariant's name. */
   private readonly silentRuns = new Map<string, SilentRuns>();
   /** Names of facts that were stated in runs with a silent monitor. */
@@ -137,6 +140,7 @@ export class CampaignTotals {
     for (const { check, waitsFor } of run.silent ?? []) this.addSilent(check, { runs: 1, waitsFor });
     for (const fact of run.facts ?? []) this.facts.add(fact);
     for (const note of run.notes ?? []) this.notes.add(note);
+    this.coverage ??= run.coverage;
     if (run.violation !== undefined) this.addFailures(shapeKey(run.violation), { first: run, others: [], count: 1 });
   }
 
@@ -169,6 +173,7 @@ export class CampaignTotals {
     for (const [check, silent] of part.silent ?? []) this.addSilent(check, silent);
     for (const fact of part.facts ?? []) this.facts.add(fact);
     for (const note of part.notes ?? []) this.notes.add(note);
+    this.coverage ??= part.coverage;
     for (const [name, kind] of part.kinds) this.addFailures(name, kind);
   }
 
@@ -190,6 +195,7 @@ export class CampaignTotals {
       digest: this.digest,
       kinds: [...this.kinds],
       ...(this.notes.size > 0 && { notes: [...this.notes] }),
+      ...(this.coverage && { coverage: this.coverage }),
       ...(this.alerts && { alerts: this.alerts }),
       ...(unjudged === undefined ? {} : { unjudged }),
       ...(exceeded === undefined ? {} : { exceeded }),
@@ -228,6 +234,7 @@ export class CampaignTotals {
     | "exceeded"
     | "silent"
     | "notes"
+    | "coverage"
     | "alerts"
   > {
     const silent = this.silent.map(({ check }) => check);
@@ -246,6 +253,7 @@ export class CampaignTotals {
       ...(this.exceeded === undefined ? {} : { exceeded: this.exceeded }),
       ...(silent.length === 0 ? {} : { silent }),
       ...(this.notes.size > 0 && { notes: [...this.notes].sort() }),
+      ...(this.coverage && { coverage: this.coverage }),
       ...(this.alerts && { alerts: this.alerts }),
     };
   }

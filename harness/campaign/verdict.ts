@@ -1,6 +1,7 @@
 /** Whether the runs of a scenario show what the scenario expects. Pure. */
 
 import { unprovenSentence } from "../alerts/monitoring/scores.ts";
+import { defaultExercisedPpm, describeCoverage, exercisedShare } from "../check/coverage.ts";
 import { type Code, codes } from "../codes.ts";
 import { limits } from "../run/metrics/figures.ts";
 import { isPromised, type Prepared } from "../run/prepared.ts";
@@ -43,8 +44,9 @@ export function extent(scenario: Scenario): { readonly runs: number; readonly ba
   return { runs: enumerates(scenario) ? Math.max(stated, 1_000) : stated, bail: expect.kind === "violation" };
 }
 
-/** Whether an enumeration ends with this run: the enumerated faults found no further effect to fall on. */
-export function endsEnumeration({ faults }: Scenario, { effects }: Run): boolean {
+/** Whether an enumeration ends with this run: the enumerated faults found no further effect to fall on, or it is the last finding of a search. */
+export function endsEnumeration({ faults }: Scenario, { effects, coverage, seed }: Run): boolean {
+  if (coverage !== undefined && coverage.findings > 0) return seed % coverage.findings === 0;
   const enumerated = faults.filter(({ when }) => "enumerate" in when);
   return enumerated.length > 0 && enumerated.every(({ id }) => (effects[id] ?? 0) === 0);
 }
@@ -134,9 +136,19 @@ function verdictOf(
     const reason = `${counts.unknown} of ${runs} runs could not be judged; the first is seed ${unjudged.seed}: ${unjudged.sentence}`;
     return { verdict: "unknown", code: "not-judged", cause: unjudged.code, reason };
   }
+  const failedPair = totals.coverage?.pairs.find(({ status }) => status === "failed");
+  if ((totals.coverage?.findings ?? 0) > 0 && scenario.mutation === undefined) {
+    const reason = `the search found a failure${failedPair === undefined ? "" : ` of ${failedPair.first}`} that ${countOf(runs, "run")} did not show again; a network with less latency may show it`;
+    return { verdict: "unknown", code: "not-judged", reason };
+  }
+  const unjudgedPair = totals.coverage?.pairs.find(({ status }) => status === "unknown");
+  if (unjudgedPair !== undefined) {
+    const reason = `${unjudgedPair.first} with ${unjudgedPair.second} could not be judged: ${unjudgedPair.reason}`;
+    return { verdict: "unknown", code: "not-judged", cause: "differs-from-itself", reason };
+  }
   const shortfall = shortfallOf(prepared, totals);
   if (shortfall !== undefined) return { verdict: "inconclusive", ...shortfall };
-  const covered = prepared.covered(baseSeed, runs);
+  const covered = totals.coverage === undefined ? prepared.covered(baseSeed, runs) : describeCoverage(totals.coverage);
   const reason = `${countOf(runs, "run")} without a violation${covered === undefined ? "" : `; ${covered}`}`;
   return { verdict: "as expected", code: "green", reason };
 }
@@ -168,6 +180,12 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
     const wanted = formatShare(scenario.require.answeredPpm);
     const reason = `only ${ok + fail} of ${asked} operations (${formatShare(answeredPpm)}) were answered, and the scenario requires ${wanted}`;
     return { code: "not-answered", reason };
+  }
+  const { exercised, of } = totals.coverage === undefined ? { exercised: 0, of: 0 } : exercisedShare(totals.coverage);
+  const { exercisedPpm = defaultExercisedPpm } = scenario.require;
+  if (of > 0 && ppmOf(exercised, of) < exercisedPpm) {
+    const reason = `only ${exercised} of ${countOf(of, "write operation")} were exercised, not counting sign-up and log-in, and the scenario requires ${formatShare(exercisedPpm)}`;
+    return { code: "not-exercised", reason };
   }
   const missed = scenario.reach.filter((goal) => (totals.goals.get(goal) ?? 0) === 0);
   if (missed.length > 0) {

@@ -28,10 +28,12 @@ export function judgeRun(
   const { history, exceeded, settled, endUs, messages = noMessages, silent = [], goals = [], facts = [] } = recording;
   const staleness: number[] = [];
   const notes: string[] = [];
+  let coverage: Finding["coverage"];
   const finding = verdictOf(prepared, plan, recording, (checker) => {
     const found = findingOf(checker);
     if (found.stalenessUs !== undefined) staleness.push(found.stalenessUs);
     notes.push(...(found.notes ?? []));
+    coverage ??= found.coverage;
     return found;
   });
   const figures = figuresOf(history, messages.sent, firstEffects(prepared, plan, recording), endUs);
@@ -58,6 +60,7 @@ export function judgeRun(
     ...(alerts && { alerts }),
     goals: [...goals].sort(),
     ...(notes.length > 0 && { notes }),
+    ...(coverage && { coverage }),
     ...(silent.length === 0 ? {} : { silent, facts: [...facts].sort() }),
     figures: staleness.length === 0 ? figures : { ...figures, staleness },
   };

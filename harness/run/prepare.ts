@@ -49,6 +49,11 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   // Strategies plan as if the system were ready at time 0.
   let measuredUs: number | undefined;
   const leadUs = (): number => (measuredUs ??= measureLead(withoutPlantedBug(withoutLemmas(prepared))));
+  const found = (seed: number): Plan | undefined => {
+    const findings = workload.findings?.(reruns) ?? [];
+    const operations = findings.at((seed - 1) % findings.length);
+    return operations && { operations, faults: [], healAtUs: 0 };
+  };
   const prepared: Prepared = {
     scenario,
     protocol,
@@ -70,7 +75,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
     checkers,
     assess,
     linearizable: checkers.some(({ name }) => name === linearizability),
-    plan: (seed) => scenario.explicit?.plan ?? postponed(aimed(prepared, plans.plan(seed), seed), leadUs()),
+    plan: (seed) => scenario.explicit?.plan ?? found(seed) ?? postponed(aimed(prepared, plans.plan(seed), seed), leadUs()),
     covered: (baseSeed, runs) => plans.covered?.(baseSeed, runs),
   };
   if (scenario.fewest !== undefined)

@@ -7,6 +7,7 @@ import type { Latency } from "../sim/index.ts";
 import type { WorldOptions } from "../worlds/world.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
+import { runWatchers } from "./watchers.ts";
 
 type Record = (prepared: Prepared, seed: number, options: WorldOptions & { readonly plan: Plan }) => Recording;
 
@@ -32,8 +33,9 @@ export function rerunsOf(
   const planted = mutation ?? prepared.mutation;
   const weather = { latency: { kind: "constant", us: usualUs(scenario.weather.latency) }, lossPpm: 0, duplicatePpm: 0 } as const;
   let cluster: string | undefined;
-  return {
+  const reruns: Reruns = {
     settings: scenario.workload.settings,
+    clients: scenario.clients,
     operations: plan.operations,
     firstFaultUs: ({ firstEffectsUs }) =>
       Math.min(
@@ -59,8 +61,27 @@ export function rerunsOf(
       if (results.size > mostKept) results.delete(results.keys().next().value!);
       return result;
     },
+    keepOnDisk: (key, compute) => reruns.keep(key, compute),
+    hasFault: (word, nodes) =>
+      scenario.faults.some(
+        ({ fault, item }) =>
+          fault === word && canHit(scenario, (item as Readonly<globalThis.Record<string, unknown>>)[word], nodes),
+      ),
+    announce(violation, operations) {
+      for (const watcher of runWatchers()) watcher.suspects?.(violation, { ...noPlan, operations });
+    },
+    isInterrupted: () => runWatchers().some((watcher) => watcher.interrupted?.() === true),
     document: (name) => prepared.documents?.[name],
   };
+  return reruns;
+}
+
+/** Whether the target of a fault, such as "api <-> db" or "any", names these nodes or their roles, as far as it names any. */
+function canHit({ servers }: Scenario, target: unknown, nodes: readonly string[]): boolean {
+  const words = new Set(JSON.stringify(target ?? "").split(/[^\w-]+/));
+  const named = servers.filter(({ id, role }) => words.has(id) || words.has(role));
+  const hit = nodes.filter((node) => named.some(({ id }) => id === node));
+  return hit.length >= Math.min(nodes.length, new Set(named.map(({ role }) => role)).size);
 }
 
 function usualUs(latency: Latency): number {

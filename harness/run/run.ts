@@ -4,6 +4,7 @@ import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
 import type { MessageFates, RecordedOperation, WorldKind } from "../check/checkers/recording.ts";
+import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { SilentCheck } from "../sim/index.ts";
@@ -39,6 +40,8 @@ export interface Run {
   readonly goals: readonly string[];
   /** What checkers want the user to know, such as what was left untested; absent when there is nothing. */
   readonly notes?: readonly string[];
+  /** With the workload `api`: what its search tested. */
+  readonly coverage?: Coverage;
   /** Invariants whose monitors observed nothing; absent when there is none. */
   readonly silent?: readonly SilentCheck[];
   /** Names of the facts that were stated; only beside `silent`. */

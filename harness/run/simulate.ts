@@ -9,34 +9,16 @@ import type { Prepared } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import type { Run, TracedRun } from "./run.ts";
 import { rootSeed, scenarioOfSeed } from "./seeds.ts";
+import { runWatchers } from "./watchers.ts";
 
 export type { Heartbeat } from "../worlds/world.ts";
+export { type RunWatcher, watchingRuns } from "./watchers.ts";
 
 export interface RunOptions extends WorldOptions {
   /** Instead of the seed's own. */
   readonly plan?: Plan;
   /** @deprecated Use `observer`. */
   readonly scout?: Observer;
-}
-
-/** Hears of every run, also of those that only plan or shrink another. It may throw to end the work. */
-export interface RunWatcher {
-  begins?(prepared: Prepared, seed: number, plan: Plan): void;
-  readonly beat?: Heartbeat | undefined;
-  ends?(): void;
-}
-
-let watchers: readonly RunWatcher[] = [];
-
-/** Does `work`, which must be synchronous, with one more watcher of this thread's runs. */
-export function watchingRuns<T>(watcher: RunWatcher, work: () => T): T {
-  const outer = watchers;
-  watchers = [...outer, watcher];
-  try {
-    return work();
-  } finally {
-    watchers = outer;
-  }
 }
 
 function both(one: Heartbeat | undefined, other: Heartbeat | undefined): Heartbeat | undefined {
@@ -50,6 +32,7 @@ function both(one: Heartbeat | undefined, other: Heartbeat | undefined): Heartbe
 /** Runs a seed and judges nothing. */
 export function record(prepared: Prepared, seed: number, options: RunOptions): Recording {
   const { plan = prepared.plan(seed), observer = options.scout } = options;
+  const watchers = runWatchers();
   for (const watcher of watchers) watcher.begins?.(prepared, seed, plan);
   const beat = watchers.reduce((all, watcher) => both(all, watcher.beat), options.beat);
   const scenario = scenarioOfSeed(prepared.scenario, seed);

@@ -10,7 +10,7 @@ export function stoppable<T>(interrupted: (() => boolean) | undefined, work: () 
     if (interrupted?.() === true) throw stopped;
   };
   try {
-    return watchingRuns({ begins }, work);
+    return watchingRuns({ begins, interrupted }, work);
   } catch (error) {
     if (error === stopped) return undefined;
     throw error;

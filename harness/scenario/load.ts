@@ -328,7 +328,10 @@ function compile(
       catalogue,
       report,
     ),
-    require: { answeredPpm: file.require?.answered === undefined ? 0 : parseShare(file.require.answered)! },
+    require: {
+      answeredPpm: file.require?.answered === undefined ? 0 : parseShare(file.require.answered)!,
+      ...(file.require?.exercised !== undefined && { exercisedPpm: parseShare(file.require.exercised)! }),
+    },
     ...compileGoals(file, protocol, report),
     limits: compileLimits(file.limits, check, report),
     ...(file.strategy === undefined ? {} : { strategy: file.strategy }),

@@ -124,7 +124,11 @@ export interface Scenario {
   readonly promises?: readonly PromiseShape[];
   readonly expect: Expectation;
   /** The least share of planned operations that must be answered (ok or fail) over the campaign, in ppm. */
-  readonly require: { readonly answeredPpm: number };
+  readonly require: {
+    readonly answeredPpm: number;
+    /** With the workload `api`: the least share of write operations that must be exercised, in ppm; default half. */
+    readonly exercisedPpm?: number;
+  };
   /** Goals of the protocol that the campaign must have reached. */
   readonly reach: readonly string[];
   /** By goal: why no run is meant to reach it. It changes no run and no verdict. */

@@ -169,6 +169,11 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     require: doc(
       z.strictObject({
         answered: doc(share, "The minimum share of operations that must get a response, over all runs.", "80%").optional(),
+        exercised: doc(
+          share,
+          "With the workload api: the minimum share of write operations that must be exercised (default: 50%).",
+          "80%",
+        ).optional(),
       }),
       "What the runs must show. Otherwise the result is inconclusive.",
       { answered: "80%" },

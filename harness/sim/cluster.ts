@@ -270,7 +270,7 @@ export class Cluster implements FaultTarget {
   }
 
   /** Calls the node's timer without a name as soon as it can act: something has happened outside the cluster. */
-  protected wake(id: NodeId): void {
+  wake(id: NodeId): void {
     const node = this.find(id);
     if (node.up) this.timers.set(node, "", undefined, node.clock.elapsedUs(this.nowUs), 0, 0, undefined);
   }

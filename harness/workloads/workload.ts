@@ -41,6 +41,12 @@ export interface Workload<Settings = unknown> {
     faultsAtUs: readonly number[],
     draw: (most: number) => number,
   ): readonly PlannedOperation[];
+  /** For a workload that searches by itself: the operations of each failing plan that it has found. If there are any, seeds run them in turn. */
+  findings?(reruns: Reruns): readonly (readonly PlannedOperation[])[];
+  /** Whether a failing plan needs no shrinking, as such a search has made it. */
+  isMinimal?(operations: readonly PlannedOperation[]): boolean;
+  /** Whether its script uses the instruments of the stage. They slow a run down, so other workloads do without. */
+  readonly usesInstruments?: true;
   /** For operations that depend on earlier answers: it has clients perform them, and takes the place of `probes`. */
   script?(settings: Settings, operations: readonly PlannedOperation[]): Script;
   /**

@@ -9,7 +9,7 @@ import { countOf } from "../text/count.ts";
 import { type CreateMonitor, type Monitoring, monitoringOf } from "./monitored.ts";
 import { scheduleFaults } from "./schedule-faults.ts";
 import { settle } from "./settle.ts";
-import { playScript } from "./stage.ts";
+import { type Direction, playScript } from "./stage.ts";
 import { memberCount, type Setup, toleranceDuring, type World, type WorldOptions } from "./world.ts";
 
 /** The faults of apps, and what a protocol has in their place. */
@@ -45,6 +45,8 @@ export interface Variation {
   /** Whether clients read before their probes, unless the workload's settings say so. */
   readonly finalReads?: boolean;
   readonly createMonitor?: CreateMonitor | undefined;
+  /** What a script may use to look inside the system. */
+  readonly instruments?: () => Direction["instruments"];
 }
 
 /** The OpenTelemetry SDK exports its spans every five seconds. */
@@ -85,7 +87,13 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     let settled: ReturnType<typeof settle> | undefined;
     if (script !== undefined) {
       const { listens = () => true } = variation;
-      settled = playScript(setup, cluster, script, { healAtUs: plan.healAtUs, heal, listens, recorded: recordedOperation });
+      settled = playScript(setup, cluster, script, {
+        healAtUs: plan.healAtUs,
+        heal,
+        listens,
+        recorded: recordedOperation,
+        instruments: variation.instruments?.(),
+      });
     } else {
       cluster.runUntil(plan.healAtUs);
       if (cluster.stop === undefined) {

@@ -1,12 +1,23 @@
 /** The simulator under the direction of a script, in the place of operations at fixed times. */
 
+import type { Instruments, Step } from "../check/checkers/instruments.ts";
 import type { RecordedOperation, Settled } from "../check/checkers/recording.ts";
-import type { Script, Stage } from "../check/checkers/reruns.ts";
+import type { Interruption, Script, Stage } from "../check/checkers/reruns.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
+import { type HoldState, Schedule } from "./schedule.ts";
 import type { Setup } from "./world.ts";
 
+/** Holds requests where a schedule says so. It calls `finish` on the cluster whenever the schedule has to choose again. */
+export interface Interleaver {
+  follow(schedule: Schedule | undefined): void;
+  stateOf(request: string): HoldState;
+  /** Lets go whatever the schedule admits now. */
+  release(): void;
+}
+
 export interface Direction {
+  readonly instruments: (Instruments & Interleaver) | undefined;
   readonly healAtUs: number;
   /** Ends all faults. */
   heal(): void;
@@ -17,31 +28,50 @@ export interface Direction {
 
 const longestWaitUs = 30_000_000;
 const lookEveryUs = 1_000;
+/** How long a process stays down when a preemption kills it. */
+const downUs = 100_000;
 
 /** Thrown through the script when the run has ended early. */
 const stopped = Symbol("stopped");
 
 /** Undefined if the run ended before the script. */
 export function playScript({ scenario }: Setup, cluster: Cluster, script: Script, direction: Direction): Settled | undefined {
-  const { healAtUs } = direction;
+  const { healAtUs, instruments } = direction;
   const role = scenario.policy.role ?? scenario.servers[0]?.role;
   const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
   const ended = new Map<string, ClientOperation>();
   const awaited = new Set<string>();
+  const interruptions: Interruption[] = [];
+  let schedule: Schedule | undefined;
   cluster.onReturn = (operation) => {
     ended.set(operation.id, operation);
+    schedule?.ended(operation.id);
+    if (schedule !== undefined) cluster.finish();
     if (awaited.delete(operation.id) && awaited.size === 0) cluster.finish();
   };
   const runUntil = (untilUs: number, isOver = () => false): void => {
     if (!cluster.healed && untilUs >= healAtUs) {
       cluster.runUntil(healAtUs);
-      if (cluster.stop === undefined && !isOver()) direction.heal();
+      if (cluster.stop === undefined && !isOver() && cluster.nowUs >= healAtUs) direction.heal();
     }
     cluster.runUntil(untilUs);
     cluster.goOn();
     if (cluster.stop !== undefined) throw stopped;
   };
+  const interrupt = (kind: "kill" | "disconnect", { from, to }: Step): void => {
+    const id = `${kind}-at-step`;
+    const atUs = cluster.nowUs;
+    cluster.faultRecord(id, "begin", kind, kind === "kill" ? `kill ${from}` : `disconnect ${from} <-> ${to}`);
+    if (kind === "kill") {
+      cluster.crash(id, from, "process");
+      for (const untilUs = atUs + downUs; cluster.nowUs < untilUs; ) runUntil(untilUs);
+      cluster.restart(id, from, "process");
+    } else cluster.disconnect(id, from, to, "both");
+    interruptions.push({ node: from, atUs, ...(kind === "kill" && { restartedAtUs: cluster.nowUs }) });
+  };
   const stage: Stage = {
+    instruments,
+    interruptions,
     get nowUs() {
       return cluster.nowUs;
     },
@@ -65,6 +95,29 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       const patienceUs = longestWaitUs + operations.length * scenario.policy.timeoutMs * 1_000;
       runUntil(Math.max(cluster.nowUs, healAtUs, ...operations.map(({ atUs }) => atUs)) + patienceUs, () => awaited.size === 0);
       awaited.clear();
+      return operations.map(({ id }) => (ended.has(id) ? direction.recorded(ended.get(id)!) : undefined));
+    },
+    interleave(operations, preemptions) {
+      if (instruments === undefined) throw new Error("this world cannot hold requests at their steps");
+      schedule = new Schedule(
+        operations.map(({ id }, i) => [id, preemptions[i] ?? []]),
+        (id) => instruments.stateOf(id),
+      );
+      instruments.follow(schedule);
+      for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs; ) {
+        const { fault } = schedule;
+        schedule.fault = undefined;
+        if (fault !== undefined) interrupt(fault.kind, fault.step);
+        const turn = schedule.next(cluster.nowUs);
+        const operation = operations.find(({ id }) => id === turn?.id);
+        if (turn?.action === "start") cluster.offer(cluster.nowUs, operation!.client, operation!.id, operation!.op);
+        if (turn?.action === "release") instruments.release();
+        // After a release the schedule may have to choose again at once.
+        runUntil(turn?.action === "release" ? cluster.nowUs : (turn?.untilUs ?? lastUs));
+      }
+      schedule = undefined;
+      instruments.follow(undefined);
+      instruments.release();
       return operations.map(({ id }) => (ended.has(id) ? direction.recorded(ended.get(id)!) : undefined));
     },
     wait: (forUs) => runUntil(cluster.nowUs + Math.max(0, forUs)),

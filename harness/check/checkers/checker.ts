@@ -1,30 +1,13 @@
 /** What a checker is: it judges a recording, and returns a finding with its evidence. One file = one checker. */
 
 import type { Code } from "../../codes.ts";
-import type { ViolationData } from "../../protocol.ts";
 import type { Anomaly } from "../anomaly.ts";
+import type { Coverage } from "../coverage.ts";
 import type { Op, Recording } from "./recording.ts";
 import type { Reruns } from "./reruns.ts";
+import type { Violation } from "./violation.ts";
 
-/** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
-export interface Violation {
-  /**
-   * "contract": the protocol broke the rules of protocol.ts (threw, returned a Promise, sent a Map, never ended). "checker": any
-   * checker that has no family of its own.
-   */
-  readonly family: "linearizable" | "invariant" | "liveness" | "contract" | "checker";
-  /** The checker's name, "contract", or the invariant's name ("election safety"). */
-  readonly check: string;
-  /** The whole story in one sentence. */
-  readonly sentence: string;
-  /** What went wrong within the check ("two-leaders"), however it is worded; absent for an invariant that gives none. */
-  readonly code?: string;
-  /** The values that the sentence names. */
-  readonly data?: ViolationData;
-  /** For an error in a handler: the line of source that it came from. */
-  readonly site?: string;
-  readonly atUs: number;
-}
+export type { Violation };
 
 /** What a finding rests on, for reports to draw. Plain data; operations are indexes into the history. */
 export interface Evidence {
@@ -46,6 +29,8 @@ export interface Evidence {
 export type Finding = {
   /** What the user should know whatever the verdict, such as what was left untested. Sentences without a stop. */
   readonly notes?: readonly string[];
+  /** What a search that belongs to this checker has tested. It is the same for every run of a scenario. */
+  readonly coverage?: Coverage;
   /** Called only for a run that is reported, since evidence may cost more than the verdict. */
   readonly evidence?: () => Evidence;
   /** How old the reads had to be allowed to be, in microseconds, where that was measured. */

@@ -6,6 +6,7 @@ import type { NodeState, Sample, TraceRecord } from "../../sim/model/trace.ts";
 import type { MutationSeen } from "../../sim/mutation/mutator.ts";
 import type { SilentCheck } from "../../sim/trace/monitors.ts";
 import type { Operation } from "../history.ts";
+import type { Observations } from "./instruments.ts";
 
 /** Every operation says what it is in `f`; the rest is the workload's own, plain JSON. */
 export interface Op {
@@ -126,6 +127,8 @@ export interface Recording {
   readonly exceeded?: string | undefined;
   /** That the machine was too busy for a missed deadline to mean anything, in a sentence without a stop. */
   readonly overloaded?: string | undefined;
+  /** Only for a workload that uses instruments, in a world that has them. */
+  readonly observations?: Observations;
   /** Only with `observe`. */
   readonly monitored?: Monitored | undefined;
   readonly goals?: ReadonlySet<string>;

@@ -1,7 +1,9 @@
 /** Further runs of the system under test, which a checker or a workload may ask for, and the scripts that direct them. */
 
 import type { NodeId } from "../../protocol.ts";
+import type { Instruments, Preemption } from "./instruments.ts";
 import type { Op, RecordedOperation, Recording, Settled } from "./recording.ts";
+import type { Violation } from "./violation.ts";
 
 /** One operation of a plan. Plain JSON. */
 export interface PlannedOperation {
@@ -11,6 +13,13 @@ export interface PlannedOperation {
   /** Earliest virtual time; later when the client is still busy. */
   readonly atUs: number;
   readonly op: Op;
+}
+
+/** A fault at a step of a request. `restartedAtUs`: when the killed process was started again. */
+export interface Interruption {
+  readonly node: NodeId;
+  readonly atUs: number;
+  readonly restartedAtUs?: number;
 }
 
 /** A run as its script sees it. Each call lets virtual time pass until it is done. If the run ends early, the call does not return. */
@@ -25,6 +34,15 @@ export interface Stage {
   awaitServers(which: "one" | "all"): readonly NodeId[];
   /** Has clients perform these operations, and returns them when all have ended. One that never began is undefined. */
   perform(operations: readonly PlannedOperation[]): readonly (RecordedOperation | undefined)[];
+  /** Like `perform`, but only one operation runs at a time: the first that is not blocked, until it ends or reaches its next preemption. */
+  interleave(
+    operations: readonly PlannedOperation[],
+    preemptions: readonly (readonly Preemption[])[],
+  ): readonly (RecordedOperation | undefined)[];
+  /** Undefined in a world that cannot look inside its system. */
+  readonly instruments: Instruments | undefined;
+  /** The faults that preemptions have caused so far. */
+  readonly interruptions: readonly Interruption[];
   wait(forUs: number): void;
   /** Waits until all faults have ended. */
   awaitHeal(): void;
@@ -41,6 +59,7 @@ export type Script = (stage: Stage) => Settled["unanswered"];
 export interface Reruns {
   /** The settings of the scenario's workload. */
   readonly settings: unknown;
+  readonly clients: readonly NodeId[];
   /** The operations of the plan that is judged; none while plans are drawn. */
   readonly operations: readonly PlannedOperation[];
   /** Whether the plan is as the workload drew it, and not from a file or from shrinking. */
@@ -53,6 +72,14 @@ export interface Reruns {
   again(script: Script): Recording;
   /** What `compute` returns, kept for this cluster and these settings. It may depend on `key` and on calm runs only. */
   keep<T>(key: string, compute: () => T): T;
+  /** Like `keep`, for plain data that takes long to compute. A later command gets it from disk, unless something that the system reads has changed. */
+  keepOnDisk<T>(key: string, compute: () => T): T;
+  /** Whether the scenario has a fault of this word that can hit these nodes. */
+  hasFault(word: string, nodes: readonly NodeId[]): boolean;
+  /** Tells the user at once of a violation that is not confirmed yet, and of the operations that showed it. */
+  announce(violation: Violation, operations: readonly PlannedOperation[]): void;
+  /** Whether the user has interrupted the command. The next run then does not begin. */
+  isInterrupted(): boolean;
   /** The contents of a file of data that the settings name, such as an OpenAPI document. */
   document(name: string): unknown;
 }

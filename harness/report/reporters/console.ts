@@ -1,6 +1,7 @@
 /** What a terminal shows: a line for each scenario, and each failure as its story with the command that repeats it. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
+import { describeCoverage } from "../../check/coverage.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { formatUs } from "../../text/units.ts";
@@ -182,6 +183,7 @@ export function campaignLines(
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
+  if (campaign.coverage !== undefined) lines.push(`  tested: ${describeCoverage(campaign.coverage)}`);
   lines.push(...(campaign.notes ?? []).map((note) => `  note: ${visible(note)}`));
   // A campaign that ends at its first violation has scored too few runs to compare anything.
   if (!expected && !(short && status === "as expected" && scenarioJudgesAlerts(campaign) && !verbose))

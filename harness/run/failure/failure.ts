@@ -71,6 +71,10 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
     return asFound(run, scenario, traced);
   }
+  if (prepared.workload.isMinimal?.(prepared.plan(run.seed).operations) === true) {
+    const found = failure(prepared, catalogue, { ...task, budget: 0 }, watch);
+    return { ...found, minimal: true, signature: signature(found.scenario, found.run) };
+  }
   const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
   const left = prepare(small.scenario, catalogue);
   const traced = withCorrectRun(left, catalogue, tracedOf(left, small.run));

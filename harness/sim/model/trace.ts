@@ -47,6 +47,8 @@ export interface Statement {
   /** The node that sent it, and a number for its connection. */
   readonly from: NodeId;
   readonly connection: number;
+  /** The id of the client operation that caused it. Known in runs of the workload `api`. */
+  readonly operation?: string;
   /** A summary of the response, for display only: "UPDATE 1", "2 rows". Logic reads the fields below instead. */
   readonly result?: string;
   /** The rows that it changed or returned, if the database counts them. For Redis, the values in the reply: 0 for nil or an empty list. */

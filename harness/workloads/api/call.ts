@@ -1,5 +1,6 @@
 /** A request as a plan holds it, its answer, and the references by which it uses parts of earlier answers. */
 
+import type { Preemption } from "../../check/checkers/instruments.ts";
 import type { Op } from "../../check/checkers/recording.ts";
 import { cut, formatData, visible } from "../../text/data.ts";
 import type { Answer, Sent } from "./http.ts";
@@ -14,6 +15,8 @@ export interface Call extends Sent, Op {
   readonly user?: string;
   /** Requests of one group overlap. Any other waits for all before it. */
   readonly group?: number;
+  /** In a group whose interleaving is planned: where this request is held. The first request of the group runs first. */
+  readonly preempt?: readonly Preemption[];
   /** It is sent after settling. */
   readonly last?: true;
   /** Which of the first role's nodes gets it, from 0. */
@@ -28,14 +31,23 @@ export type { Answer };
 
 export type Scalar = string | number | boolean;
 
-export const isSuccess = (answer: Answer | undefined): boolean => answer !== undefined && answer.status < 400;
+export const isSuccess = (answer: Answer | undefined): boolean =>
+  answer !== undefined && answer.status < 400 && answer.hasErrors !== true;
 /** 501 and 503 are no mistakes, and neither is what fails for want of something that the simulation lacks. */
 export const isServerError = (answer: Answer | undefined): boolean =>
   answer !== undefined && answer.status >= 500 && ![501, 503].includes(answer.status) && answer.lacked === undefined;
+/** An app may refuse for one reason when it checks and for another when it writes, and say "created" of what it found. 0: no response. */
+export function outcomeClassOf(answer: Answer | undefined): number {
+  if (answer === undefined) return 0;
+  return answer.status >= 500 ? 500 : !isSuccess(answer) ? 400 : answer.status === 201 ? 200 : answer.status;
+}
 /** A GET whose path gives an order, as "/add-job" and "/items/{id}/delete" do, is a write. */
 const order =
   /\/(?:add|create|delete|remove|set|toggle|increment|decrement|enqueue|cancel|redeem)(?:[-_A-Z][\w-]*)?(?:\/\{[^}]*\})*\/?$/;
-export const isRead = ({ f }: { readonly f: string }): boolean => /^(?:GET|HEAD) /.test(f) && !order.test(f);
+export const isRead = ({ f }: { readonly f: string }): boolean =>
+  (/^(?:GET|HEAD) /.test(f) && !order.test(f)) || f.includes("#query.");
+/** An operation as messages name it: "POST /orders", or "mutation addItem" in GraphQL. */
+export const nameOf = (f: string): string => f.replace(/^.*#(query|mutation)\./, "$1 ");
 export const pathOf = ({ f }: { readonly f: string }): string => f.slice(f.indexOf(" ") + 1);
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -105,16 +117,17 @@ export function idempotencyKeyOf({ headers, body }: Call): unknown {
 
 /** Whether two requests are the same, and have an idempotency key. */
 export function isRepetition(one: Call, other: Call): boolean {
-  const textOf = ({ group: _, server: __, ...call }: Call): string => JSON.stringify(call);
+  const textOf = ({ group: _, server: __, preempt: ___, ...call }: Call): string => JSON.stringify(call);
   return idempotencyKeyOf(one) !== undefined && textOf(one) === textOf(other);
 }
 
 /** "POST /orders/7/pay {amount: 5} as ann". */
 export function describeCall(call: Call, width = 90): string {
-  const payload = call.body ?? call.form ?? call.text;
+  const isGraphql = call.f.includes("#");
+  const payload = isGraphql && isRecord(call.body) ? call.body["variables"] : (call.body ?? call.form ?? call.text);
   const key = idempotencyKeyOf({ ...call, body: undefined });
   return [
-    `${call.f.split(" ")[0]} ${visible(String(call.url ?? ""))}`,
+    isGraphql ? visible(nameOf(call.f)) : `${call.f.split(" ")[0]} ${visible(String(call.url ?? ""))}`,
     ...(payload === undefined ? [] : [cut(formatData(payload), width)]),
     ...(key === undefined ? [] : [`with the key ${formatData(key)}`]),
     ...(call.user === undefined ? [] : [`as ${visible(call.user)}`]),

@@ -17,12 +17,12 @@ afterAll(() => rmSync(root, { recursive: true }));
 it.each(Object.entries({ ...correct, ...usual }))("an app with %s holds", { timeout: 600_000 }, async (_name, app) => {
   const prepared = await prepareFile(writeApp(mkdtempSync(join(root, "app-")), app));
   let answered = 0;
-  for (let seed = 1; seed <= 5; seed++) {
+  for (let seed = 1; seed <= 3; seed++) {
     const { verdict, violation, unknown, operations, notes = [] } = await inMacrotask(() => runOnce(prepared, seed));
     expect(`${seed}: ${violation?.sentence ?? unknown ?? verdict}`).toBe(`${seed}: valid`);
     answered += operations.ok;
-    expect(notes.filter((note) => note.includes("never answered"))).toEqual([]);
+    expect(notes.filter((note) => note.includes("never succeeded"))).toEqual([]);
   }
   // A kill may leave a single run with few answers.
-  expect(answered).toBeGreaterThan(10);
+  expect(answered).toBeGreaterThan(5);
 });

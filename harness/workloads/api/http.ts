@@ -11,6 +11,11 @@ export interface Sent {
   readonly text?: string;
 }
 
+/** What a client can do besides sending a request. An operation has it in its field `command`. Without `flow`, the log-in is run. */
+export type Command =
+  | { readonly kind: "list-flows" }
+  | { readonly kind: "run-flow"; readonly user: string; readonly flow?: string };
+
 export interface Answer {
   readonly status: number;
   /** JSON as data, anything else as text. */
@@ -18,6 +23,8 @@ export interface Answer {
   /** Those that later requests may need. The hidden fields of a page are among them, as "field-_csrf". */
   readonly headers?: Readonly<Record<string, string>>;
   readonly cookies?: readonly string[];
+  /** It is a GraphQL response with `errors`, which counts as a refusal. */
+  readonly hasErrors?: true;
   /** With a failure: what the simulation could not give to a program meanwhile, such as a host. */
   readonly lacked?: string;
 }

@@ -1,4 +1,4 @@
-/** What the name and the look of a value say about it: whether it is an id, a time or a token, and to which kind of thing it belongs. */
+/** What the name and the look of a value say about it. Names only help to fill in requests; no verdict depends on one. */
 
 /** "orderItemId" and "order_item_id" are both order, item, id. */
 export function wordsOf(name: string): string[] {
@@ -34,20 +34,6 @@ export function isIdName(name: string): boolean {
     lastWord(name),
   );
 }
-
-/** Whether it is the id of another thing than the one that has the field, as "ownerId" is. */
-export const isForeignId = (name: string): boolean => wordsOf(name).length > 1 && /^(?:(?:id|uuid)s?|by)$/.test(lastWord(name));
-
-/** Fields that say how a request was served, and not what came of it. */
-export function isIncidental(name: string): boolean {
-  return /^(?:(?:request|trace|correlation|span|instance|worker|server|process)id|pid|host(?:name)?|instance|worker|servedby|attempts?(?:made|started)?|retries|retrycount|tries|uptime|took|elapsed(?:ms)?|latency(?:ms)?|ttl|expiresin|cached?|fromcache|cachehit|stack)$/.test(
-    wordsOf(name).join(""),
-  );
-}
-
-/** Fields in which an app that answers 200 either way says what came of a request. */
-export const isOutcomeName = (name: string): boolean =>
-  /^(?:ok|success|succeeded|accepted|applied|granted|acquired|redeemed|claimed|won|booked|reserved)$/.test(name);
 
 const time =
   /\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?:\w{3},? )?(?:\d\d? \w{3}|\w{3} \d\d?,?) \d{4},? \d\d?:\d\d:\d\d(?: GMT\S*)?|\b\d\d?:\d\d:\d\d\b|\b(?:\d+|an?|a few) (?:second|minute)s? ago|\bjust now|\b17\d{8}(?:\d{3})?\b|eyJ[\w-]+\.[\w-]+\.[\w-]*/g;

@@ -1,9 +1,11 @@
 /** The clients' side of one run: it fills in what requests take from earlier answers, and keeps each user's cookies and log-in. */
 
+import type { Preemption } from "../../check/checkers/instruments.ts";
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { PlannedOperation, Stage } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type Answer, type Call, filledIn, isSuccess } from "./call.ts";
-import { withCookies } from "./http.ts";
+import { type Command, withCookies } from "./http.ts";
 import type { Settings } from "./settings.ts";
 
 export interface Sending {
@@ -36,11 +38,23 @@ const repeatedId = (id: string, nth: number): string => `probe-${id}-${nth}`;
 /** The id in the plan of an operation of the history. */
 export const plannedId = (id: string): string => /^probe-(.*)-\d+$/.exec(id)?.[1] ?? id;
 
+/** What the clients know at one moment. */
+export interface SessionState {
+  readonly answers: ReadonlyMap<string, Answer>;
+  readonly users: ReadonlyMap<string, User>;
+  readonly history: readonly RecordedOperation[];
+}
+
+const copyOf = (users: SessionState["users"]): Map<string, User> =>
+  new Map([...users].map(([name, user]) => [name, { ...user, cookies: new Map(user.cookies) }]));
+
 export class Session {
+  /** The operations that have ended, without those that a `restore` has undone. */
+  history: RecordedOperation[] = [];
   readonly stage: Stage;
   private readonly port: number | undefined;
-  private readonly answers = new Map<string, Answer>();
-  private readonly users = new Map<string, User>();
+  private answers = new Map<string, Answer>();
+  private users = new Map<string, User>();
   private readonly sent = new Map<string, number>();
   private hasBegun = false;
 
@@ -54,8 +68,18 @@ export class Session {
     return this.answers.size > 0;
   }
 
-  /** Sends the requests at once, each after its delay, and waits for all. */
-  sendAll(all: readonly Sending[]): Outcome[] {
+  save(): SessionState {
+    return { answers: new Map(this.answers), users: copyOf(this.users), history: [...this.history] };
+  }
+
+  restore({ answers, users, history }: SessionState): void {
+    this.answers = new Map(answers);
+    this.users = copyOf(users);
+    this.history = [...history];
+  }
+
+  /** Sends the requests and waits for all: at once, each after its delay, or with `preemptions` in the interleaving that those give. */
+  sendAll(all: readonly Sending[], preemptions?: readonly (readonly Preemption[])[]): Outcome[] {
     const hosts = this.hosts();
     const operations = all.map(
       ({ id, call, client = this.stage.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
@@ -64,17 +88,18 @@ export class Session {
         const { grants: _, renews: __, server = 0, ...request } = filled;
         const user = this.userOf(call);
         const headers = withCookies({ ...user.headers, ...request.headers }, user.cookies);
-        const nth = (this.sent.get(id) ?? 0) + 1;
-        this.sent.set(id, nth);
         const op = {
           ...request,
           ...(Object.keys(headers).length > 0 && { headers }),
           ...this.address(host ?? hosts[server % hosts.length]),
         };
-        return { id: nth === 1 ? id : repeatedId(id, nth), client, atUs: this.stage.nowUs + afterUs, op };
+        return { id: this.idInHistory(id), client, atUs: this.stage.nowUs + afterUs, op };
       },
     );
-    const ended = [...this.stage.perform(operations.filter((operation) => operation !== undefined))];
+    const sendable = operations.filter((operation) => operation !== undefined);
+    const held = preemptions?.filter((_, i) => operations[i] !== undefined);
+    const ended = [...(held === undefined ? this.stage.perform(sendable) : this.stage.interleave(sendable, held))];
+    this.history.push(...ended.filter((operation) => operation !== undefined));
     return all.map((sending, i) => {
       if (operations[i] === undefined) return "unsent";
       const operation = ended.shift();
@@ -94,12 +119,19 @@ export class Session {
     return login !== undefined && isSuccess(answerIn(this.send(login)));
   }
 
-  /** Has the first client do something other than a request. Undefined if that failed. */
-  step(f: string, fields: object = {}): unknown {
-    const op = { f, ...fields, ...this.address(this.hosts()[0]) };
-    const id = `probe-${f}-${this.sent.size}`;
-    this.sent.set(id, 1);
-    return this.stage.perform([{ id, client: this.stage.clients[0]!, atUs: this.stage.nowUs, op }])[0]?.output;
+  /** Gives the first client a command. Its result is in the history. */
+  command(id: string, command: Command): void {
+    const op = { f: command.kind, command, ...this.address(this.hosts()[0]) };
+    const [ended] = this.stage.perform([
+      { id: this.idInHistory(id), client: this.stage.clients[0]!, atUs: this.stage.nowUs, op },
+    ]);
+    if (ended !== undefined) this.history.push(ended);
+  }
+
+  private idInHistory(id: string): string {
+    const nth = (this.sent.get(id) ?? 0) + 1;
+    this.sent.set(id, nth);
+    return nth === 1 ? id : repeatedId(id, nth);
   }
 
   private hosts(): readonly NodeId[] {

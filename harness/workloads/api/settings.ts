@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { parseDuration } from "../../text/units.ts";
 import { duration } from "../../text/units-schema.ts";
+import { nameOf } from "./call.ts";
 
 const texts = (what: string, example: string) =>
   z.array(z.string({ error: `expected ${what}, such as "${example}"` }), { error: `expected a list, such as ["${example}"]` });
@@ -43,13 +44,26 @@ export const settingsSchema = z.strictObject({
     .optional(),
   users: z
     .enum(["own", "shared", "both"], { error: "expected own, shared or both" })
-    .describe("whether overlapping requests each have their own user, share one, or now this and now that (default: both)")
+    .describe("whether overlapping requests each have their own user, share one, or both in turn (default: both)")
     .optional(),
   groups: z
     .int({ error: "expected a count of groups such as 2" })
     .min(1)
     .max(5)
-    .describe("how many groups of overlapping requests a run has (default: 2)")
+    .describe("how many groups of overlapping requests a run with random timing has (default: 2)")
+    .optional(),
+  budget: z
+    .int({ error: "expected a count of tries such as 5000" })
+    .min(1)
+    .describe(
+      "how many tries the search for races may make; a start of the app, and a try with many steps, count as several (default: 800, and 20 for each write)",
+    )
+    .optional(),
+  "side-effects": z
+    .enum(["best-effort", "exactly-once"], { error: "expected best-effort or exactly-once" })
+    .describe(
+      "whether an outgoing call or a mail that is missing or repeated after a fault is a warning or a violation (default: best-effort, a warning)",
+    )
     .optional(),
   within: duration.describe("the time over which the groups are spread, and in which faults happen (default: 3s)").optional(),
   skip: operations("operations that are never sent", "DELETE /admin/*"),
@@ -57,8 +71,11 @@ export const settingsSchema = z.strictObject({
     "operations that are not meant to be atomic: they overlap nothing, and what follows an interrupted one is not judged",
     "POST /imports",
   ),
-  ignore: fields("fields of answers that are not compared, by their name or the end of their path", "stats.score"),
-  ordered: fields("lists whose order counts, by their name, or by their operation where the answer is the list", "entries"),
+  ignore: fields(
+    "fields of responses, columns and tables that are not compared, by their name or the end of their path",
+    "stats.score",
+  ),
+  ordered: fields("lists whose order counts, by their name, or by their operation where the response is the list", "entries"),
   "stale-for": duration
     .describe("how long after settling reads may still show an old state, as a cache with a time limit does (default: 5m)")
     .optional(),
@@ -89,7 +106,10 @@ export function isListed(patterns: readonly string[] | undefined, f: string): bo
   return (patterns ?? []).some((pattern) => {
     const [, method = "*", path = ""] = /^(?:(\S+) +)?(.*)$/s.exec(plain(pattern).trim())!;
     const source = (text: string): string => text.replace(/[.+?^${}()|[\]\\]/g, "\\$&").replace(/\*+/g, ".*");
-    return new RegExp(`^${source(method.toUpperCase())} (?:/[^{]*)?${source(path)}/?$`).test(plain(f));
+    return (
+      new RegExp(`^${source(method.toUpperCase())} (?:/[^{]*)?${source(path)}/?(?:#.*)?$`).test(plain(f)) ||
+      pattern.trim() === nameOf(f)
+    );
   });
 }
 

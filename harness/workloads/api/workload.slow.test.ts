@@ -114,7 +114,7 @@ const transfers = {
 
 it("finds half-done work after a kill, unless the operation is exempt", async () => {
   const { says, run } = await search(transfers);
-  expect(says).toMatch(/POST \/transfers .*got no answer.*GET \/books gives/);
+  expect(says).toMatch(/POST \/transfers .*got no response, and was partially applied: GET \/books gives/);
   expect((await search({ ...transfers, settings: 'exempt: ["POST /transfers"]' }, run.seed + 2)).run.verdict).toBe("valid");
 });
 
@@ -128,7 +128,10 @@ it("says unknown, with the field, of an app that differs from itself, and holds 
   expect(run).toMatchObject({ verdict: "unknown", unknownCode: "differs-from-itself" });
   expect(says).toContain("the field items of GET /notes differs");
   const ignored = (await search({ ...moody, settings: "ignore: [items]" }, 2)).run;
-  expect(ignored).toMatchObject({ verdict: "valid", notes: ["GET /notes: lucky differs from run to run, and is not compared"] });
+  expect(ignored).toMatchObject({
+    verdict: "valid",
+    notes: ["not compared, because the app generates them: GET /notes (lucky)"],
+  });
 });
 
 it("takes what an app does once in fifty times for chance, and not for a race", async () => {
@@ -180,7 +183,7 @@ it("waits for a job that a kill has put off", async () => {
   expect(run.violation?.sentence ?? run.unknown).toBeUndefined();
 });
 
-it("only notes what a read saw in the middle of a write", async () => {
+it("does not judge what a read saw in the middle of a write", async () => {
   const { prepared } = await search({ ...transfers, scenario: "" }, 1);
   const operations = [
     { id: "o1", client: "c1", atUs: 500_000, op: { f: "POST /transfers", url: "/transfers", group: 1 } },
@@ -188,9 +191,6 @@ it("only notes what a read saw in the middle of a write", async () => {
   ];
   const run = await inMacrotask(() => runOnce(prepared, 1, { plan: { operations, faults: [], healAtUs: 1_000_000 } }));
   expect(run.verdict).toBe("valid");
-  expect(run.notes).toEqual([
-    "while POST /transfers was under way, GET /books returned what it gives neither before nor after it; that is not judged",
-  ]);
 });
 
 it("does not blame an app for a 500 that comes from a host which the simulation lacks", async () => {
@@ -209,8 +209,10 @@ it("reads a schema that the app serves, names what never succeeded, and reports 
     route("POST /secrets", () => [403, { error: "staff only" }]);
     route("POST /users", ({ body }) => { if (names.has(body.name)) throw new Error("duplicate"); names.add(body.name); return [201, {}]; });`;
   const { run, says } = await search({ server, settings: "openapi: /docs-json", scenario: "check: [as-if-serial]" });
-  expect(says).toMatch(/^POST \/users {name: \w+} got 500 {error: duplicate}.*although there was no fault$/);
-  expect(run.notes).toContain('POST /secrets was never answered with success: POST /secrets got 403 {error: "staff only"}');
+  expect(says).toMatch(
+    /^POST \/users {name: \w+} got 500 {error: duplicate}.*although there was no fault and no other request in progress$/,
+  );
+  expect(run.notes).toContain('POST /secrets never succeeded: POST /secrets got 403 {error: "staff only"}');
   expect((await search({ server, settings: "openapi: /docs-json, allow: [server-errors]" }, run.seed)).run.verdict).toBe("valid");
 });
 

@@ -7,10 +7,12 @@ import { checkTimed } from "../timed.ts";
 import type { PlannedOperation, Workload } from "../workload.ts";
 import { type Answer, type Call, describeAnswer, describeCall, isRecord } from "./call.ts";
 import { asIfSerial } from "./checks/as-if-serial.ts";
-import { idempotent, matchesSchema, noServerErrors } from "./checks/side-checks.ts";
-import { aimAtFaults, drawRequests } from "./requests/plan.ts";
-import { surveyOf } from "./requests/survey.ts";
+import { matchesSchema } from "./checks/matches-schema.ts";
+import { idempotent, noServerErrors } from "./checks/side-checks.ts";
+import { isScheduled } from "./lab/course.ts";
 import { scriptOf } from "./script.ts";
+import { aimAtFaults, drawRequests } from "./search/random-timing.ts";
+import { searchOf } from "./search/search.ts";
 import { type Settings, settingsSchema, withinUs } from "./settings.ts";
 
 export const api: Workload<Settings> = {
@@ -35,6 +37,9 @@ export const api: Workload<Settings> = {
   },
   draw: (settings, clients, reruns) => new Requests(settings, clients, reruns),
   aim: aimAtFaults,
+  findings: (reruns) => searchOf(reruns).findings.map(({ plan }) => plan),
+  isMinimal: isScheduled,
+  usesInstruments: true,
   script: scriptOf,
   probes: () => [],
   checkers: [asIfSerial, noServerErrors, matchesSchema, idempotent],
@@ -44,13 +49,13 @@ export const api: Workload<Settings> = {
     `${describeCall(op as Call)}${isRecord(result) ? ` -> ${describeAnswer(result as unknown as Answer)}` : ""}`,
 };
 
-/** The app is surveyed when the first plan is drawn, since only then may it run. Without an app there are no requests. */
+/** The search is made when the first plan is drawn, since only then may it run. Without an app there are no requests. */
 class Requests extends fc.Arbitrary<readonly PlannedOperation[]> {
   readonly #draw: (random: fc.Random) => readonly PlannedOperation[];
 
   constructor(settings: Settings, clients: readonly NodeId[], reruns: Reruns | undefined) {
     super();
-    this.#draw = (random) => (reruns === undefined ? [] : drawRequests(surveyOf(reruns), settings, clients, random));
+    this.#draw = (random) => (reruns === undefined ? [] : drawRequests(searchOf(reruns), settings, clients, random));
   }
 
   override generate(random: fc.Random): fc.Value<readonly PlannedOperation[]> {

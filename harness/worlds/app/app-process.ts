@@ -4,14 +4,45 @@ import { AsyncResource } from "node:async_hooks";
 import type { Statement } from "../../sim/model/trace.ts";
 import { drain } from "./drain.ts";
 import type { Files } from "./kernel/files.ts";
-import type { TcpStack } from "./kernel/tcp.ts";
+import type { Connection, TcpStack } from "./kernel/tcp.ts";
 import type { EventLoop, Task } from "./loop.ts";
 import { lineToKeep } from "./places.ts";
+import type { Store } from "./probe/store.ts";
+
+/** Stands between a socket that a program has opened and its connection. It calls `run` at once or later, and keeps the order. */
+export interface Tap {
+  send(bytes: Buffer, run: () => void): void;
+  /** `run` gets the request that the bytes are for. */
+  receive(bytes: Buffer, run: (request: string | undefined) => void): void;
+  /** Sends what it still holds. */
+  flush(): void;
+}
+
+/** What machines report to the instruments of a run of the workload `api`: see probe/probe.ts. */
+export interface ProbeHooks {
+  started(proc: AppProcess): void;
+  /** A client begins a request. Returns whether that may take much longer than usual. */
+  began(client: string): boolean;
+  /** Does `work` for the request that last sent something on this incoming connection. */
+  asSender(connection: Connection, work: () => void): void;
+  timer(proc: AppProcess, ms: number, run: () => void): Task;
+  tap(proc: AppProcess, connection: Connection): Tap;
+  /** Returns the request that made the statement. */
+  statement(node: string, statement: Statement): string | undefined;
+  touchedFile(path: string, how: "reads" | "writes"): void;
+  addStore(proc: AppProcess, name: string, store: Store): void;
+  /** What the instruments want done inside a handler of this node. */
+  takeWork(node: string): readonly (() => void)[];
+}
 
 /** What a process may use of its machine. */
 export interface Host {
   readonly id: string;
   readonly isClient: boolean;
+  /** Only on servers, in runs of the workload `api`. */
+  readonly probe?: ProbeHooks | undefined;
+  /** In the trace, what happens next follows from this record. */
+  continues?(record: number): void;
   /** Resolves a host name to a node; undefined if there is no such host. */
   resolve(host: string, port?: number): string | undefined;
   /** A machine's IP address, as programs see it. */
@@ -53,6 +84,8 @@ export class AppProcess {
   /** Process id. */
   readonly pid: number;
   dead = false;
+  /** How many modules it has loaded. */
+  modules = 0;
   /** Whether it has ever listened on a port. */
   hasListened = false;
   /** Called when one of its servers has begun to listen. */
@@ -93,7 +126,12 @@ export class AppProcess {
 
   /** Calls `run` later, in a turn of the event loop of its own. */
   after(ms: number, run: () => void): Task {
-    return this.loop.after(ms, this.inContext(run));
+    return this.schedule(ms, this.inContext(run));
+  }
+
+  /** Like `after`, for a function that carries its asynchronous context itself. */
+  schedule(ms: number, run: () => void): Task {
+    return this.host.probe?.timer(this, ms, run) ?? this.loop.after(ms, run);
   }
 
   /** Returns a function that calls `run` in the asynchronous context of this moment. */

@@ -2,7 +2,8 @@
 
 import type { ClientContext, ClientPolicy, Request } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/breach.ts";
-import { isRequest, longestStepMs, operateApi, type Surroundings } from "./api-client/operate.ts";
+import { longTimeoutMs, operateApi, type Surroundings } from "./api-client/operate.ts";
+import type { ProbeHooks } from "./app-process.ts";
 import type { App, Operation } from "./define.ts";
 import { causes, explain } from "./diagnostics/errors.ts";
 import { notice } from "./diagnostics/notices.ts";
@@ -14,7 +15,7 @@ import { getReady, type Readiness } from "./startup/readiness.ts";
 const pauseMs = 50;
 
 /** What a client needs for the workload `api`. */
-export type ForApi = Pick<Surroundings, "portOf" | "skipIds" | "lean">;
+export type ForApi = Pick<Surroundings, "portOf"> & Pick<ProbeHooks, "began">;
 
 export class ClientMachine extends Machine {
   override readonly isClient = true;
@@ -80,7 +81,8 @@ export class ClientMachine extends Machine {
       say();
     };
     const controller = new AbortController();
-    const timeoutMs = forApi === undefined || isRequest(request.op as Operation) ? this.policy.timeoutMs : longestStepMs;
+    const isLong = forApi !== undefined && (forApi.began(this.id) || "command" in (request.op as Operation));
+    const timeoutMs = Math.max(this.policy.timeoutMs, isLong ? longTimeoutMs : 0);
     const timer = proc.after(timeoutMs, () => {
       answer(() => client.giveUp(request, `no answer within ${timeoutMs} ms`, { timedOut: true }));
       controller.abort(new DOMException("The client has given up", "TimeoutError"));

@@ -5,7 +5,7 @@ import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ClientContext, Context, NodeId } from "../../protocol.ts";
 import { programsIn, type System } from "../world.ts";
-import { type Leaning, leant } from "./api-client/operate.ts";
+import type { ProbeHooks } from "./app-process.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
 import { services } from "./databases/index.ts";
 import { makeSetups } from "./databases/migration.ts";
@@ -84,15 +84,15 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   );
   const mask = maskOf(own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file)))));
   let definition: App | undefined;
-  let run: (ReturnType<Hosting["begin"]> & { readonly isApi: boolean; readonly onBoot: (node: NodeId) => void }) | undefined;
-  let leaning: Leaning | undefined;
+  let run:
+    | (ReturnType<Hosting["begin"]> & { readonly probe: ProbeHooks | undefined; readonly onBoot: (node: NodeId) => void })
+    | undefined;
   const discovery = new Discovery();
   const world = worldOfApp({
     mask,
     createMonitor: (ctx, monitored) => discovery.createMonitor(ctx, monitored),
-    begin({ scenario, workload }, onBoot) {
-      run = { readiness: new Readiness(scenario.clients), waits: isAwaited(definition!), isApi: workload.name === "api", onBoot };
-      leaning = undefined;
+    begin({ scenario }, onBoot, probe) {
+      run = { readiness: new Readiness(scenario.clients), waits: isAwaited(definition!), probe, onBoot };
       return run;
     },
   });
@@ -137,10 +137,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   };
   const forApi: ForApi = {
     portOf: (host) => run?.readiness.ports.get(host)?.(),
-    skipIds: (proc) => Promise.all([...servers].map(([role, server]) => server.skipIds?.(proc, role))),
-    lean(toward) {
-      leaning = toward;
-    },
+    began: (client) => run?.probe?.began(client) === true,
   };
   return programsIn(
     { ...world, refuses },
@@ -171,6 +168,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
           return new ServiceMachine(ctx as Context<Segment>, server, {
             ...shared,
             onBoot: run?.onBoot,
+            probe: run?.probe,
             env: () => ({}),
             image: server.image ?? empty,
           });
@@ -179,10 +177,9 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
           ...optionsFor(ctx, program, definition!.roles[ctx.role] as AppRole, options as Environment),
           entry,
           missed: warnOfMissed(ctx.role, root, from),
-          bend: (draw: number) => leant(draw, leaning),
         };
         const image = setup === undefined ? all.image : afterSetup(ctx, { ...all, ...setup, program: programOf(setup.program) });
-        const machine = new Machine(ctx as Context<Segment>, { ...all, image, onBoot: run?.onBoot });
+        const machine = new Machine(ctx as Context<Segment>, { ...all, image, onBoot: run?.onBoot, probe: run?.probe });
         run?.readiness.ports.set(ctx.id, () => machine.port);
         if (ctx.role === hosted.roles[0]!.name && !ctx.spares.includes(ctx.id))
           run?.readiness.servers.set(ctx.id, () => machine.isUp);
@@ -197,7 +194,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
             role: policy.role ?? hosted.roles[0]!.name,
           },
           run?.waits === true ? run.readiness : undefined,
-          run?.isApi === true ? forApi : undefined,
+          run?.probe && forApi,
         ),
       workloads: hosted.operates ? [] : ["api"],
       invariants: [starts],

@@ -7,7 +7,7 @@ import { leaveHandler } from "../../sim/contract/guards.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import { blameAddOn } from "./add-ons/refusal.ts";
-import { AppProcess, exit, type Host } from "./app-process.ts";
+import { AppProcess, exit, type Host, type ProbeHooks } from "./app-process.ts";
 import type { Facts } from "./define.ts";
 import { notice } from "./diagnostics/notices.ts";
 import { printing } from "./diagnostics/printing.ts";
@@ -48,7 +48,7 @@ export interface MachineOptions {
   readonly entry?: string;
   /** Called for each file or module that the program does not find. */
   readonly missed?: AppProcess["missed"];
-  readonly bend?: AppProcess["bend"];
+  readonly probe?: ProbeHooks | undefined;
   /** The initial contents of the disk. */
   readonly image: Image;
   readonly timeoutMs?: number;
@@ -64,6 +64,7 @@ export interface MachineOptions {
 export class Machine implements Node<Segment>, Host {
   readonly id: NodeId;
   readonly isClient: boolean = false;
+  readonly probe: ProbeHooks | undefined;
   readonly files: Files;
   readonly tcp: TcpStack;
   readonly remainsOf: MachineNode["remainsOf"];
@@ -98,6 +99,9 @@ export class Machine implements Node<Segment>, Host {
     this.progress = new Progress(ctx as MachineContext);
     this.remainsOf = isPlain ? undefined : remainsOf;
     this.files = new Files((ctx as MachineContext).drive(), home, () => this.now(), options.image, isPlain);
+    const { probe } = options;
+    this.probe = probe;
+    if (probe !== undefined) this.files.onAccess = (id, how) => probe.touchedFile(id, how);
     this.tcp = new TcpStack(
       { send: (to, segment) => ctx.send(to, segment), draw: () => (this.draw() % 2_147_483_646) + 1 },
       this.kernel,
@@ -146,7 +150,11 @@ export class Machine implements Node<Segment>, Host {
     (this.ctx as MachineContext).answered(request, status, body);
   }
   statement(statement: Statement): void {
-    (this.ctx as MachineContext).statement(statement);
+    const operation = this.probe?.statement(this.id, statement);
+    (this.ctx as MachineContext).statement(operation === undefined ? statement : { ...statement, operation });
+  }
+  continues(record: number): void {
+    (this.ctx as MachineContext).continues(record);
   }
 
   resolve(host: string, port?: number): NodeId | undefined {
@@ -239,6 +247,7 @@ export class Machine implements Node<Segment>, Host {
     if (name === "") this.armedMs = Number.POSITIVE_INFINITY;
     this.attend(() => {
       for (let news = this.tcp.nextNews(); news !== undefined; news = this.tcp.nextNews()) this.act(() => this.tcp.wake(news));
+      for (const work of this.probe?.takeWork(this.id) ?? []) work();
     });
   }
 
@@ -387,7 +396,7 @@ export class Machine implements Node<Segment>, Host {
     );
     const proc = new AppProcess(this, loop, Object.fromEntries(variables) as Record<string, string>, pid);
     if (missed !== undefined) proc.missed = missed;
-    if (this.options.bend !== undefined) proc.bend = this.options.bend;
+    this.probe?.started(proc);
     this.files.home = home;
     this.proc = proc;
     this.exports = undefined;

@@ -11,6 +11,9 @@ import { watchActs } from "./acts.ts";
 import { withSenders } from "./databases/senders.ts";
 import { withRequestLines } from "./diagnostics/request-lines.ts";
 import { withTranscript } from "./diagnostics/transcript.ts";
+import { afterRun } from "./leftovers.ts";
+import { followRequests } from "./probe/context.ts";
+import { Probe } from "./probe/probe.ts";
 import { type Mask, masked } from "./startup/env-files.ts";
 import { longestStartMs, type Readiness } from "./startup/readiness.ts";
 
@@ -36,7 +39,11 @@ const mostEffects = 500_000;
 /** What one app adds to the world. */
 export interface Hosting {
   /** Called before the machines of a run are made. Returns what they will report to, and whether the run must wait for them. */
-  readonly begin: (setup: Setup, onBoot: (node: NodeId) => void) => { readonly readiness: Readiness; readonly waits: boolean };
+  readonly begin: (
+    setup: Setup,
+    onBoot: (node: NodeId) => void,
+    probe: Probe | undefined,
+  ) => { readonly readiness: Readiness; readonly waits: boolean };
   readonly mask?: Mask | undefined;
   readonly createMonitor?: CreateMonitor;
 }
@@ -54,10 +61,15 @@ export function worldOfApp(hosting?: Hosting): World {
       let seen: ReturnType<typeof watchActs> | undefined;
       let app: ReturnType<Hosting["begin"]> | undefined;
       let readyAtUs: number | undefined;
+      let probe: Probe | undefined;
       const boots: { readonly node: NodeId; readonly atUs: number }[] = [];
       const begin = (cluster: Cluster): void => {
         seen = watchActs(survey, mutation);
-        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }));
+        if (setup.workload.usesInstruments === true) {
+          probe = new Probe(cluster);
+          afterRun(followRequests());
+        }
+        app = hosting?.begin(setup, (node) => boots.push({ node, atUs: cluster.nowUs }), probe);
       };
       const start = (cluster: Cluster): void => {
         if (app !== undefined && (app.waits || options.untilReady === true)) readyAtUs = runUntilReady(cluster, app);
@@ -75,6 +87,7 @@ export function worldOfApp(hosting?: Hosting): World {
           begin,
           start,
           finalReads: true,
+          instruments: () => probe,
           createMonitor: hosting?.createMonitor,
           listens: (node) => app?.readiness.ports.get(node)?.() !== undefined,
         },
@@ -85,6 +98,13 @@ export function worldOfApp(hosting?: Hosting): World {
         ...(readyAtUs !== undefined && { readyAtUs }),
         trace: options.trace === true ? withSenders(withRequestLines(withTranscript(recording.trace))) : [],
         mutationSeen: seen?.(),
+        ...(probe && {
+          observations: {
+            snapshots: probe.snapshots,
+            activities: probe.activities.all,
+            firstInterruptionUs: probe.firstInterruptionUs,
+          },
+        }),
       };
       return hosting?.mask === undefined ? told : masked(told, hosting.mask);
     },

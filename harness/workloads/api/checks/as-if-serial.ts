@@ -1,31 +1,25 @@
 /**
- * as-if-serial: the app is its own specification. A run must give the answers, and leave the state, of some order in which the same app takes
- * its requests one at a time (Burckhardt et al., Line-Up, PLDI 2010). Every doubt ends as "unknown", never as a violation.
+ * as-if-serial: the app is its own specification. A run must give the responses, and leave the state, of some ordering in which the same
+ * app takes its requests one at a time.
  */
 
-import { type Checker, type Finding, valid } from "../../../check/checkers/checker.ts";
+import type { Checker, Finding } from "../../../check/checkers/checker.ts";
 import type { Recording } from "../../../check/checkers/recording.ts";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
-import { type Call, describeCall } from "../call.ts";
-import { surveyOf } from "../requests/survey.ts";
+import { Evidence } from "../compare/evidence.ts";
+import { executionOf, isScheduled } from "../lab/course.ts";
+import { Lab } from "../lab/lab.ts";
 import { scriptOf } from "../script.ts";
-import { isListed, type Settings, staleForUs } from "../settings.ts";
-import { placeOf } from "./compare.ts";
-import { compareAnswers, idsOf } from "./match.ts";
-import { type Observed, observe, overlaps } from "./observed.ts";
-import { notesOnReads } from "./reads.ts";
-import { type Attempt, budget, type Result, Search } from "./search.ts";
-import { describeUnsteady, explanationOf } from "./sentences.ts";
-
-/**
- * How often the closest order is repeated with other seeds before a violation is stated. A plan that is shrunk or replayed comes from one
- * that has been through all of them.
- */
-const repetitions = { drawn: 10, given: 2 } as const;
+import { type SearchResult, searchOf } from "../search/search.ts";
+import type { Settings } from "../settings.ts";
+import { Judge } from "./judge.ts";
+import { type Observed, observe, withoutExempt } from "./observed.ts";
+import { describeTolerated, explanationOf } from "./sentences.ts";
+import { asIfSerialName, describeVerdict, violationOf } from "./verdicts.ts";
 
 export const asIfSerial: Checker = {
-  name: "as-if-serial",
-  demands: "Requests give the answers, and leave the state, of some order in which the same app takes them one at a time.",
+  name: asIfSerialName,
+  demands: "Requests give the responses, and leave the state, of some ordering in which the same app takes them one at a time.",
   judge(recording, reruns) {
     if (reruns === undefined)
       return {
@@ -33,165 +27,75 @@ export const asIfSerial: Checker = {
         code: "too-hard-to-check",
         sentence: "as-if-serial needs the app, and cannot judge a history alone",
       };
-    const notes = reruns.isDrawn ? surveyOf(reruns).notes : [];
-    if (reruns.isDrawn && reruns.operations.length === 0) {
-      const sentence = `no request that changes something was answered with success${notes.length === 0 ? "" : `; ${notes[0]}`}`;
-      return { verdict: "unknown", code: "not-answered", sentence, notes: notes.slice(1) };
+    const search = reruns.isDrawn ? searchOf(reruns) : undefined;
+    const about = { notes: search?.notes ?? [], ...(search && { coverage: search.coverage }) };
+    if (search !== undefined && reruns.operations.length === 0) {
+      const [why, ...notes] = search.notes;
+      return {
+        ...about,
+        verdict: "unknown",
+        code: "not-answered",
+        sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${why}`}`,
+        notes,
+      };
     }
     // The contract and liveness speak of a run that did not come to its end.
-    if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { verdict: "valid", notes };
-    const observed = withoutExempt(observe(recording, reruns), reruns.settings as Settings);
-    const search = new Search(reruns, observed);
-    const usual = search.explain(observed, "usual");
-    const finding = usual.order === undefined ? findingOf(recording, reruns, observed, search, usual) : valid;
-    const torn = usual.order !== undefined && reruns.isDrawn ? notesOnReads(observed, usual.order, search) : [];
-    const learned = [...search.volatile].map(
-      (place) =>
-        `${place.replace(/ \.(.*)/, (_, field) => (field === "" ? "" : `: ${field}`))} differs from run to run, and is not compared`,
-    );
-    return { ...finding, notes: [...notes, ...learned, ...torn] };
+    if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
+    const key = JSON.stringify(["verdict", recording.digest, reruns.operations, reruns.isDrawn]);
+    const { finding, core } = reruns.keep(key, () => judgeRun(recording, reruns, search));
+    const places = core.map((id) => recording.history.findIndex((one) => one.id === id));
+    return {
+      ...about,
+      ...finding,
+      notes: [...about.notes, ...(finding.notes ?? [])],
+      ...(places.length > 0 && { evidence: () => ({ culprit: places.at(-1)!, core: places }) }),
+    };
   },
 };
 
-/** Nothing is known of the state once an operation that need not be atomic has been interrupted. */
-function withoutExempt(observed: Observed, { exempt }: Settings): Observed {
-  const { requests, restarts } = observed;
-  const isBroken = (one: (typeof requests)[number]): boolean =>
-    one.fate === "lost" || one.answer?.status === 503 || requests.some((other) => overlaps(one, other));
-  const first = requests.find((one) => isListed(exempt, one.call.f) && isBroken(one));
-  if (first === undefined) return observed;
-  const isBefore = ({ guessUs }: { readonly guessUs: number }): boolean => guessUs < first.fromUs;
-  return {
-    requests: requests.filter((one) => isBefore(one) && one.call.group !== (first.call.group ?? -1)),
-    restarts: restarts.filter(isBefore),
-    last: [],
-  };
+export function observedIn(recording: Recording, reruns: Reruns): Observed {
+  return observe(reruns.operations, executionOf(recording, reruns.firstFaultUs(recording)));
 }
 
-const closestOf = (attempts: readonly Attempt[], { requests, last }: Observed): Attempt => {
-  const progress = ({ order, mismatch: { asked, steps, differences } }: Attempt): number =>
-    (asked.fate === "last"
-      ? requests.length + last.indexOf(asked)
-      : order.slice(0, steps - 1).filter((step) => !step.isOptional && "call" in step).length) +
-    (differences.length > 0 ? 0.5 : 0);
-  return attempts.reduce((best, one) => (progress(one) > progress(best) ? one : best));
-};
-
-/** `tried`: the orders at the usual pace, none of which explains the run. */
-function findingOf(recording: Recording, reruns: Reruns, observed: Observed, search: Search, tried: Result): Finding {
+/** `core`: the ids in the history of the operations that show a violation. */
+function judgeRun(
+  recording: Recording,
+  reruns: Reruns,
+  search: SearchResult | undefined,
+): { readonly finding: Finding; readonly core: readonly string[] } {
   const settings = reruns.settings as Settings;
-  const explains = (result: Result): boolean => result.order !== undefined;
-  let usual = tried;
-  const tooMany: Finding = {
-    verdict: "unknown",
-    code: "too-hard-to-check",
-    sentence: `none of ${budget.runs} orders of the requests explains the run, and there are more; with fewer \`groups\` or fewer faults all can be tried`,
-  };
-  if (usual.isOpen) return tooMany;
-
-  const first = closestOf(usual.attempts, observed);
-  const known = search.volatile.size;
-  for (
-    let variation = 1;
-    variation <= repetitions[reruns.isDrawn ? "drawn" : "given"] && search.unsteady.length === 0;
-    variation++
-  )
-    search.repeat(observed, first, { pace: "usual", variation }, true);
-  if (search.volatile.size > known) usual = search.explain(observed, "usual");
-  if (explains(usual)) return valid;
-  const closest = closestOf(usual.attempts, observed);
-  const results = [usual];
-
-  // A cache may be stale until its time is up, and the job of a killed worker waits for another, so the run is made again with longer waits.
-  const hasQueue = observed.requests.some(({ answer }) => answer?.status === 202);
-  let late = observed;
-  if ((hasQueue || closest.mismatch.asked.fate === "last") && staleForUs(settings) > 0) {
-    const again = withoutExempt(
-      observe(reruns.again(scriptOf(settings, reruns.operations, staleForUs(settings))), reruns),
-      settings,
-    );
-    if (hasQueue || hasChanged(observed, again, search)) {
-      late = hasQueue ? again : { ...observed, last: again.last };
-      results.push(search.explain(late, "usual"));
-      if (results.some(explains)) return valid;
-    }
-  }
-  const timed = (["hasty", "patient"] as const).flatMap((pace) => {
-    const differences = search.repeat(observed, closest, { pace }, false);
-    const isWorthIt = pace === "hasty" ? hasQueue : late !== observed;
-    return differences.length > 0 || isWorthIt ? [{ pace, differences }] : [];
-  });
-  for (const { pace } of timed) {
-    const result = search.explain(pace === "patient" ? late : observed, pace);
-    if (explains(result)) return valid;
-    results.push(result);
-  }
-
-  const blamed = usual.attempts.flatMap(({ mismatch }) => mismatch.differences.map(placeOf));
-  const byChance = (["low", "high"] as const).flatMap((leaning) =>
-    search.repeat(observed, closest, { pace: "usual", leaning }, false),
-  );
-  const unsteady =
-    search.unsteady[0] ??
-    [...timed.flatMap(({ differences }) => differences), ...byChance].find((one) => blamed.includes(placeOf(one)));
-  if (unsteady !== undefined) return { verdict: "unknown", code: "differs-from-itself", sentence: describeUnsteady(unsteady) };
-  if (results.some(({ isOpen }) => isOpen)) return tooMany;
-  const failed = usual.attempts.find(({ serial: { answers, stop }, mismatch: { asked } }) => {
-    const answer = answers.get(asked.id);
-    if (answer === undefined) return answers.has(asked.id) || stop !== undefined;
-    return answer.status === 429 && !observed.requests.some((other) => overlaps(asked, other));
-  });
-  if (failed !== undefined) {
-    const { id, operation } = failed.mismatch.asked;
-    const why =
-      failed.serial.stop ??
-      `${describeCall(operation.input as Call)} got ${failed.serial.answers.get(id)?.status ?? "no answer"}`;
-    return {
-      verdict: "unknown",
-      code: "differs-from-itself",
-      sentence: `the app fails when it takes the requests one at a time, so there is nothing to compare with: ${why}`,
-    };
-  }
-  const explanation = explanationOf(Number.isFinite(reruns.firstFaultUs(recording)), observed, closest, usual.attempts);
-  if (explanation === undefined) {
-    const [
-      difference = {
-        f: closest.mismatch.asked.call.f,
-        field: "",
-        kind: "status",
-        found: undefined,
-        expected: undefined,
-      } as const,
-    ] = closest.mismatch.differences;
-    return { verdict: "unknown", code: "differs-from-itself", sentence: describeUnsteady(difference) };
-  }
-  const { sentence, code, involved } = explanation;
-  const { operation } = closest.mismatch.asked;
-  const placeIn = (one: typeof operation): number => recording.history.indexOf(one);
-  return {
-    verdict: "invalid",
-    violation: {
-      family: "checker",
-      check: asIfSerial.name,
-      sentence,
-      code,
-      atUs: Math.max(...involved.map((one) => one.guessUs), operation.returnedAtUs),
-    },
-    evidence: () => ({
-      culprit: placeIn(operation),
-      core: [...new Set([...involved.map((one) => one.operation), operation])].map(placeIn),
+  const { operations } = reruns;
+  // A finding is judged without what the search has learned, as its replay will be.
+  const learned = isScheduled(operations) ? undefined : search;
+  const lab = new Lab(reruns, search?.rewinds);
+  const evidence = new Evidence(learned?.rules);
+  const judge = new Judge(lab, evidence, { isThorough: true, checksRewinding: search === undefined });
+  const observed = withoutExempt(observedIn(recording, reruns), settings);
+  const verdict = lab.run(
+    judge.judge(observed, function* () {
+      const execution = yield () => observedIn(reruns.again(scriptOf(settings, operations, true)), reruns).execution;
+      return withoutExempt(observe(operations, execution), settings);
     }),
-  };
-}
-
-function hasChanged({ last }: Observed, again: Observed, { rules }: Search): boolean {
-  const ids = idsOf(
-    last.map(({ answer }) => answer),
-    again.last.map(({ answer }) => answer),
-    rules,
   );
-  return last.some(({ id, call, answer }) => {
-    const other = again.last.find((one) => one.id === id)?.answer;
-    return answer !== undefined && other !== undefined && compareAnswers(call.f, answer, other, rules, ids).length > 0;
-  });
+  const known = new Set(search?.rules.map(([place]) => place));
+  const notes = [
+    ...new Evidence(search?.rules).notes(),
+    ...new Evidence([...evidence.rules].filter(([place]) => !known.has(place))).notes(),
+  ];
+  if (verdict.kind === "explained")
+    return {
+      finding: { verdict: "valid", notes: [...notes, ...verdict.by.tolerated.map((one) => describeTolerated(observed, one))] },
+      core: [],
+    };
+  const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
+  if (explanation === undefined) {
+    const code = verdict.kind === "too-many-orderings" ? "too-hard-to-check" : "differs-from-itself";
+    return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), notes }, core: [] };
+  }
+  const { culprits, witness } = explanation;
+  const core = [...culprits.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
+  return {
+    finding: { verdict: "invalid", violation: violationOf(observed, explanation), notes },
+    core: core.map(({ operation }) => operation.id),
+  };
 }

@@ -1,115 +1,117 @@
-/** Whether the answers of a serial run are those of the run that is judged: the outcomes of its writes, and all of its last answers. */
+/** Whether a serial execution explains the observed one: the outcomes of its writes, its final responses, and what it left behind. */
 
-import { type Answer, isRead, isRecord, isSuccess, pathOf, referencesIn } from "../call.ts";
-import { isOutcomeName } from "../names.ts";
-import { nounsOf } from "../requests/offers.ts";
+import type { Activity } from "../../../check/checkers/instruments.ts";
+import { type Answer, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
+import type { Comparer } from "../compare/comparer.ts";
+import type { Difference } from "../compare/evidence.ts";
+import { scalarsOf } from "../compare/values.ts";
+import { type Execution, responseTo } from "../lab/course.ts";
 import type { Settings } from "../settings.ts";
-import { collectIds, type Difference, differencesOf, type Ids, isIgnored, ownIds, type Rules } from "./compare.ts";
-import { type Asked, isAsked, type Observed, overlaps, type Step } from "./observed.ts";
-import type { Serial } from "./serial.ts";
+import { type Asked, hasFault, isAsked, type Observed, overlaps, type Step } from "./observed.ts";
 
-/** The first request whose answer the serial run does not give. */
 export interface Mismatch {
-  readonly asked: Asked;
-  /** None if the serial run could not send the request, or got no answer. */
+  /** Those in the outcome of a write come first. Empty if the serial execution explains the observed one. */
   readonly differences: readonly Difference[];
-  /** For an id that two answers share: the other request. */
-  readonly partner?: Asked | undefined;
-  /** How many steps of the order it took to show. One more than all for a last request. */
-  readonly steps: number;
+  /** Differences that a correct app may have too. They are reported as warnings. */
+  readonly tolerated: readonly Difference[];
+  /** How many steps of the ordering it took to show; undefined if it showed only afterwards. */
+  readonly steps: number | undefined;
 }
 
-export function rulesOf({ requests, last }: Observed, settings: Settings, volatile: ReadonlySet<string>): Rules {
-  const calls = [...requests, ...last].map(({ call }) => call);
-  const used = calls
-    .flatMap(({ f, url }) => referencesIn({ f, url }))
-    .map(([, place]) => place.slice(place.lastIndexOf(".") + 1));
-  // A name that the client chose, such as a user's, is no id although it stands in a path.
-  const idNames = new Set(used.filter((name) => !calls.some(({ body }) => JSON.stringify(body ?? "").includes(`"${name}":`))));
-  return { settings, volatile, idNames, nouns: nounsOf(calls.map(pathOf)) };
+export function mismatchOf(
+  observed: Observed,
+  order: readonly Step[],
+  serial: Execution,
+  comparer: Comparer,
+  settings: Settings,
+): Mismatch {
+  const outcomes = order.map((step) =>
+    isAsked(step) ? differencesOfOutcome(observed, step, serial).filter((one) => !comparer.isListedAsIgnored(one)) : [],
+  );
+  const first = outcomes.findIndex(({ length }) => length > 0);
+  const calls = new Map([...observed.requests, ...observed.last].map(({ id, call }) => [id, call]));
+  const mayHaveGaps = observed.requests.some(({ fate, answer }) => fate !== "read" && !isSuccess(answer));
+  const left = comparer.differences(observed.execution, serial, calls, mayHaveGaps);
+  const isTolerated = toleranceOf(observed, serial, left, settings);
+  return {
+    differences: [...(outcomes[first] ?? []), ...left.filter((one) => !isTolerated(one))],
+    tolerated: left.filter(isTolerated),
+    steps: first < 0 ? undefined : first + 1,
+  };
 }
 
-export function idsOf(found: Iterable<Answer | undefined>, expected: Iterable<Answer | undefined>, rules: Rules): Ids {
-  const ids = { found: new Set<string>(), expected: new Set<string>() };
-  for (const answer of found) collectIds(answer?.body, rules, ids.found);
-  for (const answer of expected) collectIds(answer?.body, rules, ids.expected);
-  return ids;
+/** Before settling only the outcome of a write counts, since the rest of its response may have been read after another request went on. */
+function differencesOfOutcome(observed: Observed, asked: Asked, serial: Execution): Difference[] {
+  const { id, call, fate, answer: found } = asked;
+  const expected = responseTo(serial, id);
+  const status: Difference[] = [
+    { id, source: call.f, kind: "status", field: "", found: found?.status, expected: expected?.status },
+  ];
+  if (fate === "read") return [];
+  if (fate === "lost" || (fate === "refused" && !isSuccess(expected))) return serial.attempts.has(id) ? [] : status;
+  // To delete what another request has just deleted does no harm, and many apps say that they did.
+  const isDeletedTwice =
+    call.f.startsWith("DELETE ") &&
+    isSuccess(found) &&
+    (expected?.status === 404 || expected?.status === 410) &&
+    observed.requests.some((other) => other.call.f.startsWith("DELETE ") && overlaps(asked, other));
+  if (isDeletedTwice) return [];
+  if (outcomeClassOf(found) !== outcomeClassOf(expected)) return status;
+  if (!isSuccess(found)) return [];
+  return flagsThatDiffer(found!, expected!)
+    .filter((field) => isOutcomeFlag(field, observed, asked, serial))
+    .map((field) => {
+      const value = (found!.body as Record<string, boolean>)[field];
+      return { id, source: call.f, kind: "value", field, found: value, expected: !value };
+    });
 }
 
-/** An app may refuse for one reason when it checks and for another when it writes, and say "created" of what it found. */
-function isSameOutcome(found: number, expected: number): boolean {
-  const classOf = (status: number): number => (status >= 500 ? 500 : status >= 400 ? 400 : status === 201 ? 200 : status);
-  return classOf(found) === classOf(expected);
-}
-
-/** Compares status and body. */
-export function compareAnswers(f: string, found: Answer, expected: Answer, rules: Rules, ids: Ids): Difference[] {
-  if (!isSameOutcome(found.status, expected.status))
-    return [{ f, field: "", kind: "status", found: found.status, expected: expected.status }];
-  return isSuccess(found) ? differencesOf(f, found.body, expected.body, rules, ids) : [];
+function flagsThatDiffer({ body: found }: Answer, { body: expected }: Answer): string[] {
+  if (!isRecord(found) || !isRecord(expected)) return [];
+  return Object.keys(found).filter(
+    (name) => typeof found[name] === "boolean" && found[name] === !expected[name] && typeof expected[name] === "boolean",
+  );
 }
 
 /**
- * Before settling only the outcome of a write counts, since the rest of its answer may have been read after another request went on. That is
- * its status, whether there is a body, and a field such as `ok`.
+ * Whether a boolean in a response says what came of the request, as in `{ ok: false }`, and does not just show the state. The evidence is
+ * that the request changed a database in one execution and not in the other, and that no final read has the field.
  */
-export function compareOutcomes(f: string, found: Answer, expected: Answer, rules: Rules): Difference[] {
-  if (!isSameOutcome(found.status, expected.status))
-    return [{ f, field: "", kind: "status", found: found.status, expected: expected.status }];
-  const [own, other] = [found.body, expected.body];
-  if (!isSuccess(found) || !isRecord(own) || !isRecord(other)) return [];
-  return Object.keys(own)
-    .filter(
-      (name) => isOutcomeName(name) && typeof own[name] === "boolean" && own[name] === !other[name] && !isIgnored(f, name, rules),
-    )
-    .map((field) => ({ f, field, kind: "value", found: own[field], expected: other[field] }));
+function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: Asked, serial: Execution): boolean {
+  const commits = (activity: Activity | undefined): boolean => activity?.steps.some((step) => step.commits) === true;
+  if (serial.state?.hasDatabase === true && commits(execution.activities.get(id)) === commits(serial.activities.get(id)))
+    return false;
+  return !last.some(
+    ({ call, answer }) =>
+      call.f !== serial.attempts.get(id)?.input.f &&
+      [...scalarsOf(answer?.body).keys()].some((path) => path.split(".").at(-1) === field),
+  );
 }
 
-export function mismatchOf(observed: Observed, order: readonly Step[], { answers }: Serial, rules: Rules): Mismatch | undefined {
-  const ids = idsOf(
-    [...observed.requests, ...observed.last].map(({ answer }) => answer),
-    answers.values(),
-    rules,
+/** The exceptions from "what is left behind must be the same". None applies to a response. */
+function toleranceOf(
+  observed: Observed,
+  serial: Execution,
+  differences: readonly Difference[],
+  settings: Settings,
+): (difference: Difference) => boolean {
+  const isAddedRow = (one: Difference): boolean => one.kind === "length" && one.field === "" && one.found > one.expected;
+  // A request that only a conflict makes the app refuse has no serial counterpart that would show what such a refusal leaves.
+  const refused = observed.requests.filter(({ id, fate }) => fate === "refused" && !serial.attempts.has(id));
+  const writtenByRefused = new Set(
+    refused.flatMap(({ id }) => observed.execution.activities.get(id)?.steps.flatMap(({ writes }) => writes) ?? []),
   );
-  const renaming = new Map<string, { readonly other: string; readonly asked: Asked }>();
-  for (const [i, asked] of [...order, ...observed.last].entries()) {
-    if (!isAsked(asked) || asked.fate === "read") continue;
-    const { call, fate, answer: found } = asked;
-    const expected = answers.get(asked.id);
-    const mismatch = (differences: readonly Difference[], partner?: Asked): Mismatch => ({
-      asked,
-      differences,
-      partner,
-      steps: Math.min(i, order.length) + 1,
-    });
-    if (fate === "lost" || (fate === "refused" && !isSuccess(expected))) {
-      if (answers.has(asked.id)) continue;
-      return mismatch([]);
-    }
-    if (found === undefined || found.status === 429 || (fate === "last" && !isRead(call) && found.status >= 500)) continue;
-    if (expected === undefined) return mismatch([]);
-    // To delete what another request has just deleted does no harm, and many apps say that they did.
-    const isDeletedTwice =
-      call.f.startsWith("DELETE ") &&
-      isSuccess(found) &&
-      [404, 410].includes(expected.status) &&
-      observed.requests.some((other) => other.call.f.startsWith("DELETE ") && overlaps(asked, other));
-    if (isDeletedTwice) continue;
-    const differences =
-      fate === "last" ? compareAnswers(call.f, found, expected, rules, ids) : compareOutcomes(call.f, found, expected, rules);
-    if (differences.length > 0) return mismatch(differences);
-    if (isRead(call) || !isSuccess(found)) continue;
-    const others = new Map(ownIds(call.f, expected.body, rules));
-    for (const [field, id] of ownIds(call.f, found.body, rules)) {
-      const other = others.get(field);
-      if (other === undefined) continue;
-      const [there, back] = [`${call.f} ${field} > ${id}`, `${call.f} ${field} < ${other}`];
-      const shared = renaming.get(there)?.other !== other ? renaming.get(there) : undefined;
-      const split = renaming.get(back)?.other !== id ? renaming.get(back) : undefined;
-      if (shared ?? split)
-        return mismatch([{ f: call.f, field, kind: "twice", found: id, expected: split?.other }], (shared ?? split)!.asked);
-      renaming.set(there, { other, asked }).set(back, { other: id, asked });
-    }
-  }
-  return undefined;
+  // A call to an endpoint that no serial execution calls undoes the others, as a refund does.
+  const isCompensated =
+    differences.some((one) => one.store === "call" && isAddedRow(one) && one.expected === 0) &&
+    observed.requests.some(({ fate, answer }) => fate !== "read" && !isSuccess(answer));
+  return (one) => {
+    if (one.store === undefined) return false;
+    if (one.store === "call")
+      return (
+        (hasFault(observed) && settings["side-effects"] !== "exactly-once") ||
+        (isCompensated && differences.filter(({ store }) => store === "call").length > 1)
+      );
+    return writtenByRefused.has(one.source) && (one.store === "command" || isAddedRow(one));
+  };
 }

@@ -1,19 +1,23 @@
-/** A list of requests in the making. Adding one adds what it needs first, such as the request that creates the thing in its path. */
+/** A list of requests in the making. Adding one adds what it needs first: its user's log-in, and the request that creates the thing in its path. */
 
-import type * as fc from "fast-check";
 import type { Call } from "../call.ts";
+import { wordOf } from "./values.ts";
 
-/** A way to send an operation that has met with success. */
+/** A way to send an operation. */
 export interface Recipe {
   readonly f: string;
-  /** The requests whose answers or values it uses. */
+  /** The requests whose responses or values it uses. */
   readonly sources: readonly Recipe[];
-  /** Writes of the same user that must come first. */
-  readonly after: readonly Recipe[];
-  /** It was recorded, and so has the same values every time. */
-  readonly isFixed?: true;
+  /** The writes that must come first. */
+  after: readonly Recipe[];
+  /** Its sources and those writes belong to another user, as with a purchase or an approval. */
+  buildsOnOthers?: boolean;
+  /** It was recorded, and so has the same values every time. `context`: the writes that came before it then. */
+  readonly recorded?: { readonly context: readonly Recipe[] };
+  /** The recipe from which it differs only in a value. What it creates serves wherever that one's would. */
+  readonly base?: Recipe;
   make(making: Making): Request;
-  /** The things that a successful request creates or names in its answer. `id` is the request's. */
+  /** The things that a successful request creates or names in its response. `id` is the request's. */
   shows?(id: string): readonly Thing[];
   /** For a read: the requests that look at what the draft has touched, the latest first. `isEarly`: they do not follow its groups. */
   lookAt(draft: Draft, user: string | undefined, isEarly: boolean): readonly Call[];
@@ -36,12 +40,12 @@ export interface Thing {
 export interface Style {
   /** Chooses its texts. */
   readonly word: number;
-  /** The value of every amount, in the place of the usual one. */
-  readonly amount?: number;
-  /** Draws other amounts and choices than the usual ones. */
-  readonly random?: fc.Random;
-  /** With `random`: optional fields may be left out. */
-  readonly isSparse?: boolean;
+  /** Every amount is as near to this as its schema allows. */
+  readonly amount?: number | undefined;
+  /** Only the first of its optional fields is sent, or only the others. */
+  readonly fields?: "first" | "others" | undefined;
+  /** Two fields with one source, such as "from" and "to", exchange their values. */
+  readonly isReversed?: boolean | undefined;
 }
 
 export interface Making extends Style {
@@ -58,6 +62,18 @@ export interface Added extends Request {
   readonly user: string | undefined;
 }
 
+/** Adds the requests by which the nth user signs up and logs in. */
+export type LogIn = (draft: Draft, nth: number) => void;
+
+export const users = [0, 1, 2].map(wordOf);
+
+/** Whether `recipe` is `other`, or needs it first. */
+export function dependsOn(recipe: Recipe, other: Recipe): boolean {
+  return (
+    (recipe.base ?? recipe) === (other.base ?? other) || [...recipe.sources, ...recipe.after].some((one) => dependsOn(one, other))
+  );
+}
+
 export class Draft {
   readonly all: Added[] = [];
   /** What later requests may build on. */
@@ -71,13 +87,14 @@ export class Draft {
   style: Omit<Style, "word"> = {};
   /** Whether a user builds on what another user has made with this recipe. */
   shares: (recipe: Recipe) => boolean = () => false;
-  private readonly lasting = new Set<Added>();
-  private readonly onAdd: (added: Added) => void;
-  private words: number;
+  private readonly logIns = new Set<Added>();
+  private readonly known = new Set<string>();
+  private readonly addLogIn: LogIn | undefined;
+  /** The words of the users come first. */
+  private words = users.length;
 
-  constructor(firstWord: number, onAdd: (added: Added) => void = () => {}) {
-    this.words = firstWord;
-    this.onAdd = onAdd;
+  constructor(logIn?: LogIn) {
+    this.addLogIn = logIn;
   }
 
   /** A word that no request has had. */
@@ -85,23 +102,43 @@ export class Draft {
     return this.words++;
   }
 
-  /** Later requests make their own things, except for their users and what `stays`. */
-  beginAnew(stays: (recipe: Recipe) => boolean = () => false): void {
-    this.current = this.current.filter((added) => this.lasting.has(added) || stays(added.recipe));
+  /** Later requests make their own things in the place of those that `isUsedUp`. Log-ins stay. */
+  forget(isUsedUp: (recipe: Recipe) => boolean = () => true): void {
+    this.current = this.current.filter((added) => this.logIns.has(added) || !isUsedUp(added.recipe));
   }
 
-  /** What has been added so far outlasts `beginAnew`. */
-  keepAll(): void {
-    for (const added of this.current) this.lasting.add(added);
+  isLogIn(added: Added): boolean {
+    return this.logIns.has(added);
+  }
+
+  /** Adds the user's log-in, unless the draft has it. */
+  logIn(user: string | undefined): void {
+    if (user === undefined || !users.includes(user) || this.known.has(user)) return;
+    this.known.add(user);
+    const { all, shares } = this;
+    const from = all.length;
+    this.shares = () => false;
+    this.addLogIn?.(this, users.indexOf(user));
+    this.shares = shares;
+    for (const added of all.slice(from)) this.logIns.add(added);
+  }
+
+  /** Adds the writes that must come before the recipe. Returns the user who owns the things that it works on. */
+  prepare(recipe: Recipe, user: string | undefined): string | undefined {
+    this.logIn(user);
+    const owner = recipe.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
+    for (const first of recipe.after) this.use(first, owner, 0, true);
+    return owner;
   }
 
   /** The request itself is not added. */
   make(recipe: Recipe, user: string | undefined, style: Style): Request {
-    for (const first of recipe.after) this.use(first, user, 0);
-    return recipe.make({ ...style, user, pick: this.pick, use: (source, nth) => this.use(source, user, nth) });
+    const owner = this.prepare(recipe, user);
+    return recipe.make({ ...style, user, pick: this.pick, use: (source, nth) => this.use(source, owner, nth, false) });
   }
 
   add(recipe: Recipe, user: string | undefined, { call, things }: Request): Added {
+    this.logIn(user);
     const id = `o${this.all.length + 1}`;
     const headers = { ...this.grants.get(user), ...call.headers };
     const added = {
@@ -112,7 +149,6 @@ export class Draft {
       things: [...(recipe.shows?.(id) ?? []), ...things],
     };
     this.all.push(added);
-    this.onAdd(added);
     if (call.group === undefined) this.current.push(added);
     return added;
   }
@@ -122,14 +158,18 @@ export class Draft {
     return this.add(recipe, user, this.make(recipe, user, { ...style, word: this.word() }));
   }
 
-  private use(recipe: Recipe, user: string | undefined, nth: number): Added {
+  private use(recipe: Recipe, user: string | undefined, nth: number, isExact: boolean): Added {
+    this.logIn(user);
     for (;;) {
-      const made = this.current.filter((one) => one.recipe === recipe);
+      const made = this.current.filter((one) => one.recipe === recipe || (!isExact && one.recipe.base === recipe));
       const own = made.filter((one) => one.user === user);
-      const others = made.filter((one) => one.user !== user && this.lasting.has(one));
+      const others = made.filter((one) => one.user !== user && this.logIns.has(one));
       const found = (this.shares(recipe) && others.length === 0 ? made : [...own, ...others])[nth];
       if (found !== undefined) return found;
-      this.send(recipe, user);
+      // Where a request names other users, they are those of the draft.
+      const next = own.some((one) => this.logIns.has(one)) ? users.find((one) => !this.known.has(one)) : undefined;
+      if (next === undefined) this.send(recipe, user);
+      else this.logIn(next);
     }
   }
 }

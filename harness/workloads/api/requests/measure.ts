@@ -1,113 +1,43 @@
-/** Measures each request alone: which tables, keys and files it touches and when, and how often it succeeds before the app refuses it. */
+/** Finds the limit of a write: how often in a row it succeeds before the app refuses it. */
 
-import type { Reruns } from "../../../check/checkers/reruns.ts";
-import type { TraceRecord } from "../../../sim/model/trace.ts";
-import { isRead, isSuccess } from "../call.ts";
-import { withoutVolatile } from "../names.ts";
-import { answerIn } from "../session.ts";
+import { isSuccess } from "../call.ts";
+import { responseTo } from "../lab/course.ts";
+import type { Experiment } from "../lab/lab.ts";
 import type { Recipe } from "./draft.ts";
-import { succeedsAfter, type Users } from "./explore.ts";
-import { failureOf, type Trial, tryOut } from "./trial.ts";
-import { numbersFor } from "./values.ts";
-import { isAmount, type Way } from "./ways.ts";
+import type { Trials } from "./trials.ts";
+import { isAmount, isWay } from "./ways.ts";
 
-/** A table, a file, or a key without its numbers. `atUs` counts from the request's begin. */
-export interface Touch {
-  readonly what: string;
-  readonly writes: boolean;
-  readonly atUs: number;
-}
-
-/** With this amount, a request succeeds `times` times in a row, and is then refused. */
+/** With this amount, and on the nth of the things that the app has from the start, a request succeeds `times` times and is then refused. */
 export interface Limit {
-  readonly amount?: number;
+  readonly amount: number | undefined;
+  readonly pick: number;
   readonly times: number;
 }
 
-export interface Measured {
-  readonly recipe: Recipe;
-  readonly touches: readonly Touch[];
-  readonly tookUs: number;
-  readonly limit?: Limit | undefined;
-  /** Why a recorded request failed when it was sent again. */
-  readonly failure?: string | undefined;
-}
+const maxTimes = 10;
 
-const mostTimes = 10;
-
-const isWay = (recipe: Recipe): recipe is Way => "endpoint" in recipe;
-
-export function measure(reruns: Reruns, recipes: readonly Recipe[], users: Users, amounts: readonly number[]): Measured[] {
-  const failures = new Map<Recipe, string>();
-  const ids = new Map<Recipe, string>();
-  const { recording } = tryOut(
-    reruns,
-    (trial) => {
-      users.logIn(trial);
-      // Backwards, so that one which only succeeded thanks to an earlier one now fails, and is given that one to follow.
-      for (const recipe of recipes.filter(isWay).reverse()) {
-        if ((trial.succeeds(recipe, users.user) ?? succeedsAfter(trial, recipe, recipes, users.user)) !== undefined)
-          ids.set(recipe, trial.last!.added.id);
-      }
-      trial.draft.beginAnew();
-      for (const recipe of recipes.filter((one) => !isWay(one))) {
-        const added = trial.draft.send(recipe, users.user);
-        ids.set(recipe, added.id);
-        if (!isSuccess(answerIn(trial.outcomeOf(added)))) failures.set(recipe, failureOf(added, trial.outcomeOf(added)));
-      }
-    },
-    true,
-  );
-  const limits = new Map<Recipe, Limit | undefined>();
-  tryOut(reruns, (trial) => {
-    users.logIn(trial);
-    for (const recipe of recipes)
-      if (!isRead(recipe) && !recipe.f.startsWith("DELETE ")) limits.set(recipe, limitOf(trial, recipe, users.user, amounts));
-  });
-  return recipes.map((recipe) => ({
-    recipe,
-    ...touchesOf(recording.trace, ids.get(recipe)),
-    limit: limits.get(recipe),
-    failure: failures.get(recipe),
-  }));
-}
-
-/** Uses the largest amount that succeeds, since that reaches a limit soonest. */
-function limitOf(trial: Trial, recipe: Recipe, user: string | undefined, amounts: readonly number[]): Limit | undefined {
-  const slots = isWay(recipe) ? recipe.endpoint.slots.filter(isAmount) : [];
-  const large = [...new Set(slots.flatMap((slot) => numbersFor(slot, amounts)))].sort((a, b) => b - a);
-  const style = (large.length === 0 ? [{}] : large.map((amount) => ({ amount }))).find(
-    (one) => trial.succeeds(recipe, user, one) !== undefined,
-  );
-  if (style === undefined) return undefined;
-  for (let times = 1; times <= mostTimes; times++) {
-    if (!isSuccess(answerIn(trial.outcomeOf(trial.draft.send(recipe, user, style))))) return { ...style, times };
+/** `seen`: amounts in the app's responses and examples. A larger amount reaches a limit sooner, so it grows until one is reached. */
+export function* limitOf(trials: Trials, recipe: Recipe, seen: readonly number[]): Experiment<Limit | undefined> {
+  const hasAmount = isWay(recipe) && recipe.endpoint.slots.some(isAmount);
+  const amounts = hasAmount ? [undefined, ...new Set([...seen, 10, 100, 1_000, 10_000].sort((a, b) => a - b))] : [undefined];
+  const usesStart = (one: Recipe): boolean =>
+    (isWay(one) && one.way.some(({ from }) => from === "start")) || [...one.sources, ...one.after].some(usesStart);
+  function* timesWith(amount: number | undefined, pick: number, most: number): Experiment<number> {
+    const draft = trials.newDraft();
+    draft.pick = pick;
+    const sent = Array.from({ length: most }, () => draft.send(recipe, trials.user, { amount }));
+    const { execution } = yield* trials.send(draft);
+    return sent.filter(({ id }) => isSuccess(responseTo(execution, id))).length;
+  }
+  for (const pick of usesStart(recipe) ? [0, 1, 2] : [0]) {
+    const usual = yield* timesWith(undefined, pick, maxTimes + 1);
+    if (usual > 0 && usual <= maxTimes) return { amount: undefined, pick, times: usual };
+    let largest: number | undefined;
+    for (const amount of usual === 0 ? [] : amounts.slice(1).reverse()) {
+      if (largest === undefined && !trials.isExhausted && (yield* timesWith(amount, pick, 1)) === 1) largest = amount;
+    }
+    const times = largest === undefined ? 0 : yield* timesWith(largest, pick, maxTimes + 1);
+    if (times > 0 && times <= maxTimes) return { amount: largest, pick, times };
   }
   return undefined;
-}
-
-function touchesOf(trace: readonly TraceRecord[], id: string | undefined): Pick<Measured, "touches" | "tookUs"> {
-  const from = trace.findIndex((record) => record.kind === "invoke" && record.op === id);
-  const touches: Touch[] = [];
-  for (let i = from + 1; from >= 0 && i < trace.length; i++) {
-    const record = trace[i]!;
-    const atUs = record.atUs - trace[from]!.atUs;
-    const add = (names: readonly string[] = [], writes = true): number =>
-      touches.push(...names.map((name) => ({ what: withoutVolatile(name).replace(/\d+|(?<=:)[^:]*$/g, "#"), writes, atUs })));
-    if (record.kind === "return") return { touches, tookUs: atUs };
-    if (record.kind === "statement") {
-      add(record.reads, false);
-      add(record.writes);
-    }
-  }
-  return { touches, tookUs: 0 };
-}
-
-/** For each pair of touches of the same thing, one of them a write: how much later the second request must begin so that they meet. */
-export function conflictsOf(first: Measured, second: Measured): number[] {
-  return first.touches.flatMap((one) =>
-    second.touches
-      .filter((other) => other.what === one.what && (one.writes || other.writes))
-      .map((other) => one.atUs - other.atUs),
-  );
 }

@@ -12,6 +12,7 @@ import {
   referenceTo,
   valueAt,
 } from "../call.ts";
+import { graphqlNameOf } from "../graphql.ts";
 import { isIdName, looksVolatile, nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Added, Recipe } from "./draft.ts";
 import type { Exchange } from "./har.ts";
@@ -30,8 +31,8 @@ const mostAfter = 6;
 const longText = 12;
 
 /**
- * `known`: the recipes of the first exchanges, which are those of the log-in. Returns a recipe for each exchange, or none if it failed or is
- * not wanted.
+ * `known`: the recipes of the first exchanges, which are those of the log-in. Returns a recipe for each exchange, or none if it is not
+ * wanted or builds on one that is not.
  */
 export function recipesOf(
   takes: Takes,
@@ -47,7 +48,7 @@ export function recipesOf(
     const sourceOf = (id: string): Recipe | undefined => recipes[Number(id.slice(1)) - 1];
     const isUsable = (call: Call | undefined): boolean =>
       call?.f === usual.f && referencesIn(call).every(([id]) => sourceOf(id) !== undefined);
-    if (!isSuccess(all[0]![i]!.answer) || !isUsable(usual) || !isWanted(usual)) {
+    if (!isUsable(usual) || !isWanted(usual)) {
       recipes.push(undefined);
       continue;
     }
@@ -66,11 +67,29 @@ export function recipesOf(
         ),
         things: [],
       }),
-      isFixed: true,
+      recorded: { context: writes.filter((one) => isSuccess(all[0]![recipes.indexOf(one)]!.answer)) },
       lookAt: (draft, user, isEarly) => looksOf(callOf(user), sourceOf, isEarly ? draft.current : draft.all),
     });
   }
   return recipes;
+}
+
+/**
+ * A browser may export its recording without the Authorization headers. If no request has one or gets a cookie, the token of the latest
+ * response that has one is sent in their place.
+ */
+export function withAuthorization(exchanges: readonly Exchange[]): readonly Exchange[] {
+  if (exchanges.some(({ request, answer }) => request.headers?.["authorization"] !== undefined || answer.cookies !== undefined))
+    return exchanges;
+  let token: unknown;
+  return exchanges.map(({ request, answer }) => {
+    const sent =
+      token === undefined ? request : { ...request, headers: { ...request.headers, authorization: `Bearer ${token}` } };
+    const isToken = ({ place, value }: Offer): boolean =>
+      /token|jwt/i.test(place) && !/refresh|csrf|xsrf/i.test(place) && String(value).length >= longText;
+    token = offersOf(request.f, answer).find(isToken)?.value ?? token;
+    return { request: sent, answer };
+  });
 }
 
 /** Each new request gets an idempotency key of its own. */
@@ -204,8 +223,9 @@ function withReferences({ f, url, headers = {}, text }: Call, find: Find, inText
     name,
     (isIdName(name) ? find(value, name, noun) : undefined) ?? inText(value),
   ]);
+  const graphqlName = graphqlNameOf(data?.value);
   return {
-    f: `${f.split(" ")[0]} ${template}`,
+    f: `${f.split(" ")[0]} ${template}${graphqlName === undefined ? "" : `#${graphqlName}`}`,
     url: parts.map((part, i) => found[i] ?? part).join("/") + (pairs === undefined ? "" : `?${pairs}`),
     ...(kept.length > 0 && { headers: Object.fromEntries(kept) }),
     ...(data === undefined ? text !== undefined && { text: inText(text) } : { [data.as]: link(data.value, "") }),

@@ -1,178 +1,184 @@
-/** Finds out once, before any plan is drawn, which requests an app takes: from its schema, its flows, and a browser's recording. */
+/** Finds out which requests an app takes, and what each reads and writes: from its schema, its flows, and a browser's recording. */
 
-import { parse } from "yaml";
+import type { Activity } from "../../../check/checkers/instruments.ts";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
-import { type Answer, describeAnswer, describeCall, isRead, isSuccess } from "../call.ts";
-import { answerIn, Session } from "../session.ts";
-import { isListed, type Settings } from "../settings.ts";
-import type { Draft, Recipe } from "./draft.ts";
-import { explore, knowledgeOf, type Users } from "./explore.ts";
+import { describeAnswer, describeCall, isRead, isServerError, isSuccess } from "../call.ts";
+import { type Experiment, execute, type Lab } from "../lab/lab.ts";
+import { isListed } from "../settings.ts";
+import { readApi } from "./document.ts";
+import { type LogIn, type Recipe, users } from "./draft.ts";
+import { explore } from "./explore.ts";
+import { findState, record } from "./flows.ts";
 import type { Exchange } from "./har.ts";
-import { findLogin, isAboutSessions, type LogIn, type Login } from "./login.ts";
-import { type Measured, measure } from "./measure.ts";
-import { type Api, readOpenApi, whyNoOpenApi } from "./openapi.ts";
-import { recipesOf, type Takes } from "./recorded.ts";
-import { tryOut } from "./trial.ts";
-import { wordOf } from "./values.ts";
+import { findLogin, isLogin } from "./login.ts";
+import { type Limit, limitOf } from "./measure.ts";
+import { recipesOf, type Takes, withAuthorization } from "./recorded.ts";
+import { knowledgeOf } from "./supplies.ts";
+import { activityOf, describeFailure, type Trial, Trials } from "./trials.ts";
+
+/** A recipe that has succeeded. */
+export interface Known {
+  readonly recipe: Recipe;
+  readonly activity: Activity;
+  readonly limit: Limit | undefined;
+}
 
 export interface Survey {
-  readonly measured: readonly Measured[];
-  /** Requests that only ever met with a 5xx or a crash. */
-  readonly broken: readonly Recipe[];
-  /** Whether requests have users. */
-  readonly hasUsers: boolean;
-  /** Whether the first role has several nodes. */
-  readonly hasServers: boolean;
-  /** Adds the requests by which the first so many users log in. */
-  logIn(draft: Draft, users: number): void;
-  /** What cannot be tested, and why. */
+  readonly known: readonly Known[];
+  /** By operation: why it never succeeded. */
+  readonly unreached: ReadonlyMap<string, string>;
+  /** The operations that the scenario lists under `skip`. */
+  readonly skipped: ReadonlySet<string>;
+  /** The operations by which users sign up and log in. */
+  readonly authentication: ReadonlySet<string>;
+  /** The trials of operations that only ever met with a 5xx or a crash. */
+  readonly broken: readonly Trial[];
+  readonly trials: Trials;
   readonly notes: readonly string[];
 }
 
-export const mostUsers = 3;
-/** Reads whose answers are about the server, and not about its data. */
+/** Reads whose responses are about the server, and not about its data. */
 const aboutTheServer =
   /^GET (?:\/[^/{]+){0,2}\/(?:_?health\w*|ready\w*|live\w*|metrics|ping|docs?(?:-json)?|openapi(?:\.\w+)?|swagger[\w.-]*)(?:\/\w+)?$/;
 
-/** The scenario's OpenAPI document. A text says why there is none to be had. */
-export function apiOf(reruns: Reruns): Api | string | undefined {
-  const settings = reruns.settings as Settings;
-  const { openapi, base } = settings;
-  if (openapi === undefined) return undefined;
-  return reruns.keep("api", () => {
-    if (!openapi.startsWith("/")) return readOpenApi(reruns.document(openapi), base);
-    let answer: Answer | undefined;
-    const { stop } = reruns.calm(
-      (stage) => {
-        answer = answerIn(new Session(stage, settings).send({ id: "o1", call: { f: `GET ${openapi}`, url: openapi } }));
-        return [];
-      },
-      { seed: 1 },
-    );
-    if (!isSuccess(answer))
-      return `GET ${openapi}, which \`openapi\` names, got ${answer === undefined ? `no answer${stop ? `: ${stop.sentence}` : ""}` : describeAnswer(answer)}`;
-    const data =
-      typeof answer!.body === "string" && /^(?:openapi|swagger):/m.test(answer!.body) ? yamlOf(answer!.body) : answer!.body;
-    const why = whyNoOpenApi(data);
-    return why === undefined ? readOpenApi(data, base) : `GET ${openapi}: ${why}`;
-  });
-}
+/** The work that exploring may take, in the lab's unit: in all, and for each operation. */
+const allowance = { base: 600, perOperation: 25 } as const;
 
-function yamlOf(text: string): unknown {
-  try {
-    return JSON.parse(JSON.stringify(parse(text, { merge: true, uniqueKeys: false, logLevel: "error" })));
-  } catch {
-    return undefined;
-  }
-}
-
-export function surveyOf(reruns: Reruns): Survey {
-  return reruns.keep("survey", () => survey(reruns));
-}
-
-function survey(reruns: Reruns): Survey {
-  const settings = reruns.settings as Settings;
+export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
+  const { settings } = lab;
+  const trials = new Trials(lab);
   const notes: string[] = [];
-  const isWanted = ({ f }: { readonly f: string }): boolean =>
-    !isListed(settings.skip, f) && !aboutTheServer.test(f) && !isAboutSessions({ f });
-  // The notes on reads come last, as the first note is given as the reason why nothing can be tested.
-  const onReads = new Set<string>();
-  const rankOf = (note: string): number => Number(onReads.has(note));
-  const never = (f: string, why: string): void => {
-    notes.push(`${f} was never answered with success: ${why}`);
-    if (isRead({ f })) onReads.add(notes.at(-1)!);
+  const successes: Trial[] = [];
+  const failures = new Map<string, Trial | string>();
+  const skipped = new Set<string>();
+  const authentication = new Set<string>();
+  const aboutServer = new Set<string>();
+  const isWanted = ({ f }: { readonly f: string }): boolean => {
+    if (isListed(settings.skip, f)) skipped.add(f);
+    else if (aboutTheServer.test(f)) aboutServer.add(f);
+    return !skipped.has(f) && !aboutServer.has(f);
   };
-  const read = apiOf(reruns);
+
+  const listed = yield* execute({ moves: [{ id: "list-flows", command: { kind: "list-flows" } }], last: [] }, { isTrial: true });
+  // The run of each seed says why an app does not start.
+  if (listed.stop !== undefined) return { known: [], unreached: new Map(), skipped, authentication, broken: [], trials, notes };
+  const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
+    readonly flows: readonly string[];
+    readonly hasLogin: boolean;
+  };
+  const read = yield* readApi(reruns);
   if (typeof read === "string") notes.push(read);
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
 
-  let own = { flows: [] as readonly string[], hasLogin: false };
-  let login: Login | undefined;
-  let logins: Takes = new Map();
-  let hasServers = false;
-  tryOut(reruns, (trial) => {
-    hasServers = trial.session.stage.awaitServers("all").length > 1;
-    own = (trial.session.step("list-flows") as typeof own | undefined) ?? own;
-    if (own.hasLogin) logins = takesOf(trial.session, undefined, notes);
-    else if (api !== undefined) login = findLogin(api, trial, knowledge);
-  });
-  const loginSteps = recipesOf(logins);
-  const recordedLogIn: LogIn = (draft, nth) => {
-    const steps = loginSteps.filter((step) => step !== undefined);
-    for (const step of steps) draft.send(step, wordOf(nth));
-    if (steps.length === 0) draft.grants.set(wordOf(nth), logins.get(wordOf(nth))?.grants ?? {});
-  };
-  const hasUsers = own.hasLogin || own.flows.length > 0 || login !== undefined;
-  const logIn: Survey["logIn"] = (draft, count) => {
-    for (let nth = 0; nth < count && hasUsers; nth++) (login?.logIn ?? recordedLogIn)(draft, nth);
-    draft.keepAll();
-  };
-  const users: Users = { user: hasUsers ? wordOf(0) : undefined, logIn: ({ draft }) => logIn(draft, 2) };
-
-  const recipes: Recipe[] = [];
-  const addRecorded = (takes: Takes, known: typeof loginSteps): void => {
-    const made = recipesOf(takes, known, isWanted).slice(known.length);
-    const [first] = takes.values();
-    for (const [i, recipe] of made.entries()) {
-      const { request, answer } = first!.exchanges[known.length + i]!;
-      if (recipe !== undefined) recipes.push(recipe);
-      if (!isSuccess(answer) && isWanted(request) && !made.some((one) => one?.f === request.f))
-        never(request.f, `${describeCall(request)} got ${describeAnswer(answer)}`);
-    }
-  };
-  for (const flow of own.flows) {
-    const { recording } = tryOut(reruns, ({ session }) => {
-      const before = own.hasLogin ? takesOf(session, undefined, []) : undefined;
-      const takes = [...takesOf(session, flow, notes)].map(
-        ([user, { exchanges }]) => [user, { exchanges: [...(before?.get(user)?.exchanges ?? []), ...exchanges] }] as const,
-      );
-      addRecorded(new Map(takes), loginSteps);
-    });
-    if (recording.stop !== undefined) notes.push(`the flow ${flow} ended the run: ${recording.stop.sentence}`);
+  const recordings: Takes[] = [];
+  let logIns: Takes = new Map();
+  for (const [i, flow] of (own.flows.length === 0 && own.hasLogin ? [undefined] : own.flows).entries()) {
+    const recorded = yield* record(own.hasLogin, flow);
+    if (i === 0) logIns = recorded.logIns;
+    if (flow !== undefined) recordings.push(recorded.takes);
+    notes.push(...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns)));
   }
-  if (settings.har !== undefined)
-    addRecorded(new Map([[undefined, { exchanges: reruns.document(settings.har) as readonly Exchange[] }]]), []);
+  const loginSteps = recipesOf(logIns).map((recipe, i) =>
+    isSuccess(logIns.get(users[0])!.exchanges[i]!.answer) ? recipe : undefined,
+  );
+  const login = own.hasLogin || api === undefined ? undefined : yield* findLogin(api, trials, knowledge);
+  trials.logIn = login?.logIn ?? recordedLogIn(loginSteps, logIns);
+  trials.user = own.hasLogin || own.flows.length > 0 || login !== undefined ? users[0] : undefined;
+  for (const recipe of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.recipe)])
+    if (recipe !== undefined) authentication.add(recipe.f);
 
-  let broken: readonly Recipe[] = [];
+  function* addRecorded(takes: Takes, known: typeof loginSteps): Experiment<void> {
+    const [first] = takes.values();
+    const failed = new Set<Recipe>();
+    for (const [i, recipe] of recipesOf(takes, known, isWanted).entries()) {
+      const { request, answer } = first!.exchanges[i]!;
+      if (i < known.length || !isWanted(recipe ?? request)) continue;
+      const trial = recipe && (yield* findState(trials, recipe, failed));
+      if (trial?.succeeded === true) successes.push(trial);
+      else
+        failures.set(
+          (recipe ?? request).f,
+          trial ?? `${describeCall(request)} got ${describeAnswer(answer)}, and builds on a request that is not sent`,
+        );
+      if (trial?.succeeded === false) failed.add(recipe!);
+    }
+  }
+  for (const takes of recordings) yield* addRecorded(takes, loginSteps);
+  if (settings.har !== undefined) {
+    const exchanges = withAuthorization(reruns.document(settings.har) as readonly Exchange[]);
+    for (const { request } of exchanges) if (isLogin(request)) authentication.add(request.f);
+    yield* addRecorded(new Map([[undefined, { exchanges }]]), []);
+  }
+
   if (api !== undefined) {
-    const endpoints = api.endpoints.filter((one) => one.f !== login?.f);
-    for (const { f, body } of endpoints)
-      if (typeof body === "object") never(f, `its body is ${body.unsupported}, which is not drawn`);
-    const sendable = endpoints.filter(({ body }) => typeof body !== "object");
-    const explored = explore(reruns, sendable, knowledge, users, login?.signUp === undefined ? [] : [login.signUp]);
-    recipes.push(...explored.found);
-    broken = explored.broken;
-    for (const [f, why] of explored.failures) if (!recipes.some((recipe) => recipe.f === f)) never(f, why);
+    trials.allow(allowance.base + allowance.perOperation * api.endpoints.length);
+    for (const { f, body } of api.endpoints)
+      failures.set(
+        f,
+        typeof body === "object"
+          ? `its body is ${body.unsupported}, which is not generated`
+          : "the budget for exploring ended before it was tried",
+      );
+    const explored = yield* explore(
+      trials,
+      api.endpoints.filter(({ body }) => typeof body !== "object"),
+      knowledge,
+      login?.steps ?? [],
+    );
+    successes.push(...explored.successes);
+    for (const [f, trial] of explored.failures) failures.set(f, trial);
+    if (own.hasLogin) for (const endpoint of api.endpoints.filter(isLogin)) authentication.add(endpoint.f);
   }
   if (settings.openapi === undefined && settings.har === undefined && own.flows.length === 0)
     notes.push("the workload api has no requests to send; give it `openapi` or `har`, or write `flows` in the app's file");
-  const measured = measure(reruns, recipes, users, knowledge.amounts);
-  for (const { recipe, failure } of measured) {
-    const isOnly = measured.every((other) => other.recipe.f !== recipe.f || other.failure !== undefined);
-    if (failure !== undefined && isOnly) never(recipe.f, failure);
+
+  trials.allow(allowance.base + allowance.perOperation * successes.length);
+  const known: Known[] = [];
+  for (const trial of successes) {
+    const { recipe } = trial.added;
+    const mayHaveLimit =
+      !isRead(recipe) &&
+      !recipe.f.startsWith("DELETE ") &&
+      recipe.base === undefined &&
+      !authentication.has(recipe.f) &&
+      !trials.isExhausted;
+    known.push({
+      recipe,
+      activity: activityOf(trial),
+      limit: mayHaveLimit ? yield* limitOf(trials, recipe, knowledge.amounts) : undefined,
+    });
+    failures.delete(recipe.f);
   }
-  if (measured.length > 0 && !recipes.some(isRead))
-    notes.push("no read shows the app's state, so only the answers to writes are judged");
-  const sent = [...recipes, ...(typeof read === "object" ? read.endpoints : [])];
-  for (const pattern of settings.exempt ?? [])
-    if (!sent.some(({ f }) => isListed([pattern], f))) notes.push(`"${pattern}" under \`exempt\` names no operation`);
-  return { measured, broken, hasUsers, hasServers, logIn, notes: [...new Set(notes)].sort((a, b) => rankOf(a) - rankOf(b)) };
+  if (aboutServer.size > 0)
+    notes.push(`not sent, because they describe the server and not its data: ${[...aboutServer].join(", ")}`);
+  const operations = [...known.map(({ recipe }) => recipe.f), ...failures.keys(), ...skipped];
+  for (const setting of ["exempt", "skip"] as const)
+    for (const pattern of settings[setting] ?? [])
+      if (!operations.some((f) => isListed([pattern], f))) notes.push(`"${pattern}" under \`${setting}\` names no operation`);
+  const tried = [...failures.values()].filter((one) => typeof one !== "string");
+  return {
+    known,
+    unreached: new Map([...failures].map(([f, why]) => [f, typeof why === "string" ? why : describeFailure(why)])),
+    skipped,
+    authentication,
+    broken: tried.filter(({ answer, execution }) => isServerError(answer) || execution.stop?.isCrash === true),
+    trials,
+    notes,
+  };
 }
 
-/** Runs a flow, or without one the log-in, as each user. */
-function takesOf(session: Session, flow: string | undefined, notes: string[]): Takes {
-  const takes = Array.from({ length: mostUsers }, (_, nth) => {
-    const user = wordOf(nth);
-    const take = session.step("run-flow", { user, ...(flow !== undefined && { flow }) }) as
-      | { readonly exchanges: readonly Exchange[]; readonly grants: Readonly<Record<string, string>>; readonly error?: string }
-      | undefined;
-    const name = flow === undefined ? "the log-in" : `the flow ${flow}`;
-    if (nth === 0 && take === undefined) notes.push(`${name} did not end`);
-    else if (nth === 0 && take?.error !== undefined) notes.push(`${name} threw: ${take.error}`);
-    else if (nth === 0 && flow !== undefined && take?.exchanges.length === 0)
-      notes.push(`${name} made no request with the \`fetch\` that it is given`);
-    return [user, take ?? { exchanges: [] }] as const;
-  });
-  return new Map(takes);
+function errorsOf(logIns: Takes): string[] {
+  const { error } = (logIns.get(users[0]) ?? {}) as { readonly error?: string };
+  return error === undefined ? [] : [`the log-in threw: ${error}`];
+}
+
+/** A recorded request may name another user by a literal, so the second user is always there. */
+function recordedLogIn(steps: readonly (Recipe | undefined)[], logIns: Takes): LogIn {
+  return (draft, nth) => {
+    const user = users[nth]!;
+    for (const step of steps) if (step !== undefined) draft.add(step, user, draft.make(step, user, { word: nth }));
+    if (steps.length === 0) draft.grants.set(user, logIns.get(user)?.grants ?? {});
+    draft.logIn(users[1]);
+  };
 }

@@ -51,6 +51,12 @@ export function numbersFor({ schema, example }: Slot, seen: readonly number[]): 
   return allowed.length > 0 ? allowed : [schema.minimum ?? 1];
 }
 
+/** The number that the schema allows and that is nearest to this one. */
+export function nearestAllowed(slot: Slot, wanted: number): number {
+  const distance = (number: number): number => Math.abs(number - wanted);
+  return numbersFor(slot, [wanted]).reduce((best, number) => (distance(number) < distance(best) ? number : best));
+}
+
 /** A text for the slot. Different words give different texts where the schema allows it. Without a word it is the example. */
 export function textFor(slot: Slot, nth: number | undefined): string {
   const word = nth ?? 0;

@@ -1,12 +1,11 @@
 /** The ways to fill in an operation of a schema: for each slot, where its value may come from, the likeliest source first. */
 
-import * as fc from "fast-check";
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
 import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
 import type { Added, Draft, Making, Recipe, Request, Thing } from "./draft.ts";
 import { hasNoun, type Kind, kindOf, type Offer } from "./offers.ts";
 import type { Endpoint, Slot } from "./openapi.ts";
-import { isNumeric, isPassword, listedValues, numbersFor, slotType, textFor } from "./values.ts";
+import { isNumeric, isPassword, listedValues, nearestAllowed, numbersFor, slotType, textFor } from "./values.ts";
 
 /** Where values of one kind can be had. */
 export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & { readonly type: string } & (
@@ -17,7 +16,10 @@ export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & {
   );
 
 /** "word": a text that differs from request to request. "usual": the example, or a value that stays the same. */
-export type Source = Supply | { readonly from: "word" | "usual" | "nowhere" };
+export type Source =
+  | Supply
+  | { readonly from: "word" | "usual" | "nowhere" }
+  | { readonly from: "list"; readonly value: unknown };
 
 /** What is known of the app while ways are tried. */
 export interface Knowledge {
@@ -120,16 +122,57 @@ export function waysOf(endpoint: Endpoint, knowledge: Knowledge): Source[][] {
 export const originOf = (way: readonly Source[]): string =>
   [...new Set(way.filter(isSupply).map(({ from }) => from === "start"))].sort().join();
 
+/** Whether the way names a thing by an example, and not by what the app has shown. */
+export function hasLiteralId({ slots }: Endpoint, way: readonly Source[]): boolean {
+  return slots.some(
+    (slot, i) =>
+      way[i]!.from === "usual" &&
+      listedValues(slot) === undefined &&
+      (slot.in === "path" || /^u?u?ids?$/.test(wordsOf(slot.name).at(-1) ?? "")),
+  );
+}
+
+/** The way with each other value of the first fields whose values the schema lists. */
+export function valueVariantsOf({ slots }: Endpoint, way: readonly Source[]): Source[][] {
+  const listed = slots.flatMap((slot, i) => (way[i]!.from === "usual" && (listedValues(slot)?.length ?? 0) > 1 ? [i] : []));
+  return listed.slice(0, 2).flatMap((i) =>
+    listedValues(slots[i]!)!
+      .slice(1, 4)
+      .map((value) => way.with(i, { from: "list", value })),
+  );
+}
+
+/** The way with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */
+export function otherTargetsOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge): Source[][] {
+  const i = endpoint.slots.findLastIndex((slot) => slot.in === "path");
+  const own = way[i];
+  if (own === undefined || !isSupply(own)) return [];
+  const { noun } = kindOfSlot(endpoint, endpoint.slots[i]!);
+  const others = sourcesOf(endpoint, endpoint.slots[i]!, knowledge).filter(
+    (one) =>
+      isSupply(one) &&
+      one.from === "answer" &&
+      one.recipe !== own.recipe &&
+      !isRead(one.recipe) &&
+      one.field === own.field &&
+      hasNoun(one, noun) &&
+      one.place.includes(".0"),
+  );
+  return others.slice(0, 1).map((source) => way.with(i, source));
+}
+
+export const isWay = (recipe: Recipe): recipe is Way => "endpoint" in recipe;
+
 export interface Way extends Recipe {
   readonly endpoint: Endpoint;
   readonly way: readonly Source[];
-  after: readonly Recipe[];
   /** What its answer offered. */
   offers: readonly Offer[];
 }
 
-export function recipeOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge): Way {
+export function recipeOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge, base?: Recipe): Way {
   const recipe: Way = {
+    ...(base && { base }),
     f: endpoint.f,
     endpoint,
     way,
@@ -149,17 +192,18 @@ export function recipeOf(endpoint: Endpoint, way: readonly Source[], knowledge: 
 }
 
 function valuesOf(endpoint: Endpoint, way: readonly Source[], making: Making, knowledge: Knowledge): unknown[] {
-  const { random, pick } = making;
-  const draw = <T>(arbitrary: fc.Arbitrary<T>): T => arbitrary.generate(random!, undefined).value;
+  const { pick, fields, isReversed } = making;
   const optional = endpoint.slots.filter((slot, i) => slot.in === "body" && !slot.isRequired && way[i]!.from !== "nowhere");
-  const left =
-    making.isSparse === true && optional.length > 0 ? draw(fc.subarray(optional, { maxLength: optional.length - 1 })) : [];
+  const left = fields === undefined || optional.length < 2 ? [] : fields === "first" ? optional.slice(1) : optional.slice(0, 1);
   return endpoint.slots.map((slot, i) => {
     const source = way[i]!;
     if (source.from === "nowhere" || left.includes(slot)) return undefined;
+    if (source.from === "list") return source.value;
     if (!isSupply(source)) return ownValue(slot, source.from, making, knowledge);
     // Two slots with one source, such as "from" and "to", get different things.
-    const nth = way.slice(0, i).filter((other, j) => other === source && endpoint.slots[j]!.name !== slot.name).length;
+    const nth = way.filter(
+      (other, j) => (isReversed === true ? j > i : j < i) && other === source && endpoint.slots[j]!.name !== slot.name,
+    ).length;
     if (source.from === "answer") return referenceTo(making.use(source.recipe, nth + (source.skips ?? 0)).id, source.place);
     if (source.from === "request")
       return making.use(source.recipe, nth).things.findLast(({ field }) => field === source.field)?.value;
@@ -179,28 +223,21 @@ export const isAmount = (slot: Slot): boolean =>
 function ownValue(
   slot: Slot,
   from: Source["from"],
-  { word, amount, random }: Pick<Making, "word" | "amount" | "random">,
+  { word, amount }: Pick<Making, "word" | "amount">,
   { amounts }: Knowledge,
 ): unknown {
-  const choose = (values: readonly unknown[]): unknown =>
-    random === undefined
-      ? values[0]
-      : fc
-          .oneof({ arbitrary: fc.constant(values[0]), weight: 1 }, { arbitrary: fc.constantFrom(...values), weight: 3 })
-          .generate(random, undefined).value;
   const listed = listedValues(slot);
-  if (listed !== undefined) return choose(listed);
+  if (listed !== undefined) return listed[0];
   if (slotType(slot) === "object") return slot.example ?? {};
   if (!isNumeric(slot)) return textFor(slot, from === "word" ? word : undefined);
   const numbers = numbersFor(slot, amounts);
   if (from === "word") return numbers[0]! + word;
-  if (!isAmount(slot)) return numbers[0];
-  return amount !== undefined && numbers.includes(amount) ? amount : choose(numbers);
+  return isAmount(slot) && amount !== undefined ? nearestAllowed(slot, amount) : numbers[0];
 }
 
 function requestOf(endpoint: Endpoint, values: readonly unknown[], way: readonly Source[]): Request {
   const inUrl = (value: unknown): string => (/^\{\{o\d/.test(String(value)) ? String(value) : encodeURIComponent(String(value)));
-  let url = pathOf(endpoint);
+  let url = pathOf(endpoint).replace(/#.*/, "");
   const [query, things]: [string[], Thing[]] = [[], []];
   const headers: Record<string, string> = {};
   const holder: { body?: unknown } = {};

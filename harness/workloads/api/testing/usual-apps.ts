@@ -137,7 +137,7 @@ export function guestBook(wait: string): SmallApp {
       await fetch("/logout", { method: "POST" });
     } }`,
     server: `${stored("{ names: [] }")}
-      route("POST /logout", () => { throw new Error("a log-out is never sent"); });
+      route("POST /logout", () => [303, undefined, { location: "/book", "set-cookie": "s=" }]);
       route("GET /book", ({ headers }) => {
         const secret = headers.cookie?.slice(2) ?? Buffer.from(crypto.getRandomValues(new Uint8Array(12))).toString("base64url");
         const form = '<form><input type="hidden" name="_csrf" value="' + secret + '"></form>';

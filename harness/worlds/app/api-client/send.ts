@@ -87,7 +87,7 @@ function exchangeOf({ statusCode = 0, headers, rawHeaders }: Http.IncomingMessag
 }
 
 /** Many small servers send JSON without saying so. */
-function dataOf(text: string): unknown {
+export function dataOf(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -5,9 +5,10 @@ import { Duplex } from "node:stream";
 import { getSystemErrorMap } from "node:util";
 import { isMutated } from "../acts.ts";
 import { checkServer } from "../add-ons/servers.ts";
-import { type AppProcess, currentProcess } from "../app-process.ts";
+import { type AppProcess, currentProcess, type Tap } from "../app-process.ts";
 import { notice } from "../diagnostics/notices.ts";
 import type { Connection } from "../kernel/tcp.ts";
+import { asRequest } from "../probe/context.ts";
 import { isLoopback, isOfService, roleFor } from "../startup/hosts.ts";
 import { checkDuration, checkFunction, checkSignal, withCode } from "./arguments.ts";
 import { callable, like, ownOnDemand, standingFor, withLazy } from "./like.ts";
@@ -97,6 +98,7 @@ class Socket extends Duplex {
   server: unknown = null;
   _server: ServerParts | null = null;
   private connection: Connection | undefined = undefined;
+  private tap: Tap | undefined = undefined;
   private written = 0;
   private waiting: (() => void)[] = [];
   private full: Done | undefined = undefined;
@@ -198,6 +200,7 @@ class Socket extends Duplex {
       ...this.receiver(address, port),
     });
     this.connection = connection;
+    this.tap = this[owner].host.probe?.tap(this[owner], connection);
     this[owner].handles.add(this.keepsAlive);
     if (net.isIP(name) === 0) process.nextTick(() => this.emit("lookup", null, address, 4, name));
     return this;
@@ -232,18 +235,25 @@ class Socket extends Duplex {
   }
 
   private receiver(address: string, port: number) {
+    const take = (bytes: Buffer): void => {
+      this.bytesRead += bytes.length;
+      this.touch();
+      if (this.onread) this.callOnread(bytes);
+      else if (!this.push(bytes)) this.connection?.pause();
+    };
+    const takeDirectly = this[owner].inContext(take);
+    const takeFor = this[owner].inContext((request: string | undefined, bytes: Buffer) => asRequest(request, () => take(bytes)));
+    const end = (): void => {
+      this.push(null);
+      // As Node does: an end is noticed although nobody reads.
+      if (this.readableLength === 0) this.read(0);
+    };
     return {
-      data: this[owner].inContext((bytes: Buffer) => {
-        this.bytesRead += bytes.length;
-        this.touch();
-        if (this.onread) this.callOnread(bytes);
-        else if (!this.push(bytes)) this.connection?.pause();
-      }),
-      ended: () => {
-        this.push(null);
-        // As Node does: an end is noticed although nobody reads.
-        if (this.readableLength === 0) this.read(0);
+      data: (bytes: Buffer) => {
+        if (this.tap === undefined) takeDirectly(bytes);
+        else this.tap.receive(bytes, (request) => this.destroyed || takeFor(request, bytes));
       },
+      ended: () => (this.tap === undefined ? end() : this.tap.receive(Buffer.alloc(0), () => this.destroyed || end())),
       failed: (code: string, during: string) => {
         const refused = this.connecting;
         this.connecting = false;
@@ -312,7 +322,14 @@ class Socket extends Duplex {
     this.written += bytes.length;
     // An HTTP response is mutated separately, as a "reply".
     const isAnswer = this.server !== null && Reflect.get(this, "_httpMessage") != null;
-    if ((!isAnswer && isMutated(this[owner], "send")) || this.connection.write(bytes)) done();
+    const { connection, tap } = this;
+    let hasRoom = true;
+    const write = (): void => {
+      hasRoom = (!isAnswer && isMutated(this[owner], "send")) || connection.write(bytes);
+    };
+    if (tap === undefined) write();
+    else tap.send(bytes, write);
+    if (hasRoom) done();
     else this.full = done;
   }
 
@@ -321,7 +338,10 @@ class Socket extends Duplex {
       this.waiting.push(() => this._final(done));
       return;
     }
-    if (!this[owner].dead) this.connection?.finish();
+    if (!this[owner].dead) {
+      this.tap?.flush();
+      this.connection?.finish();
+    }
     done();
   }
 
@@ -333,7 +353,10 @@ class Socket extends Duplex {
     this.full = undefined;
     this.waiting = [];
     this[owner].handles.delete(this.keepsAlive);
-    if (!this[owner].dead) connection?.close();
+    if (!this[owner].dead) {
+      this.tap?.flush();
+      connection?.close();
+    }
     full?.(error);
     done(error);
     process.nextTick(() => {
@@ -465,7 +488,8 @@ export function makeNet(proc: AppProcess): NetModule {
       server._connections++;
       server.emit("connection", socket);
     };
-    if (!tcp.listen(port, { accept })) {
+    const { probe } = host;
+    if (!tcp.listen(port, { accept: probe === undefined ? accept : (one) => probe.asSender(one, () => accept(one)) })) {
       process.nextTick(() => server.emit("error", socketError("EADDRINUSE", "listen", options.host ?? "::", port)));
       return server;
     }

@@ -43,7 +43,7 @@ export class Timeout {
   }
 
   private set(): void {
-    this.task = this.proc.loop.after(this.ms, () => {
+    this.task = this.proc.schedule(this.ms, () => {
       this.task = undefined;
       if (this.repeats) this.set();
       else this.forget();

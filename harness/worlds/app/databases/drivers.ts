@@ -1,17 +1,24 @@
 /**
- * Lets a statement keep the user's line while it waits in a queue of its driver. The driver sends it later, often inside the call with which
+ * Lets a statement keep the user's line and its request while it waits in a queue of its driver. The driver sends it later, often inside the call with which
  * another request gives back its connection. These additions only observe, and leave the drivers' lines where they are.
  */
 
 import { followLines, keptLine, withLine } from "../places.ts";
+import { asRequest, ownerOf } from "../probe/context.ts";
 
 /** What the additions call. */
 export function makeLineKeeper() {
   followLines();
   return {
-    note: keptLine,
-    /** Does `work` for the line at which `subject` was first seen. */
-    within: <Result>(subject: unknown, work: () => Result): Result => withLine(keptLine(subject), work),
+    note(subject: unknown): void {
+      keptLine(subject);
+      ownerOf(subject);
+    },
+    /** Does `work` for the line and the request at which `subject` was first seen. */
+    within<Result>(subject: unknown, work: () => Result): Result {
+      const request = ownerOf(subject);
+      return withLine(keptLine(subject), request === undefined ? work : () => asRequest(request, work));
+    },
   };
 }
 

@@ -40,8 +40,6 @@ export interface BundledRole {
 export interface Server {
   /** Whether it has a replica that can take over. */
   readonly canFailOver: boolean;
-  /** Has the server at `host` leave a gap in each of its sequences. `proc` is a client's process. */
-  skipIds?(proc: AppProcess, host: string): Promise<void>;
   /** The initial contents of its disk. Default: empty folders. */
   readonly image?: Image;
   /**

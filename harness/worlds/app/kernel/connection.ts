@@ -128,6 +128,11 @@ export class Connection {
     return this.isConnectPending || this.rest !== undefined || (this.isReading && !this.hasReadEnd);
   }
 
+  /** The number that the next segment of data gets. */
+  get nextSegment(): number {
+    return this.nextOut;
+  }
+
   connect(): void {
     this.isConnectPending = true;
     const segment = { kind: "connect", type: "connect", c: this.number, port: this.port, local: this.localPort } as const;

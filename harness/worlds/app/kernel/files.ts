@@ -71,6 +71,8 @@ export class Files {
   private slowSyncs: SlowSync[] | undefined;
   /** The working directory of the process. */
   home: string;
+  /** Hears of each read and each change of a file. */
+  onAccess: ((id: string, how: "reads" | "writes") => void) | undefined;
 
   /**
    * `now`: the wall clock, in ms. `image`: the initial contents of the disk. `copiesOnWrite`: every change needs space, so a full disk refuses
@@ -292,6 +294,7 @@ export class Files {
 
   /** Returns a view of the bytes. Copy it to keep it. */
   read(file: Entry): Buffer {
+    this.onAccess?.(file.id, "reads");
     const { buffer, size } = this.load(file);
     return buffer.subarray(0, size);
   }
@@ -345,6 +348,7 @@ export class Files {
 
   private change(file: Entry, change: Change): void {
     const contents = this.load(file);
+    this.onAccess?.(file.id, "writes");
     this.disk.log<Change>(file.id).append(change);
     this.changesOf(file.id).made++;
     this.times.delete(file.id);

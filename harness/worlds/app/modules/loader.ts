@@ -232,6 +232,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
       module.exports = JSON.parse(source.code);
       return;
     }
+    runtime.proc.modules++;
     const [folder, require] = [posix.dirname(path), requireOf(module)];
     const [run, rebind] = code.compile(source)(runtime.variables, {
       __import: (name: unknown) => importLater(name, module, laterWayOf(source)),

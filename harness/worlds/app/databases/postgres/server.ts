@@ -10,7 +10,8 @@ import type { Server } from "../service.ts";
 import { Database } from "./database.ts";
 import type { Engine } from "./engine/engine.ts";
 import { promote, Replica } from "./replica.ts";
-import { skipSequences } from "./sequences.ts";
+import { type Ask, PostgresStore } from "./store.ts";
+import { letterOf, query, split, startup, valuesAt } from "./wire.ts";
 import type { Frozen } from "./workshop.ts";
 
 export type Replication = "none" | "asynchronous" | "synchronous";
@@ -26,7 +27,6 @@ export function serverOf(engine: Engine, { started, image, walEnd }: Frozen, por
   return {
     canFailOver: replication !== "none",
     image,
-    skipIds: skipSequences,
     start(proc, isPromoted) {
       const { host } = proc;
       const { files } = host;
@@ -97,6 +97,34 @@ function listen(proc: AppProcess, database: Database, port: number): void {
     };
   };
   host.tcp.listen(port, { accept });
+  host.probe?.addStore(proc, "postgres", new PostgresStore(askerOf(database, act)));
   proc.hasListened = true;
   proc.handles.add(() => true);
+}
+
+/** Asks over a connection of its own, which is opened when it is first needed. */
+function askerOf(database: Database, act: (work: () => void) => void): Ask {
+  let session: ReturnType<Database["connect"]> | undefined;
+  let received: Buffer[] = [];
+  return (sql) => {
+    if (session === undefined || session.isOver) {
+      session = database.connect({ node: "", send: (bytes) => received.push(bytes), close() {}, statement() {} });
+      act(() => session!.receive(startup({ user: "postgres", application_name: "seedquake" })));
+    }
+    received = [];
+    act(() => session!.receive(query(sql)));
+    const [messages] = split(Buffer.concat(received));
+    if (!messages.some((one) => letterOf(one) === "Z")) {
+      // The statement waits for a lock, and must not take effect later.
+      act(() => database.postmaster.signal(session!.backend?.pid ?? 0, "terminate"));
+      return undefined;
+    }
+    const results: (string | undefined)[][][] = [[]];
+    for (const one of messages) {
+      if (letterOf(one) === "E") return undefined;
+      if (letterOf(one) === "C") results.push([]);
+      if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString()));
+    }
+    return results;
+  };
 }

@@ -14,6 +14,7 @@ import { NotModelled } from "./errors.ts";
 import type { Replica } from "./replica.ts";
 import { type LogEntry, RedisServer, type Surroundings } from "./server.ts";
 import { describe } from "./statements.ts";
+import { RedisStore } from "./store.ts";
 
 /** The default of `tcp-keepalive`. */
 const keepAliveMs = 300_000;
@@ -67,6 +68,7 @@ export function startRedis(proc: AppProcess, appendfsync: RedisOptions["appendfs
       return () => task.cancel();
     },
     logged(entry) {
+      store?.log.push(entry);
       persist?.(entry);
       replica?.send(proc, entry, work);
     },
@@ -78,6 +80,7 @@ export function startRedis(proc: AppProcess, appendfsync: RedisOptions["appendfs
     appendfsync: appendfsync ?? "everysec",
     save: "",
   });
+  const store = host.probe && new RedisStore(server);
 
   let sweep: Task | undefined;
   const work = (): void => act(() => server.work());
@@ -117,6 +120,10 @@ export function startRedis(proc: AppProcess, appendfsync: RedisOptions["appendfs
     if (appendfsync && inherited) rewrite(host.files, inherited);
     const log = inherited ?? (appendfsync ? recover(host.files) : []);
     for (const entry of log) server.apply(entry);
+    if (store !== undefined) {
+      store.log = [...log];
+      host.probe?.addStore(proc, "redis", store);
+    }
     replica?.follow(log);
     if (replica) server.replicas.add(replica);
     host.tcp.listen(port, { accept });

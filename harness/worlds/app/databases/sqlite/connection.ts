@@ -4,9 +4,10 @@ import type { Statement } from "../../../../sim/model/trace.ts";
 import type { AppProcess } from "../../app-process.ts";
 import { endRun } from "../../builtins/refused.ts";
 import { reportSql } from "../../startup/sql-activity.ts";
-import { type Engine, engineOf, Failure, nameOfCode, readValue, type Value, writeValue } from "./engine.ts";
+import { type Engine, engineOf, Failure, nameOfCode, openFlags, readValue, type Value, writeValue } from "./engine.ts";
 import { lackOf } from "./lacks.ts";
 import { describeRun } from "./statements.ts";
+import { type Query, SqliteStore } from "./store.ts";
 import type { Pointer, Wasm } from "./wasm.ts";
 
 /** What a driver has compiled into its own SQLite, or sets on each connection. */
@@ -34,7 +35,7 @@ interface Tables {
   readonly writes: Set<string>;
 }
 
-const settings = { foreignKeys: 1002, defensive: 1010, quotesInQueries: 1013, quotesInSchema: 1014 } as const;
+const settings = { foreignKeys: 1002, triggers: 1003, defensive: 1010, quotesInQueries: 1013, quotesInSchema: 1014 } as const;
 const actions = { delete: 9, insert: 18, pragma: 19, read: 20, update: 23 } as const;
 const [row, done, busy] = [100, 101, 5];
 
@@ -53,6 +54,8 @@ export class Connection {
   private isRelaxed: boolean | undefined;
   /** Those of the statement that is being prepared. */
   private tables: Tables | undefined;
+  /** While it runs statements of the harness, which the trace does not show. */
+  private isSilent = false;
 
   /** @throws Failure */
   constructor(proc: AppProcess, name: string, flags: number, defaults: Defaults) {
@@ -79,6 +82,38 @@ export class Connection {
     wasm.c.sqlite3_busy_timeout(this.at, defaults.busyTimeoutMs);
     const notice = (_: Pointer, action: number, first: Pointer, second: Pointer): number => this.notice(action, first, second);
     wasm.c.sqlite3_set_authorizer(this.at, wasm.pointersTo([["iiiiii", notice]])[0]!, 0);
+    proc.host.probe?.addStore(proc, this.path || `:memory: ${this.number}`, new SqliteStore((work) => this.inspect(work)));
+  }
+
+  /** Runs statements of the harness on this database: on a connection of their own, unless it is in memory. @throws Failure */
+  private inspect<Result>(work: (query: Query) => Result): Result | undefined {
+    const connection = this.path === "" ? this : new Connection(this.engine.proc, this.path, openFlags.readWrite, this.defaults);
+    if (connection.at === 0 || connection.inTransaction) return undefined;
+    const query: Query = (sql, values = []) => {
+      const statement = connection.prepare(sql).statement!;
+      try {
+        for (const [i, value] of values.entries()) statement.bind(i + 1, value);
+        const rows: Value[][] = [];
+        while (statement.step()) rows.push(statement.values());
+        return rows;
+      } finally {
+        statement.finalize();
+      }
+    };
+    connection.isSilent = true;
+    let hasForeignKeys = this.defaults.foreignKeys;
+    try {
+      hasForeignKeys = query("PRAGMA foreign_keys")[0]![0] === 1n;
+      for (const setting of ["foreignKeys", "triggers", "defensive"] as const) connection.set(setting, false);
+      return work(query);
+    } finally {
+      if (connection.inTransaction) connection.runQuietly("ROLLBACK");
+      connection.set("foreignKeys", hasForeignKeys);
+      connection.set("triggers", true);
+      connection.set("defensive", this.defaults.defensive);
+      connection.isSilent = false;
+      if (connection !== this) connection.close();
+    }
   }
 
   get inTransaction(): boolean {
@@ -159,7 +194,7 @@ export class Connection {
   /** States a statement that has ended. */
   tell(sql: string, outcome: Failure | Pick<Statement, "result" | "rowCount">, tables?: Tables): void {
     const { proc } = this.engine;
-    if (proc.dead) return;
+    if (proc.dead || this.isSilent) return;
     const said = outcome instanceof Failure ? { error: `${nameOfCode(this.engine, outcome.code)}: ${outcome.message}` } : outcome;
     reportSql(proc.host, { ...describeRun(sql, said, tables), from: proc.host.id, connection: this.number });
   }
@@ -191,7 +226,7 @@ export class Connection {
   /** States a statement that has failed, and returns what to throw. */
   failed(sql: string, failure: Failure): unknown {
     const lack = lackOf(this.defaults.driver, sql, failure.message);
-    if (lack !== undefined) this.lacks(lack);
+    if (lack !== undefined && !this.isSilent) this.lacks(lack);
     this.tell(sql, failure);
     const { thrown } = this;
     this.thrown = undefined;

@@ -1,0 +1,95 @@
+/** What a script can see and control inside a running system: the steps of each request, and the contents of its databases. */
+
+import type { NodeId } from "../../protocol.ts";
+
+/** An SQL statement, a Redis command or an outgoing call that a request made. Statements that touch no data, such as BEGIN, are not steps. */
+export interface Step {
+  readonly kind: "sql" | "command" | "call";
+  /** "UPDATE", "HSET" or "POST". */
+  readonly verb: string;
+  /** For display, and to recognize a step that is repeated. */
+  readonly text: string;
+  /** The node that made it, and the one that executed it. They are the same for SQLite. */
+  readonly from: NodeId;
+  readonly to: NodeId;
+  /** Names of tables, as in a snapshot. A COMMIT writes what its transaction wrote. */
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** Whether it made a change permanent. */
+  readonly commits: boolean;
+  /** Steps with the same number were made without a pause, so no other request of the process can come between them. */
+  readonly turn: number;
+}
+
+/** What one request did. */
+export interface Activity {
+  readonly steps: readonly Step[];
+  /** How often it waited for a timer or for the thread pool. */
+  readonly waits: number;
+  /** The files that it read or wrote, apart from those of a database. */
+  readonly files: { readonly reads: readonly string[]; readonly writes: readonly string[] };
+}
+
+/**
+ * A point at which a request is held while the others run: `after` its nth step has been executed, `before` its nth step is sent, or at
+ * its nth `wait`. All count from 1. With `fault`, the request is not held: its process is killed, or its connection is broken.
+ */
+export type Preemption =
+  | { readonly after: number; readonly fault?: "kill" | "disconnect" }
+  | { readonly before: number }
+  | { readonly wait: number };
+
+/** An SQL table, the Redis keys of one pattern, or the outgoing calls to one endpoint. */
+export interface Table {
+  readonly kind: Step["kind"];
+  /** Each row is a JSON object. Their order has no meaning. */
+  readonly rows: readonly string[];
+  /** The column of the primary key, if it has only one. */
+  readonly key?: string | undefined;
+}
+
+/** The state of all databases, and the outgoing calls that have succeeded so far. */
+export interface Snapshot {
+  /** The wall clock of the servers, in ms since 1970. */
+  readonly clockMs: number;
+  readonly tables: Readonly<Record<string, Table>>;
+  /** Tables whose rows are not in the snapshot, each with the reason. */
+  readonly omitted: Readonly<Record<string, string>>;
+  /** A database could not be read, so its tables are missing. */
+  readonly isPartial?: true;
+  /** Whether the system has a database. */
+  readonly hasDatabase: boolean;
+}
+
+/** How requests are executed from now on. Repeating requests under a variation shows which values are generated. */
+export interface Variation {
+  /** Each step and each wait takes this much longer, in ms. */
+  readonly delayMs?: number;
+  /** `Math.random` mostly returns values at this end of its range. */
+  readonly random?: "low" | "high" | undefined;
+}
+
+export interface Instruments {
+  /** What one start of the system costs, counted in tries of a small app. */
+  readonly startCost: number;
+  /** How often the programs have called `Math.random`. */
+  readonly randomCalls: number;
+  /** The snapshot is also added to the recording. */
+  snapshot(): Snapshot;
+  /** Sets the databases back to a snapshot of this run. False if that is not possible; their state is then undefined. */
+  restore(snapshot: Snapshot): boolean;
+  /** Leaves a gap of a different size in each sequence, until the next `restore`. `factor` is 1 or more. */
+  shiftSequences(factor: number): void;
+  vary(variation: Variation): void;
+  /** By the id of the operation in the history. */
+  activityOf(id: string): Activity;
+}
+
+/** What the instruments saw during a run. */
+export interface Observations {
+  readonly snapshots: readonly Snapshot[];
+  /** By the id of the operation in the history. */
+  readonly activities: ReadonlyMap<string, Activity>;
+  /** When a fault at a step first happened. */
+  readonly firstInterruptionUs?: number | undefined;
+}

@@ -1,0 +1,23 @@
+/** What a checker or a monitor reports when a run is wrong. Plain data. */
+
+import type { ViolationData } from "../../protocol.ts";
+
+/** What was violated. Two violations are of the same kind when `family` and `check` are equal. */
+export interface Violation {
+  /**
+   * "contract": the protocol broke the rules of protocol.ts (threw, returned a Promise, sent a Map, never ended). "checker": any
+   * checker that has no family of its own.
+   */
+  readonly family: "linearizable" | "invariant" | "liveness" | "contract" | "checker";
+  /** The checker's name, "contract", or the invariant's name ("election safety"). */
+  readonly check: string;
+  /** The whole story in one sentence. */
+  readonly sentence: string;
+  /** What went wrong within the check ("two-leaders"), however it is worded; absent for an invariant that gives none. */
+  readonly code?: string;
+  /** The values that the sentence names. */
+  readonly data?: ViolationData;
+  /** For an error in a handler: the line of source that it came from. */
+  readonly site?: string;
+  readonly atUs: number;
+}

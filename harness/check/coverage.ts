@@ -1,0 +1,61 @@
+/** What the race finder tested, and what it did not. Plain data. */
+
+import { countOf } from "../text/count.ts";
+
+export interface OperationCoverage {
+  /** "POST /orders/{id}/pay". */
+  readonly name: string;
+  /** "exercised": it succeeded, and overlapped another request. "skipped": the scenario lists it under `skip` or `exempt`. */
+  readonly status: "exercised" | "not-reached" | "skipped";
+  /** Why it was not reached. */
+  readonly reason?: string | undefined;
+  /** Sign-up and log-in do not count towards the share that a scenario requires. */
+  readonly isAuthentication?: true | undefined;
+}
+
+/** Two operations whose requests conflict. One of them may be a read that changes a store. */
+export interface PairCoverage {
+  readonly first: string;
+  readonly second: string;
+  /** "unknown": it was tried, but could not be judged. */
+  readonly status: "held" | "failed" | "not-tried" | "unknown";
+  readonly interleavings: number;
+  /** Why it was not tried or not judged. */
+  readonly reason?: string | undefined;
+}
+
+export interface Coverage {
+  /** The write operations. */
+  readonly operations: readonly OperationCoverage[];
+  readonly pairs: readonly PairCoverage[];
+  /** At how many steps a process was killed or a connection was broken. */
+  readonly faultPoints: number;
+  /** How many distinct findings there are. Successive seeds run them in turn. */
+  readonly findings: number;
+}
+
+/** The share that a scenario requires unless it says otherwise, in ppm. */
+export const defaultExercisedPpm = 500_000;
+
+/** The write operations that count towards that share, and those of them that were exercised. */
+export function exercisedShare({ operations }: Coverage): { readonly exercised: number; readonly of: number } {
+  const wanted = operations.filter(({ status }) => status !== "skipped");
+  const own = wanted.filter(({ isAuthentication }) => isAuthentication !== true);
+  const counted = own.length > 0 ? own : wanted;
+  return { exercised: counted.filter(({ status }) => status === "exercised").length, of: counted.length };
+}
+
+/** "12 of 15 write operations, 41 of 41 conflicting pairs, 380 interleavings". */
+export function describeCoverage({ operations, pairs, faultPoints }: Coverage): string {
+  const wanted = operations.filter(({ status }) => status !== "skipped");
+  const judged = pairs.filter(({ status }) => status === "held" || status === "failed");
+  return [
+    `${wanted.filter(({ status }) => status === "exercised").length} of ${countOf(wanted.length, "write operation")}`,
+    `${judged.length} of ${countOf(pairs.length, "conflicting pair")}`,
+    countOf(
+      pairs.reduce((sum, { interleavings }) => sum + interleavings, 0),
+      "interleaving",
+    ),
+    ...(faultPoints > 0 ? [`${countOf(faultPoints, "fault")} at steps`] : []),
+  ].join(", ");
+}

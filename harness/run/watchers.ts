@@ -1,0 +1,32 @@
+/** Lets the caller of some work hear of the runs that it makes, however deep inside. */
+
+import type { Violation } from "../check/checkers/checker.ts";
+import type { Plan } from "../scenario/scenario.ts";
+import type { Heartbeat } from "../worlds/world.ts";
+import type { Prepared } from "./prepared.ts";
+
+/** Hears of every run, also of those that only plan or shrink another. It may throw to end the work. */
+export interface RunWatcher {
+  begins?(prepared: Prepared, seed: number, plan: Plan): void;
+  readonly beat?: Heartbeat | undefined;
+  ends?(): void;
+  /** A search has seen a violation in this plan, and has not confirmed it yet. */
+  suspects?(violation: Violation, plan: Plan): void;
+  /** Whether `begins` would throw. A long run asks, so that it can end early. */
+  readonly interrupted?: (() => boolean) | undefined;
+}
+
+let watchers: readonly RunWatcher[] = [];
+
+export const runWatchers = (): readonly RunWatcher[] => watchers;
+
+/** Does `work`, which must be synchronous, with one more watcher of this thread's runs. */
+export function watchingRuns<T>(watcher: RunWatcher, work: () => T): T {
+  const outer = watchers;
+  watchers = [...outer, watcher];
+  try {
+    return work();
+  } finally {
+    watchers = outer;
+  }
+}

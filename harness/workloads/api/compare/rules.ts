@@ -1,0 +1,76 @@
+/** How a value that the app generates is compared. A place gets a rule only when its values differ between two executions of one ordering. */
+
+import { withoutVolatile } from "../names.ts";
+import type { Scalar } from "./values.ts";
+
+/**
+ * From the strictest. "time": it follows the clock, and is compared by its distance from the time of the execution. "reference": it is the
+ * key of a row, and stands for that row's contents. "stamped": a text that holds times or tokens. "numbered": a text that holds ids.
+ * "any": all values are equal. "ignored": so is whatever stands there, or nothing.
+ */
+export type Rule =
+  | { readonly kind: "time" | "stamped" | "numbered" | "any" | "ignored" }
+  | { readonly kind: "reference"; readonly table: string };
+
+/** The wall clock at the beginning and at the end of an execution, in ms since 1970. */
+export interface Span {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** Covers times that are rounded to a minute, and those written while the app started. */
+const slackMs = 61_000;
+const isoTime = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d(?:\.\d+)?))? ?(?:Z|[+-]00(?::?00)?)?$/;
+
+/** The time that a value may stand for, in ms since 1970: an ISO text in UTC, or a count of seconds or milliseconds. */
+export function timeOf(value: Scalar): number | undefined {
+  const parts = typeof value === "string" ? isoTime.exec(value) : null;
+  if (parts === null) {
+    const number = typeof value === "number" || typeof value === "string" ? Number(value) : Number.NaN;
+    return number > 1e9 && number < 1e10 ? number * 1_000 : number > 1e12 && number < 1e13 ? number : undefined;
+  }
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.slice(1).map((part) => Number(part ?? 0));
+  // Years begin in March here, so that the leap day comes last.
+  const shifted = month <= 2 ? year - 1 : year;
+  const leapDays = Math.floor(shifted / 4) - Math.floor(shifted / 100) + Math.floor(shifted / 400);
+  const days = 365 * shifted + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469;
+  return (((days * 24 + hour) * 60 + minute) * 60 + second) * 1_000;
+}
+
+/** Whether both can be the same distance from a moment of their executions. Without spans, as after a fault of a clock, all times are equal. */
+function areSameTime(found: number, expected: number, spans: readonly [found: Span, expected: Span] | undefined): boolean {
+  if (spans === undefined) return true;
+  const [own, other] = spans;
+  const distance = found - expected;
+  return (
+    Math.abs(distance) <= slackMs ||
+    (distance >= own.fromMs - other.untilMs - slackMs && distance <= own.untilMs - other.fromMs + slackMs)
+  );
+}
+
+/** Sums of fractions differ in their last digits with the order of their terms. */
+function areSameNumber(found: Scalar, expected: Scalar): boolean {
+  if (typeof found !== "number" || typeof expected !== "number" || Number.isInteger(found - expected)) return false;
+  return Math.abs(found - expected) < 1e-12 * Math.max(1, Math.abs(found));
+}
+
+/** Not for a reference, which needs the tables. A generated value is never equal to null, or to a field that is missing. */
+export function areEqualBy(
+  rule: Rule | undefined,
+  found: Scalar,
+  expected: Scalar,
+  spans: readonly [Span, Span] | undefined,
+): boolean {
+  if (found === expected || areSameNumber(found, expected) || rule?.kind === "ignored") return true;
+  if (rule === undefined || found == null || expected == null) return false;
+  if (rule.kind === "time") {
+    const own = timeOf(found);
+    const other = timeOf(expected);
+    return own !== undefined && other !== undefined && areSameTime(own, other, spans);
+  }
+  if (rule.kind === "any" || rule.kind === "reference") return true;
+  if (typeof found !== "string" || typeof expected !== "string") return false;
+  const shapeOf = (text: string): string =>
+    rule.kind === "stamped" ? withoutVolatile(text) : withoutVolatile(text).replace(/\d+/g, "#");
+  return shapeOf(found) === shapeOf(expected);
+}

@@ -1,0 +1,59 @@
+/** Records what each request does: its steps, its waits and the files that it touches. */
+
+import type { Activity, Step } from "../../../check/checkers/instruments.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { Statement } from "../../../sim/model/trace.ts";
+import { splitName } from "./store.ts";
+
+interface Recorded extends Activity {
+  readonly steps: Step[];
+  waits: number;
+  readonly files: { readonly reads: string[]; readonly writes: string[] };
+  turn: number;
+}
+
+export class Activities {
+  readonly all = new Map<string, Recorded>();
+  /** By connection: the tables that its open transaction has written. */
+  private readonly transactions = new Map<string, Set<string>>();
+
+  of(request: string): Recorded {
+    let activity = this.all.get(request);
+    if (activity === undefined) {
+      activity = { steps: [], waits: 0, files: { reads: [], writes: [] }, turn: 0 };
+      this.all.set(request, activity);
+    }
+    return activity;
+  }
+
+  /** The step that a finished statement is; undefined if it touches no data. `to`: the node that executed it. */
+  stepOf(statement: Statement, to: NodeId): Omit<Step, "turn"> | undefined {
+    const { language, verb, text, from, connection, error, rowCount, rolledBack } = statement;
+    const named = (names: readonly string[] = []): string[] => (language === "sql" ? [...names] : names.map(tableOfKey));
+    const reads = named(statement.reads);
+    const writes = named(statement.writes);
+    const key = `${from} ${to} ${connection}`;
+    const written = this.transactions.get(key);
+    // A SELECT that only locks rows counts as a write, as other requests must wait for it.
+    const changes = writes.length > 0 && error === undefined && (language !== "sql" || (verb !== "SELECT" && rowCount !== 0));
+    let commits = changes && written === undefined;
+    if (language === "sql") {
+      if (changes) for (const table of writes) written?.add(table);
+      if ((verb === "BEGIN" || verb === "START") && !changes) this.transactions.set(key, new Set());
+      else if (verb === "COMMIT") {
+        this.transactions.delete(key);
+        writes.push(...(written ?? []));
+        commits = writes.length > 0 && error === undefined && rolledBack !== true;
+      } else if (verb === "ROLLBACK" && !/\bTO\b/i.test(text)) this.transactions.delete(key);
+    }
+    return reads.length + writes.length === 0 ? undefined : { kind: language, verb, text, from, to, reads, writes, commits };
+  }
+
+  /** A process that starts again numbers its connections from the beginning. */
+  forgetTransactionsOf(node: NodeId): void {
+    for (const key of this.transactions.keys()) if (key.startsWith(`${node} `)) this.transactions.delete(key);
+  }
+}
+
+/** The name under which a snapshot has a Redis key. */
+export const tableOfKey = (key: string): string => `redis ${splitName(key, ":").pattern}`;

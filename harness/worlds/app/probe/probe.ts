@@ -1,0 +1,309 @@
+/** The instruments of one run of a hosted app. Processes report to it, and a script uses it to look at and control them. */
+
+import type { Activity, Instruments, Snapshot, Step, Table, Variation } from "../../../check/checkers/instruments.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { Cluster } from "../../../sim/index.ts";
+import type { Statement } from "../../../sim/model/trace.ts";
+import type { Hold, HoldState, Schedule } from "../../schedule.ts";
+import type { Interleaver } from "../../stage.ts";
+import { type AppProcess, currentProcess, type ProbeHooks, type Tap } from "../app-process.ts";
+import type { Connection } from "../kernel/tcp.ts";
+import type { Task } from "../loop.ts";
+import { Activities } from "./activities.ts";
+import { asRequest, currentRequest } from "./context.ts";
+import { Gate, type Lane } from "./gate.ts";
+import { CallReader, isSafeMethod, type OutgoingCall } from "./outgoing.ts";
+import type { Contents, Store } from "./store.ts";
+
+/** Statements that cannot change the schema. */
+const dataVerbs =
+  /^(?:SELECT|INSERT|UPDATE|DELETE|WITH|BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|SET|SHOW|DEALLOCATE|LOCK|LISTEN|NOTIFY|)$/;
+/** Loading this many modules takes about as long as one try of a small app. */
+const modulesPerTry = 30;
+
+type SentCall = OutgoingCall & { readonly to: NodeId };
+
+/** What `restore` needs of a snapshot. */
+interface Saved {
+  readonly states: ReadonlyMap<string, Contents | undefined>;
+  readonly calls: readonly SentCall[];
+}
+
+/** Who wrote to a connection: each request with the number of its first segment, the latest last. */
+type Writers = { readonly request: string | undefined; readonly segment: number }[];
+
+export class Probe implements Instruments, Interleaver, ProbeHooks {
+  readonly snapshots: Snapshot[] = [];
+  readonly activities = new Activities();
+  randomCalls = 0;
+  firstInterruptionUs: number | undefined;
+  private readonly cluster: Cluster;
+  private readonly gate: Gate;
+  private readonly processes = new Map<NodeId, AppProcess>();
+  private readonly stores = new Map<string, { readonly proc: AppProcess; readonly store: Store }>();
+  private readonly saved = new WeakMap<Snapshot, Saved>();
+  private readonly pending = new Map<NodeId, (() => void)[]>();
+  private readonly requestsOfClients = new Map<NodeId, string>();
+  private readonly writers = new Map<number, Writers>();
+  /** Nodes that use a database. They are parts of the app, so calls to them are not outgoing. */
+  private readonly databaseUsers = new Set<NodeId>();
+  private calls: SentCall[] = [];
+  private variation: Variation = {};
+
+  constructor(cluster: Cluster) {
+    this.cluster = cluster;
+    this.gate = new Gate({ nowUs: () => cluster.nowUs, interrupt: () => cluster.finish() });
+  }
+
+  // What processes report
+
+  started(proc: AppProcess): void {
+    this.processes.set(proc.host.id, proc);
+    this.activities.forgetTransactionsOf(proc.host.id);
+    proc.hasContexts = true;
+    // One draw in 16 stays as it is, so that a loop which waits for another value ends.
+    proc.bend = (draw) => {
+      this.randomCalls++;
+      const { random } = this.variation;
+      return random === undefined || (draw * 2 ** 32) % 16 === 0 ? draw : ((random === "low" ? 0 : 1023) + draw) / 1024;
+    };
+  }
+
+  /** Returns whether the request may take much longer than usual, because it is held or delayed. */
+  began(client: NodeId): boolean {
+    this.requestsOfClients.set(client, this.cluster.operations.findLast((operation) => operation.client.id === client)!.id);
+    return this.gate.schedule !== undefined || this.variation.delayMs !== undefined;
+  }
+
+  asSender(connection: Connection, work: () => void): void {
+    asRequest(
+      this.requestsOfClients.get(connection.peer) ?? this.writers.get(Math.abs(connection.number))?.at(-1)?.request,
+      work,
+    );
+  }
+
+  timer(proc: AppProcess, ms: number, run: () => void): Task {
+    const request = currentRequest();
+    if (request === undefined) return proc.loop.after(ms, run);
+    this.gate.schedule?.sleeps(request, ms, this.cluster.nowUs);
+    const task: Task = proc.loop.after(ms + (ms > 0 ? (this.variation.delayMs ?? 0) : 0), () =>
+      this.pass({ proc, items: [] }, request, { kind: "wait", ms }, () => {
+        // The program may have cleared the timer while it was held.
+        if (task.run === undefined) return;
+        this.activities.of(request).waits++;
+        run();
+      }),
+    );
+    return task;
+  }
+
+  tap(proc: AppProcess, connection: Connection): Tap {
+    const writers: Writers = [];
+    this.writers.set(Math.abs(connection.number), writers);
+    const opener = currentRequest();
+    const lastWriter = (): string | undefined => (writers.length === 0 ? opener : writers.at(-1)!.request);
+    const outgoing: Lane = { proc, items: [] };
+    const incoming: Lane = { proc, items: [] };
+    const reader = new CallReader({
+      sent: (call) => this.calls.push(Object.assign(call, { to: connection.peer })),
+      answered: (call) => this.stepped(lastWriter(), stepOfCall(call, proc.host.id, connection.peer)),
+    });
+    return {
+      send: (bytes, run) => {
+        const request = currentRequest();
+        this.pass(outgoing, request, { kind: "send" }, () => {
+          if (writers.at(-1)?.request !== request || writers.length === 0)
+            writers.push({ request, segment: connection.nextSegment });
+          if (writers.length > 8) writers.shift();
+          reader.sent(bytes);
+          run();
+        });
+      },
+      receive: (bytes, run) => {
+        const request = lastWriter();
+        reader.received(bytes);
+        const deliver = (): void => this.pass(incoming, request, { kind: "receive" }, () => run(request));
+        if (this.variation.delayMs === undefined) deliver();
+        else proc.loop.after(this.variation.delayMs, deliver);
+      },
+      flush: () => this.gate.flush(outgoing),
+    };
+  }
+
+  /** Returns the request that made the statement. Called in the process that executed it. */
+  statement(node: NodeId, statement: Statement): string | undefined {
+    const request = statement.from === node ? currentRequest() : this.writerOf(statement.connection);
+    this.databaseUsers.add(statement.from);
+    if (statement.blocked === true) {
+      if (request !== undefined && this.gate.schedule !== undefined) {
+        this.gate.schedule.blocked(request);
+        this.cluster.finish();
+      }
+      return request;
+    }
+    const step = this.activities.stepOf(statement, node);
+    for (const { proc, store } of this.stores.values())
+      if (proc.host.id === node) store.changed?.(dataVerbs.test(statement.verb) ? (step?.writes ?? []) : undefined);
+    if (step !== undefined) this.stepped(request, step);
+    return request;
+  }
+
+  touchedFile(path: string, how: "reads" | "writes"): void {
+    const request = currentRequest();
+    if (request === undefined || [...this.stores.keys()].some((name) => path.startsWith(name.slice(name.indexOf(" ") + 1))))
+      return;
+    const paths = this.activities.of(request).files[how];
+    if (!paths.includes(path)) paths.push(path);
+  }
+
+  addStore(proc: AppProcess, name: string, store: Store): void {
+    const key = `${proc.host.id} ${name}`;
+    if (this.stores.get(key)?.proc !== proc) this.stores.set(key, { proc, store });
+  }
+
+  takeWork(node: NodeId): readonly (() => void)[] {
+    return this.pending.get(node)?.splice(0) ?? [];
+  }
+
+  // Instruments
+
+  get startCost(): number {
+    return 1 + [...this.processes.values()].reduce((sum, { modules }) => sum + modules, 0) / modulesPerTry;
+  }
+
+  snapshot(): Snapshot {
+    const states = new Map<string, Contents | undefined>();
+    const tables: Record<string, Table> = Object.assign(Object.create(null), this.tablesOfCalls());
+    const omitted: Record<string, string> = {};
+    for (const [key, { proc, store }] of this.stores) {
+      const state = this.inside(proc, () => store.read());
+      states.set(key, state);
+      if (state === undefined) omitted[key] = "the database could not be read";
+      Object.assign(omitted, state?.omitted);
+      for (const [name, table] of Object.entries(state?.tables ?? {})) tables[name in tables ? `${key} ${name}` : name] = table;
+    }
+    const server = [...this.processes.values()].find(({ dead }) => !dead);
+    const clockMs = (server && this.inside(server, () => server.host.now())) ?? 0;
+    const snapshot = {
+      clockMs,
+      tables,
+      omitted,
+      hasDatabase: this.stores.size > 0,
+      ...([...states.values()].includes(undefined) && ({ isPartial: true } as const)),
+    };
+    this.saved.set(snapshot, { states, calls: [...this.calls] });
+    this.snapshots.push(snapshot);
+    // A search takes thousands, and only those of a single try are judged from the recording.
+    if (this.snapshots.length > 8) this.snapshots.shift();
+    return snapshot;
+  }
+
+  restore(snapshot: Snapshot): boolean {
+    const { states, calls } = this.saved.get(snapshot)!;
+    this.calls = [...calls];
+    this.activities.all.clear();
+    return [...this.stores].every(([key, { proc, store }]) => {
+      const state = states.get(key);
+      return state !== undefined && this.inside(proc, () => store.restore(state)) === true;
+    });
+  }
+
+  shiftSequences(factor: number): void {
+    for (const { proc, store } of this.stores.values()) this.inside(proc, () => store.shiftSequences?.(factor));
+  }
+
+  vary(variation: Variation): void {
+    this.variation = variation;
+  }
+
+  activityOf(id: string): Activity {
+    return this.activities.of(id);
+  }
+
+  // Interleaver
+
+  follow(schedule: Schedule | undefined): void {
+    this.gate.schedule = schedule;
+  }
+
+  stateOf(request: string): HoldState {
+    return this.gate.stateOf(request);
+  }
+
+  release(): void {
+    for (const proc of this.gate.processes) this.inside(proc, () => this.gate.release(proc));
+  }
+
+  private pass(lane: Lane, request: string | undefined, hold: Hold, run: () => void): void {
+    this.gate.pass(lane, request, hold, () => {
+      if (request !== undefined) this.activities.of(request).turn++;
+      run();
+    });
+  }
+
+  private stepped(request: string | undefined, made: Omit<Step, "turn">): void {
+    if (request === undefined) return;
+    const activity = this.activities.of(request);
+    const step = { ...made, turn: activity.turn };
+    activity.steps.push(step);
+    const { schedule } = this.gate;
+    schedule?.stepped(request, step);
+    if (schedule?.fault === undefined) return;
+    this.firstInterruptionUs ??= this.cluster.nowUs;
+    // SQLite would make its next statement before the script gets control.
+    if (schedule.fault.kind === "kill" && step.from === step.to) this.processes.get(step.from)?.die();
+    this.cluster.finish();
+  }
+
+  /** The request that sent the segment which the database is working on, or else the last that wrote to this connection. */
+  private writerOf(connection: number): string | undefined {
+    const segment = currentProcess()?.loop.occasion;
+    const isOwn = segment?.kind === "data" && Math.abs(segment.c) === connection;
+    return this.writers.get(connection)?.findLast((writer) => !isOwn || writer.segment <= segment.n)?.request;
+  }
+
+  /** Does `work` in a handler of the process's machine, where its disk and clocks can be used. Undefined if the process is not running. */
+  private inside<Result>(proc: AppProcess, work: () => Result): Result | undefined {
+    if (proc.dead) return undefined;
+    const { cluster } = this;
+    const { id } = proc.host;
+    let result: Result | undefined;
+    const queue = [
+      () => {
+        result = work();
+      },
+    ];
+    this.pending.set(id, queue);
+    cluster.wake(id);
+    for (let tries = 0; queue.length > 0 && tries < 100 && cluster.stop === undefined; tries++) {
+      cluster.goOn();
+      cluster.runUntil(cluster.nowUs + (tries < 10 ? 0 : 1_000));
+    }
+    cluster.goOn();
+    this.pending.delete(id);
+    return result;
+  }
+
+  /** Calls with one idempotency key count once. One without a response counts, as it has reached the other side. */
+  private tablesOfCalls(): Record<string, Table> {
+    const tables: Record<string, { kind: "call"; rows: string[] }> = {};
+    const keys = new Set<string>();
+    for (const { verb, endpoint, row, idempotencyKey, succeeded, to } of this.calls) {
+      if (isSafeMethod(verb) || succeeded === false || this.databaseUsers.has(to)) continue;
+      const name = `${verb} ${endpoint}`;
+      if (idempotencyKey !== undefined && keys.has(`${name} ${idempotencyKey}`)) continue;
+      keys.add(`${name} ${idempotencyKey}`);
+      tables[name] ??= { kind: "call", rows: [] };
+      tables[name].rows.push(row);
+    }
+    return tables;
+  }
+}
+
+/** The calls to one host all conflict, since nothing is known of its data. */
+function stepOfCall({ verb, endpoint, succeeded }: OutgoingCall, from: NodeId, to: NodeId): Omit<Step, "turn"> {
+  const host = [`calls to ${endpoint.split("/")[0]}`];
+  const isWrite = !isSafeMethod(verb);
+  const text = `${verb} ${endpoint}`;
+  return { kind: "call", verb, text, from, to, reads: host, writes: isWrite ? host : [], commits: isWrite && succeeded === true };
+}

@@ -1,0 +1,27 @@
+/** What a database offers so that its contents can be compared and set back. */
+
+import type { Snapshot } from "../../../check/checkers/instruments.ts";
+
+export type Contents = Pick<Snapshot, "tables" | "omitted">;
+
+/** All methods are called inside a handler of the database's machine. `State` holds whatever `restore` needs. */
+export interface Store<State extends Contents = Contents> {
+  /** Undefined if the contents cannot be read now, for example because of a lock. */
+  read(): State | undefined;
+  /** False if that is not possible. */
+  restore(state: State): boolean;
+  shiftSequences?(factor: number): void;
+  /** These tables may have changed; without names, the schema may have. */
+  changed?(tables?: readonly string[]): void;
+}
+
+/** A larger table is not compared, and cannot be restored once it has changed. */
+export const maxRows = 20_000;
+export const tooManyRows = `it has more than ${maxRows} rows`;
+
+/** Splits a Redis key or the path of a URL into a pattern and the values that vary: "cart:7" is "cart:*" with "7". */
+export function splitName(name: string, separator: ":" | "/"): { readonly pattern: string; readonly values: readonly string[] } {
+  const parts = name.split(separator);
+  const isValue = (part: string): boolean => !/^v\d+$/.test(part) && (/[\d@]/.test(part) || part.length >= 24);
+  return { pattern: parts.map((part) => (isValue(part) ? "*" : part)).join(separator), values: parts.filter(isValue) };
+}
