@@ -15,7 +15,12 @@ const groups = [
   { name: "package", include: ["harness/dev/testing/installed.ts"] },
   {
     name: "apps",
-    include: ["harness/dev/testing/npm-apps.ts", "harness/dev/testing/npm-telemetry.ts", "harness/dev/testing/npm-databases.ts"],
+    include: [
+      "harness/dev/testing/npm-apps.ts",
+      "harness/dev/testing/npm-telemetry.ts",
+      "harness/dev/testing/npm-databases.ts",
+      "harness/dev/testing/npm-learn.ts",
+    ],
   },
   { name: "nodes", include: ["harness/dev/testing/nodes.ts"], testTimeout: 600_000, hookTimeout: 600_000 },
 ];

@@ -13,6 +13,7 @@ const header = ` The requests that \`seedquake init\` learned from the running a
 
 /** The key under which the file lists a checksum of each operation as it was written. */
 const checksumsKey = "x-seedquake-checksums";
+const stuckNote = "Did not work yet";
 const keywords = [
   "type",
   "format",
@@ -105,11 +106,24 @@ export function entryOf(operation: Operation): object {
       ? "it changed no store"
       : `it got ${last?.response === undefined ? "no response" : last.response.status}`;
   return {
-    ...(outcome === "works" || last === undefined ? {} : { description: `Did not work yet: ${problem}.` }),
+    ...(outcome === "works" || last === undefined ? {} : { description: `${stuckNote}: ${problem}.` }),
     ...(parameters.length > 0 && { parameters }),
     ...(hasBody && { requestBody: { content: { [type]: { schema } } } }),
     responses: answers.length > 0 ? Object.fromEntries(answers) : { [success]: { description: "" } },
   };
+}
+
+/** An operation's entry in another document, whose paths may lack a prefix. */
+export function originalEntry(document: object, f: string): object | undefined {
+  const [, whole, method] = pathIn(f) as [string, string, string];
+  const items = Object.entries(Object(Reflect.get(document, "paths"))) as [string, Record<string, { parameters?: unknown[] }>][];
+  const [[, item] = []] = items
+    .filter(([path, own]) => whole.endsWith(path) && method in Object(own))
+    .sort(([a], [b]) => b.length - a.length);
+  if (item === undefined) return undefined;
+  const { parameters = [], ...entry } = item[method]!;
+  const all = [item["parameters"] ?? [], parameters].flat();
+  return JSON.parse(JSON.stringify({ ...entry, ...(all.length > 0 && { parameters: all }) })) as object;
 }
 
 const checksumOf = (entry: unknown): string =>
@@ -138,7 +152,7 @@ export class LearnedDocument {
 
   /** Whether the operation was written with the note that it did not work. */
   wasStuck(f: string): boolean {
-    return this.document.hasIn([...pathIn(f), "description"]);
+    return String(this.document.getIn([...pathIn(f), "description"])).startsWith(stuckNote);
   }
 
   set(f: string, entry: object): void {
@@ -157,11 +171,9 @@ export class LearnedDocument {
     this.document.setIn([checksumsKey, f], checksumOf(entry));
   }
 
-  /** The schemas that responses refer to. */
+  /** What the entries that are copied from another document refer to. */
   setComponents(components: unknown): void {
-    const schemas: unknown = Object(components).schemas;
-    if (schemas !== undefined && !this.document.has("components"))
-      this.document.set("components", this.document.createNode({ schemas }));
+    if (components !== undefined) this.document.set("components", this.document.createNode(components));
   }
 
   toString(): string {

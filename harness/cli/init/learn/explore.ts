@@ -4,6 +4,7 @@ import type { Endpoint } from "../../../workloads/api/requests/openapi.ts";
 import { AccountFinder, checksPassword, hasPassword, type Resources } from "./account/find.ts";
 import { type Login, type SignedIn, signIn } from "./account/login.ts";
 import { type Client, type Host, isDenied, isOk } from "./client.ts";
+import { isIdentity, isPassword } from "./fields.ts";
 import { introspect } from "./graphql.ts";
 import { Learner } from "./learner.ts";
 import type { RawRoute } from "./observe/adapter.ts";
@@ -15,15 +16,21 @@ import {
   type Operation,
   operationOfEndpoint,
   operationsOfRoutes,
+  sentFieldsOf,
 } from "./operation.ts";
 
-const most = { rounds: 3, restarts: 12, requests: 6_000 };
+const most = { rounds: 3, restarts: 12, seconds: 180 };
 
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
 const isLogOut = ({ path }: Operation): boolean => /[/.](?:log-?_?out|sign-?_?out)/i.test(path);
 
-/** The operations of a document, then those that only the router or GraphQL's introspection has. */
-export function listOperations(client: Client, documented: readonly Endpoint[], moreRoutes: readonly RawRoute[]): Operation[] {
+/** The operations of a document, then those that only the router or GraphQL's introspection has. `isStuck`: an entry that is learned anew. */
+export function listOperations(
+  client: Client,
+  documented: readonly Endpoint[],
+  moreRoutes: readonly RawRoute[],
+  isStuck: (f: string) => boolean,
+): Operation[] {
   // Adapters recognise the outermost router by a request.
   client.send({ f: "GET /", url: "/seedquake-probe" });
   const routed = operationsOfRoutes([...client.routes(), ...moreRoutes]);
@@ -31,8 +38,9 @@ export function listOperations(client: Client, documented: readonly Endpoint[], 
     client,
     routed.flatMap(({ method, path }) => (method === "POST" ? [path] : [])),
   );
+  const known = documented.map(operationOfEndpoint);
   const all = new Map<string, Operation>();
-  for (const operation of [...documented.map(operationOfEndpoint), ...routed, ...(graphql?.operations ?? [])])
+  for (const operation of [...known.filter(({ f }) => !isStuck(f)), ...routed, ...(graphql?.operations ?? []), ...known])
     if (operation.path !== graphql?.path && !all.has(shapeOf(operation))) all.set(shapeOf(operation), operation);
   return [...all.values()];
 }
@@ -60,6 +68,7 @@ export class Explorer {
   private readonly minimized = new Set<Operation>();
   /** Operations after which the session was lost once. */
   private readonly suspects = new Set<Operation>();
+  private readonly began = process.cpuUsage();
   private restarts = 0;
 
   constructor(host: Host, resources: Resources, progress: (line: string) => void) {
@@ -80,7 +89,7 @@ export class Explorer {
       if (this.login !== undefined) this.progress("signed in");
     }
     const working = (): number => this.operations.filter(({ outcome }) => outcome === "works").length;
-    for (let round = 0, before = -1; round < most.rounds && working() > before; round++) {
+    for (let round = 0, before = -1; round < most.rounds && working() > before && (round === 0 || this.hasTime()); round++) {
       before = round === 0 ? -1 : working();
       const ordinary = this.login;
       await this.round(true, ownLogin, round === 0 ? finder : undefined);
@@ -108,22 +117,30 @@ export class Explorer {
     operations: () => Operation[],
     begin: (client: Client) => { work(operation: Operation): boolean; end?(): void },
   ): Promise<void> {
-    for (let isDone = false; !isDone && this.cutShort === undefined; ) {
+    for (let isDone = false; !isDone; ) {
       let current: Operation | undefined;
       const stop = await this.host.run((client) => {
         const { work, end } = begin(client);
         for (current of operations()) {
-          if (this.host.requests > most.requests) this.cutShort = `it had sent ${most.requests} requests`;
-          if (this.cutShort !== undefined || !work(current)) return;
+          if (!work(current)) return;
         }
         [current, isDone] = [undefined, true];
         end?.();
       });
       if (isDone) return;
-      if (stop !== undefined && current === undefined) this.cutShort = stop;
-      else if (stop !== undefined) current!.skipped = `it ended the run: ${stop}`;
-      if (++this.restarts > most.restarts) this.cutShort = `the app had to be started again ${most.restarts} times`;
+      if (stop !== undefined && current !== undefined) current.skipped = `it ended the run: ${stop}`;
+      if (current === undefined || ++this.restarts > most.restarts) {
+        this.cutShort = stop ?? `the app had to be started again ${most.restarts} times`;
+        return;
+      }
     }
+  }
+
+  /** Past the limit, what is known is only repeated. The time is that of the CPU, so that a busy machine learns as much. */
+  private hasTime(): boolean {
+    const { user, system } = process.cpuUsage(this.began);
+    if (user + system > most.seconds * 1e6) this.cutShort ??= `it had taken ${most.seconds} s; run init again to continue`;
+    return this.cutShort === undefined;
   }
 
   /** Shows which operations need a session, and learns those that may give one. */
@@ -133,9 +150,9 @@ export class Explorer {
       (client) => {
         const learner = new Learner(client, this.operations);
         return {
-          work(operation) {
+          work: (operation) => {
             learner.session.cookies.clear();
-            if (operation.method === "POST" && !hasParameters(operation)) learner.learn(operation);
+            if (operation.method === "POST" && !hasParameters(operation) && this.hasTime()) learner.learn(operation);
             else learner.probe(operation);
             if (operation.outcome === "works" && hasPassword(operation)) learner.minimize(operation);
             return true;
@@ -163,8 +180,13 @@ export class Explorer {
           for (const data of [request.body ?? request.form, response?.body]) learner.pool.add(data, "user", undefined, 0.45);
         if (ann !== undefined) learner.session = ann.session;
         learner.signUp = login?.steps.find(({ purpose }) => purpose === "sign-up")?.operation;
-        const isSignedIn = (): boolean =>
-          login?.gate.isRead !== true || client.send(login.gate.request, learner.session).status !== login.gate.status;
+        const gateStatus = (): number =>
+          login?.gate.isRead === true ? client.send(login.gate.request, learner.session).status : 0;
+        const openStatus = gateStatus();
+        const isSignedIn = (): boolean => {
+          const status = gateStatus();
+          return status === openStatus || (status !== login?.gate.status && !isDenied({ status }));
+        };
         const logIn = login?.steps.filter(({ purpose }) => purpose === "log-in") ?? [];
         const canLogIn = (): boolean => {
           const fresh = logIn.length === 0 ? undefined : signIn(client, { steps: logIn, token: login!.token }, 0);
@@ -176,13 +198,18 @@ export class Explorer {
         const work = (operation: Operation): boolean => {
           const wasKnown = this.minimized.has(operation);
           if (wasKnown && (operation.outcome === "works" || !isLearning)) learner.replay(operation);
-          if (isLearning && (!wasKnown || operation.outcome !== "works")) learner.learn(operation);
+          if (isLearning && (!wasKnown || operation.outcome !== "works")) {
+            if (this.hasTime()) learner.learn(operation);
+            else learner.probe(operation);
+          }
           if (isLearning && operation.outcome === "works" && !wasKnown) {
             if (operation !== learner.signUp) learner.minimize(operation);
             this.minimized.add(operation);
           }
           if (wasKnown || login === undefined || isRead(operation) || operation.outcome === "refused") return true;
-          if (isSignedIn() && !(hasPassword(operation) && logIn.length > 0 && !canLogIn())) return true;
+          const touchesAccount =
+            operation !== learner.signUp && sentFieldsOf(operation).some((field) => isPassword(field) || isIdentity(field));
+          if (isSignedIn() && !(touchesAccount && logIn.length > 0 && !canLogIn())) return true;
           // The search may have sent more than the final request does, so the operation gets a second chance.
           if (this.suspects.has(operation)) operation.skipped = "it ends the user's session";
           this.suspects.add(operation);

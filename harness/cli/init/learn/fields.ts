@@ -47,6 +47,7 @@ const url = generated({ type: "string", format: "uri" });
 const dateTime = generated({ type: "string", format: "date-time" });
 const date = generated({ type: "string", format: "date" });
 const boolean = generated({ type: "boolean" });
+export const hostName = generated({ type: "string", pattern: "^[a-z]{8}\\.example\\.com$" });
 /** For rules that the usual test password does not meet. */
 export const otherPasswords = ["Secret@Pass123!", "Secret123"];
 
@@ -74,6 +75,9 @@ export const isAmount = ({ name }: Field): boolean =>
 /** Fields that a schema often lists although the server fills them in. */
 export const isServerOwned = ({ name }: Field): boolean =>
   /^(?:id|uuid|slug|(?:created|updated|deleted) (?:at|on|by)|.+ count)$/.test(phrase(name));
+/** Middleware looks for these in every request, and refuses a made-up one. */
+export const isCredential = ({ name }: Field): boolean =>
+  /^(?:(?:api|access|auth)[_-]?(?:key|token)|token|_method|_?csrf.*)$/i.test(name);
 export const isLeaf = ({ choice }: Field): boolean => choice.kind !== "object" && choice.kind !== "array";
 
 /** For a field of which only the name is known. */
@@ -86,9 +90,10 @@ function choicesByName(field: Field): Choice[] {
   if (!isItem && /(?:^| )(?:ids|list|tags|items)$/.test(words)) return [array, omit, text];
   if (isReference(field)) return [...links(3, false), constant(1), omit, text];
   const others = [text, omit, integer, longText, url, ...links(2, false), boolean, dateTime, ...(isItem ? [] : [array]), probe];
+  if (/(?:^| )(?:domain|host ?name)$/.test(words)) return [hostName, omit, ...others];
   if (isAmount(field)) return [integer, omit, constant(100), ...others];
   if (/^(?:is|has) |^(?:done|completed|active|enabled|published)$/.test(words)) return [boolean, ...others];
-  if (/(?:^| )(?:ur[il]|link|website|image|avatar)$/.test(words)) return [url, ...others];
+  if (/(?:^| )(?:ur[il]|link|website|homepage|image|avatar)$/.test(words)) return [url, ...others];
   if (/(?:^| )(?:date|day)$| at$/.test(words)) return [text, omit, dateTime, date, ...others];
   return [{ kind: "probe" }, ...links(1, true), ...others];
 }
@@ -128,16 +133,19 @@ function choicesBySchema(field: Field, schema: Schema): Choice[] {
 /** Whether a field that may be left out is sent at first. */
 function isSentAtFirst(field: Field): boolean {
   if (field.place[0] === "query" || field.place[0] === "header" || isServerOwned(field)) return false;
-  if (field.stated === undefined || field.place.at(-1) === "0") return true;
+  if (field.place.at(-1) === "0") return true;
+  if (field.stated === undefined) return !isCredential(field);
   return !isReference(field) && !/^(?:object|array)$/.test(typeOf(field.stated));
 }
 
 function setChoices(field: Field, choices: readonly Choice[]): void {
-  const all = field.isRequired
-    ? choices.filter((one) => one !== omit)
-    : isSentAtFirst(field)
-      ? [...choices, omit]
-      : [omit, ...choices];
+  // A validator may require what the handler has filled in before.
+  const all =
+    field.isRequired && !(isServerOwned(field) && field.place[0] === "body" && !isReference(field))
+      ? choices.filter((one) => one !== omit)
+      : isSentAtFirst(field)
+        ? [...choices, omit]
+        : [omit, ...choices];
   field.choices = [...new Set(all)];
   field.choice = field.choices[0]!;
 }

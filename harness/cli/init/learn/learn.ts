@@ -12,8 +12,8 @@ import { readCodebase } from "../survey/codebase.ts";
 import type { Login } from "./account/login.ts";
 import { isUsual, loginText } from "./account/login-text.ts";
 import { seededAccounts } from "./account/seeded.ts";
-import { type Client, Host } from "./client.ts";
-import { entryOf, LearnedDocument, lineOf } from "./document.ts";
+import { type Client, Host, isDenied } from "./client.ts";
+import { entryOf, LearnedDocument, lineOf, originalEntry } from "./document.ts";
 import { Explorer, listOperations } from "./explore.ts";
 import { generated, isLeaf, omit } from "./fields.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
@@ -95,9 +95,12 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     const data = source?.startsWith("/") === true ? servedDocument(client, source) : Object.values(prepared.documents ?? {})[0];
     api = whyNoOpenApi(data) === undefined ? readOpenApi(data) : undefined;
     hasLogin = client.hasOwnLogin();
-    operations = listOperations(client, api?.endpoints ?? [], nextRoutes(project)).filter(
-      ({ f, documented }) => documented !== undefined || !document.isEdited(f),
-    );
+    operations = listOperations(
+      client,
+      api?.endpoints ?? [],
+      nextRoutes(project),
+      (f) => document.wasStuck(f) && !document.isEdited(f),
+    ).filter(({ f, documented }) => documented !== undefined || !document.isEdited(f));
   });
   if (operations.length === 0) {
     const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/api.md)`;
@@ -128,23 +131,35 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     ) ?? [];
   const existing = withoutAbsent(operations);
   const tested = existing.filter((one) => !inLogin.includes(one));
+  // A write that is stuck needs an entry that the user can edit, unless it only lacks a right.
   const addsToDocument = (one: Operation): boolean =>
-    !isRead(one) && one.outcome === "works" && (one.documented === undefined || signatureOf(one) !== fieldsBefore.get(one));
+    !isRead(one) &&
+    one.skipped === undefined &&
+    one.last !== undefined &&
+    (one.outcome === "works"
+      ? one.documented === undefined || signatureOf(one) !== fieldsBefore.get(one)
+      : !isDenied(one.last) && (one.outcome === "refused" || one.documented === undefined));
   const writesFile = before !== undefined || api === undefined || tested.some(addsToDocument);
   const listed = existing.filter((one) =>
     inLogin.includes(one)
       ? !needsLogin
       : one.skipped !== unsupportedBody && (!isRead(one) || one.documented !== undefined || isUsefulRead(one, existing)),
   );
+  const entryFor = (one: Operation): object => {
+    const isAsDocumented =
+      one.documented !== undefined &&
+      before === undefined &&
+      signatureOf(one) === fieldsBefore.get(one) &&
+      (inLogin.includes(one) || !addsToDocument(one));
+    return (
+      (isAsDocumented ? originalEntry(api!.document, one.f) : undefined) ??
+      entryOf(inLogin.includes(one) ? asLogIn(one, login!) : one)
+    );
+  };
   if (writesFile) {
     if (before === undefined) document.setComponents(Object(api?.document).components);
     for (const one of listed)
-      if (
-        before === undefined ||
-        one.documented === undefined ||
-        (!isRead(one) && !inLogin.includes(one) && addsOrStuck(one, document))
-      )
-        document.set(one.f, entryOf(inLogin.includes(one) ? asLogIn(one, login!) : one));
+      if (before === undefined || one.documented === undefined || document.wasStuck(one.f)) document.set(one.f, entryFor(one));
   }
   const text = writesFile ? String(document) : undefined;
   if (text !== undefined && text !== before) writeFileSync(join(project, file), text);
@@ -187,14 +202,13 @@ function signatureOf(operation: Operation): string {
   );
 }
 
-const addsOrStuck = (operation: Operation, document: LearnedDocument): boolean =>
-  document.wasStuck(operation.f) || operation.outcome !== "works";
-
 /** A route for any method stands for those methods only that the app does not refuse. */
 function withoutAbsent(operations: readonly Operation[]): Operation[] {
   const isAbsent = ({ isGuessed, outcome, last }: Operation): boolean =>
     isGuessed === true && outcome !== "works" && (outcome === "accepted" || [0, 404, 405, 501].includes(last?.status ?? 0));
-  return operations.filter((one) => !isAbsent(one));
+  // A GET whose path sounds like an order and that changes nothing is usually the page with the form.
+  const isPage = (one: Operation): boolean => one.method === "GET" && !isRead(one) && one.outcome !== "works";
+  return operations.filter((one) => !isAbsent(one) && !isPage(one));
 }
 
 /** Pages are compared only where the app has no reads that return data. */

@@ -110,9 +110,20 @@ export class Learner {
 
   /** Searches for a request that works. Without one, it keeps the request that came furthest. */
   learn(operation: Operation): void {
-    let best = this.search(operation);
+    // Only other links can help a request that gets the same response as before.
+    const repeated = operation.stuckAt === undefined ? undefined : this.send(operation);
+    const isAsBefore =
+      repeated !== undefined && this.outcomeOf(operation, repeated) !== "works" && signatureOf(repeated) === operation.stuckAt;
+    const hasLinks = sentFieldsOf(operation).some(({ choice }) => choice.kind === "link" && !choice.isExact);
+    if (repeated !== undefined && (isAsBefore ? !hasLinks : this.outcomeOf(operation, repeated) === "works")) {
+      operation.outcome = this.outcomeOf(operation, repeated);
+      operation.last = repeated;
+      return;
+    }
+    let best = this.search(operation, isAsBefore ? mostTries / 3 : mostTries);
     const again = (change: () => boolean): void => {
-      if (this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status)) return;
+      if (isAsBefore || this.outcomeOf(operation, best.attempt) === "works" || [401, 405, 501].includes(best.attempt.status))
+        return;
       restore(operation, best.choices);
       const next = change() ? this.search(operation) : best;
       if (next.score > best.score) best = next;
@@ -124,11 +135,17 @@ export class Learner {
       again(
         () => best.attempt.status >= 400 && !isDenied(best.attempt) && best.attempt.status !== 404 && omitOptional(operation),
       );
-      again(() => this.prepare(operation, best.attempt, true));
+      again(() => {
+        for (const field of sentFieldsOf(operation))
+          if (field.place[0] === "path" && field.choice.kind === "link") field.choice = field.choices[0]!;
+        return this.prepare(operation, best.attempt, true);
+      });
     }
     restore(operation, best.choices);
     operation.outcome = this.outcomeOf(operation, best.attempt);
     operation.last = best.attempt;
+    operation.stuckAt =
+      operation.outcome === "works" || [401, 403, 404].includes(best.attempt.status) ? undefined : signatureOf(best.attempt);
     if (operation.outcome !== "works") return;
     // A link that led to nothing must not find something in a later run.
     for (const field of fieldsOf(operation)) if (!best.attempt.linked.has(field)) field.choice = unlinked(field);
@@ -141,25 +158,33 @@ export class Learner {
     );
   }
 
-  private search(operation: Operation): Best {
+  private search(operation: Operation, limit = mostTries): Best {
     const repair = this.repairOf(operation);
+    const signatures = new Set<string>();
     let best: Best | undefined;
     /** The request from which single changes are tried. */
     let base: (Best & { readonly guessed: readonly Field[] }) | undefined;
-    for (let tries = 0; tries < (isRead(operation) ? mostTries / 3 : mostTries); tries++) {
+    for (let tries = 0; tries < (isRead(operation) ? mostTries / 3 : limit); tries++) {
       const choices = choicesOf(operation);
       const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
       let attempt = this.send(operation, true);
       if (messagesOf(attempt).some((message) => message.includes("could not be cloned"))) operation.isUntracked = true;
       const outcome = this.outcomeOf(operation, attempt);
-      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6, refused: 0 }[outcome] + progressOf(attempt);
-      if (best === undefined || score >= best.score) best = { attempt, choices, score };
+      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6, refused: progressOf(attempt) }[outcome];
+      const isNews = !signatures.has(signatureOf(attempt));
+      signatures.add(signatureOf(attempt));
+      if (best === undefined || score > best.score || (score === best.score && (isNews || outcome !== "refused")))
+        best = { attempt, choices, score };
+      // An empty object in place of a text may have spoiled the thing that it was written to.
+      if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, false);
+      // The app has read further fields in a request that worked. They are worth a few more tries.
+      if (outcome === "works" && !hasProbes) tries = Math.max(tries, mostTries - 8);
       if (applyObservation(operation, attempt)) {
         if (operation.method !== "POST") spareAccount(operation);
         base = undefined;
         continue;
       }
-      if (outcome === "works" || best.score >= 3e6 || [405, 429, 501].includes(attempt.status)) break;
+      if (outcome === "works" || [405, 429, 501].includes(attempt.status)) break;
       const isWorse =
         base !== undefined &&
         score <= base.score &&
@@ -213,7 +238,8 @@ export class Learner {
     const siblings = this.operations.filter(
       ({ path }) => withSiblings && parent.includes("{") && path.startsWith(parent) && !isGraphql(operation),
     );
-    const needed = [...new Set([...sources, ...siblings])].filter(
+    const creates = this.operations.filter(({ f }) => f.startsWith("POST ") && `POST ${operation.path}`.startsWith(`${f}/{`));
+    const needed = [...new Set([...creates, ...sources, ...siblings])].filter(
       (one) => one !== operation && one.outcome === "works" && one.skipped === undefined && !isRead(one) && !isDeletion(one),
     );
     for (const one of needed.slice(0, 5)) this.send(one);
@@ -232,7 +258,9 @@ export class Learner {
     );
     const isUseful = (field: Field): boolean =>
       (isAmount(field) && !isServerOwned(field)) ||
-      (isUpdate ? plain.slice(0, 2).includes(field) : isIdentity(field) || isPassword(field) || full.linked.has(field));
+      (isUpdate
+        ? plain.slice(0, 2).includes(field)
+        : isIdentity(field) || isPassword(field) || (full.linked.has(field) && field.stated === undefined));
     const kept = optional.filter(isUseful);
     const isEmptyWithout = sentFieldsOf(operation)
       .filter((field) => isLeaf(field) && field.place[0] === "body")
@@ -264,9 +292,7 @@ function omitOptional(operation: Operation): boolean {
 /** A new password or address may lock the test user out, so an update changes other fields if it has any. */
 function spareAccount(operation: Operation): void {
   const leaves = sentFieldsOf(operation).filter((field) => isLeaf(field) && field.place[0] === "body");
-  const risky = leaves.filter(
-    (field) => !field.isRequired && (isPassword(field) || isIdentity(field)) && field.choice.kind !== "probe",
-  );
+  const risky = leaves.filter((field) => (isPassword(field) || isIdentity(field)) && field.choice.kind !== "probe");
   if (risky.length < leaves.length) for (const field of risky) field.choice = omit;
 }
 

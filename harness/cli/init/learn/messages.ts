@@ -3,7 +3,7 @@
 import { isRecord } from "../../../workloads/api/call.ts";
 import { wordsOf, wordsOfPage } from "../../../workloads/api/names.ts";
 import type { Exchange } from "./client.ts";
-import { array, type Choice, constant, generated, object, omit } from "./fields.ts";
+import { array, type Choice, constant, generated, hostName, object, omit } from "./fields.ts";
 
 const generic =
   /^(?:errors?|messages?|msg|data|details?|issues|info|body|fieldErrors|constraints|extensions|title|reason|description|\d+)$/;
@@ -65,7 +65,8 @@ const missingField = [
   /null value in column "(\w+)"/g,
   /NOT NULL constraint failed: \w+\.(\w+)/g,
 ];
-const noField = /^(?:it|this|that|value|field|fields|input|body|request|\w*error|authentication|authorization|sqlite_\w+|\d+)$/i;
+const noField =
+  /^(?:it|this|that|you|length|value|field|fields|input|body|request|\w*error|authentication|authorization|sqlite_\w+|\d+)$/i;
 
 /** The names of the fields that a message says are missing or wrong. */
 export function fieldsNamedIn(message: string): string[] {
@@ -85,6 +86,7 @@ const hints: readonly (readonly [RegExp, Choice])[] = [
   [/\bboolean\b/i, generated({ type: "boolean" })],
   [/(?:valid|an|be) e-?mail/i, generated({ type: "string", format: "email" })],
   [/\bur[il]\b/i, generated({ type: "string", format: "uri" })],
+  [/\b(?:domain|host ?name)\b/i, hostName],
   [/\b[ug]uid\b/i, generated({ type: "string", format: "uuid" })],
   [/YYYY-MM-DD\b/i, generated({ type: "string", format: "date" })],
   [/\b(?:date|datetime|timestamp|ISO ?8601)\b/i, generated({ type: "string", format: "date-time" })],

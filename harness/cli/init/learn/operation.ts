@@ -43,6 +43,8 @@ export interface Operation {
   outcome?: "works" | "accepted" | "refused" | undefined;
   /** The exchange that decided the outcome, and the values that it took from other responses. */
   last?: Attempt;
+  /** The response at which a whole search has ended without success. */
+  stuckAt?: string | undefined;
   /** Why it must not be sent in the scenario, as the end of a sentence. */
   skipped?: string;
 }
@@ -56,9 +58,12 @@ export const isGraphql = ({ path }: Operation): boolean => path.includes("#");
 export const isRead = (operation: Operation): boolean => operation.path.includes("#query.") || isReadByName(operation);
 export const hasParameters = ({ roots }: Operation): boolean => roots.path.children.size > 0;
 export const isDeletion = ({ f }: Operation): boolean => /^DELETE |[/.](?:delete|remove|cancel)/.test(f);
+/** The last part of a path that may name a kind of thing. */
+const nounIn = (path: string): string =>
+  nounOfPath(path.replace(/(?:\/(?:admin|new|create|add|all|list|my|me|get|edit|update|delete|remove))+\/?$/, ""));
 /** The name of a GraphQL field ends with its noun, as in "createPost". */
 export const nounOfOperation = (operation: Operation): string =>
-  isGraphql(operation) ? nounOf(wordsOf(operation.path).at(-1)!) : nounOfPath(operation.path);
+  isGraphql(operation) ? nounOf(wordsOf(operation.path).at(-1)!) : nounIn(operation.path);
 export const fieldsOf = ({ roots }: Operation): Field[] => Object.values(roots).flatMap(activeFields);
 export const sentFieldsOf = (operation: Operation): Field[] => fieldsOf(operation).filter(({ choice }) => choice !== omit);
 
@@ -145,8 +150,7 @@ export function restore({ roots }: Operation, choices: Choices): void {
 export function linkOf(operation: Operation, field: Field, choice: Choice, pool: Pool<Operation>): Known<Operation> | undefined {
   if (choice.kind !== "link") return undefined;
   const { path } = operation;
-  const context =
-    field.place[0] === "path" ? nounOfPath(path.slice(0, path.indexOf(`{${field.name}}`))) : nounOfOperation(operation);
+  const context = field.place[0] === "path" ? nounIn(path.slice(0, path.indexOf(`{${field.name}}`))) : nounOfOperation(operation);
   const type = field.stated?.type;
   const fitting = pool
     .candidates(field, context, choice.isExact)
@@ -196,6 +200,8 @@ export function build(
   const [path, query, headers] = [roots.path, roots.query, roots.header].map((root) =>
     Object.fromEntries(Object.entries(valueFor(root) as object).map(([name, value]) => [name, String(value)])),
   );
+  // Parsers of forms pass over an empty body, so that gets a field without meaning.
+  const body = method === "GET" ? {} : valueFor(roots.body);
   const search = new URLSearchParams(query).toString();
   const url = operation.path
     .replace(/#.*/, "")
@@ -204,7 +210,7 @@ export function build(
     f,
     url: search === "" ? url : `${url}?${search}`,
     headers: headers!,
-    ...(method !== "GET" && { [encoding]: valueFor(roots.body) }),
+    ...(method !== "GET" && { [encoding]: encoding === "form" && Object.keys(body as object).length === 0 ? { _: "1" } : body }),
   };
   return { request, values, linked };
 }

@@ -64,7 +64,7 @@ export class Pool<Source> {
       return one.name === "id" ? 2 : 0;
     };
     const scored = this.known.toReversed().map((one) => ({ one, score: scoreOf(one) }));
-    const ranked = scored.filter(({ score }) => score > 0).sort((a, b) => b.score + b.one.weight - a.score - a.one.weight);
+    const ranked = scored.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score + (b.one.weight - a.one.weight));
     const best = new Map<string, Known<Source>>();
     const counts = new Map<number, number>();
     for (const { one, score } of ranked) {

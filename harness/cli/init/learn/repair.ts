@@ -1,7 +1,7 @@
 /** Decides what to change in a request after a response: by what the app was seen to do, then by its messages, and last by trial. */
 
 import type { Exchange } from "./client.ts";
-import { array, type Choice, childOf, type Field, isLeaf, isPassword, object, omit, state } from "./fields.ts";
+import { array, type Choice, childOf, type Field, isCredential, isLeaf, isPassword, object, omit, state } from "./fields.ts";
 import { choicesAskedIn, fieldsNamedIn, mentions, messagesOf } from "./messages.ts";
 import { fieldAt, fieldsOf, isGraphql, type Operation, sentFieldsOf } from "./operation.ts";
 
@@ -129,14 +129,23 @@ export class Repair {
         messages.flatMap((message) => this.asked(field, message)).filter((choice) => this.isUntried(field, choice)),
       ),
     );
-    const omitted = fieldsOf(operation).filter(({ choice }) => choice === omit);
+    const omitted = fieldsOf(operation).filter((field) => field.choice === omit && !isCredential(field));
+    const added = omitted.flatMap((field) =>
+      single(
+        field,
+        others(field)
+          .filter(({ kind }) => kind !== "probe")
+          .slice(0, 1),
+      ),
+    );
     const byRank = [0, 1, 2, 3, 4, 5].flatMap((rank) =>
-      [...omitted, ...sent].flatMap((field) => single(field, others(field).slice(rank, rank + 1))),
+      sent.flatMap((field) => single(field, others(field).slice(rank, rank + 1))),
     );
     return [
       ...hinted.slice(0, 4),
       ...relinked,
       ...(lastRead === undefined ? [] : single(lastRead, others(lastRead).slice(0, 3))),
+      ...added.slice(0, 6),
       ...byRank,
     ];
   }

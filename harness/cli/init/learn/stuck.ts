@@ -5,7 +5,7 @@ import { cut } from "../../../text/data.ts";
 import { wordsOf, wordsOfPage } from "../../../workloads/api/names.ts";
 import { checksPassword, hasPassword, soundsLikeLogIn, soundsLikeSignUp } from "./account/find.ts";
 import { isDenied } from "./client.ts";
-import type { Field } from "./fields.ts";
+import { type Field, isIdentity } from "./fields.ts";
 import { mentions, messagesOf } from "./messages.ts";
 import { type Attempt, isRead, nounOfOperation, type Operation, sentFieldsOf } from "./operation.ts";
 
@@ -52,7 +52,9 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
     (one) => !isRead(one) && one.outcome !== "works" && one.skipped === undefined && one.last !== undefined,
   );
   const isWayIn = (one: Operation): boolean =>
-    !isSignedIn && (soundsLikeSignUp(one) || (hasPassword(one) && !soundsLikeLogIn(one) && !isDenied(one.last!)));
+    !isSignedIn &&
+    (soundsLikeSignUp(one) ||
+      (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !soundsLikeLogIn(one) && !isDenied(one.last!)));
   const denied = stuck.filter((one) => isDenied(one.last!) && !isWayIn(one) && !checksPassword(one));
   const others = stuck.filter((one) => !denied.includes(one));
   const items = others.map((operation) => {

@@ -5,6 +5,7 @@ import { leavesOf } from "../pool.ts";
 import { grantingIndex, type Login, type SignedIn, type Step, type Token, tokenIn } from "./login.ts";
 
 export type Gate = Login["gate"];
+export type Carrier = Pick<Token, "header" | "prefix">;
 
 /** The texts that may be tokens, the likeliest first. */
 function candidatesIn({ request, response }: Exchange): Pick<Token, "in" | "path">[] {
@@ -30,13 +31,13 @@ function candidatesIn({ request, response }: Exchange): Pick<Token, "in" | "path
     .map(({ value: _, ...place }) => place);
 }
 
-/** Undefined if nothing that the steps gave opens a gate. `headers`: those in which the app looks for a token, besides Authorization. */
+/** Undefined if nothing that the steps gave opens a gate. `carriers`: where the app looks for a token, besides Authorization. */
 export function findCredential(
   client: Client,
   steps: readonly Step[],
   { session, exchanges }: SignedIn,
   gates: readonly Gate[],
-  headers: readonly string[],
+  carriers: readonly Carrier[],
 ): Login | undefined {
   const granting = exchanges[grantingIndex(steps)]!;
   if (granting.status === 0 || granting.status >= 400) return undefined;
@@ -44,13 +45,12 @@ export function findCredential(
     client.send(request, { ...newSession(), headers: own, cookies: new Map(cookies) }).status;
   // 403 counts, as the only guarded request may be for administrators.
   const isOpen = (gate: Gate, status: number): boolean => status !== gate.status && status !== 401 && status > 0 && status < 500;
-  const styles = [
-    ...["Bearer ", "Token ", "", "JWT "].map((prefix) => ({ header: "authorization", prefix })),
-    ...headers.map((header) => ({ header, prefix: "" })),
-  ];
+  const styles = [...["Bearer ", "Token ", "", "JWT "].map((prefix) => ({ header: "authorization", prefix })), ...carriers];
   for (const gate of gates) {
     // A token outlasts a restart of the server more often than a session does.
-    for (const token of candidatesIn(granting).flatMap((place) => styles.map((style) => ({ ...place, ...style })))) {
+    for (const token of candidatesIn(granting).flatMap((place) =>
+      [...styles, { header: "cookie", prefix: `${place.path.at(-1)}=` }].map((style) => ({ ...place, ...style })),
+    )) {
       const value = String(tokenIn(granting, token));
       const status = statusOf(gate, { [token.header]: token.prefix + value });
       // Some apps only have another status for a wrong token than for none.

@@ -5,7 +5,7 @@ import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
 import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";
 import { Pool } from "../pool.ts";
-import { findCredential, type Gate } from "./credentials.ts";
+import { type Carrier, findCredential, type Gate } from "./credentials.ts";
 import { type Login, type SignedIn, type Step, signIn, users, withSteps } from "./login.ts";
 import type { Account } from "./seeded.ts";
 import { type Proposal, UsersTable } from "./users-table.ts";
@@ -37,7 +37,7 @@ const isPlainPost = (operation: Operation): boolean =>
 export class AccountFinder {
   private readonly resources: Resources;
   private readonly gates: readonly Gate[];
-  private readonly headers: readonly string[];
+  private readonly carriers: readonly Carrier[];
 
   /** Each operation must have been tried without a session. */
   constructor(resources: Resources) {
@@ -57,12 +57,15 @@ export class AccountFinder {
       status: one.last!.status,
       isRead: isRead(one),
     }));
-    const read = refused
-      .flatMap(({ last }) => last!.observation.reads)
-      .flatMap(([root, name]) => (root === "header" ? [name!] : []));
-    this.headers = [...new Set(read)]
-      .filter((name) => /token|auth|key|session|jwt/.test(name) && name !== "authorization")
-      .slice(0, 3);
+    const reads = refused.flatMap(({ last }) => last!.observation.reads);
+    const namesIn = (place: string): string[] => [...new Set(reads.flatMap(([root, name]) => (root === place ? [name!] : [])))];
+    const headers = namesIn("header").filter((name) => /token|auth|key|session|jwt/.test(name) && name !== "authorization");
+    this.carriers = [
+      ...headers.slice(0, 3).map((header) => ({ header, prefix: "" })),
+      ...namesIn("cookie")
+        .slice(0, 2)
+        .map((name) => ({ header: "cookie", prefix: `${name}=` })),
+    ];
   }
 
   /** Undefined if the app needs no account, or none can be had. */
@@ -117,10 +120,10 @@ export class AccountFinder {
     });
     const attempt = (more: readonly Step[]): Login | undefined => {
       for (const logIn of logIns) {
-        const login = findCredential(client, [logIn], signIn(client, { steps: [logIn] }, 0), this.gates, this.headers);
+        const login = findCredential(client, [logIn], signIn(client, { steps: [logIn] }, 0), this.gates, this.carriers);
         if (login !== undefined) return { ...login, steps: [signUp, ...more, logIn] };
       }
-      const login = findCredential(client, [signUp], first, this.gates, this.headers);
+      const login = findCredential(client, [signUp], first, this.gates, this.carriers);
       return login && { ...login, steps: [signUp, ...more] };
     };
     const plain = attempt([]);
@@ -135,7 +138,7 @@ export class AccountFinder {
           [signUp, ...steps],
           { ...verified, exchanges: [exchange, ...verified.exchanges] },
           this.gates,
-          this.headers,
+          this.carriers,
         );
       const login = attempt(steps) ?? direct();
       if (login !== undefined) return login;
@@ -153,7 +156,7 @@ export class AccountFinder {
     for (const account of this.resources.seeded)
       for (const step of this.seededSteps(account)) {
         const steps = [{ ...step, comment: `All users log in as ${account.identity}, from ${account.source}.` }];
-        const login = findCredential(client, steps, signIn(client, { steps }, 0), this.gates, this.headers);
+        const login = findCredential(client, steps, signIn(client, { steps }, 0), this.gates, this.carriers);
         if (login !== undefined) return login;
       }
     return undefined;

@@ -1,6 +1,7 @@
 /** Proposes SQL that marks the test users as verified, or the first of them as an administrator. */
 
 import { wordsOf } from "../../../../workloads/api/names.ts";
+import { sqlPath } from "../../../../worlds/app/databases/sqlite/sql-request.ts";
 import { type Client, type Exchange, isOk } from "../client.ts";
 import { leavesOf } from "../pool.ts";
 import { type Step, users } from "./login.ts";
@@ -26,12 +27,14 @@ export class UsersTable {
   private conditions: readonly string[] = [];
 
   /** Finds the row that a sign-up of the first user has written. `postgres`: the name of that role, or undefined for SQLite. */
-  constructor(client: Client, postgres: string | undefined, signUp: Step, { changed }: Exchange) {
+  constructor(client: Client, postgres: string | undefined, signUp: Step, { changed, statements }: Exchange) {
     this.client = client;
     this.isPostgres = postgres !== undefined;
-    this.url = postgres === undefined ? "/.seedquake/sql" : `/.seedquake/${postgres}/sql`;
+    this.url = postgres === undefined ? sqlPath : `/.seedquake/${postgres}/sql`;
     const sent = signUp.requests.map(({ body, form }) => leavesOf(body ?? form).map(([, value]) => String(value)));
-    for (const table of changed) {
+    for (const table of changed.filter((one) =>
+      statements.some(({ language, writes }) => language === "sql" && writes?.includes(one)),
+    )) {
       const columns = this.columnsOf(table);
       const rows = this.query(`SELECT ${columns.map(([name]) => identifier(name!))} FROM ${identifier(table)}`);
       const at = sent[0]!.findIndex((value, i) => value !== sent[1]![i] && rows.some((row) => row.includes(value)));

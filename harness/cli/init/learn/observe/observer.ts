@@ -3,7 +3,7 @@
 import http from "node:http";
 import { type AppProcess, currentProcess } from "../../../../worlds/app/app-process.ts";
 import { loading } from "../../../../worlds/app/modules/loading.ts";
-import { type Adapter, type RawRoute, type Reporter, wrap } from "./adapter.ts";
+import { type Adapter, before, type RawRoute, type Reporter, wrap } from "./adapter.ts";
 import { adonis } from "./routers/adonis.ts";
 import { express } from "./routers/express.ts";
 import { fastify } from "./routers/fastify.ts";
@@ -33,6 +33,8 @@ interface Current {
   readonly isTracked: boolean;
   /** The process that has received the request. */
   proc?: AppProcess;
+  /** From then on, the simulation itself parses the body, for the trace. */
+  isAnswered?: boolean;
 }
 
 export class Observer {
@@ -46,7 +48,7 @@ export class Observer {
   during<T>(work: () => T): T {
     const { parse } = JSON;
     const { emit } = http.Server.prototype;
-    const receive = (request: http.IncomingMessage): void => this.receive(request);
+    const receive = (request: unknown, response: unknown): void => this.receive(request as http.IncomingMessage, response);
     loading.onStart = (proc, moduleSystem) =>
       wrap<{ exports: unknown }>(Reflect.get(moduleSystem, "prototype"), "load", (module, [path], load) => {
         load();
@@ -55,7 +57,7 @@ export class Observer {
     // Every framework's JSON body passes through here.
     JSON.parse = (text, reviver) => this.parsed(text, parse(text, reviver));
     http.Server.prototype.emit = function (this: http.Server, ...args: unknown[]): boolean {
-      if (args[0] === "request") receive(args[1] as http.IncomingMessage);
+      if (args[0] === "request") receive(args[1], args[2]);
       return Reflect.apply(emit, this, args) as boolean;
     };
     try {
@@ -99,21 +101,25 @@ export class Observer {
   private parsed(text: unknown, value: unknown): unknown {
     const { current } = this;
     if (current?.json === undefined || current.proc === undefined || currentProcess() !== current.proc) return value;
-    if (String(text) !== current.json) return value;
+    if (current.isAnswered === true || String(text) !== current.json) return value;
     current.tracker.observation.isParsed = true;
     return current.isTracked ? current.tracker.track(value, ["body"]) : value;
   }
 
-  private receive(request: http.IncomingMessage): void {
+  private receive(request: http.IncomingMessage, response: unknown): void {
     const [{ current }, proc] = [this, currentProcess()];
     // Later requests are the app's own, to other services.
     if (current === undefined || current.proc !== undefined || proc === undefined) return;
     current.proc = proc;
     this.server = proc;
     this.surviveErrors(proc);
+    before(response, "end", () => {
+      current.isAnswered = true;
+    });
     if (!current.isTracked) return;
     const { tracker } = current;
     request.headers = tracker.track(request.headers, ["header"]) as http.IncomingHttpHeaders;
+    trackProperty(request, "cookies", (value) => tracker.track(value, ["cookie"]));
     trackProperty(request, "query", (value) => tracker.track(value, ["query"]));
     if (current.json === undefined && request.headers["content-type"] !== undefined)
       trackProperty(request, "body", (value) => tracker.track(value, ["body"]));

@@ -51,6 +51,8 @@ interface OpenFile extends Holder {
 export class Vfs {
   /** How long SQLite has asked to sleep for locks, in ms. No time passes meanwhile. */
   sleptMs = 0;
+  /** The paths of the databases that the process has opened. */
+  readonly databases = new Set<string>();
   private readonly proc: AppProcess;
   private readonly wasm: Wasm;
   private readonly opened = new Map<Pointer, OpenFile>();
@@ -177,6 +179,7 @@ export class Vfs {
     const creates = (flags & opens.creates) !== 0;
     if (creates) entry ??= files.create(path, "file", 0o644);
     if (entry?.kind !== "file") return undefined;
+    if ((flags & opens.database) !== 0) this.databases.add(path);
     if ((flags & opens.deletes) !== 0) files.remove(path);
     const shared = this.shared.get(entry.id) ?? { holders: new Set(), regions: [], mappers: new Set() };
     const file = { ...newHolder(), entry, path, shared, needsFolderSync: creates && (flags & opens.journals) !== 0 };

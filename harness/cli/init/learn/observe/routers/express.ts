@@ -26,7 +26,10 @@ const routerOf = (app: Application): Router | undefined => (app.lazyrouter === u
 const isApplication = (value: unknown): value is Application =>
   typeof value === "function" && "handle" in value && "set" in value;
 
-function routesOf(router: Partial<Router> | undefined, prefix: string): RawRoute[] {
+/** A router that is mounted twice, as under /api and /api/v2, counts once. */
+function routesOf(router: Partial<Router> | undefined, prefix: string, seen = new Set<unknown>()): RawRoute[] {
+  if (seen.has(router) && !prefix.includes(":")) return [];
+  seen.add(router);
   return (router?.stack ?? []).flatMap((layer): RawRoute[] => {
     if (layer.route !== undefined) {
       const named = Object.keys(layer.route.methods).filter((method) => method !== "_all");
@@ -38,7 +41,7 @@ function routesOf(router: Partial<Router> | undefined, prefix: string): RawRoute
     return (mountPaths.get(layer) ?? []).flatMap((path) =>
       /graphql|gql/i.test(path) && inner?.stack === undefined
         ? [{ method: "POST", path: `${prefix}/${path}` }]
-        : routesOf(inner, `${prefix}/${path}`),
+        : routesOf(inner, `${prefix}/${path}`, seen),
     );
   });
 }
