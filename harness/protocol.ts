@@ -367,13 +367,14 @@ export interface Monitor {
   onHeal?(atMs: Ms, away: ReadonlySet<NodeId>): void;
   /**
    * Checks what must have happened by the end of the run. A run with such a monitor ends when the scenario's `settle` time after the heal
-   * has passed; others end with the last answer. Not called when the run ends with a violation or exceeds its budget.
+   * has passed; others end with the last answer. In most runs of your own protocols, no client sends anything in that time, and the probes
+   * follow this call. Not called when the run ends with a violation or exceeds its budget.
    */
   end?(atMs: Ms): void;
   /**
    * With `end`: whether something that must happen by the end is still missing. The run then goes on after its last answer until nothing is
    * missing, and `end` is called only if something still is when the scenario's `settle` has passed. The digest covers the run up to its last
-   * answer, so it does not depend on such monitors.
+   * answer. In most runs of your own protocols, the probes also wait until nothing is missing, so that they cannot cause what is awaited.
    */
   awaits?(): boolean;
 }
@@ -548,6 +549,11 @@ export interface Protocol {
    * clocks then make wall clocks jump.
    */
   readonly ignoresWallClock?: boolean;
+  /**
+   * The faults that `faults: [tolerated]` leaves out, by their names, such as "partition" and "hold" for a protocol that assumes a bound on
+   * delays. By default a protocol tolerates crashes, pauses, partitions, and whatever its transport can do to messages.
+   */
+  readonly doesNotTolerate?: readonly string[];
   /**
    * Of a hosted app: puts in place what its processes need around them during a run, instead of the traps for ambient time and chance;
    * returns what takes it away.

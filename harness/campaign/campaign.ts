@@ -22,6 +22,8 @@ export interface Campaign {
   /** Why, in a sentence. */
   readonly reason: string;
   readonly runs: number;
+  /** How many runs were planned, if `--time` ended the campaign before that and it found no violation. */
+  readonly cutShortOf?: number | undefined;
   readonly valid: number;
   readonly invalid: number;
   readonly unknown: number;

@@ -91,7 +91,17 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const { workers } = dispatch;
   // Callers of the library compare whole campaigns, so those of the calling thread carry no time.
   const timing = { wallMs: workers === 0 ? 0 : Math.round(performance.now() - startedAt), workers };
-  const campaign = judgeCampaign(prepared, totals, { baseSeed: seeds.baseSeed, failures, interrupted, asked, timing });
+  const planned = asked ?? prepared.scenario.runs;
+  const isCutShort = timeMs !== undefined && !endedEarly && options.shard === undefined && totals.runs < planned;
+  const cutShortOf = isCutShort ? planned : undefined;
+  const campaign = judgeCampaign(prepared, totals, {
+    baseSeed: seeds.baseSeed,
+    failures,
+    interrupted,
+    asked,
+    cutShortOf,
+    timing,
+  });
   return options.shard === undefined ? campaign : asShard(campaign, options.shard);
 }
 

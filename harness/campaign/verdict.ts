@@ -59,6 +59,8 @@ export interface CampaignEnd {
   readonly interrupted: boolean;
   /** How many runs were to be made; undefined where only a time ends the campaign. */
   readonly asked?: number | undefined;
+  /** How many runs would have been made without the time limit, if that ended the campaign before them. */
+  readonly cutShortOf?: number | undefined;
   readonly timing: Campaign["timing"];
 }
 
@@ -68,6 +70,8 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const { baseSeed, failures, timing } = end;
   const { verdict, code, cause, reason } = verdictOf(prepared, totals, end);
   const exceeded = exceededFaultModel(prepared, totals);
+  const isCutShort = end.cutShortOf !== undefined && totals.counts.invalid === 0 && !end.interrupted;
+  const cutShort = isCutShort ? `; cut short by --time after only ${totals.runs} of ${end.cutShortOf} runs` : "";
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
   const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
@@ -77,7 +81,8 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     verdict,
     ...(code === undefined ? {} : { code }),
     ...(moreCodes.length === 0 ? {} : { moreCodes }),
-    reason: `${reason}${exceeded}`,
+    reason: `${reason}${cutShort}${exceeded}`,
+    ...(isCutShort && { cutShortOf: end.cutShortOf }),
     ...totals.results(),
     ...(thoroughness === undefined ? {} : { thoroughness }),
     ...(forecast === undefined ? {} : { forecast }),
@@ -203,7 +208,11 @@ function shortfallOf(prepared: Prepared, totals: CampaignTotals): Pick<Campaign,
   if (unchecked !== undefined) return { code: "nothing-checked", reason: unchecked };
   // Such a strategy puts other faults in the place of those that recur.
   const replaced = replacesFaults(strategyOf(scenario));
+  const optional = new Set(scenario.faults.flatMap(({ id, isOptional }) => (isOptional === true ? id : [])));
+  if (optional.size > 0 && [...optional].every((id) => totals.effects.get(id)?.effective === 0))
+    return { code: "no-effect", reason: "none of the tolerated faults had an effect: the campaign shows nothing about them" };
   for (const [id, { planned, effective }] of totals.effects) {
+    if (optional.has(id)) continue;
     if (effective > 0 || (replaced && scenario.faults.some((item) => item.id === id && "every" in item.when))) continue;
     const hint = missedMoment(scenario.faults.find((item) => item.id === id)?.when);
     const why =

@@ -34,7 +34,7 @@ const easier: Readonly<Record<Heard, readonly Heard[]>> = { both: [], one: ["bot
 
 export const disconnect: Fault<Item, Disconnect> = {
   word: "disconnect",
-  doc: "A connection breaks, and the data in transit is lost. Streams of a protocol reconnect by themselves; an app must reconnect in its own code.",
+  doc: "A connection breaks, and the data in transit is lost. In an app, a part of it may still arrive, up to any byte. Streams of a protocol reconnect by themselves; an app must reconnect in its own code.",
   effect: "a connection broke, or something was sent over one that was broken",
   lasts: "moment",
   traits: { isolatesNode: true },

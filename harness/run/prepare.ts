@@ -5,6 +5,7 @@ import { linearizability } from "../check/checkers/linearizable.ts";
 import { promise } from "../check/invariants/index.ts";
 import { formatLink } from "../faults/links.ts";
 import { worldOf } from "../scenario/catalogue.ts";
+import { formatOf } from "../scenario/format.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import { clusterOf, isBound, planDrawer, planSource, protocolOf, workloadOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
@@ -56,6 +57,7 @@ export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared:
   };
   const prepared: Prepared = {
     scenario,
+    format: formatOf(scenario, catalogue),
     protocol,
     mutant,
     mutation: scenario.mutation === undefined ? undefined : parseMutation(scenario.mutation),

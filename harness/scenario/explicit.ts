@@ -6,6 +6,7 @@ import { flow } from "../text/flow.ts";
 import { parseDuration } from "../text/units.ts";
 import type { Op, PlannedOperation } from "../workloads/workload.ts";
 import { type Catalogue, clusterOf, faultOf, workloadOf } from "./catalogue.ts";
+import { formatOf } from "./format.ts";
 import { healAt } from "./plan/plan.ts";
 import { randomFrom } from "./plan/random.ts";
 import { sized } from "./plan/sizes.ts";
@@ -17,8 +18,8 @@ import { isBound } from "./values/limits.ts";
 /** Keys that only explicit scenarios have. */
 const keys = ["seed", "heal", "plan"] as const;
 
-/** Whether the file is explicit. Reports a file that has only some of the keys of one. `format`: the one to suggest. */
-export function isExplicit(file: ScenarioFile, format: number, report: Report): boolean {
+/** Whether the file is explicit. Reports a file that has only some of the keys of one. */
+export function isExplicit(file: ScenarioFile, report: Report): boolean {
   if (file.format !== undefined) {
     for (const key of ["seed", "plan"] as const) {
       if (file[key] !== undefined) continue;
@@ -36,7 +37,7 @@ export function isExplicit(file: ScenarioFile, format: number, report: Report): 
     const isForRuns = key === "seed" && file.plan === undefined;
     const instead = isForRuns
       ? "remove it, and choose the first seed with the option --seed"
-      : `add "format: ${format}", or remove the key`;
+      : 'add "format: 3", or remove the key';
     report([key], "explicit", `only an explicit scenario has this key; ${instead}`, "key");
   }
   return false;
@@ -172,6 +173,7 @@ export function asExplicit(scenario: Scenario, seed: number, plan: Plan, catalog
     reach: [],
     limits: scenario.limits.filter(isBound),
     runs: 1,
+    format: formatOf(scenario, catalogue),
     explicit: { seed, plan: planned },
   };
 }

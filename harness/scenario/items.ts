@@ -27,6 +27,7 @@ export interface ReadItem {
   readonly before?: WrittenMoment | typeof everyEffect;
   readonly after?: WrittenMoment | typeof everyEffect;
   readonly for?: string;
+  readonly isOptional?: true;
 }
 
 type Keys = Readonly<Record<string, unknown>>;
@@ -181,7 +182,14 @@ export function compileItems(
       enumerating ??= line;
     }
     const exact = explicit || "moment" in times.when || "enumerate" in times.when;
-    return { id, fault: fault.word, item: (exact ? fault.exact?.(item) : undefined) ?? item, line, ...times };
+    return {
+      id,
+      fault: fault.word,
+      item: (exact ? fault.exact?.(item) : undefined) ?? item,
+      line,
+      ...times,
+      ...(read.isOptional && { isOptional: true }),
+    };
   });
 }
 

@@ -38,6 +38,7 @@ import {
 import { fullName, type Scenario, type ScenarioName } from "./scenario.ts";
 import { type ScenarioFile, scenarioSchema } from "./schema.ts";
 import { readYaml, type Yaml } from "./text/yaml.ts";
+import { readTolerated, toleratedWord } from "./tolerated.ts";
 import { replacePathsWithNames, writtenPaths } from "./user-modules.ts";
 import { compileEnvironment } from "./values/environment.ts";
 import { compileInvariants } from "./values/invariants.ts";
@@ -113,7 +114,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
   const scenarios = forms.map(({ variant, here, form }) => {
     const { file: written, items } = form!;
     const { format = 1 } = worldOf(protocolOf(written, catalogue));
-    const explicit = isExplicit(written, format, here);
+    const explicit = isExplicit(written, here);
     const scenario = compile(written, items, explicit, path, variant, catalogue, yaml, here, reportIn);
     stop();
     if (!explicit) return scenario;
@@ -122,6 +123,7 @@ export function loadScenarios(text: string, file: string, catalogue: Catalogue):
     return {
       ...scenario,
       ...(written.format === 1 && format > 1 && { hasPlainFaults: true }),
+      format: written.format!,
       explicit: { seed: written.seed!, plan },
     };
   });
@@ -190,7 +192,9 @@ function readForm(known: Keys, catalogue: Catalogue, report: Report): Form | und
   const file = matchSchema(scenarioSchema(catalogue), known, [], report, hint);
   requireOneWorkload(known["workload"], catalogue, report);
   const raw: unknown = known["faults"];
-  const items = Array.isArray(raw) ? raw.map((item, i) => readItem(item, ["faults", i], catalogue.faults, report, hint)) : [];
+  const items = (Array.isArray(raw) ? raw : []).map((item, i) =>
+    item === toleratedWord ? undefined : readItem(item, ["faults", i], catalogue.faults, report, hint),
+  );
   return file && { file, items: items.filter((item) => item !== undefined) };
 }
 
@@ -287,16 +291,10 @@ function compile(
   const options = { ...compileOptions(file.options, protocol, report), ...compileEnvironment(file.env, protocol, report) };
 
   // Without servers there is nothing to target. That has been reported already.
-  const aimed = always.length === 0 ? [] : items;
-  const faults = compileItems(
-    aimed,
-    worldOf(protocol),
-    clusterOf({ ...placed, servers: always, options }, catalogue),
-    workload.withinUs(settings),
-    explicit,
-    report,
-    lineOf,
-  );
+  const targets = clusterOf({ ...placed, servers: always, options }, catalogue);
+  const withinUs = workload.withinUs(settings);
+  const aimed = always.length === 0 ? [] : [...items, ...readTolerated(file, catalogue, targets, withinUs, report)];
+  const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
   const name = scenarioName(path);
   const own = variant.name === undefined ? { name } : { name, case: variant.name };

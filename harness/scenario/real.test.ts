@@ -49,8 +49,8 @@ test("faults and workloads check whatever passes their schemas", () => {
 
 test("every fault has a branch, under its own word, with no option that an item has already", () => {
   const items = schema["properties"] as { faults: { items: { anyOf: { required: string[]; properties: object }[] } } };
-  // The last branch is for user modules.
-  const branches = items.faults.items.anyOf.slice(0, -1);
+  // The last two branches are for `tolerated` and for user modules.
+  const branches = items.faults.items.anyOf.slice(0, -2);
   expect(branches.map(({ properties }) => Object.keys(properties)[0])).toEqual(faults.map(({ word }) => word));
   for (const fault of faults)
     for (const key of ["name", "at", "every", "when", "before", "after", "for"])

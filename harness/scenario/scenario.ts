@@ -36,6 +36,8 @@ export interface FaultItem {
   readonly when: When;
   /** Absent: it lasts until the heal, or is a single moment, depending on the fault. */
   readonly for?: RangeUs;
+  /** It comes from `tolerated`: only some runs have it, and it may have no effect on this protocol. */
+  readonly isOptional?: true;
   /** 1-based, in the file. */
   readonly line: number;
 }
@@ -69,6 +71,12 @@ export interface Claim {
   /** Why, in one sentence. */
   readonly because: string;
 }
+
+/**
+ * The version of the behaviour that an explicit scenario replays. 2: kills, power cuts and full disks of apps are as on Linux. 3: the final
+ * state is checked before the probes, a broken connection can end at any byte, and a write to an empty file can be short.
+ */
+export type Format = 1 | 2 | 3;
 
 /** A scenario's file (as in `Scenario.name`) and case. */
 export type ScenarioName = Pick<Scenario, "name" | "case">;
@@ -146,6 +154,8 @@ export interface Scenario {
    * systems can do all three, and saved counterexamples rely on them.
    */
   readonly hasPlainFaults?: boolean;
+  /** For an explicit scenario: the format that it states. */
+  readonly format?: Format;
   /** For an explicit scenario (`format: 1`): its plan, and the seed for message delays and losses. Nothing else is drawn. */
   readonly explicit?: { readonly seed: number; readonly plan: Plan };
   /** 1-based line of the case, or of the protocol key, for annotations. */

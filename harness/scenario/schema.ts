@@ -151,7 +151,10 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     network: network.optional(),
     observe: observe.optional(),
     alerts: alerts.optional(),
-    faults: doc(z.array(faultItem, { error: "expected a list of faults" }), "The faults that happen.").optional(),
+    faults: doc(
+      z.array(faultItem, { error: "expected a list of faults" }),
+      "The faults that happen. The item `tolerated` stands for all that the protocol states it tolerates.",
+    ).optional(),
     "longest-outage": doc(
       duration,
       "In some runs, the default strategy stretches one crash, partition or hold up to this long, to outlast timeouts and retention times (default: no outage is longer than its fault says).",
@@ -201,8 +204,8 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
       "places",
     ).optional(),
     format: doc(
-      z.literal([1, 2]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux.",
+      z.literal([1, 2, 3]),
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 is the current one: it also checks the final state before the probes, and cuts connections and writes at any byte.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),

@@ -8,6 +8,7 @@ import { forgetHashes } from "./contract/plain.ts";
 import { type CurrentRoots, drawForFault, hashText, type Roots } from "./core/chance.ts";
 import { EventLoop } from "./core/loop.ts";
 import { defaultBudgets, type Stop } from "./model/budgets.ts";
+import { eventKind } from "./model/events.ts";
 import type {
   Clocks,
   CutCondition,
@@ -167,8 +168,8 @@ export class Cluster implements FaultTarget {
     });
     const inbox = new Inbox({ nodes, loop, faultEffects, transport, timers, calls, effectRunner });
     const isCalm = (): boolean => loop.nowUs < (options.firstFaultUs ?? 0);
-    const hasPlainFaults = options.hasPlainFaults === true;
-    const contextDependencies = { hasPlainFaults, loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
+    const { format = 3 } = options;
+    const contextDependencies = { format, loop, random, recorder, handler, membership, clockFaults, diskFaults, isCalm };
     const lifecycle: Lifecycle = new Lifecycle({
       loop,
       recorder,
@@ -494,7 +495,10 @@ export class Cluster implements FaultTarget {
   disconnect(id: FaultId, first: NodeId, second: NodeId, heard: Heard): void {
     const cutOff = (node: NodeId, peer: NodeId): void => {
       const order = `${heard === "both" ? "reset" : "drop"} ${peer}`;
-      this.lifecycle.queueOrder(this.find(node), { order, meaning: { peer, heard: heard === "both" }, by: id });
+      const arriving = this.loop.queue
+        .filter((event) => event.kind === eventKind.deliver && event.node?.id === node && event.from?.id === peer)
+        .map(({ subject }) => subject);
+      this.lifecycle.queueOrder(this.find(node), { order, meaning: { peer, heard: heard === "both", arriving }, by: id });
     };
     if (this.hasStreams) this.transport.disconnect(id, this.find(first), this.find(second), heard);
     else {
@@ -502,6 +506,11 @@ export class Cluster implements FaultTarget {
       // Both ends at once, so that what is on its way is lost in both directions.
       if (heard === "both") cutOff(second, first);
     }
+  }
+
+  /** Whether the server stays away after the heal. */
+  isGone(node: NodeId): boolean {
+    return this.abandoned.has(node);
   }
 
   isUp(node: NodeId): boolean {

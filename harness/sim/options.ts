@@ -20,8 +20,8 @@ export interface MonitorOptions {
 
 export interface ClusterOptions {
   readonly monitoring?: MonitorOptions | undefined;
-  /** See `hasPlainFaults` of Scenario. */
-  readonly hasPlainFaults?: boolean;
+  /** The `Format` of the scenario. Default: the latest. */
+  readonly format?: number | undefined;
   readonly roots: Roots;
   /** Members first, then spares. */
   readonly servers: readonly ServerSetup[];

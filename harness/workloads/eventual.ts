@@ -1,5 +1,6 @@
 /** The workloads of Jepsen and Maelstrom for systems that promise only that nothing is lost in the end. */
 
+import * as fc from "fast-check";
 import type { Checker } from "../check/checkers/checker.ts";
 import { anomalyChecker, type Describe } from "../check/checkers/consistency.ts";
 import type { RecordedOperation } from "../check/checkers/recording.ts";
@@ -7,7 +8,7 @@ import { converges } from "../check/checkers/weak.ts";
 import { checkRecords, checkRunningSums } from "../check/weak/appends.ts";
 import { checkKafka, checkTotalQueue } from "../check/weak/delivery.ts";
 import { simpleWorkload } from "./simple.ts";
-import { probeNumber, type Timed } from "./timed.ts";
+import { drawTimed, probeNumber, type Timed } from "./timed.ts";
 import type { Op, Workload } from "./workload.ts";
 
 export function judgedBy(
@@ -32,6 +33,41 @@ export const setFull = judgedBy(
   { add: (value) => ({ f: "add", value }), read },
   (describe) => converges("set", describe),
 );
+
+/** Removals and repeated additions choose among this many of the latest elements, whose messages may still be in transit. */
+const recentElements = 4;
+
+const setWithRemoval = judgedBy(
+  "add-remove-set",
+  "Clients `add` and `remove` a `value`, and `read` all elements of the set. `remove` returns false if the server did not have the element. Reads may lag; judged by `converges`, which also finds removed elements that come back.",
+  { read },
+  (describe) => converges("add-remove-set", describe),
+);
+
+export const addRemoveSet: Workload<Timed> = {
+  ...setWithRemoval,
+  draw(settings, clients) {
+    const drawn = fc.record({ kind: fc.nat({ max: 9 }), back: fc.nat({ max: recentElements - 1 }) });
+    return drawTimed(settings, clients, drawn, (number, choice) => ({ f: "draft", number, ...choice })).map((drafts) => {
+      const added: number[] = [];
+      const operation = (draft: Op): Op => {
+        const { number, kind, back } = draft as Op & Readonly<Record<"number" | "kind" | "back", number>>;
+        if (kind < 2) return { f: "read" };
+        if (kind >= 6 && added.length > 0)
+          return { f: kind < 9 ? "remove" : "add", value: added.at(-1 - (back % added.length))! };
+        added.push(number);
+        return { f: "add", value: number };
+      };
+      return drafts.map((planned) => ({ ...planned, op: operation(planned.op) }));
+    });
+  },
+  probes: (_settings, client, round) => [{ f: "add", value: probeNumber(client, round) }, { f: "read" }],
+  history: ({ f, value }, result) => ({
+    f,
+    value: f === "read" ? (result ?? null) : value,
+    ok: f !== "remove" || result !== false,
+  }),
+};
 
 export const broadcast = judgedBy(
   "broadcast",

@@ -7,7 +7,7 @@ import { stock } from "./back-ends/stock.ts";
 import { uniqueNames } from "./back-ends/unique-names.ts";
 import { bank } from "./bank.ts";
 import { counter } from "./counter.ts";
-import { broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
+import { addRemoveSet, broadcast, events, gCounter, kafka, records, setFull, totalQueue } from "./eventual.ts";
 import { files } from "./files.ts";
 import { cells, keyValue } from "./key-value.ts";
 import { lease } from "./lease.ts";
@@ -24,6 +24,7 @@ import type { Workload } from "./workload.ts";
 import { znodes } from "./znodes.ts";
 
 export const workloads: readonly Workload[] = [
+  addRemoveSet,
   api,
   bank,
   broadcast,

@@ -56,7 +56,7 @@ export interface Workload<Settings = unknown> {
   probes(settings: Settings, client: NodeId, round: number): readonly Op[];
   /**
    * Reads that come before the probes, where those would overwrite the evidence of a lost write. `nth`: the client's number, from 0. They are
-   * made for apps, and where the workload's setting `final-reads` is true. Default: those of the probes that only read.
+   * made for apps and in format 3, unless the workload's setting `final-reads` decides. Default: those of the probes that only read.
    */
   finalReads?(settings: Settings, nth: number): readonly Op[];
   /** Judges histories of (op, result); absent when only monitors judge. */

@@ -4,24 +4,73 @@ import type { Settled } from "../check/checkers/recording.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Cluster } from "../sim/index.ts";
 import type { Op } from "../workloads/workload.ts";
+import { makeLastReads } from "./last-reads.ts";
 import type { Setup } from "./world.ts";
 
+export interface SettleOptions {
+  /** Whether the system is an app or a program. Its clients read before their probes in every format. */
+  readonly isHosted: boolean;
+  /** The seed of the run's randomness, which a counterexample keeps. */
+  readonly seed: number;
+  /** Whether the faults have exceeded what the system tolerates, so that monitors may wait in vain. */
+  readonly isExcused: boolean;
+}
+
+/** One seed in so many sends its probes right after the heal. */
+const probesFirstEvery = 4;
+
 /**
- * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all are answered or the
- * time is up. If a monitor judges the end of the run, the run always lasts that long, so that what must have happened by the end has as
- * much time as the clients have. `digest` is that at the last client's answer: what monitors wait for after it does not count.
+ * Probes are writes, and can repair or overwrite what the faults have left behind. So checks of the final state come first: the system gets
+ * the settle time without any request, then clients make the last reads, monitors judge the end, and only then the probes are sent.
  *
- * If a checker wants last reads, replicas get all of that time to agree. Then each client makes these reads, and has as long again.
+ * That order gives the system longer to answer probes, and never tests writes during its recovery. So some seeds, and all of formats 1 and 2,
+ * send the probes first. `digest` is that at the last client's answer: what monitors wait for after it does not count.
  */
-export function settle(
-  { scenario, workload }: Setup,
+export function settle(setup: Setup, cluster: Cluster, options: SettleOptions): Settled & { readonly digest?: string } {
+  const { scenario, workload, format = 1 } = setup;
+  const lastReads = (workload.checkers ?? []).flatMap((checker) =>
+    scenario.check.includes(checker.name) ? (checker.lastReads?.(scenario.workload.settings) ?? []) : [],
+  );
+  const needsWholeTime = cluster.judgesEnd || lastReads.length > 0;
+  const isQuietFirst = format >= 3 && options.seed % probesFirstEvery !== 0;
+  const read = (endUs: number): Settled["unanswered"] =>
+    lastReads.length === 0 || cluster.stop !== undefined ? [] : makeLastReads(setup, cluster, lastReads, options.isHosted, endUs);
+
+  if (isQuietFirst) {
+    const quietEndUs = cluster.graceEndsUs + scenario.settleUs;
+    if (needsWholeTime) cluster.runUntil(quietEndUs);
+    else cluster.runWhileAwaited(quietEndUs);
+    const unanswered = read(quietEndUs + scenario.settleUs);
+    if (unanswered.length > 0) return { unanswered, fromUs: quietEndUs };
+    cluster.end(options.isExcused);
+    if (cluster.stop !== undefined) return { unanswered: [] };
+    cluster.goOn();
+  }
+  const fromUs = cluster.nowUs;
+  const endUs = cluster.graceEndsUs + scenario.settleUs;
+  const probed = sendProbes(setup, cluster, options.isHosted, { endUs, lastsUntilEnd: needsWholeTime && !isQuietFirst });
+  if (probed.unanswered.length > 0) return { ...probed, fromUs };
+  const unanswered = isQuietFirst ? [] : read(endUs + scenario.settleUs);
+  if (unanswered.length > 0) return { unanswered, fromUs: endUs };
+  const digest = cluster.digestText();
+  cluster.runWhileAwaited(endUs);
+  return { ...probed, digest };
+}
+
+/**
+ * Each client sends its probes one after the other, and sends one that failed again as a new operation, until all are answered or the time is
+ * up at `endUs`.
+ */
+function sendProbes(
+  { scenario, workload, format = 1 }: Setup,
   cluster: Cluster,
-  finalReads: boolean,
-): Settled & { readonly digest?: string } {
-  const healUs = cluster.nowUs;
+  isHosted: boolean,
+  { endUs, lastsUntilEnd }: { readonly endUs: number; readonly lastsUntilEnd: boolean },
+): Settled {
+  const startUs = cluster.nowUs;
   const { settings } = scenario.workload;
   const waiting = new Map<NodeId, { round: number; at: number; ops: readonly Op[] }>();
-  const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? finalReads;
+  const readsFirst = (settings as { readonly "final-reads"?: boolean } | undefined)?.["final-reads"] ?? (isHosted || format >= 3);
   const onlyReads = (op: Op): boolean => workload.model?.readOnly?.(op) === true;
   const probesOf = (client: NodeId, round: number): readonly Op[] => {
     const probes = workload.probes(settings, client, round);
@@ -30,78 +79,50 @@ export function settle(
     const reads = probes.slice(0, 1).every(onlyReads) ? [] : probes.filter(onlyReads);
     return [...(workload.finalReads?.(settings, scenario.clients.indexOf(client)) ?? reads), ...probes];
   };
-  const lastReads = (workload.checkers ?? []).flatMap((checker) =>
-    scenario.check.includes(checker.name) ? (checker.lastReads?.(settings) ?? []) : [],
-  );
-  let isLast = false;
   let tookUs = 0;
   /** By client: how long its reads before the first write took. They are there for the story, so they do not count against the time to settle. */
   const creditsUs = new Map<NodeId, number>();
   const isAdded = (ops: readonly Op[], at: number): boolean =>
-    readsFirst && !isLast && workload.finalReads === undefined && at < ops.findIndex((op) => !onlyReads(op));
+    readsFirst && (workload.finalReads === undefined || !isHosted) && at < ops.findIndex((op) => !onlyReads(op));
   const sendProbe = (client: NodeId): void => {
-    const state = waiting.get(client)!;
-    cluster.offer(
-      cluster.nowUs,
-      client,
-      `probe-${client}-${isLast ? "last-" : ""}${state.round}-${state.at}`,
-      state.ops[state.at],
-    );
+    const { round, at, ops } = waiting.get(client)!;
+    cluster.offer(cluster.nowUs, client, `probe-${client}-${round}-${at}`, ops[at]);
   };
   for (const client of scenario.clients) {
     const ops = probesOf(client, 0);
-    if (ops.length === 0) continue;
-    waiting.set(client, { round: 0, at: 0, ops });
+    if (ops.length > 0) waiting.set(client, { round: 0, at: 0, ops });
   }
   cluster.onReturn = (operation) => {
     const client = operation.client.id;
     const state = waiting.get(client);
     if (state === undefined || !operation.id.startsWith("probe-")) return;
     if (operation.outcome === "ok") {
-      if (isAdded(state.ops, state.at))
+      // The first response also waits for the recovery, which does count.
+      if (isAdded(state.ops, state.at) && (state.at > 0 || workload.finalReads === undefined))
         creditsUs.set(client, (creditsUs.get(client) ?? 0) + cluster.nowUs - operation.invokedAtUs);
       state.at++;
       if (state.at === state.ops.length) {
         waiting.delete(client);
-        if (!isLast) tookUs = cluster.nowUs - healUs;
-        if (waiting.size === 0 && !cluster.judgesEnd && (isLast || lastReads.length === 0)) cluster.finish();
+        tookUs = cluster.nowUs - startUs;
+        if (waiting.size === 0 && !lastsUntilEnd) cluster.finish();
         return;
       }
     } else {
       state.round++;
-      if (!isLast) state.ops = probesOf(client, state.round);
+      state.ops = probesOf(client, state.round);
     }
     sendProbe(client);
   };
   for (const client of waiting.keys()) sendProbe(client);
-  const endUs = cluster.graceEndsUs + scenario.settleUs;
-  if (waiting.size > 0 || cluster.judgesEnd || lastReads.length > 0) cluster.runUntil(endUs);
+  if (waiting.size > 0 || lastsUntilEnd) cluster.runUntil(endUs);
   const creditUs = Math.max(0, ...[...waiting.keys()].map((client) => creditsUs.get(client) ?? 0));
   if (creditUs > 0 && cluster.stop === undefined) cluster.runUntil(endUs + creditUs);
-  if (waiting.size === 0 && lastReads.length > 0 && cluster.stop === undefined) {
-    isLast = true;
-    const role = scenario.policy.role ?? scenario.servers[0]?.role;
-    const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
-    for (const client of scenario.clients) {
-      // Only the client of an app can be sent to a server. That of a protocol finds its own, and so stands for a replica itself.
-      const ops = (finalReads ? servers : [client]).flatMap((replica) => lastReads.map((op) => ({ ...op, replica })));
-      waiting.set(client, { round: 0, at: 0, ops });
-      sendProbe(client);
-    }
-    cluster.runUntil(endUs + scenario.settleUs);
-  }
-  if (waiting.size === 0) {
-    const digest = cluster.digestText();
-    cluster.runWhileAwaited(endUs);
-    return { tookUs, digest, unanswered: [] };
-  }
-  const since = (client: NodeId): number | undefined =>
-    cluster.operations.find(({ id }) => id === `probe-${client}-0-0`)?.invokedAtUs;
+  if (waiting.size === 0) return { tookUs, unanswered: [] };
   return {
     unanswered: [...waiting].map(([client, { at, ops }]) => ({
       client,
       asking: workload.describe(ops[at]!, undefined),
-      sinceUs: since(client),
+      sinceUs: cluster.operations.find(({ id }) => id === `probe-${client}-0-0`)?.invokedAtUs,
     })),
   };
 }

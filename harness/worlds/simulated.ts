@@ -99,7 +99,8 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
       if (cluster.stop === undefined) {
         heal();
         cluster.dropBacklog();
-        settled = settle(setup, cluster, variation.finalReads === true);
+        const isExcused = exceededTolerance(setup, plan, cluster) !== undefined;
+        settled = settle(setup, cluster, { isHosted: variation.finalReads === true, seed, isExcused });
       }
     }
     if (settled === undefined) return recording();
@@ -209,7 +210,7 @@ function createCluster(
     policy: scenario.policy,
     transport: protocol.transport,
     create: (ctx) => servers.create(ctx, protocolOptions),
-    hasPlainFaults: scenario.hasPlainFaults === true,
+    format: setup.format,
     ...(clients.createClient !== undefined && {
       createClient: (ctx) => clients.createClient!(ctx, protocolOptions, scenario.workload.settings, scenario.policy),
     }),

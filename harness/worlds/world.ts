@@ -4,7 +4,7 @@ import type { Recording, WorldKind } from "../check/checkers/recording.ts";
 import type { Script } from "../check/checkers/reruns.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
-import type { Plan, Scenario } from "../scenario/scenario.ts";
+import type { Format, Plan, Scenario } from "../scenario/scenario.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, Observer, Survey } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
 import type { Workload } from "../workloads/workload.ts";
@@ -33,7 +33,7 @@ export interface World {
   /** What its nodes add to the simulator's wall clock, in ms; default 0. */
   readonly epochMs?: number;
   /** The `format` in which its counterexamples are written; default 1. */
-  readonly format?: 2;
+  readonly format?: Format;
   /** The time to settle, unless a scenario states one. */
   readonly settleUs?: number;
   /**
@@ -64,7 +64,7 @@ export const appCapabilities = {
   servesAnyWorkload: true,
   loadsPackages: true,
   hasCostlyRuns: true,
-  format: 2,
+  format: 3,
 } as const satisfies Partial<World>;
 
 /** A system under test. Without a world of its own, it is a protocol in the simulator. */
@@ -87,6 +87,8 @@ export function programsIn(
 /** A scenario with everything that it names looked up. */
 export interface Setup {
   readonly scenario: Scenario;
+  /** See `formatOf`. */
+  readonly format?: Format;
   readonly protocol: Protocol;
   readonly mutant: Mutant | undefined;
   /** The scenario's, if it names one. */

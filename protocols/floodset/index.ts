@@ -27,6 +27,8 @@ export const floodSet: Protocol = {
   },
   /** A server that forgets a decision can make a different one. */
   tolerates: () => ({ wiped: 0 }),
+  // It tolerates f crashes during a decision, but `tolerated` cannot keep to that bound.
+  doesNotTolerate: ["crash", "pause", "partition", "hold", "loss", "slow-lane"],
   create: (ctx, options) => new FloodSet(ctx, options),
   invariants,
   goals: [

@@ -20,7 +20,9 @@ export function anomalyChecker(
     ...about,
     judge(recording) {
       const { history, endUs } = recording;
-      const { verdict, reason, anomalies, figures } = check(recording);
+      const { verdict, reason, anomalies, figures } = check(
+        about.lastReads === undefined ? recording : untilLastReads(recording),
+      );
       const stalenessMs = figures?.["stalenessMs"];
       const measured = stalenessMs === undefined ? {} : { stalenessUs: Math.round(stalenessMs * 1_000) };
       const evidence = (): Evidence => anomalyEvidence(anomalies);
@@ -41,6 +43,12 @@ export function anomalyChecker(
       };
     },
   };
+}
+
+/** Leaves out the probes that follow the last reads, which cannot show them. Operations keep their indexes. */
+function untilLastReads(recording: Recording): Recording {
+  const last = recording.history.findLastIndex(({ id, input }) => input["replica"] !== undefined && id.startsWith("probe-"));
+  return last < 0 ? recording : { ...recording, history: recording.history.slice(0, last + 1) };
 }
 
 export function anomalyEvidence(anomalies: readonly Anomaly[]): Evidence {

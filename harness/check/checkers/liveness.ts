@@ -6,13 +6,13 @@ import type { Settled } from "./recording.ts";
 
 /** `settleUs`: the time that clients have after the heal. `timeoutMs`: how long a client waits for one operation. */
 export function liveness(settleUs: number, timeoutMs: number): Checker {
-  const describe = ({ unanswered }: Settled, healAtUs: number): string => {
+  const describe = ({ unanswered, fromUs }: Settled, healAtUs: number): string => {
     const who = unanswered
       .map(({ client, asking, server }) => `${client} (asking${server === undefined ? "" : ` ${server}`}: ${asking})`)
       .join(", ");
     const sentence = `${who} ${unanswered.length === 1 ? "was" : "were"} not answered within ${formatUs(settleUs)} after everything had healed at ${formatUs(healAtUs)}`;
     // A client that still waits for an operation from before the heal has less time than the scenario gives: the protocol may be right.
-    const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - healAtUs > settleUs / 2);
+    const short = unanswered.find(({ sinceUs }) => sinceUs === undefined || sinceUs - (fromUs ?? healAtUs) > settleUs / 2);
     if (short === undefined) return sentence;
     const { client, sinceUs } = short;
     const when =

@@ -43,8 +43,10 @@ export interface MessageFates {
 
 /** How the clients fared after the heal. */
 export interface Settled {
-  /** From the heal until the last client was answered; absent when not all were. */
+  /** From the first probe until the last client was answered; absent when not all were. */
   readonly tookUs?: number;
+  /** When the unanswered clients were told to send. Default: at the heal. */
+  readonly fromUs?: number;
   /** Clients without an answer, each with the operation that it waits for. */
   readonly unanswered: readonly {
     readonly client: NodeId;

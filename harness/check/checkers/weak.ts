@@ -2,14 +2,14 @@
 
 import type { Model } from "../model.ts";
 import { checkSequential, checkStaleness } from "../weak/orders.ts";
-import { checkConvergence } from "../weak/replicas.ts";
+import { checkConvergence, type ReplicatedType } from "../weak/replicas.ts";
 import { checkSessions, type SessionGuarantee, sessionGuarantees } from "../weak/sessions.ts";
 import type { Checker } from "./checker.ts";
 import { anomalyChecker, type Describe } from "./consistency.ts";
 
 /** `lastReads` is by default one read. */
 export function converges(
-  kind: "set" | "counter" | "register",
+  kind: ReplicatedType,
   describe: Describe,
   lastReads: NonNullable<Checker["lastReads"]> = () => [{ f: "read" }],
 ): Checker {

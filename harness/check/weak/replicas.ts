@@ -130,6 +130,41 @@ function setConverges(operations: readonly Placed[], last: readonly Placed[], fo
   for (const read of last) findLost(read, known, found);
 }
 
+/**
+ * Demands only what observed-remove and last-write-wins sets both guarantee. An element is present if it was added after all its removals had
+ * ended. It is absent if it was added once, and then removed by a server that had it.
+ */
+function addRemoveSetConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies): void {
+  setConverges(operations, last, found);
+  const updates = operations.filter(({ input, outcome }) => input.f !== "read" && outcome !== "fail");
+  const finals = last.map((read) => ({ read, has: new Set<unknown>(elementsOf(read).map((value) => fingerprint(value))) }));
+  for (const [name, own] of grouped(updates, ({ input }) => fingerprint(input.value))) {
+    const adds = own.filter(isAdd);
+    const removes = own.filter(({ input }) => input.f === "remove");
+    if (adds.length === 0 || removes.length === 0) continue;
+    const value = show(adds[0]!.input.value);
+    const kept = adds.find(
+      (add) => add.outcome === "ok" && removes.every((one) => one.outcome === "ok" && one.returned < add.invoked),
+    );
+    const [only] = adds.length === 1 && adds[0]!.outcome === "ok" ? adds : [];
+    const removal = removes.find(
+      ({ outcome, output, invoked }) =>
+        outcome === "ok" &&
+        (output === true ? adds.length === 1 : output !== false && only !== undefined && only.returned < invoked),
+    );
+    for (const { read, has } of finals) {
+      if (kept !== undefined && !has.has(name))
+        found.add(
+          "lost",
+          [kept.place, read.place],
+          () => `T1 added ${value} after its last removal, but the last read, T2, lacks it.`,
+        );
+      else if (kept === undefined && removal !== undefined && has.has(name))
+        found.add("resurrected", [removal.place, read.place], () => `T1 removed ${value}, but the last read, T2, has it.`);
+    }
+  }
+}
+
 /** Any write may win over any other, but not the initial value. */
 function registerConverges(operations: readonly Placed[], last: readonly Placed[], found: Anomalies, initial: unknown): void {
   const writes = operations.filter(({ input, outcome, output }) => input.f !== "read" && outcome !== "fail" && output !== false);
@@ -147,22 +182,28 @@ function registerConverges(operations: readonly Placed[], last: readonly Placed[
   }
 }
 
+const checks = {
+  set: setConverges,
+  "add-remove-set": addRemoveSetConverges,
+  counter: counterConverges,
+  register: registerConverges,
+};
+
+/** What the replicas hold. In a `set`, any `remove` may or may not take effect; an `add-remove-set` also checks removals. */
+export type ReplicatedType = "set" | "add-remove-set" | "counter" | "register";
+
 /** Eventual consistency: the last reads are all the same, and include every acknowledged update. */
-export function checkConvergence(
-  history: History,
-  kind: "set" | "counter" | "register",
-  initial: unknown = null,
-): ConsistencyResult {
+export function checkConvergence(history: History, kind: ReplicatedType, initial: unknown = null): ConsistencyResult {
   const found = new Anomalies();
   let compared = 0;
   const stateOf = (read: Placed): unknown =>
-    fingerprint(kind === "set" ? [...new Set(elementsOf(read).map((value) => fingerprint(value)))].sort() : read.output);
+    fingerprint(kind.endsWith("set") ? [...new Set(elementsOf(read).map((value) => fingerprint(value)))].sort() : read.output);
   const where = ({ input, output }: Placed): string =>
     show(output) + (input["replica"] === undefined ? "" : ` from ${String(input["replica"])}`);
   for (const operations of objects(history)) {
     const last = lastReads(operations);
     compared += last.length;
-    ({ set: setConverges, counter: counterConverges, register: registerConverges })[kind](operations, last, found, initial);
+    checks[kind](operations, last, found, initial);
     const state = last[0] && stateOf(last[0]);
     const other = last.find((read) => stateOf(read) !== state);
     if (other !== undefined)

@@ -1,9 +1,11 @@
 /**
  * How many of every fourth mutant the general scenarios find without the protocols' own invariants: with the free checks alone, and with
- * what `--suggest` prints for the correct protocol. Arguments name protocols; default: all.
+ * what `--suggest` prints for the correct protocol. Their faults are replaced by `tolerated`, unless `--own-faults` is given. Other arguments
+ * name protocols; default: all.
  */
 
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { parse } from "yaml";
 import { protocols } from "../../../protocols/index.ts";
 import { readCases } from "../../campaign/project/load.ts";
 import { harshScenario } from "../../campaign/studies/mutants.ts";
@@ -13,14 +15,24 @@ import { prepare } from "../../run/prepare.ts";
 import { isPromised } from "../../run/prepared.ts";
 import type { Run } from "../../run/run.ts";
 import { runOnce } from "../../run/simulate.ts";
-import type { Catalogue, Scenario } from "../../scenario/index.ts";
+import { type Catalogue, loadScenario, type Scenario } from "../../scenario/index.ts";
+import { writeCase } from "../../scenario/plan/expand.ts";
 import { workloads } from "../../workloads/index.ts";
 import { row } from "./common.ts";
 
 const catalogue: Catalogue = { protocols, workloads, faults };
 const runs = 100;
 const furtherRuns = 300;
-const named = process.argv.slice(2);
+const hasOwnFaults = process.argv.includes("--own-faults");
+const named = process.argv.slice(2).filter((word) => word !== "--own-faults");
+
+/** The first correct case of the file. */
+function generalScenario(file: string): Scenario {
+  const scenario = readCases(file, catalogue).find(({ mutant }) => mutant === undefined)!;
+  if (hasOwnFaults) return scenario;
+  const written = parse(writeCase(readFileSync(file, "utf8"), scenario.case)) as object;
+  return loadScenario(JSON.stringify({ ...written, faults: ["tolerated"] }), file, catalogue);
+}
 
 function firstFailure(scenario: Scenario, from: number, count: number): Run | undefined {
   const prepared = prepare(scenario, catalogue);
@@ -36,23 +48,25 @@ const total = { mutants: 0, free: 0, promised: 0, protocols: 0, alarms: 0 };
 for (const protocol of protocols) {
   const file = `scenarios/${harshScenario(protocol.name)}`;
   if ((named.length > 0 && !named.includes(protocol.name)) || !existsSync(file)) continue;
-  const { promises: _, ...general } = readCases(file, catalogue).find(({ mutant }) => mutant === undefined)!;
+  const { promises: _, ...general } = generalScenario(file);
   const own = ["invariants", ...protocol.invariants.map(({ name }) => name)];
   const free = { ...general, check: general.check.filter((check) => !own.includes(check)) };
   const search = suggest(prepare(free, catalogue), 1, runs, freshRuns);
   let step = search.next();
   while (step.done !== true) step = search.next();
+  const { failed } = step.value;
   const promised = { ...free, promises: step.value.suggestions.map(({ shape }) => shape) };
   const mutants = protocol.mutants.filter((mutant) => chosen.includes(mutant));
-  // Promises change no run, so the free checks need runs of their own only where a promise found the mutant first.
-  const finds = mutants.map(({ name }) => firstFailure({ ...promised, mutant: name }, 1, runs));
+  // Promises change nothing before the heal, so the free checks need runs of their own only where a promise found the mutant first.
+  // Where the correct protocol fails as well, a failure of a mutant shows nothing.
+  const finds = mutants.map(({ name }) => (failed ? undefined : firstFailure({ ...promised, mutant: name }, 1, runs)));
   const left = mutants.filter((_, i) => finds[i] === undefined);
   const missed = mutants.filter(({ name }, i) => {
     const run = finds[i];
     if (run === undefined || !isPromised(promised, run.violation!.check)) return run === undefined;
     return firstFailure({ ...free, mutant: name }, run.seed, runs + 1 - run.seed) === undefined;
   });
-  const alarm = step.value.failed ?? firstFailure(promised, 1 + runs + step.value.fresh, furtherRuns);
+  const alarm = failed ?? firstFailure(promised, 1 + runs + step.value.fresh, furtherRuns);
   total.mutants += mutants.length;
   total.free += mutants.length - missed.length;
   total.promised += mutants.length - left.length;

@@ -78,6 +78,7 @@ export function campaignLine(
     ...(finds
       ? campaign.failures.slice(0, 1).map((failure) => found(campaign, failure))
       : [count(runs, "run").padStart(runsWidth)]),
+    ...(campaign.cutShortOf === undefined ? [] : [`cut short by --time (${runs} of ${campaign.cutShortOf} planned)`]),
     ...(invalid === 0 || finds ? [] : [`${invalid} invalid`]),
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),
     ...(stalenessUs === undefined || finds ? [] : [`reads up to ${formatUs(stalenessUs)} old`]),

@@ -93,8 +93,8 @@ test("has a branch with hover text for each fault word, and for every key", () =
     string,
     { description?: string; items?: { anyOf: { required?: string[]; description: string }[] } }
   >;
-  // The last branch is for user modules, which have no keyword.
-  const branches = properties["faults"]!.items!.anyOf.slice(0, -1);
+  // The last two branches are for `tolerated` and for user modules, which have no keyword.
+  const branches = properties["faults"]!.items!.anyOf.slice(0, -2);
   expect(branches.map(({ required }) => required![0])).toEqual(["crash", "loss", "clock-jump"]);
   expect(branches.map(({ description }) => description)).toEqual([
     "A node stops, and forgets what it had not synced. Its effect: a node was really up.",

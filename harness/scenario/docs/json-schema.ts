@@ -8,6 +8,7 @@ import { checkerNames } from "../judge.ts";
 import { noMutant } from "../load.ts";
 import { mutantNames } from "../mutant-names.ts";
 import { envelope, faultSchema, wholeSchema } from "../schema.ts";
+import { toleratedSchema } from "../tolerated.ts";
 import { ownPath } from "../user-files.ts";
 import { optionKind } from "../values/options.ts";
 
@@ -26,7 +27,7 @@ const ownFault = z.looseObject(envelope).meta({
 export function jsonSchema(catalogue: Catalogue): Json {
   const items = [...catalogue.faults.map(faultSchema), ownFault];
   const changes = z.union(items.map((item) => item.partial().meta({ description: "The keys of a fault that change." })));
-  const file = wholeSchema(catalogue, z.union(items), changes);
+  const file = wholeSchema(catalogue, z.union([...items, toleratedSchema]), changes);
   const schema = z.toJSONSchema(file, { io: "input", target: "draft-7" }) as Json & { readonly properties: Keys };
   const properties = withOwnWorkloads(schema.properties);
   const { description, ...named } = properties["protocol"]!;

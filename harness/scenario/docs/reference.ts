@@ -167,6 +167,8 @@ faults:
   - { crash: coordinator, before: { send: commit, nth: 2 } }
 \`\`\`
 
+For a protocol, the item \`tolerated\` stands for [every fault that it states it tolerates](writing-a-protocol.md#ask-for-every-tolerated-fault): \`faults: [tolerated]\`.
+
 | target | meaning |
 |---|---|
 | \`n1\`, \`[n1, n3]\` | these nodes |

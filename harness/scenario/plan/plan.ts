@@ -111,9 +111,18 @@ function createDrawer(scenario: Scenario, catalogue: Catalogue, reruns?: Reruns)
 
   return (random, index = 1) => {
     const asked = operations.generate(random, undefined).value;
-    const faults = items.flatMap((item) => drawOccurrences(item, withinUs, index, random)).sort((a, b) => a.atUs - b.atUs);
+    const faults = selectItems(items, random)
+      .flatMap((item) => drawOccurrences(item, withinUs, index, random))
+      .sort((a, b) => a.atUs - b.atUs);
     return { operations: asked, faults, healAtUs: healAt(withinUs, faults, scenario.faults) };
   };
+}
+
+/** Chooses the optional items of one run. Some runs have few, so that clients get work done, and others many, so that faults meet. */
+function selectItems(items: readonly PreparedFault[], random: fc.Random): readonly PreparedFault[] {
+  if (!items.some(({ item }) => item.isOptional === true)) return items;
+  const percent = random.nextInt(15, 60);
+  return items.filter(({ item }) => item.isOptional !== true || random.nextInt(0, 99) < percent);
 }
 
 /** A fault item with the arbitraries of its occurrences. */

@@ -5,6 +5,7 @@ import { flow } from "../../text/flow.ts";
 import { formatShare, formatUs } from "../../text/units.ts";
 import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
+import { formatOf } from "../format.ts";
 import type { Scenario } from "../scenario.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
@@ -22,8 +23,8 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   const add = (key: string, value: unknown): void => {
     if (value !== undefined) lines.push(`${key}: ${flow(value)}`);
   };
-  const { runs, format = 1, hasProcesses } = worldOf(protocol);
-  add("format", scenario.hasPlainFaults === true ? 1 : format);
+  const { runs, hasProcesses } = worldOf(protocol);
+  add("format", formatOf(scenario, catalogue));
   add("description", scenario.description);
   add(runs, scenario.protocol);
   add("mutant", scenario.mutant);

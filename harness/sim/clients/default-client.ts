@@ -51,7 +51,9 @@ export class DefaultClient implements Node<Answer> {
     // The timer carries no data otherwise, as that is part of the digest.
     const earlyMs = isImpatient ? this.ctx.random.integer(1, Math.max(1, Math.floor(tryMs))) : undefined;
     this.ctx.setTimer("give up", earlyMs ?? timeoutMs, earlyMs);
-    this.ask(this.favourite ?? this.ctx.random.pick(this.servers));
+    // A last read names the server whose state it is meant to show.
+    const named = this.servers.find((server) => server === (request.op as { readonly replica?: unknown } | null)?.replica);
+    this.ask(named ?? this.favourite ?? this.ctx.random.pick(this.servers));
   }
 
   onMessage(from: NodeId, answer: Answer): void {

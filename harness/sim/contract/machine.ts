@@ -5,7 +5,12 @@ import type { ConnectionBreak, Statement } from "../model/trace.ts";
 import type { Breach } from "./breach.ts";
 
 /** Kills the machine's process after `killAfter` effects of its last handler, sends it SIGTERM, starts a new one, or breaks connections. */
-export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | ConnectionBreak;
+export type MachineOrder = { readonly killAfter: number } | "terminate" | "start" | BreakOrder;
+
+/** `arriving`: the messages that were on their way from the peer at the time of the break. */
+export interface BreakOrder extends ConnectionBreak {
+  readonly arriving: readonly unknown[];
+}
 
 /** What a power cut leaves of the unsynced entries of a log, and how many of them it lost or tore. */
 export interface Remains {
@@ -43,8 +48,8 @@ export interface Drive extends Disk {
 export interface MachineContext extends Context {
   /** How many effects the running handler has recorded. */
   readonly recorded: number;
-  /** See `hasPlainFaults` of Scenario. */
-  readonly hasPlainFaults: boolean;
+  /** The `Format` of the scenario. A fault that has changed keeps its earlier behaviour below the format that changed it. */
+  readonly format: number;
   /** The number of the running handler's record in the trace; 0 without a trace. */
   readonly handlerRecord: number;
   /** Notes in the trace that the running timer does what the handler of this record scheduled. */

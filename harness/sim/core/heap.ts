@@ -17,6 +17,11 @@ export class Heap<T> {
     return this.count === 0 ? Number.POSITIVE_INFINITY : this.times[0]!;
   }
 
+  /** The items, in no particular order. */
+  values(): readonly T[] {
+    return this.items.slice(0, this.count) as T[];
+  }
+
   push(time: number, order: number, item: T): void {
     if (this.count === this.times.length) this.grow();
     const { times, orders } = this;

@@ -50,6 +50,11 @@ export class EventQueue<T> {
     return this.soon === 0 ? this.later.pop() : (this.items[--this.soon] as T);
   }
 
+  /** The waiting events that pass the test, in no particular order. */
+  filter(test: (item: T) => boolean): readonly T[] {
+    return [...(this.items.slice(0, this.soon) as T[]), ...this.later.values()].filter(test);
+  }
+
   /** Drops all events. */
   clear(): void {
     this.soon = 0;

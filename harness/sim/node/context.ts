@@ -26,7 +26,7 @@ export interface ContextDependencies extends RandomSource {
   readonly recorder: Recorder;
   /** Whether no fault has begun yet. */
   readonly isCalm: () => boolean;
-  readonly hasPlainFaults: boolean;
+  readonly format: number;
 }
 
 /** Timers are set less than this far ahead. */
@@ -170,8 +170,8 @@ export class NodeContext extends ContextChecks implements AskingContext, Machine
     return this.handler.effects.count;
   }
 
-  get hasPlainFaults(): boolean {
-    return this.deps.hasPlainFaults;
+  get format(): number {
+    return this.deps.format;
   }
 
   get handlerRecord(): number {

@@ -204,7 +204,8 @@ export class HandlerCalls {
       this.deliverOrder(node, given, 0);
       return;
     }
-    const breaks = typeof meaning === "object" && "peer" in meaning ? { breaks: meaning } : undefined;
+    const breaks =
+      typeof meaning === "object" && "peer" in meaning ? { breaks: { peer: meaning.peer, heard: meaning.heard } } : undefined;
     const cause = recorder.tracing ? recorder.record(node.id, 0, { kind: "order", order, by, ...breaks }) : 0;
     // A client may have nothing to send again, and a machine no connection to break.
     const ifActs = (node.isClient && meaning === undefined) || breaks !== undefined;

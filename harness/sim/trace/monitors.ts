@@ -79,6 +79,8 @@ export class Monitors {
   private readonly broke: ReportViolation;
   /** Monitors that judge what must have happened by the end. */
   private readonly judges: Monitor[] = [];
+  /** `end` may be called before the probes and again after them. The second call is only for monitors that await something. */
+  private hasEnded = false;
   private readonly invariants: { readonly name: string; readonly monitor: Monitor }[] = [];
   /** Names of all facts that were stated. */
   readonly statedFacts = new Set<string>();
@@ -307,8 +309,9 @@ export class Monitors {
   /** `excused`: what monitors still wait for need not happen in this run. */
   end(atMs: Ms, excused = false): void {
     this.notify("end", (monitor) => {
-      if (monitor.awaits === undefined || (!excused && monitor.awaits())) monitor.end?.(atMs);
+      if (monitor.awaits === undefined ? !this.hasEnded : !excused && monitor.awaits()) monitor.end?.(atMs);
     });
+    this.hasEnded = true;
   }
 
   private notify(what: string, call: (monitor: Monitor) => void, listeners: readonly Listener[] = this.all): void {

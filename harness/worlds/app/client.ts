@@ -2,6 +2,7 @@
 
 import type { ClientContext, ClientPolicy, Request } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/breach.ts";
+import type { MachineContext } from "../../sim/contract/machine.ts";
 import { longTimeoutMs, operateApi, type Surroundings } from "./api-client/operate.ts";
 import type { ProbeHooks } from "./app-process.ts";
 import type { App, Operation } from "./define.ts";
@@ -91,7 +92,7 @@ export class ClientMachine extends Machine {
     const { replica } = request.op as Operation;
     const all = nodes(this.policy.role);
     // A last read is meant for one server, whichever of the list the app picks.
-    const isLastRead = request.id.startsWith("probe-") && typeof replica === "string" && all.includes(replica);
+    const isLastRead = (client as unknown as MachineContext).format >= 3 && typeof replica === "string" && all.includes(replica);
     const session = this.readiness?.sessions.get(this.id);
     const asked = {
       servers: isLastRead ? all.map(() => replica) : all,

@@ -4,7 +4,7 @@ import { epochMs } from "../../alerts/monitoring/settings.ts";
 import type { Context, Node, NodeId } from "../../protocol.ts";
 import { CannotHostError } from "../../sim/contract/breach.ts";
 import { leaveHandler } from "../../sim/contract/guards.ts";
-import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import type { BreakOrder, MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
 import type { Statement } from "../../sim/model/trace.ts";
 import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host, type ProbeHooks } from "./app-process.ts";
@@ -95,10 +95,18 @@ export class Machine implements Node<Segment>, Host {
     this.options = options;
     this.id = ctx.id;
     this.kernel = new EventLoop(() => this.elapsed());
-    const isPlain = (ctx as MachineContext).hasPlainFaults;
+    const { format } = ctx as MachineContext;
+    const isPlain = format === 1;
     this.progress = new Progress(ctx as MachineContext);
     this.remainsOf = isPlain ? undefined : remainsOf;
-    this.files = new Files((ctx as MachineContext).drive(), home, () => this.now(), options.image, isPlain);
+    this.files = new Files(
+      (ctx as MachineContext).drive(),
+      home,
+      () => this.now(),
+      options.image,
+      isPlain,
+      format < 3 ? undefined : () => this.draw(),
+    );
     const { probe } = options;
     this.probe = probe;
     if (probe !== undefined) this.files.onAccess = (id, how) => probe.touchedFile(id, how);
@@ -294,7 +302,7 @@ export class Machine implements Node<Segment>, Host {
       });
     } else if (what === "terminate") this.attend(() => this.terminate());
     else if ("killAfter" in what) this.kill(what.killAfter);
-    else this.attend(() => this.act(() => this.breakConnections(what.peer, what.heard)));
+    else this.attend(() => this.act(() => this.breakConnections(what)));
   }
 
   /** A kill leaves the machine running. It may interrupt a handler, whose later writes, sends and timer then never happen. */
@@ -309,7 +317,7 @@ export class Machine implements Node<Segment>, Host {
       this.isTerminating = false;
       sendResets();
       // The process may have ended in the part of the handler that never happened, and its sockets must be closed all the same.
-      this.tcp.closeAll((this.ctx as MachineContext).hasPlainFaults);
+      this.tcp.closeAll((this.ctx as MachineContext).format === 1);
       this.stop();
     });
   }
@@ -342,8 +350,11 @@ export class Machine implements Node<Segment>, Host {
     else this.kernel.after(restartMs.min, () => this.restart());
   }
 
-  private breakConnections(peer: NodeId, notifiesPeer: boolean): void {
-    const count = this.tcp.breakWith(peer, notifiesPeer);
+  private breakConnections({ peer, heard, arriving }: BreakOrder): void {
+    const inTransit = (this.ctx as MachineContext).format < 3 ? [] : (arriving as readonly Segment[]);
+    const count = this.tcp.breakWith(peer, heard, inTransit, (bytes, of) =>
+      this.log(`only ${bytes} of ${of} bytes from ${peer} arrive before the connection breaks`),
+    );
     if (count > 0) this.log(count === 1 ? `the connection with ${peer} breaks` : `${count} connections with ${peer} break`);
   }
 

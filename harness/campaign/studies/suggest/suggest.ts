@@ -1,12 +1,13 @@
 /** Finds promises that a scenario's runs keep: tries every candidate on the seeds of a campaign, and confirms the best on fresh seeds. */
 
-import { monitorOf } from "../../../check/invariants/monitors.ts";
+import { monitorOf, type Verdicts } from "../../../check/invariants/monitors.ts";
 import { promiseName } from "../../../check/invariants/promise.ts";
 import type { ClusterView, Invariant } from "../../../protocol.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import type { Run } from "../../../run/run.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { best, implies, type Suggestion } from "./choose.ts";
+import { firstLossUs, withLostWrites } from "./lost-writes.ts";
 import { Vocabulary } from "./vocabulary.ts";
 
 export interface Suggested {
@@ -23,6 +24,9 @@ const listeningRuns = 10;
 /** More candidates than are printed go on to the fresh seeds, as some fail there. */
 const mostConfirmed = 40;
 
+/** One seed in so many is run a second time, with crashes that lose unsynced writes. */
+const lostWritesEvery = 4;
+
 /** Confirming ends after this many times its usual seeds, also if candidates still fall. */
 const longestConfirming = 3;
 
@@ -30,9 +34,10 @@ const longestConfirming = 3;
  * Tries `tried` seeds from `baseSeed`, and goes on until `fresh` seeds in a row have broken no candidate: where one fell late, others that
  * hold only by luck are likely. It yields after each run, as a run of an app needs a macrotask of its own.
  */
-export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fresh: number): Generator<void, Suggested> {
-  const runWith = (seed: number, more: readonly Invariant[]): Run =>
-    runOnce({ ...prepared, invariants: [...prepared.invariants, ...more] }, seed);
+export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh: number): Generator<void, Suggested> {
+  // As in a scenario with an `eventually`, so that none is suggested which only the probes fulfil.
+  const prepared: Prepared = { ...given, format: given.scenario.format ?? 3 };
+  const runWith = (seed: number, more: readonly Invariant[]): Run => runOnce(withInvariants(prepared, more), seed);
   const vocabulary = new Vocabulary();
   for (let i = 0; i < Math.min(tried, listeningRuns); i++) {
     runWith(baseSeed + i, [vocabulary.listener(!prepared.world.hasProcesses)]);
@@ -57,11 +62,50 @@ export function* suggest(prepared: Prepared, baseSeed: number, tried: number, fr
       if (threw === undefined) return { suggestions: [], tried, fresh, failed: run };
       broken.add(threw);
     }
+    if (i % lostWritesEvery === 0) yield* breakByLostWrites(prepared, baseSeed + i, alive, broken);
     if (i >= tried && broken.size > 0) end = Math.min(i + 1 + fresh, tried + longestConfirming * fresh);
     alive = alive.filter((candidate) => !broken.has(candidate));
     yield;
   }
   return { suggestions: best(alive, i, mostSuggestions), tried, fresh: Math.max(0, i - tried) };
+}
+
+const withInvariants = (prepared: Prepared, more: readonly Invariant[]): Prepared => ({
+  ...prepared,
+  invariants: [...prepared.invariants, ...more],
+});
+
+/**
+ * Repeats a seed with added crashes, and adds to `broken` the candidates that fail after an unsynced write was lost. Other failures do not
+ * count, and neither does a run that violates the scenario's own checks: the system may not claim to tolerate crashes at all.
+ */
+function* breakByLostWrites(
+  prepared: Prepared,
+  seed: number,
+  alive: readonly Suggestion[],
+  broken: Set<Suggestion>,
+): Generator<void> {
+  const plan = withLostWrites(prepared, seed);
+  if (plan === undefined) return;
+  const brokenAtMs = new Map<Suggestion, number>();
+  const trials = alive.map((candidate): Invariant => {
+    const verdicts: Verdicts = {
+      kept() {},
+      // What is missing at the end of the run is reported with the time at which it was first awaited.
+      broken: (code, _earlier, { atMs }) => void brokenAtMs.set(candidate, code === "missing" ? Number.MAX_VALUE : atMs),
+    };
+    return {
+      name: promiseName(candidate.shape),
+      states: "",
+      monitor: (cluster) => monitorOf(candidate.shape, cluster, verdicts),
+    };
+  });
+  yield;
+  const { violation } = runOnce(withInvariants(prepared, trials), seed, { plan });
+  if (violation !== undefined || brokenAtMs.size === 0) return;
+  yield;
+  const lossMs = firstLossUs(prepared, seed, plan) / 1_000;
+  for (const [candidate, atMs] of brokenAtMs) if (atMs >= lossMs) broken.add(candidate);
 }
 
 /** Counts for a candidate, and notes its failure without ending the run. */

@@ -413,6 +413,20 @@ export class Connection {
     this.maybeForget();
   }
 
+  /**
+   * The connection is about to break with these segments in transit. In half of the cases their first bytes still arrive, as a proxy may
+   * have forwarded any part of them. Returns how many, or undefined if none did.
+   */
+  receivePart(inTransit: readonly Segment[]): { readonly bytes: number; readonly of: number } | undefined {
+    const segments = new Map([...this.early, ...inTransit.map((segment) => [numberOf(segment), segment] as const)]);
+    let bytes = "";
+    for (let n = this.nextIn, next = segments.get(n); next?.kind === "data"; next = segments.get(++n)) bytes += next.bytes;
+    if (this.state !== "open" || this.isOrphan || bytes.length < 2 || this.stack.draw() % 2 === 0) return undefined;
+    const count = 1 + (this.stack.draw() % (bytes.length - 1));
+    this.unread.push(bytes.slice(0, count));
+    return { bytes: count, of: bytes.length };
+  }
+
   /** A reset follows the data that was sent before it. If that is lost, nobody sends it again. */
   private onReset(isRefusal: boolean, n = 0): void {
     if (isRefusal) this.broke("ECONNREFUSED");

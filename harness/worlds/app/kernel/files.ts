@@ -61,6 +61,7 @@ export class Files {
   /** The ids that had a name since the machine started. */
   private named: Set<string> | undefined;
   private readonly copiesOnWrite: boolean;
+  private readonly draw: (() => number) | undefined;
   /** How often each file and directory was changed, and how many of these changes a sync has dealt with. By their names on the disk. */
   private readonly changes = new Map<string, { made: number; synced: number }>();
   /** Files that have used the rest of their last block on a full disk. */
@@ -76,9 +77,10 @@ export class Files {
 
   /**
    * `now`: the wall clock, in ms. `image`: the initial contents of the disk. `copiesOnWrite`: every change needs space, so a full disk refuses
-   * them all.
+   * them all. `draw`: an unsigned 32-bit number; without it, a full disk never has a last free block.
    */
-  constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, copiesOnWrite = false) {
+  constructor(disk: Disk | Drive, home: string, now: () => number, image: Image, copiesOnWrite = false, draw?: () => number) {
+    this.draw = draw;
     this.copiesOnWrite = copiesOnWrite;
     this.disk = "syncMs" in disk ? disk : withoutFaults(disk);
     this.image = image;
@@ -316,7 +318,8 @@ export class Files {
 
   /**
    * On a full disk a file can be overwritten, and can grow once more, to the end of its last block. A run is too short to fill a block with
-   * small records, so a write that would not reach that end is cut in half.
+   * small records, so a write that would not reach that end is cut in half. A file without room in a last block, such as an empty one, may
+   * get the last free blocks of the disk.
    */
   private roomFor(file: Entry, at: number, length: number): number {
     if (this.copiesOnWrite) this.needSpace(file.id);
@@ -328,11 +331,19 @@ export class Files {
       this.exhausted.delete(file.id);
       return length;
     }
-    const inBlock = this.exhausted.has(file.id) ? 0 : (blockBytes - (size % blockBytes)) % blockBytes;
+    const inBlock = this.exhausted.has(file.id)
+      ? 0
+      : (blockBytes - (size % blockBytes)) % blockBytes || this.lastFreeBytes(growth);
     this.exhausted.add(file.id);
     const room = size + (inBlock < growth ? inBlock : Math.floor(growth / 2)) - at;
     if (room <= 0) throw error;
     return room;
+  }
+
+  /** In half of the cases none, and otherwise whole blocks: fewer than `growth` needs, but at least one. */
+  private lastFreeBytes(growth: number): number {
+    if (this.draw === undefined || this.draw() % 2 === 0) return 0;
+    return blockBytes * (1 + (this.draw() % Math.max(1, Math.ceil(growth / blockBytes) - 1)));
   }
 
   private needSpace(name: string): void {

@@ -174,12 +174,19 @@ export class TcpStack implements Stack {
 
   /**
    * Breaks the connections with a peer and returns their number. This end gets a reset; so does the peer if `notifiesPeer` is
-   * set.
+   * set. Of the data in `inTransit`, a part may still arrive, which `onCut` is told.
    */
-  breakWith(peer: NodeId, notifiesPeer: boolean): number {
+  breakWith(
+    peer: NodeId,
+    notifiesPeer: boolean,
+    inTransit: readonly Segment[] = [],
+    onCut?: (bytes: number, of: number) => void,
+  ): number {
     const broken = [...this.connections.values()].filter((connection) => connection.peer === peer);
     for (const connection of broken) {
       if (notifiesPeer) this.send(peer, { kind: "reset", type: "reset", c: connection.number });
+      const cut = connection.receivePart(inTransit.filter(({ c }) => c === -connection.number));
+      if (cut !== undefined) onCut?.(cut.bytes, cut.of);
       connection.receive({ kind: "reset", type: "reset", c: -connection.number });
       this.wake(connection);
     }

@@ -1,0 +1,22 @@
+/** The format of a scenario: which version of the faults, and of the end of a run, it gets. Saved counterexamples keep theirs. */
+
+import { type Catalogue, protocolOf, workloadOf, worldOf } from "./catalogue.ts";
+import type { Format, Scenario } from "./scenario.ts";
+
+/**
+ * An explicit scenario states its format, and any other has the latest. The exception is a scenario of an included protocol that uses nothing
+ * for which probes can hide a failure: its invariants see the state of every server, so it keeps format 1 and its seeds keep their runs.
+ */
+export function formatOf(scenario: Scenario, catalogue: Catalogue): Format {
+  if (scenario.hasPlainFaults === true) return 1;
+  if (scenario.format !== undefined) return scenario.format;
+  const isOwn = Object.values(catalogue.own?.names ?? {}).some((names) => Object.values(names).includes(scenario.protocol));
+  const { checkers = [] } = workloadOf(scenario, catalogue);
+  const needsLatest =
+    isOwn ||
+    checkers.some(({ name, lastReads }) => lastReads !== undefined && scenario.check.includes(name)) ||
+    scenario.promises?.some((shape) => "after" in shape) === true ||
+    catalogue.invariants?.some(({ name }) => scenario.check.includes(name)) === true ||
+    scenario.faults.some(({ isOptional }) => isOptional === true);
+  return needsLatest ? 3 : (worldOf(protocolOf(scenario, catalogue)).format ?? 1);
+}

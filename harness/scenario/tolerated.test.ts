@@ -1,0 +1,55 @@
+import { expect, it } from "vitest";
+import { protocols } from "../../protocols/index.ts";
+import { faults } from "../faults/index.ts";
+import type { Protocol } from "../protocol.ts";
+import { prepare } from "../run/prepare.ts";
+import { runOnce } from "../run/simulate.ts";
+import { workloads } from "../workloads/index.ts";
+import { asExplicit } from "./explicit.ts";
+import { loadScenario } from "./index.ts";
+import { writeExplicit } from "./text/write.ts";
+
+const abd = protocols.find(({ name }) => name === "abd-register")!;
+const text = "protocol: abd-register\nworkload: { register: { operations: 10, within: 10s } }\nfaults: [tolerated]\n";
+const catalogueWith = (changes: Partial<Protocol> = {}) => ({ protocols: [{ ...abd, ...changes }], workloads, faults });
+const wordsOf = (changes: Partial<Protocol>): readonly string[] =>
+  loadScenario(text, "a.yaml", catalogueWith(changes)).faults.map(({ fault }) => fault);
+
+it.each<[string, Partial<Protocol>, Partial<Protocol>]>([
+  ["duplicate", { transport: "datagram" }, { transport: "stream" }],
+  ["disconnect", { transport: "stream" }, { transport: "datagram" }],
+  ["clock-jump", { ignoresWallClock: true }, { ignoresWallClock: false }],
+  ["bit-rot", { tolerates: () => ({ wiped: 0, damaged: 1 }) }, {}],
+  ["old-disk", { tolerates: () => ({ wiped: 1 }) }, { tolerates: () => ({ wiped: 1, forgets: 0 }) }],
+  ["equivocate", { bears: ["equivocate"] }, { bears: ["replay"] }],
+  ["pause", {}, { doesNotTolerate: ["pause"] }],
+])("includes %s only if the protocol tolerates it", (word, tolerant, other) => {
+  expect([wordsOf(tolerant).includes(word), wordsOf(other).includes(word)]).toEqual([true, false]);
+});
+
+it("gives each run another selection, and some runs duplicates that are seconds late", () => {
+  const catalogue = catalogueWith();
+  const prepared = prepare(loadScenario(`${text}strategy: random`, "a.yaml", catalogue), catalogue);
+  const plans = Array.from({ length: 20 }, (_, i) => prepared.plan(i + 1).faults);
+  const selections = plans.map((planned) => [...new Set(planned.map(({ id }) => id.split(".")[0]))].sort().join());
+  expect(new Set(selections).size).toBeGreaterThan(15);
+  expect(plans.flat().some(({ params }) => Number(params["lateUs"]) > 2_000_000)).toBe(true);
+});
+
+it("writes counterexamples that replay without it", () => {
+  const catalogue = catalogueWith();
+  const prepared = prepare(loadScenario(`${text}strategy: random`, "a.yaml", catalogue), catalogue);
+  const saved = writeExplicit(asExplicit(prepared.scenario, 3, prepared.plan(3), catalogue), catalogue);
+  expect(runOnce(prepare(loadScenario(saved, "b.yaml", catalogue), catalogue), 3).digest).toBe(runOnce(prepared, 3).digest);
+});
+
+it("goes with other faults and with a single server", () => {
+  const alone = `${text.replace("[tolerated]", "[tolerated, { slow: any }]")}nodes: 1`;
+  const words = loadScenario(alone, "a.yaml", catalogueWith({ roles: [{ name: "server", default: 1, min: 1 }] })).faults;
+  expect(words.map(({ fault }) => fault)).toEqual(expect.arrayContaining(["slow", "crash"]));
+});
+
+it("is refused in an explicit scenario, and with an unknown name in doesNotTolerate", () => {
+  expect(() => loadScenario(`${text}format: 3\nseed: 1\nplan: []`, "a.yaml", catalogueWith())).toThrow("random values");
+  expect(() => wordsOf({ doesNotTolerate: ["pauses"] })).toThrow('did you mean "pause"');
+});

@@ -1,0 +1,67 @@
+/** The last reads of a run: every client reads every server, for the checkers that judge the final state. */
+
+import type { Settled } from "../check/checkers/recording.ts";
+import type { NodeId } from "../protocol.ts";
+import type { Cluster } from "../sim/index.ts";
+import type { Op } from "../workloads/workload.ts";
+import type { Setup } from "./world.ts";
+
+/** A protocol may serve reads on some servers only. After this many failures, a client of a protocol chooses the server itself. */
+const maxDirectedTries = 3;
+
+/**
+ * Each client sends `reads` to each server, with the server's name in the field `replica`, and retries those that fail. Returns the clients
+ * that are not done at `endUs`. From format 3 on, the time is extended for as long as responses arrive, as there may be many reads.
+ */
+export function makeLastReads(
+  { scenario, workload, format = 1 }: Setup,
+  cluster: Cluster,
+  reads: readonly Op[],
+  isHosted: boolean,
+  endUs: number,
+): Settled["unanswered"] {
+  const role = scenario.policy.role ?? scenario.servers[0]?.role;
+  const servers = scenario.servers.filter((server) => server.role === role && server.spare !== true).map(({ id }) => id);
+  const replicasOf = (client: NodeId): readonly NodeId[] =>
+    format >= 3 ? servers.filter((id) => !cluster.isGone(id)) : isHosted ? servers : [client];
+  const waiting = new Map<NodeId, { round: number; at: number; failures: number; readonly ops: readonly Op[] }>();
+  /** The servers that have refused a client's reads. */
+  const refusing = new Set<unknown>();
+  const send = (client: NodeId): void => {
+    const { round, at, ops } = waiting.get(client)!;
+    const op = refusing.has(ops[at]!["replica"]) ? { ...ops[at]!, replica: client } : ops[at]!;
+    cluster.offer(cluster.nowUs, client, `probe-${client}-last-${round}-${at}`, op);
+  };
+  let deadlineUs = endUs;
+  cluster.onReturn = ({ client: { id: client }, id, outcome }) => {
+    const state = waiting.get(client);
+    if (state === undefined || !id.startsWith("probe-")) return;
+    if (outcome === "ok") {
+      state.at++;
+      state.failures = 0;
+      if (format >= 3) deadlineUs = Math.max(deadlineUs, cluster.nowUs + scenario.settleUs);
+    } else {
+      state.round++;
+      const isLastTry = ++state.failures === maxDirectedTries || deadlineUs - cluster.nowUs < scenario.settleUs / 2;
+      if (isLastTry && !isHosted) refusing.add(state.ops[state.at]!["replica"]);
+    }
+    if (state.at < state.ops.length) send(client);
+    else waiting.delete(client);
+    if (waiting.size === 0 && (format >= 3 || !cluster.judgesEnd)) cluster.finish();
+  };
+  for (const client of scenario.clients) {
+    const ops = replicasOf(client).flatMap((replica) => reads.map((op) => ({ ...op, replica })));
+    if (ops.length === 0) continue;
+    waiting.set(client, { round: 0, at: 0, failures: 0, ops });
+    send(client);
+  }
+  for (let untilUs = -1; waiting.size > 0 && cluster.stop === undefined && untilUs < deadlineUs; ) {
+    untilUs = deadlineUs;
+    cluster.runUntil(untilUs);
+  }
+  return [...waiting].map(([client, { at, ops }]) => ({
+    client,
+    asking: workload.describe(ops[at]!, undefined),
+    sinceUs: cluster.operations.find(({ id }) => id === `probe-${client}-last-0-0`)?.invokedAtUs,
+  }));
+}
