@@ -71,9 +71,9 @@ export class Judge {
     this.isRewindingKnown = options.checksRewinding !== true;
   }
 
-  /** A thorough judge that begins with the serial executions of this one. */
+  /** A thorough judge. Where each execution needs a start, it begins with the serial executions of this one. */
   thorough(): Judge {
-    return new Judge(this.lab, this.evidence, { isThorough: true }, this.executions);
+    return new Judge(this.lab, this.evidence, { isThorough: true }, this.lab.rewinds ? undefined : this.executions);
   }
 
   /** Each course is executed once in each manner. */

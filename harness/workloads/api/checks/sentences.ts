@@ -60,7 +60,7 @@ function together(group: readonly Asked[]): string {
 }
 
 /** The row as it was found and as it should be. */
-function rowLines(difference: Difference): string[] {
+function rowLines({ execution }: Observed, difference: Difference): string[] {
   const { source, field } = difference;
   if (difference.store === undefined) return [];
   if (difference.kind === "length" && field === "")
@@ -68,8 +68,11 @@ function rowLines(difference: Difference): string[] {
       ...difference.extra.map((row) => `${source}: extra ${shown(row, 100)}`),
       ...difference.missing.map((row) => `${source}: missing ${shown(row, 100)}`),
     ];
-  const [key] = difference.kind === "value" && isRecord(difference.item) ? Object.entries(difference.item) : [];
-  const row = key === undefined || key[0] === field ? "" : ` {${key[0]}: ${shown(key[1], 40)}}`;
+  const item = difference.kind === "value" && isRecord(difference.item) ? difference.item : {};
+  const key = execution.state?.tables[source]?.key ?? Object.keys(item)[0];
+  const row = key === undefined || key === field ? "" : ` {${key}: ${shown(item[key], 40)}}`;
+  // It refers to a row that differs, which has a line of its own.
+  if (difference.found === difference.expected) return [];
   return [`${source}${row}: ${valueText(difference, "found")}, expected ${valueText(difference, "expected", false)}`];
 }
 
@@ -167,7 +170,7 @@ export function explanationOf(observed: Observed, attempts: readonly Attempt[]):
     culprits,
     witness,
     pattern,
-    rows: differences.flatMap(rowLines).slice(0, maxRows),
+    rows: differences.flatMap((one) => rowLines(observed, one)).slice(0, maxRows),
     remedy: [remedy, exempt].filter((text) => text !== undefined).join("; ") || undefined,
   };
 }

@@ -122,7 +122,11 @@ export class Evidence {
       rule?.kind === "reference" ? rule.table === table : areEqualBy(rule, found as Scalar, expected as Scalar, spans);
     if (fits(known)) return;
     const looser = strictness.slice(known === undefined ? 0 : strictness.indexOf(known.kind) + 1);
-    const rules = looser.map((kind): Rule => (kind === "reference" ? { kind, table: table ?? "" } : { kind }));
+    // A single word that varies may be drawn at random as a whole, and then need not look the same next time.
+    const isWord = /^[\w-]+$/.test(String(found));
+    const rules = looser
+      .filter((kind) => !isWord || (kind !== "stamped" && kind !== "numbered"))
+      .map((kind): Rule => (kind === "reference" ? { kind, table: table ?? "" } : { kind }));
     this.rules.set(placeOf(difference), rules.find(fits)!);
   }
 

@@ -70,7 +70,9 @@ export function areEqualBy(
   }
   if (rule.kind === "any" || rule.kind === "reference") return true;
   if (typeof found !== "string" || typeof expected !== "string") return false;
-  const shapeOf = (text: string): string =>
-    rule.kind === "stamped" ? withoutVolatile(text) : withoutVolatile(text).replace(/\d+/g, "#");
+  const shapeOf = (text: string): string => {
+    const plain = withoutVolatile(text.replace(/[\w-]{20,}/g, "<token>"));
+    return rule.kind === "stamped" ? plain : plain.replace(/\d+/g, "#");
+  };
   return shapeOf(found) === shapeOf(expected);
 }

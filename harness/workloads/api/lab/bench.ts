@@ -68,7 +68,10 @@ export class Bench {
     const known = from?.activities ?? new Map<string, Activity>();
     const interruptionsBefore = stage.interruptions.length;
     if (skipped === 0 && (variation > 0 || manner.hasGaps === true)) stage.instruments?.shiftSequences(1 + variation);
-    if (variation > 0) stage.jumpClocks(variation * clockShiftUs);
+    if (variation > 0) {
+      stage.jumpClocks(variation * clockShiftUs);
+      this.marks.clear();
+    }
     stage.instruments?.vary({ random: manner.random, ...(variation > 0 && { delayMs: 2 + variation }) });
 
     for (const [i, move] of moves.entries()) {
