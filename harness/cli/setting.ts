@@ -8,7 +8,9 @@ import { liveness } from "../check/checkers/liveness.ts";
 import { invariant } from "../check/invariants/index.ts";
 import type { Setting } from "../report/index.ts";
 import { holders } from "../run/metrics/holders.ts";
+import { worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, type Scenario, writeExplicit } from "../scenario/index.ts";
+import { Secrets } from "../text/secrets.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { pageParts } from "./page-parts.ts";
 import { sourceLines } from "./source-lines.ts";
@@ -36,6 +38,9 @@ export function setting(catalogue: Catalogue, outDir: string, failures: Suite["c
     failures.flatMap((campaign) => campaign.failures.map((failure) => [failure.scenario, failure.violation])),
   );
   const own = Object.values(catalogue.own?.names ?? {}).flatMap((modules) => Object.values(modules));
+  // The code may hold the same value as its .env file, as a default.
+  const secrets = new Secrets(catalogue.protocols.flatMap((system) => worldOf(system).secrets ?? []));
+  const maskOfSource = (line: string): string => (secrets.isEmpty ? line : secrets.mask(line));
   return {
     words: (name) => catalogue.workloads.find((workload) => workload.name === name)!,
     yaml: (scenario) => {
@@ -53,7 +58,10 @@ export function setting(catalogue: Catalogue, outDir: string, failures: Suite["c
       const protocol = catalogue.protocols.find(({ name }) => name === scenario.protocol);
       return protocol === undefined ? [] : holders(protocol, scenario, trace, endUs);
     },
-    source: (site) => sourceLines(site, own),
+    source: (site) => {
+      const found = sourceLines(site, own);
+      return found && { ...found, lines: found.lines.map(maskOfSource) };
+    },
     ...(process.stdout.columns === undefined ? {} : { width: Math.min(process.stdout.columns, widest) }),
     missing: missingParts,
     page: pageParts(),

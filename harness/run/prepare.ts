@@ -15,6 +15,7 @@ import { assessor } from "./alerts.ts";
 import { measureLead, postponed } from "./lead.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
+import { withSecrets } from "./secrets.ts";
 import { enumeratedEffect, enumerates, rootSeed, scenarioOfSeed, strategyOf } from "./seeds.ts";
 import { record } from "./simulate.ts";
 import { Chance } from "./strategies/chance.ts";
@@ -34,7 +35,8 @@ export interface DryRuns {
 }
 
 /** Like `prepare`. Scenarios that differ only in their mutant may pass the same `shared`, and then make their dry runs once. */
-export function prepareSharing(scenario: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared {
+export function prepareSharing(given: Scenario, catalogue: Catalogue, shared: DryRuns): Prepared {
+  const scenario = withSecrets(given, catalogue);
   const protocol = protocolOf(scenario, catalogue);
   const workload = workloadOf(scenario, catalogue);
   const mutant =

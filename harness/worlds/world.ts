@@ -7,6 +7,7 @@ import type { Invariant, Mutant, Protocol, Tolerance } from "../protocol.ts";
 import type { Format, Plan, Scenario } from "../scenario/scenario.ts";
 import type { Budgets, Cluster, MomentWord, Mutation, Observer, Survey } from "../sim/index.ts";
 import type { Stop } from "../sim/model/budgets.ts";
+import type { Variables } from "../text/secrets.ts";
 import type { Workload } from "../workloads/workload.ts";
 
 export interface World {
@@ -45,6 +46,8 @@ export interface World {
   readonly takesTimeToStart?: boolean;
   /** Its nodes are real processes, in real time. A run of a folder leaves such scenarios out unless it is asked for them. */
   readonly isLive?: true;
+  /** The variables of its .env files, whose values no result may show. */
+  readonly secrets?: readonly Variables[];
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */

@@ -15,6 +15,7 @@ import { type UnfinishedTask, unfinishedFailure } from "../../run/failure/unfini
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
+import { secretsOf, withoutSecrets } from "../../run/secrets.ts";
 import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
 import { stoppable } from "../../run/stoppable.ts";
 import type { Catalogue } from "../../scenario/index.ts";
@@ -114,9 +115,18 @@ export class TaskRunner {
     this.catalogue = catalogue;
   }
 
-  /** An interrupt ends a batch after its current run, and cuts shrinking short, which keeps the best so far. */
+  /** An interrupt ends a batch after its current run, and cuts shrinking short, which keeps the best so far. Results and errors have no secrets. */
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
-    return watchingRuns(outside.watcher ?? {}, () => this.resultOf(task, outside)) as ResultOf<T>;
+    const secrets = secretsOf(task.scenario, this.catalogue);
+    const found = (run: Run): void => outside.found?.(withoutSecrets(run, secrets));
+    try {
+      const result = watchingRuns(outside.watcher ?? {}, () => this.resultOf(task, { ...outside, found }));
+      return withoutSecrets(result, secrets) as ResultOf<T>;
+    } catch (error) {
+      if (error instanceof Error && !secrets.isEmpty)
+        for (const key of ["message", "stack"]) Reflect.set(error, key, secrets.mask(String(Reflect.get(error, key))));
+      throw error;
+    }
   }
 
   private resultOf(task: Task, outside: TaskObserver): ResultOf<Task> {

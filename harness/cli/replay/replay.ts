@@ -16,6 +16,7 @@ import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
 import type { Run, TracedRun } from "../../run/run.ts";
+import { withSecrets } from "../../run/secrets.ts";
 import { rootSeed } from "../../run/seeds.ts";
 import { protocolOf, worldOf } from "../../scenario/catalogue.ts";
 import {
@@ -119,6 +120,8 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
   const { file, catalogue, scenario: written } = await (flags.live === true ? loadLive : loadNamed)(what, flags.case);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
+  // A missing secret is reported here, as a worker would report it as an internal error.
+  withSecrets(scenario, catalogue);
   const seed = scenario.explicit?.seed ?? flags.seed;
   if (seed === undefined)
     throw new UsageError(

@@ -82,7 +82,8 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
   const variables = new Map(
     own.map(({ name, envFile }) => [name, envFile === undefined ? {} : readEnvFile(resolve(root, envFile))]),
   );
-  const mask = maskOf(own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file)))));
+  const secrets = own.flatMap(({ secretFiles }) => secretFiles.map((file) => readEnvFile(resolve(root, file))));
+  const mask = maskOf(secrets);
   let definition: App | undefined;
   let run:
     | (ReturnType<Hosting["begin"]> & { readonly probe: ProbeHooks | undefined; readonly onBoot: (node: NodeId) => void })
@@ -140,7 +141,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     began: (client) => run?.probe?.began(client) === true,
   };
   return programsIn(
-    { ...world, refuses },
+    { ...world, refuses, secrets },
     {
       name: hosted.name,
       description: hosted.description,

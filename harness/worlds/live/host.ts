@@ -56,12 +56,14 @@ export function hostLive(app: LiveApp, folder: string): System {
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
   );
-  const mask = maskOf(app.envFiles.map((file) => readEnvFile(file)));
+  const secrets = app.envFiles.map((file) => readEnvFile(file));
+  const mask = maskOf(secrets);
   const world: World = {
     ...appCapabilities,
     repeats: false,
     isLive: true,
     settleUs: 10_000_000,
+    secrets,
     refuses,
     moments: ["fact"],
     run(setup, plan, seed, options) {

@@ -3,11 +3,12 @@
 import { readFileSync } from "node:fs";
 import { parseEnv } from "node:util";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
+import { type Mask, Secrets, type Variables } from "../../../text/secrets.ts";
 import type { World } from "../../world.ts";
 
 type Recording = ReturnType<World["run"]>;
 
-export type Variables = Readonly<Record<string, string>>;
+export type { Mask };
 
 /** Whether a file is called as those are that hold a project's secrets: ".env", ".env.local", "prod.env". */
 export function isEnvFile(path: string): boolean {
@@ -23,50 +24,10 @@ export function readEnvFile(path: string): Variables {
   return parseEnv(lines.replace(/^[ \t]+(?=#|$)/gm, "")) as Variables;
 }
 
-/** Shorter values, such as "true" or "3000", would be found in every text. */
-const shortest = { usual: 8, ofSecret: 4 };
-const namesSecret = /KEY|SECRET|PASS|PW|TOKEN|AUTH|CREDENTIAL|PRIVATE|SALT|PIN/i;
-/** A text may be cut in the middle of a value, so a beginning or end of this length counts as the value. */
-const shortestPart = 12;
-
-export type Mask = (text: string) => string;
-
 /** Returns a function that writes `$NAME` in place of each value, or undefined if there is none to hide. */
 export function maskOf(files: readonly Variables[]): Mask | undefined {
-  const names = new Map<string, string>();
-  for (const [name, value] of files.flatMap((file) => Object.entries(file))) {
-    const password = /^[a-z][\w+.-]*:\/\/[^:/@]*:(.{4,})@/.exec(value)?.[1];
-    const isLong = value.length >= (namesSecret.test(name) ? shortest.ofSecret : shortest.usual);
-    for (const secret of [isLong ? value : "", password ?? ""].filter(Boolean)) {
-      const forms = [
-        secret,
-        JSON.stringify(secret).slice(1, -1),
-        encodeURIComponent(secret),
-        Buffer.from(secret).toString("latin1"),
-      ];
-      for (const form of forms) names.set(form, `$${name}`);
-      // A key in PEM is printed line by line.
-      for (const line of secret.split("\n")) if (line.length >= shortestPart) names.set(line, `$${name}`);
-    }
-  }
-  if (names.size === 0) return undefined;
-  const secrets = [...names].sort(([a], [b]) => b.length - a.length);
-  return (text) => {
-    let masked = text.replace(/(?<=authorization: Basic )[\w+/=]+/gi, "***");
-    for (const [secret, name] of secrets) {
-      masked = masked.replaceAll(secret, () => name);
-      if (secret.length > shortestPart) masked = withoutParts(masked, secret, name);
-    }
-    return masked;
-  };
-}
-
-function withoutParts(text: string, secret: string, name: string): string {
-  const begun = text.lastIndexOf(secret.slice(0, shortestPart));
-  const rest = text.slice(begun).replace(/(?:…|\.\.\.)$/, "");
-  const cut = begun >= 0 && secret.startsWith(rest) ? text.slice(0, begun) + name : text;
-  const ended = cut.indexOf(secret.slice(-shortestPart));
-  return ended >= 0 && secret.endsWith(cut.slice(0, ended + shortestPart)) ? name + cut.slice(ended + shortestPart) : cut;
+  const secrets = new Secrets(files);
+  return secrets.isEmpty ? undefined : secrets.mask;
 }
 
 /** The fields of trace records that hold what programs print, send, store or answer. */
@@ -74,7 +35,10 @@ const said = ["message", "name", "request", "data", "value", "text", "result", "
 /** The fields of segments and of writes to files that say what they are. */
 const structure = ["kind", "type"];
 
-/** The answers in the history stay as they are, because the checkers judge them. */
+/**
+ * Masks what checkers quote and what signatures are made of. The responses in the history stay as they are until the checkers have judged
+ * them: see run/secrets.ts.
+ */
 export function masked(recording: Recording, mask: Mask): Recording {
   const deep = (value: unknown): unknown => {
     if (typeof value === "string") return mask(value);

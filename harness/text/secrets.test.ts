@@ -1,0 +1,28 @@
+import { describe, expect, it } from "vitest";
+import { Secrets } from "./secrets.ts";
+
+const key = 'k3y "with"/odd+signs-0123456789';
+const secrets = new Secrets([{ KEY: key, URL: "postgres://shop:hunter2@db/shop" }, { KEY: "another-value" }]);
+const missing = (id: string): never => {
+  throw new Error(id);
+};
+
+describe("secrets", () => {
+  it.each([
+    [`row (1, '${key.slice(0, 14)}...'), and more`, "row (1, '$KEY...'), and more"],
+    [`got ${key.slice(0, 7)}…} later`, "got $KEY…} later"],
+    [JSON.stringify(JSON.stringify({ key })), '"{\\"key\\":\\"$KEY\\"}"'],
+    [new URLSearchParams({ key }).toString(), "key=$KEY"],
+    ["postgres://shop:other@cache", "postgres://shop:other@cache"],
+  ])("masks %s", (text, masked) => {
+    expect(secrets.mask(text)).toBe(masked);
+  });
+
+  it("restores exactly what it has replaced with references", () => {
+    const text = [key, encodeURIComponent(key), JSON.stringify(key), "hunter2", "another-value"].join(" ");
+    const referring = secrets.refer(text);
+    expect(referring).toBe('{{secret:KEY}} {{secret:KEY:url}} "{{secret:KEY:json}}" {{secret:URL.password}} {{secret:KEY.2}}');
+    expect(secrets.resolve(referring, missing)).toBe(text);
+    expect(() => secrets.resolve("{{secret:GONE}}", missing)).toThrow("GONE");
+  });
+});

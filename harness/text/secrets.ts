@@ -1,0 +1,109 @@
+/** Finds secret values in text, also where they are escaped or cut, and replaces them with their names. */
+
+/** Values by name, as in a .env file. */
+export type Variables = Readonly<Record<string, string>>;
+
+export type Mask = (text: string) => string;
+
+/** Shorter values, such as "true" or "3000", would be found in every text. */
+const shortest = { usual: 8, ofSecret: 4 };
+const namesSecret = /KEY|SECRET|PASS|PW|TOKEN|AUTH|CREDENTIAL|PRIVATE|SALT|PIN/i;
+/** A text may be cut in the middle of a value, so a beginning or end of this length counts as the value. */
+const shortestPart = 12;
+/** An ellipsis is evidence of a cut, so a shorter beginning counts before one. */
+const shortestBeforeEllipsis = 6;
+
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+const encodings: Readonly<Record<string, (text: string) => string>> = {
+  "": (text) => text,
+  ":json": inJson,
+  ":json-twice": (text) => inJson(inJson(text)),
+  ":url": encodeURIComponent,
+  ":form": (text) => new URLSearchParams({ "": text }).toString().slice(1),
+  ":bytes": (text) => Buffer.from(text).toString("latin1"),
+};
+const reference = /\{\{secret:([^{}]+)\}\}/g;
+
+/** One way in which a secret can be written. `id` is unique, and begins with `name`. */
+interface Spelling {
+  readonly name: string;
+  readonly id: string;
+}
+
+/** The secrets among some variables. */
+export class Secrets {
+  private readonly spellings = new Map<string, Spelling>();
+  private readonly texts = new Map<string, string>();
+  /** Longest first. */
+  private readonly ordered: readonly string[];
+  private readonly pattern: RegExp;
+
+  /** `isPublic`: whether reports show a value anyway, such as the name of a node. */
+  constructor(files: readonly Variables[], isPublic: (value: string) => boolean = () => false) {
+    const counts = new Map<string, number>();
+    for (const [name, value] of files.flatMap((file) => Object.entries(file))) {
+      const count = (counts.get(name) ?? 0) + 1;
+      counts.set(name, count);
+      for (const [part, secret] of partsOf(name, value)) {
+        for (const [suffix, encode] of Object.entries(encodings)) {
+          const [text, id] = [encode(secret), `${name}${count > 1 ? `.${count}` : ""}${part}${suffix}`];
+          this.texts.set(id, text);
+          if (!isPublic(secret) && !this.spellings.has(text)) this.spellings.set(text, { name, id });
+        }
+      }
+    }
+    this.ordered = [...this.spellings.keys()].sort((a, b) => b.length - a.length);
+    this.pattern = new RegExp(this.ordered.map((text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|") || "(?!)", "g");
+  }
+
+  get isEmpty(): boolean {
+    return this.spellings.size === 0;
+  }
+
+  /** Writes `$NAME` in place of each secret. */
+  readonly mask: Mask = (text) => {
+    let masked = text
+      .replace(/(?<=authorization"?: ?"?Basic )[\w+/=]+/gi, "***")
+      .replace(this.pattern, (found) => `$${this.spellings.get(found)!.name}`);
+    if (masked.length < shortestBeforeEllipsis) return masked;
+    for (const secret of this.ordered) masked = withoutParts(masked, secret, `$${this.spellings.get(secret)!.name}`);
+    return masked;
+  };
+
+  /** Writes `{{secret:NAME}}` in place of each secret. Unlike `mask`, this can be undone. */
+  readonly refer: Mask = (text) => text.replace(this.pattern, (found) => `{{secret:${this.spellings.get(found)!.id}}}`);
+
+  /** Undoes `refer`. `onMissing` gets the name of a secret that no longer exists. */
+  resolve(text: string, onMissing: (id: string) => never): string {
+    return text.replace(reference, (_, id: string) => this.texts.get(id) ?? onMissing(id));
+  }
+}
+
+/** The value itself, the password in a URL, and the lines of a PEM key, each with a suffix for its id. */
+function partsOf(name: string, value: string): (readonly [string, string])[] {
+  const password = /^[a-z][\w+.-]*:\/\/[^:/@]*:(.{4,})@/.exec(value)?.[1];
+  const lines = value.includes("\n") ? value.split("\n") : [];
+  return [
+    ...(value.length >= (namesSecret.test(name) ? shortest.ofSecret : shortest.usual) ? [["", value] as const] : []),
+    ...(password === undefined ? [] : [[".password", password] as const]),
+    ...lines.flatMap((line, i) => (line.length >= shortestPart ? [[`.line${i + 1}`, line] as const] : [])),
+  ];
+}
+
+/** Replaces a beginning of `secret` before an ellipsis or at the end of the text, and an end of it at the start of the text. */
+function withoutParts(text: string, secret: string, name: string): string {
+  const head = secret.slice(0, shortestBeforeEllipsis);
+  let result = text;
+  for (let at = result.indexOf(head); at >= 0; at = result.indexOf(head, at + 1)) {
+    let length = head.length;
+    while (length < secret.length && result[at + length] === secret[length]) length++;
+    // The first dot of an ellipsis may have matched a dot in the secret.
+    if (result.startsWith("...", at + length - 1)) length--;
+    const rest = result.slice(at + length);
+    const isCut = rest === "" ? length >= shortestPart : /^(?:…|\.\.\.)/.test(rest);
+    if (isCut) result = result.slice(0, at) + name + rest;
+  }
+  if (secret.length <= shortestPart) return result;
+  const end = result.indexOf(secret.slice(-shortestPart)) + shortestPart;
+  return end >= shortestPart && secret.endsWith(result.slice(0, end)) ? name + result.slice(end) : result;
+}
