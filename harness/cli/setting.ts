@@ -5,6 +5,7 @@ import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import type { Suite } from "../campaign/campaign.ts";
 import { contract } from "../check/checkers/invariants.ts";
 import { liveness } from "../check/checkers/liveness.ts";
+import { responses } from "../check/checkers/responses.ts";
 import { invariant } from "../check/invariants/index.ts";
 import type { Setting } from "../report/index.ts";
 import { holders } from "../run/metrics/holders.ts";
@@ -23,7 +24,12 @@ function demandsOf(scenario: Scenario, check: string, catalogue: Catalogue): str
   if (check === alertsCheck && scenario.observe !== undefined) return alertsDemand;
   const system = catalogue.protocols.find(({ name }) => name === scenario.protocol);
   const workload = catalogue.workloads.find(({ name }) => name === scenario.workload.name);
-  const checkers = [...(workload === undefined ? [] : checkersOf(workload)), liveness(scenario.settleUs, 0), contract];
+  const checkers = [
+    ...(workload === undefined ? [] : checkersOf(workload)),
+    liveness(scenario.settleUs, 0),
+    responses(true),
+    contract,
+  ];
   return (
     [
       ...(system?.invariants ?? []),

@@ -6,6 +6,7 @@ import { contract, invariants } from "../check/checkers/invariants.ts";
 import { liveness } from "../check/checkers/liveness.ts";
 import type { Recording } from "../check/checkers/recording.ts";
 import type { Reruns } from "../check/checkers/reruns.ts";
+import { responses, responsesCheck } from "../check/checkers/responses.ts";
 import type { Plan } from "../scenario/scenario.ts";
 import type { TraceRecord } from "../sim/model/trace.ts";
 import { shortened } from "../text/data.ts";
@@ -127,7 +128,7 @@ function verdictOf(
   const { stop, history } = recording;
   const code = stop?.check === "cannot-host" ? "cannot-host" : "run-too-long";
   let unknown: Finding | undefined = stop && { verdict: "unknown", sentence: stop.sentence, code };
-  for (const checker of [contract, invariants, ...checkers]) {
+  for (const checker of [contract, invariants, ...checkers, responses(scenario.check.includes(responsesCheck))]) {
     const finding = excused(findingOf(checker), recording);
     if (finding.verdict === "invalid") return finding;
     if (finding.verdict === "unknown") unknown ??= finding;

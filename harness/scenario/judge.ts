@@ -2,11 +2,13 @@
 
 import { alertsCheck } from "../alerts/monitoring/settings.ts";
 import { linearizability } from "../check/checkers/linearizable.ts";
+import { responsesCheck } from "../check/checkers/responses.ts";
 import type { Protocol } from "../protocol.ts";
 import { didYouMean } from "../text/suggest.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import type { Workload } from "../workloads/workload.ts";
 import type { Catalogue } from "./catalogue.ts";
+import { worldOf } from "./catalogue.ts";
 import type { Path, Report } from "./problems/problems.ts";
 import type { Expectation, Scenario } from "./scenario.ts";
 import type { ScenarioFile } from "./schema.ts";
@@ -43,6 +45,12 @@ export function compileChecks(
     const path = typeof file.check === "string" ? ["check"] : ["check", i];
     if (named.indexOf(check) < i) report(path, "named-twice", `"${check}" is listed twice; list it once`);
     if (paths.includes(check) || (check === alertsCheck && file.observe !== undefined)) return;
+    if (check === responsesCheck) {
+      const { runs, repeats } = worldOf(protocol);
+      if (runs !== "app" || !repeats)
+        report(path, "check-does-not-apply", `"${check}" can judge only an app in the simulator; remove it`);
+      return;
+    }
     if (invariants.includes(check)) {
       // "invariants" leaves lemmas out where another violation is expected, so naming one has a meaning.
       if (named.includes("invariants") && !lemmas.has(check))
@@ -133,6 +141,7 @@ export function compileExpectation(
   const checkers = checkerNames(catalogue.workloads);
   const judged = [
     ...checkers.filter((name) => judging.includes(name)),
+    ...judging.filter((name) => name === responsesCheck),
     ...stated,
     ...(file.alerts === undefined ? [] : [alertsCheck]),
     ...(stated.length > 0 ? ["invariants"] : []),

@@ -74,7 +74,8 @@ export interface Claim {
 
 /**
  * The version of the behaviour that an explicit scenario replays. 2: kills, power cuts and full disks of apps are as on Linux. 3: the final
- * state is checked before the probes, a broken connection can end at any byte, and a write to an empty file can be short.
+ * state is checked before the probes, a broken connection can end at any byte, a write to an empty file can be short, and
+ * `terminate` shuts a database down in an orderly way.
  */
 export type Format = 1 | 2 | 3;
 

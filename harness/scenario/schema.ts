@@ -205,7 +205,7 @@ function singleSchema(catalogue: Catalogue, faultItem: z.ZodType) {
     ).optional(),
     format: doc(
       z.literal([1, 2, 3]),
-      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 is the current one: it also checks the final state before the probes, and cuts connections and writes at any byte.",
+      "Marks an explicit scenario: a single run in which only message delays and losses are random. The number selects the behaviour that it was saved with. For an app, format 1 uses simplified kills, power cuts and full disks, and format 2 models them as on Linux. Format 3 is the current one: it also checks the final state before the probes, cuts connections and writes at any byte, and shuts databases down in an orderly way under terminate.",
     ).optional(),
     seed: doc(z.int(), "Explicit scenarios: the seed for message delays and losses.", 408).optional(),
     heal: doc(duration, "Explicit scenarios: when all faults end (default: when the clients finish).", "8s").optional(),

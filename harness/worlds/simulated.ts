@@ -38,6 +38,8 @@ export interface Variation {
   readonly begin?: (cluster: Cluster) => void;
   /** Called after the boot. It may run the cluster until the system is ready; what is planned for an earlier time begins then. */
   readonly start?: (cluster: Cluster) => void;
+  /** Called when a run has settled. It may run the cluster further, and returns the recording with what it has found. */
+  readonly finish?: (cluster: Cluster, recording: Recording) => Recording;
   /** Makes the cluster, instead of the simulator's own. */
   readonly cluster?: (options: ClusterOptions) => Cluster;
   /** Whether the program of a server takes requests. Default: as soon as it is up. */
@@ -106,7 +108,7 @@ export function simulate(setup: Setup, plan: Plan, seed: number, options: WorldO
     if (settled === undefined) return recording();
     cluster.end(settled.unanswered.length > 0 || exceededTolerance(setup, plan, cluster) !== undefined);
     if (monitoring !== undefined && variation.createMonitor !== undefined) cluster.linger(lastExportsUs);
-    return recording(settled);
+    return variation.finish?.(cluster, recording(settled)) ?? recording(settled);
   } catch (error) {
     if (error !== halted) throw error;
     return recording();

@@ -98,8 +98,22 @@ export interface Monitored {
  */
 export type WorldKind = "protocol" | "app" | "program";
 
+/** A request that a running server has held for `waitedUs` after the run had settled, without responding. */
+export interface HungRequest {
+  readonly node: NodeId;
+  readonly client: NodeId;
+  /** The id of the operation that timed out. */
+  readonly operation: string;
+  /** "GET /orders". */
+  readonly request: string;
+  readonly receivedAtUs: number;
+  readonly waitedUs: number;
+}
+
 /** Times are microseconds from the start of the run. A world leaves out what it cannot observe. */
 export interface Recording {
+  /** Only for simulated apps. */
+  readonly hungRequests?: readonly HungRequest[];
   /** The kind of world that made it. Set by `record`, so a world may omit it. */
   readonly world?: WorldKind;
   readonly history: readonly RecordedOperation[];

@@ -1,6 +1,7 @@
 /** The scenario language as a JSON Schema (draft 7), for completion, hover texts and checks in editors. */
 
 import { z } from "zod";
+import { responsesCheck } from "../../check/checkers/responses.ts";
 import type { OptionSpec, Protocol } from "../../protocol.ts";
 import { patterns } from "../../text/units.ts";
 import type { Catalogue } from "../catalogue.ts";
@@ -54,7 +55,7 @@ function withOwnWorkloads(properties: Keys): Keys {
 function protocolSchema({ name, mutants, options, workloads, invariants, goals }: Protocol, catalogue: Catalogue): Json {
   const checkers = checkerNames(catalogue.workloads.filter((workload) => workloads.includes(workload.name)));
   const specs = Object.entries(options ?? {}).map(([option, spec]) => [option, optionSchema(spec)] as const);
-  const check = oneOfOrPath([...checkers, "invariants", ...invariants.map(({ name }) => name)]);
+  const check = oneOfOrPath([...checkers, responsesCheck, "invariants", ...invariants.map(({ name }) => name)]);
   const properties = {
     mutant: oneOf([...mutantNames(mutants), ...mutants.flatMap(({ aliases = [] }) => aliases), noMutant]),
     options: { properties: Object.fromEntries(specs), additionalProperties: false },

@@ -11,6 +11,7 @@ import { watchActs } from "./acts.ts";
 import { withSenders } from "./databases/senders.ts";
 import { withRequestLines } from "./diagnostics/request-lines.ts";
 import { withTranscript } from "./diagnostics/transcript.ts";
+import { watchRequests, withHungRequests } from "./diagnostics/unanswered.ts";
 import { afterRun } from "./leftovers.ts";
 import { followRequests } from "./probe/context.ts";
 import { Probe } from "./probe/probe.ts";
@@ -65,6 +66,7 @@ export function worldOfApp(hosting?: Hosting): World {
       const boots: { readonly node: NodeId; readonly atUs: number }[] = [];
       const begin = (cluster: Cluster): void => {
         seen = watchActs(survey, mutation);
+        afterRun(watchRequests(cluster));
         if (setup.workload.usesInstruments === true) {
           probe = new Probe(cluster);
           afterRun(followRequests());
@@ -86,6 +88,8 @@ export function worldOfApp(hosting?: Hosting): World {
         {
           begin,
           start,
+          // A scripted run only serves to judge or plan another.
+          ...(options.script === undefined && { finish: withHungRequests }),
           finalReads: true,
           instruments: () => probe,
           createMonitor: hosting?.createMonitor,

@@ -127,7 +127,11 @@ function faultSteps(run: TracedRun, words: Words): CauseStep[] {
     const record = trace[original.n - 1]!;
     if (record.atUs > run.violation!.atUs) return [];
     if (original.kind === "fault") {
-      if (original.phase === "end" || stopsNode(original) || isSearchFault(original)) return [];
+      // A crash record tells how a process ended. One that is still shutting down has none yet.
+      const isShuttingDown =
+        original.fault === "terminate" &&
+        !run.trace.some((other) => other.kind === "crash" && other.by === original.id && other.atUs <= run.violation!.atUs);
+      if (original.phase === "end" || (stopsNode(original) && !isShuttingDown) || isSearchFault(original)) return [];
       const breaks = brokenBy(run, original.id);
       if (breaks.length > 0)
         return [

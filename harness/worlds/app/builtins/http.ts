@@ -7,6 +7,7 @@ import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
 import { noteRequest } from "../diagnostics/request-lines.ts";
+import { noteAnswered, noteClosed, noteListener, noteReceived } from "../diagnostics/unanswered.ts";
 import { permit } from "../escapes.ts";
 import { callable, like, type OwnOnDemand, ownOnDemand, standingFor, withLazy } from "./like.ts";
 import { type NetModule, owner } from "./net.ts";
@@ -157,6 +158,10 @@ class IncomingMessage extends http.IncomingMessage {
     };
     Object.defineProperty(this, "push", { value: listening, writable: true, configurable: true });
   }
+  override on(event: string | symbol, listener: (...args: never[]) => void): this {
+    noteListener(this, event);
+    return super.on(event, listener as Listener);
+  }
 }
 
 class ServerResponse extends http.ServerResponse {
@@ -165,6 +170,15 @@ class ServerResponse extends http.ServerResponse {
   constructor(...args: Parameters_) {
     super(...(args as [never]));
     Object.defineProperty(this, owner, { value: currentProcess() });
+    if (this[owner] !== undefined) noteReceived(this[owner], this);
+  }
+  override on(event: string | symbol, listener: (...args: never[]) => void): this {
+    noteListener(this, event);
+    return super.on(event, listener as Listener);
+  }
+  override emit(event: string | symbol, ...args: unknown[]): boolean {
+    if (event === "close") noteClosed(this);
+    return super.emit(event, ...args);
   }
   /** Node's own Date header comes from a cache with a real timer. */
   _storeHeader(...args: Parameters_): void {
@@ -181,6 +195,7 @@ class ServerResponse extends http.ServerResponse {
   }
   override end(...args: Parameters_): this {
     const proc = processOf(this);
+    noteAnswered(this);
     if (isMutated(proc, "reply")) return this;
     const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
     if (!this.writableEnded && !proc.dead) {

@@ -44,7 +44,20 @@ export interface Server {
   readonly image?: Image;
   /**
    * Starts the server in a new process, at boot and at each restart. All that it may use of the world is `proc` and `proc.host`: sockets,
-   * files, clocks, timers and chance. After a fail-over it `isPromoted`, and must go on from what its replica had received.
+   * files, clocks, timers and chance. After a fail-over it `isPromoted`, and must go on from what its replica had received. A server
+   * that returns nothing dies of SIGTERM at once.
    */
-  start(proc: AppProcess, isPromoted: boolean): void;
+  start(proc: AppProcess, isPromoted: boolean): RunningServer | undefined;
+}
+
+/** The outages that a database goes through in an orderly way. */
+export interface RunningServer {
+  /** Called right after a start that follows `shutDown`. It refuses work for `ms`. */
+  startUp(ms: number): void;
+  /** Makes everything durable, also on the replica, ends all sessions, and exits within `ms`. */
+  shutDown(ms: number): void;
+  /** Makes every connection read-only for as long as it lasts, including new ones until `switchOver`. */
+  demote(): void;
+  /** New connections reach the new primary, which has the same data. */
+  switchOver(): void;
 }

@@ -258,8 +258,8 @@ export class AppRun {
     const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
     const site = { role, folder, from: files.from, kept: files.kept, real, run };
     const service = name === "postgres" ? realPostgres(options, site) : realRedis(options as object, site);
-    const { command, owner, farewell } = service;
-    const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell });
+    const { command, owner, farewell, stopSignal } = service;
+    const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell, stopSignal });
     const after = async (): Promise<void> => {
       await service.after?.();
       const { setup } = options;

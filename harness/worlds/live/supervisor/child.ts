@@ -16,6 +16,8 @@ export interface Launch {
   readonly talks?: "stdio" | "fourth";
   /** The user and group that it runs as. */
   readonly owner?: number | undefined;
+  /** What `terminate` sends it; default SIGTERM. */
+  readonly stopSignal?: "SIGINT" | undefined;
   /** What it gets at the end of the run, a moment before SIGKILL, so that it frees what outlasts a process. */
   readonly farewell?: NodeJS.Signals | undefined;
 }
@@ -106,7 +108,8 @@ export class Child {
     const child = this.running?.process;
     // The number of a process that has been reaped may be another one's by now.
     if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    (name === "SIGTERM" ? signal : signalFamily)(child.pid, name);
+    if (name === "SIGTERM") signal(child.pid, this.launch.stopSignal ?? name);
+    else signalFamily(child.pid, name);
   }
 
   /** Like `kill`, for the last time. */

@@ -36,6 +36,7 @@ export interface RealService {
   readonly command: readonly string[];
   readonly owner?: number | undefined;
   readonly farewell?: NodeJS.Signals;
+  readonly stopSignal?: "SIGINT";
   /** Before the first start, and after it. */
   before?(): Promise<void>;
   after?(): Promise<void>;
@@ -81,6 +82,8 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
     owner,
     // Its segment of System V memory would stay.
     farewell: "SIGQUIT",
+    // A fast shutdown, as in its Docker image. After SIGTERM it would wait until all clients have left.
+    stopSignal: "SIGINT",
     async before() {
       const template = join(kept, "postgres");
       if (existsSync(template)) cpSync(template, data, { recursive: true });

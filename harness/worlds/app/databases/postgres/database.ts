@@ -5,7 +5,7 @@ import { DataFiles } from "./engine/data-files.ts";
 import { type Engine, MissingExtension } from "./engine/engine.ts";
 import { hasExtension } from "./engine/pglite.ts";
 import { Postmaster, type Started } from "./engine/postmaster.ts";
-import { type Client, Session } from "./session.ts";
+import { type Client, type Host, Session } from "./session.ts";
 import { query, startup } from "./wire.ts";
 
 /** What a server uses of its machine. Times are in ms. */
@@ -23,8 +23,11 @@ export interface Place {
 const walWriterMs = 200;
 const flushWal = query("select pg_logical_emit_message(false, 'flush', '', true)");
 
-export class Database {
+export class Database implements Host {
   readonly postmaster: Postmaster;
+  phase: Host["phase"];
+  /** Whether new sessions reach an old primary. */
+  isDemoted = false;
   private sessions: Session[] = [];
   private readonly place: Place;
   /** There is no process that writes the log of asynchronous commits, so a session of our own does that. */
@@ -67,10 +70,28 @@ export class Database {
 
   /** Call `settle` after the session has been given anything. */
   connect(client: Client): Session {
-    const nodeOf = (pid: number): string | undefined => this.sessions.find(({ backend }) => backend?.pid === pid)?.client.node;
-    const session = new Session(this.postmaster, client, nodeOf);
+    const session = new Session(this, client);
+    if (this.isDemoted && client.node !== "") session.demote();
     this.sessions.push(session);
     return session;
+  }
+
+  nodeOf(pid: number): string | undefined {
+    return this.sessions.find(({ backend }) => backend?.pid === pid)?.client.node;
+  }
+
+  /** Makes the sessions of all clients read-only. */
+  demote(): void {
+    this.isDemoted = true;
+    for (const session of this.sessions) if (session.client.node !== "") session.demote();
+  }
+
+  /** A fast shutdown: each session ends with the error 57P01, and asynchronous commits are flushed. Call `settle` afterwards. */
+  shutDown(): void {
+    this.phase = "shutting down";
+    for (const { backend, client } of this.sessions)
+      if (backend !== undefined && client.node !== "") this.postmaster.signal(backend.pid, "terminate");
+    this.walWriterMs = this.place.elapsed();
   }
 
   /** Does all that can be done now. Returns when there is more to do, by the stopwatch. @throws `panicked`, MissingExtension */

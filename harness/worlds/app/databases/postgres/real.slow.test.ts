@@ -62,7 +62,10 @@ describe.skipIf(!existsSync(join(bin, "postgres")))("against a real PostgreSQL, 
     if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
   });
 
-  async function startReal(): Promise<number> {
+  let started: Promise<number> | undefined;
+  const startReal = (): Promise<number> => (started ??= start());
+
+  async function start(): Promise<number> {
     folder = mkdtempSync(join(tmpdir(), "seedquake-postgres-"));
     chmodSync(folder, 0o777);
     const [data, how] = [join(folder, "data"), { ...user, cwd: folder, stdio: "ignore" } as const];
@@ -136,5 +139,42 @@ describe.skipIf(!existsSync(join(bin, "postgres")))("against a real PostgreSQL, 
     for (const one of [judge, ...real]) one.socket.destroy();
     expect(Math.min(seen.waits, seen.conflicts), JSON.stringify(seen)).toBeGreaterThan(0);
     if (process.env["SEEDQUAKE_SEEDS"] !== undefined) console.log(seen);
+  });
+
+  // This test stops the real server, so it comes last.
+  it("a read-only primary and a fast shutdown give the same errors", async () => {
+    const [ours, port] = [(await freshServers())(), await startReal()];
+    const real = { a: new RealSession(port), b: new RealSession(port), c: new RealSession(port) };
+    for (const one of Object.values(real)) await one.answer();
+    const compare = async (name: keyof typeof real, ...statements: string[]): Promise<void> => {
+      for (const sql of statements) expect(ours.send(name, sql), sql).toBe(`${name}: ${await real[name].ask(sql)}`);
+    };
+    await compare("a", "create table outage(n serial)");
+    await compare("b", "begin", "insert into outage default values");
+
+    await real.c.ask("alter system set default_transaction_read_only = on");
+    await real.c.ask("select pg_reload_conf()");
+    for (const one of [real.a, real.b]) while (!(await one.ask("show default_transaction_read_only")).includes("(on)"));
+    ours.workshop.database.demote();
+    await compare("b", "insert into outage default values", "rollback", "insert into outage default values");
+    await compare("a", "show transaction_read_only", "select count(*) from outage", "delete from outage", "discard all");
+    await compare("a", "select from outage for update", "select nextval('outage_n_seq')", "select pg_advisory_lock(1)");
+    expect(ours.send("a", "delete from outage")).toBe("a: ERROR 25006");
+
+    // One session waits for a lock, and the others are idle.
+    ours.send("b", "select pg_advisory_lock(1)");
+    real.b.send("select pg_advisory_lock(1)");
+    while (!(await real.c.ask("select count(*) from pg_locks where not granted")).includes("(1)"));
+    real.c.said = Buffer.alloc(0);
+    ours.send("c", "select 1");
+    const closed = [real.b, real.c].map(({ socket }) => once(socket, "close"));
+    const exited = once(server!, "exit");
+    server!.kill("SIGINT");
+    await Promise.all([...closed, exited]);
+    ours.workshop.database.shutDown();
+    const heard = ours.pass(0);
+    for (const name of ["b", "c"] as const)
+      expect(heard).toContain(`${name}: ${inWords(real[name].said).replace(/.*(?=ERROR)/, "")} | ${name} is closed`);
+    expect(inWords(real.c.said)).toBe("ERROR 57P01");
   });
 });

@@ -15,7 +15,9 @@ const lagMs = { min: 1, max: 100 };
 
 export class Replica {
   private readonly proc: AppProcess;
-  private readonly isSynchronous: boolean;
+  private isSynchronous: boolean;
+  /** The last position that was sent. */
+  private position: number | undefined;
   private dueMs = 0;
 
   constructor(proc: AppProcess, isSynchronous: boolean) {
@@ -26,14 +28,26 @@ export class Replica {
   /** The primary's log is durable up to `position`. */
   send(position: number): void {
     const { host } = this.proc;
-    const arrive = (): void => keep(host.files, lengthFile, Buffer.from(String(position).padStart(16)));
+    this.position = position;
     if (this.isSynchronous) {
-      arrive();
+      this.receive(position);
       return;
     }
     // A microsecond between two flushes keeps them in order, whatever the rounding.
     this.dueMs = Math.max(this.dueMs + 0.001, host.elapsed() + lagMs.min + (host.draw() % (lagMs.max - lagMs.min)));
-    this.proc.after(this.dueMs - host.elapsed(), arrive);
+    this.proc.after(this.dueMs - host.elapsed(), () => {
+      if (!this.isSynchronous) this.receive(position);
+    });
+  }
+
+  /** A primary that shuts down waits until the replica has all of its log. */
+  catchUp(): void {
+    this.isSynchronous = true;
+    if (this.position !== undefined) this.receive(this.position);
+  }
+
+  private receive(position: number): void {
+    keep(this.proc.host.files, lengthFile, Buffer.from(String(position).padStart(16)));
   }
 }
 

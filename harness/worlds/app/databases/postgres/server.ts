@@ -6,7 +6,7 @@ import type { Connection } from "../../kernel/tcp.ts";
 import { afterRun } from "../../leftovers.ts";
 import type { Task } from "../../loop.ts";
 import { reportSql } from "../../startup/sql-activity.ts";
-import type { Server } from "../service.ts";
+import type { RunningServer, Server } from "../service.ts";
 import { Database } from "./database.ts";
 import type { Engine } from "./engine/engine.ts";
 import { promote, Replica } from "./replica.ts";
@@ -46,12 +46,14 @@ export function serverOf(engine: Engine, { started, image, walEnd }: Frozen, por
         print: (text: string) => proc.print(text),
         flushed: (position: number) => replica?.send(position),
       };
+      let server: RunningServer | undefined;
       guarded(proc, () => {
         const database = new Database(engine, place, isNew && !isPromoted ? started : undefined);
         running.set(files, database);
         afterRun(() => database.postmaster.stop());
-        listen(proc, database, port);
+        server = runningServer(proc, database, replica, listen(proc, database, port));
       });
+      return server;
     },
   };
 }
@@ -67,7 +69,32 @@ function guarded(proc: AppProcess, work: () => void): void {
   }
 }
 
-function listen(proc: AppProcess, database: Database, port: number): void {
+/** Runs `work`, and then all that the server can do as a result. */
+type Act = (work: () => void) => void;
+
+function runningServer(proc: AppProcess, database: Database, replica: Replica | undefined, act: Act): RunningServer {
+  return {
+    startUp(ms) {
+      database.phase = "starting up";
+      proc.after(ms, () => {
+        if (database.phase === "starting up") database.phase = undefined;
+      });
+    },
+    shutDown(ms) {
+      act(() => {
+        replica?.catchUp();
+        database.shutDown();
+      });
+      proc.after(ms, () => proc.host.exited(proc, 0));
+    },
+    demote: () => database.demote(),
+    switchOver() {
+      database.isDemoted = false;
+    },
+  };
+}
+
+function listen(proc: AppProcess, database: Database, port: number): Act {
   const { host } = proc;
   let timer: Task | undefined;
   const act = (work: () => void): void =>
@@ -100,6 +127,7 @@ function listen(proc: AppProcess, database: Database, port: number): void {
   host.probe?.addStore(proc, "postgres", new PostgresStore(askerOf(database, act)));
   proc.hasListened = true;
   proc.handles.add(() => true);
+  return act;
 }
 
 /** Asks over a connection of its own, which is opened when it is first needed. */

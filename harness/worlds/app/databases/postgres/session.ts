@@ -4,15 +4,23 @@ import type { Statement } from "../../../../sim/model/trace.ts";
 import type { Backend, Wait } from "./engine/engine.ts";
 import type { Listener, Postmaster } from "./engine/postmaster.ts";
 import { StatementReader } from "./statements.ts";
-import { letterOf, message, split, stringsOf } from "./wire.ts";
+import { fatal, letterOf, message, split, stringsOf } from "./wire.ts";
 
 /** The other end of a connection. */
 export interface Client {
-  /** The name of its node. */
+  /** The name of its node; "" for seedquake's own sessions, which outages do not refuse. */
   readonly node: string;
   send(bytes: Buffer): void;
   close(): void;
   statement(statement: Omit<Statement, "from" | "connection">): void;
+}
+
+/** The server, as a session sees it. */
+export interface Host {
+  readonly postmaster: Postmaster;
+  /** Set while it takes no clients. */
+  readonly phase: "starting up" | "shutting down" | undefined;
+  nodeOf(pid: number): string | undefined;
 }
 
 /** What a first message may hold in place of the protocol's version. */
@@ -26,7 +34,9 @@ export class Session implements Listener {
   readonly client: Client;
   isOver = false;
   private readonly postmaster: Postmaster;
-  private readonly nodeOf: (pid: number) => string | undefined;
+  private readonly host: Host;
+  /** Like a reloaded configuration, this takes effect before its next statement. */
+  private isDemotionDue = false;
   private readonly reader = new StatementReader();
   private rest: Buffer = Buffer.alloc(0);
   private readonly queue: Buffer[] = [];
@@ -35,10 +45,15 @@ export class Session implements Listener {
   private hasHungUp = false;
   private blockers = "";
 
-  constructor(postmaster: Postmaster, client: Client, nodeOf: (pid: number) => string | undefined) {
-    this.postmaster = postmaster;
+  constructor(host: Host, client: Client) {
+    this.postmaster = host.postmaster;
+    this.host = host;
     this.client = client;
-    this.nodeOf = nodeOf;
+  }
+
+  /** Makes its transactions read-only, from the next one on. */
+  demote(): void {
+    this.isDemotionDue = true;
   }
 
   receive(bytes: Buffer): void {
@@ -71,6 +86,9 @@ export class Session implements Listener {
     else if (code === cancelRequest) {
       if (first.length >= 12) this.postmaster.signal(first.readInt32BE(8), "cancel");
       this.ended();
+    } else if (this.host.phase !== undefined && this.client.node !== "") {
+      this.client.send(fatal("57P03", `the database system is ${this.host.phase}`));
+      this.ended();
     } else {
       const words = first.toString("utf8", 8).split("\0");
       const pairs = words.flatMap((name, i) => (i % 2 === 0 && name !== "" ? [[name, words[i + 1] ?? ""] as const] : []));
@@ -94,6 +112,10 @@ export class Session implements Listener {
     const isCopying = backend.wait !== undefined;
     const last = queue.findIndex((one) => (isCopying ? !"dHS".includes(letterOf(one)) : "QE".includes(letterOf(one))));
     if (last < 0 && isCopying) return false;
+    if (this.isDemotionDue && !isCopying) {
+      this.isDemotionDue = false;
+      this.postmaster.setDefault(backend, "default_transaction_read_only", "on");
+    }
     let count = last < 0 ? queue.length : last + 1;
     while (count < queue.length && "SH".includes(letterOf(queue[count]!))) count++;
     const messages = queue.splice(0, count);
@@ -107,7 +129,7 @@ export class Session implements Listener {
   }
 
   waits({ blockers, lockOn }: Wait): void {
-    const waitsFor = blockers.map(this.nodeOf).find((node) => node !== undefined);
+    const waitsFor = blockers.map((pid) => this.host.nodeOf(pid)).find((node) => node !== undefined);
     if (waitsFor !== undefined && blockers.join() !== this.blockers)
       this.state({ blocked: true, waitsFor, ...(lockOn && { lockOn }) });
     this.blockers = blockers.join();

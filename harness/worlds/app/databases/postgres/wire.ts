@@ -8,6 +8,9 @@ export function message(letter: string, body: Buffer | string = ""): Buffer {
 
 export const query = (sql: string): Buffer => message("Q", `${sql}\0`);
 
+/** An ErrorResponse after which the server closes the connection. */
+export const fatal = (code: string, text: string): Buffer => message("E", `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
+
 export function startup(parameters: Readonly<Record<string, string>>): Buffer {
   return message("", `\0\x03\0\0${Object.entries(parameters).flat().join("\0")}\0\0`);
 }

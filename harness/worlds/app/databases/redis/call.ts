@@ -27,6 +27,8 @@ export class Session {
   readonly reader = new RequestReader();
   output = "";
   isClosing = false;
+  /** It is connected to a former primary, which is now a replica. */
+  isDemoted = false;
   protocol: Protocol = 2;
   db = 0;
   name = "";
@@ -68,6 +70,8 @@ export interface Shared {
   readonly startedMs: number;
   /** The length of the log. */
   readonly offset: number;
+  /** True while the data is read from the disk. */
+  readonly isLoading: boolean;
   /** Set on a replica. */
   readonly primary: { readonly address: string; readonly isUp: boolean } | undefined;
   /** The connected replicas, with the length of the log that each has acknowledged. */

@@ -7,6 +7,7 @@ import type { RedisOptions } from "../../define.ts";
 import { FileError } from "../../kernel/files.ts";
 import type { Connection } from "../../kernel/tcp.ts";
 import type { Task } from "../../loop.ts";
+import type { RunningServer } from "../service.ts";
 import { append, recover, rewrite, sync, syncAfterMs } from "./append-only.ts";
 import type { Session } from "./call.ts";
 import { port } from "./commands/administration.ts";
@@ -56,7 +57,11 @@ function appender(proc: AppProcess, afterMs: number): (entry: LogEntry) => void 
   };
 }
 
-export function startRedis(proc: AppProcess, appendfsync: RedisOptions["appendfsync"], replica: Replica | undefined): void {
+export function startRedis(
+  proc: AppProcess,
+  appendfsync: RedisOptions["appendfsync"],
+  replica: Replica | undefined,
+): RunningServer {
   const { host } = proc;
   const numbers = new WeakMap<Session, number>();
   const persist = appendfsync && appender(proc, syncAfterMs[appendfsync]);
@@ -130,4 +135,24 @@ export function startRedis(proc: AppProcess, appendfsync: RedisOptions["appendfs
     proc.hasListened = true;
     proc.handles.add(() => true);
   });
+  return {
+    startUp(ms) {
+      // Redis answers at once if it has nothing to load.
+      server.isLoading = server.offset > 0;
+      proc.after(ms, () => {
+        server.isLoading = false;
+      });
+    },
+    // Redis sends no error: its clients only see their connections close.
+    shutDown: () =>
+      guarded(proc, () => {
+        if (appendfsync) sync(host.files);
+        replica?.catchUp();
+        host.exited(proc, 0);
+      }),
+    demote: () => act(() => server.demote()),
+    switchOver() {
+      server.isDemoted = false;
+    },
+  };
 }

@@ -9,6 +9,7 @@ const lagMs = { min: 1, max: 100 };
 export class Replica {
   readonly address = "replica";
   private log: LogEntry[] = [];
+  private inTransit: LogEntry[] = [];
   private isPromoted = false;
   private dueMs = 0;
 
@@ -28,7 +29,12 @@ export class Replica {
 
   /** Copies a primary that has just started. As in Redis, the replica thereby forgets what that primary has lost. */
   follow(log: readonly LogEntry[]): void {
-    [this.log, this.isPromoted, this.dueMs] = [[...log], false, 0];
+    [this.log, this.inTransit, this.isPromoted, this.dueMs] = [[...log], [], false, 0];
+  }
+
+  /** A primary that shuts down waits until the replica has all of its log. */
+  catchUp(): void {
+    this.log = this.log.concat(this.inTransit.splice(0));
   }
 
   /** The entry is lost if the primary's process ends before it arrives. */
@@ -36,8 +42,9 @@ export class Replica {
     const { host } = proc;
     // A microsecond between two entries keeps them in order, whatever the rounding.
     this.dueMs = Math.max(this.dueMs + 0.001, host.elapsed() + lagMs.min + (host.draw() % (lagMs.max - lagMs.min)));
+    this.inTransit.push(entry);
     proc.after(this.dueMs - host.elapsed(), () => {
-      this.log.push(entry);
+      this.log.push(this.inTransit.shift()!);
       acknowledged();
     });
   }

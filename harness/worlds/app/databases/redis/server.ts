@@ -43,6 +43,10 @@ interface Blocked {
 
 const neverQueued = new Set(["exec", "discard", "multi", "watch", "quit", "reset"]);
 const forSubscribers = /^(?:[ps]?(?:un)?subscribe|ping|quit|reset)$/;
+/** The commands that Redis allows while it loads its data. */
+const whileLoading =
+  /^(?:[ps]?(?:un)?subscribe|s?publish|(?:client|command|config|pubsub)(?:\|.*)?|auth|discard|echo|exec|hello|info|multi|quit|reset|role|select|time|(?:un)?watch)$/;
+const newPrimary = { address: "replica", isUp: true };
 const nobody: Peer = { name: "", address: "", send() {}, close() {} };
 
 function replyTo(thrown: unknown): Reply {
@@ -58,6 +62,9 @@ export class RedisServer implements Shared {
   readonly settings: Readonly<Record<string, string>>;
   readonly startedMs: number;
   primary: Shared["primary"];
+  isLoading = false;
+  /** Whether new sessions reach a former primary. */
+  isDemoted = false;
   offset = 0;
   private readonly around: Surroundings;
   /** In the order in which they began to wait. */
@@ -91,8 +98,24 @@ export class RedisServer implements Shared {
 
   connect(peer: Peer): Session {
     const session = new Session(++this.connections, peer, this.around.now());
+    session.isDemoted = this.isDemoted;
     this.sessions.add(session);
     return session;
+  }
+
+  /** As REPLICAOF does, for the current sessions: they can only read, and those that are blocked get an error and are closed. */
+  demote(): void {
+    this.isDemoted = true;
+    for (const session of this.sessions) session.isDemoted = true;
+    this.keys.clear();
+    for (const session of [...this.blocked.keys()]) {
+      this.unblock(
+        session,
+        error("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"),
+      );
+      session.isClosing = true;
+    }
+    this.work();
   }
 
   disconnect(session: Session): void {
@@ -201,7 +224,11 @@ export class RedisServer implements Shared {
     }
     if (request === undefined) return false;
     this.keys.clear();
+    // The old and the new primary have the same data, so one server plays both.
+    const { primary } = this;
+    if (session.isDemoted) this.primary = newPrimary;
     this.serve(session, request);
+    this.primary = primary;
     this.serveBlocked();
     return true;
   }
@@ -211,6 +238,9 @@ export class RedisServer implements Shared {
     let command: Command;
     try {
       command = this.lookUp(request);
+      // A transaction is refused as a whole if the server has become a replica since its writes were queued.
+      if (name === "exec") for (const queued of session.queued ?? []) this.lookUp(queued);
+      if (this.isLoading && !whileLoading.test(name)) refuseAs("LOADING Redis is loading the dataset in memory");
       if (session.isSubscribed && session.protocol === 2 && !forSubscribers.test(name)) {
         refuse(
           `Can't execute '${name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,

@@ -34,7 +34,7 @@ export const redisService: Service<RedisOptions, RedisOptions> = {
         if (replicas === 1 && !replicaOf.has(files)) replicaOf.set(files, new Replica());
         const replica = replicaOf.get(files);
         if (isPromoted) replica?.promote();
-        startRedis(proc, appendfsync, replica);
+        return startRedis(proc, appendfsync, replica);
       },
     };
   },

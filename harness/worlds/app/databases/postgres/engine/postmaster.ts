@@ -123,6 +123,14 @@ export class Postmaster {
     this.report(backend);
   }
 
+  /** Changes a setting of an idle backend so that neither RESET nor a rollback undoes it. */
+  setDefault(backend: Backend, name: string, value: string): void {
+    const { engine } = this;
+    this.run(backend, () =>
+      engine.exports.SetConfigOption(engine.newText(name), engine.newText(value), superuserBackend, byOverride),
+    );
+  }
+
   /** Whether a backend can take input: it is idle, or in the middle of COPY. */
   isReady(backend: Backend): boolean {
     return this.listeners.has(backend) && (backend.wait === undefined || backend.wait.forInput);

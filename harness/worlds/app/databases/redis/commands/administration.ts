@@ -27,7 +27,11 @@ function sections({ server, now }: Call): Readonly<Record<string, Section>> {
     },
     Clients: { connected_clients: sessions.size, blocked_clients: [...sessions].filter((one) => server.isBlocked(one)).length },
     Memory: { used_memory: 1_048_576, used_memory_human: "1.00M", maxmemory: 0, maxmemory_policy: "noeviction" },
-    Persistence: { loading: 0, aof_enabled: Number(settings["appendonly"] === "yes") },
+    Persistence: {
+      loading: Number(server.isLoading),
+      aof_enabled: Number(settings["appendonly"] === "yes"),
+      ...(server.isLoading && { loading_eta_seconds: 1 }),
+    },
     Replication: {
       ...role,
       connected_slaves: replicas.size,

@@ -2,8 +2,10 @@
 
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { TraceRecord } from "../../../../../sim/model/trace.ts";
 import type { Segment } from "../../../kernel/tcp.ts";
@@ -14,17 +16,20 @@ export const isThere = /v=7\.0\./.test(spawnSync("redis-server", ["--version"], 
 if (!isThere) console.log("skipped: redis-server 7.0 is not installed");
 
 /** Starts a server for this test, and returns its port. */
-export async function startRedis(): Promise<number> {
+export async function startRedis(...options: string[]): Promise<number> {
   const probe = createServer().listen(0, "127.0.0.1");
   await once(probe, "listening");
   const { port } = probe.address() as AddressInfo;
   await once(probe.close(), "close");
   const child = spawn(
     "redis-server",
-    ["--bind", "127.0.0.1", "--port", String(port), "--save", "", "--dbfilename", `${port}.rdb`],
+    ["--bind", "127.0.0.1", "--port", String(port), "--save", "", "--dbfilename", `${port}.rdb`, ...options],
     { cwd: tmpdir() },
   );
-  onTestFinished(() => void child.kill("SIGKILL"));
+  onTestFinished(() => {
+    child.kill("SIGKILL");
+    rmSync(join(tmpdir(), `${port}.rdb`), { force: true });
+  });
   await new Promise<void>((resolve, reject) => {
     child.stdout.on("data", (text) => String(text).includes("Ready to accept") && resolve());
     child.on("exit", () => reject(new Error("redis-server did not start")));
