@@ -98,8 +98,8 @@ export function appText({ name, base, survey }: Server, config: Config, fields =
     `api: ${role(server, entry.args, onDisk !== false && `setup: ${onDisk}`)},`,
     worker !== undefined && (stores.postgres || stores.redis) && `worker: ${role(pathOf(worker.file), worker.args)},`,
     stores.postgres &&
-      `${service("postgres", listed("sql", (migrations?.sql ?? []).map(pathOf)), setup !== undefined && `setup: ${role(setup, args)}`)},`,
-    stores.redis && `${service("redis", 'appendfsync: "always"')},`,
+      `${service("postgres", listed("sql", (migrations?.sql ?? []).map(pathOf)), setup !== undefined && `setup: ${role(setup, args)}`, "replicas: 1")},`,
+    stores.redis && `${service("redis", 'appendfsync: "always"', "replicas: 1")},`,
     stores.smtp && `${service("smtp")},`,
     hasStub &&
       '// Answers every request with 200 and {}. If the app needs more, add responses: { "POST /v1/charges": { id: "ch_1" } }.',
@@ -140,6 +140,8 @@ export interface Cases {
   readonly hasSql: boolean;
   /** The roles of the databases to which the server connects. */
   readonly links: readonly string[];
+  /** Whether each of them has a replica. */
+  readonly hasReplicas: boolean;
   readonly hasTwoNodes: boolean;
 }
 
@@ -149,7 +151,7 @@ const killsInWrites = "kills-in-writes: { faults: [{ kill: api, after: { sql: an
 export function scenarioText(
   name: string,
   requests: Pick<Learned, "openapi" | "skip"> | undefined,
-  { hasSql, links, hasTwoNodes }: Cases,
+  { hasSql, links, hasReplicas, hasTwoNodes }: Cases,
 ): string {
   const { openapi, skip = [] } = requests ?? {};
   const settings = object([
@@ -157,19 +159,24 @@ export function scenarioText(
     listed("skip", skip.map(quoted)),
   ]);
   const disconnects = links.map((role) => `{ disconnect: api <-> ${role}, every: 100ms..600ms }`);
+  const outages = links.map((role) => `{ terminate: ${role}, at: 300ms, back-after: 500ms..1500ms }`);
+  const failOvers = links.map((role) => `{ fail-over: ${role}, old-primary: read-only }`);
   const cases = [
     "races: {}",
     hasTwoNodes && "two-nodes: { nodes: { api: 2 } }",
     "kills: { faults: [{ kill: api, every: 300ms..1s, back-after: 50ms..200ms }] }",
     hasSql && killsInWrites,
     links.length > 0 && `broken-connections: { faults: ${list(disconnects)} }`,
+    links.length > 0 &&
+      `start-during-outage: { faults: ${list(["{ kill: api, at: 290ms, back-after: 50ms..700ms }", ...outages])} }`,
+    links.length > 0 && hasReplicas && `fail-over: { faults: ${list(failOvers)} }`,
   ];
   return `# yaml-language-server: $schema=../node_modules/seedquake/schema.json
 description: requests to ${name} that overlap or meet a fault act as if it took them one at a time
 app: ./${name}.app.ts
 clients: 3
 workload: { api: ${settings || "{}"} }
-check: [as-if-serial]
+check: [as-if-serial, responses]
 runs: 50
 cases:
 ${cases.map((line) => (line === false ? "" : `  ${line}\n`)).join("")}`;

@@ -62,6 +62,7 @@ export async function initApp(server: Server, progress: (line: string) => void =
     links: [...(stores.postgres ? [roleNames.postgres] : []), ...(stores.redis && usesRedis ? [roleNames.redis] : [])].filter(
       (role) => job.own?.includes(`${role}:`) !== false,
     ),
+    hasReplicas: [...(job.own ?? "").matchAll(/\b(?:postgres|redis)\((?!.*\breplicas: 1)/g)].length === 0,
     hasTwoNodes: false,
   });
   const writeAndTry = async (config: Config): Promise<[Tried, readonly Observation[]]> => {
