@@ -188,15 +188,19 @@ function usesWorkers([command = "", ...rest]: readonly string[]): boolean {
 }
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(import.meta.url)) {
-  // The reader of a pipe may stop early (`seedquake replay ... | head`). That is not an error.
+  let hasLostOutput = false;
   for (const stream of [process.stdout, process.stderr])
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") throw error;
+      // The reader of a pipe may stop early (`seedquake replay ... | head`). That is not an error.
+      if (error.code === "EPIPE" || hasLostOutput) return;
+      hasLostOutput = true;
+      if (stream === process.stdout) complain(`cannot write to standard output: ${error.message}`);
     });
   if (usesWorkers(process.argv.slice(2))) startThreadEarly();
   // The user's code may call process.exit(0) from a timer, or leave Node nothing to wait for. Neither is a pass.
   let hasResult = false;
   process.on("exit", (status) => {
+    if (hasLostOutput && status !== exit.interrupted && status !== exit.ours) process.exitCode = exit.usage;
     if (hasResult || status !== exit.asExpected) return;
     complain("the process ended before seedquake had a result; look for process.exit in the files that the command names");
     process.exitCode = exit.usage;

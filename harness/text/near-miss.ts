@@ -11,7 +11,7 @@ const units: Readonly<Record<string, string>> = {
 };
 const separators = /\s*(?:\.{2,3}|…|–|—|~|\bto\b|\band\b)\s*|\s*-\s*(?=\d)/;
 
-/** "5 sec" -> ["5s"], "30" -> ["30s", "30ms"], "2m30s" -> ["150s"]. Empty if there is no good guess. */
+/** "5 sec" -> ["5s"], "30" -> ["30s", "30ms"], "2 min 30 s" -> ["150s"]. Empty if there is no good guess. */
 export function nearDurations(text: string): readonly string[] {
   const parts = [...decimalPoint(text).matchAll(/(\d+(?:\.\d+)?)\s*([a-zµμ]*)\.?\s*/gi)];
   if (parts.length === 0 || parts.map(([part]) => part).join("") !== decimalPoint(text)) return [];
@@ -19,8 +19,7 @@ export function nearDurations(text: string): readonly string[] {
   if (parts.length === 1 && unit === "") return [`${Number(number)}s`, `${Number(number)}ms`];
   const written = parts.map(([, count, name]) => lengthUs(Number(count), name!));
   if (written.some((us) => us === undefined)) return [];
-  if (parts.length === 1 && units[unit!.toLowerCase()] !== "h")
-    return [`${Number(number)}${units[unit!.toLowerCase()]}`].filter(isDuration);
+  if (parts.length === 1) return [`${Number(number)}${units[unit!.toLowerCase()]}`].filter(isDuration);
   return [formatUs(written.reduce<number>((sum, us) => sum + us!, 0))];
 }
 
@@ -67,7 +66,7 @@ function isDuration(text: string): boolean {
 
 function lengthUs(count: number, unit: string): number | undefined {
   const name = units[unit.toLowerCase()];
-  return name === "h" ? count * 3_600_000_000 : name === undefined ? undefined : parseDuration(`${count}${name}`);
+  return name === undefined ? undefined : parseDuration(`${count}${name}`);
 }
 
 /** "0,5" is 0.5 in many countries. */

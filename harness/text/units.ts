@@ -13,7 +13,7 @@ export interface RangePpm {
 }
 
 // The digits are bounded so that every text of these forms is an exact count of microseconds.
-const length = String.raw`(?:\d{1,9}(?:\.\d{1,6})?(?:us|ms|s)|\d{1,7}(?:\.\d{1,6})?m)`;
+const length = String.raw`(?:\d{1,9}(?:\.\d{1,6})?(?:us|ms|s)|\d{1,7}(?:\.\d{1,6})?m|\d{1,5}(?:\.\d{1,6})?h|\d{1,5}(?:h\d{1,2}m|(?:h\d{1,2}m|h|m)\d{1,2}s))`;
 const part = String.raw`(?:100(?:\.0{1,4})?|\d{1,2}(?:\.\d{1,4})?)%`;
 const rate = String.raw`(?:\d{1,3}(?:\.\d{1,4})?%|\d{1,7}ppm)`;
 
@@ -32,11 +32,13 @@ export const patterns = {
   rates: oneOrRange(`-?${rate}`),
 } as const;
 
-const unitUs: Readonly<Record<string, number>> = { us: 1, ms: 1_000, s: 1_000_000, m: 60_000_000 };
+const unitUs: Readonly<Record<string, number>> = { us: 1, ms: 1_000, s: 1_000_000, m: 60_000_000, h: 3_600_000_000 };
 
-/** "500ms", "1.5s", "2m", "250us", "-200ms", in microseconds (a fraction of one is rounded); undefined when it is nothing of the kind. */
+/** "500ms", "1.5s", "2m", "1h30m", "250us", "-200ms", in microseconds (a fraction of one is rounded); undefined when it is nothing of the kind. */
 export function parseDuration(text: string): number | undefined {
-  return patterns.shift.test(text) ? parseScaled(text, /[a-z]+$/, unitUs) : undefined;
+  if (!patterns.shift.test(text)) return undefined;
+  const us = text.match(/[\d.]+[a-z]+/g)!.reduce((sum, part) => sum + parseScaled(part, /[a-z]+$/, unitUs), 0);
+  return text.startsWith("-") ? 0 - us : us;
 }
 
 /** "1s..3s", "-200ms..200ms", or a single duration. A range upside down is returned as it is written. */

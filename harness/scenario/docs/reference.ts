@@ -89,7 +89,7 @@ runs: 500
 
 | value | examples | meaning |
 |---|---|---|
-| duration | \`250us\`, \`500ms\`, \`1.5s\`, \`2m\` | virtual time |
+| duration | \`250us\`, \`500ms\`, \`1.5s\`, \`2m\`, \`9h\`, \`1h30m\` | virtual time |
 | range | \`1s..3s\` | each run picks a value from it, uniformly at random |
 | share | \`20%\`, \`0.5%\` | |
 
