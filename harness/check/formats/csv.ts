@@ -3,7 +3,7 @@
 import { parse } from "csv-parse/sync";
 import { type EventReader, FormatError, type Sink } from "./event.ts";
 import { countKnownNames, type Fields, fieldsOf } from "./fields.ts";
-import { parseAnyJson } from "./json-text.ts";
+import { parseAnyJson, refuseDeepNesting } from "./json-text.ts";
 import { isEvent, type RecordOptions, Records, type Row } from "./records.ts";
 
 const delimiters = [",", ";", "\t", "|"] as const;
@@ -97,7 +97,7 @@ function rowOf(names: readonly string[], cells: readonly string[], { chosen }: F
   }
   const times = new Set([chosen.call, chosen.return, chosen.duration, chosen.time]);
   return Object.fromEntries(
-    names.map((name, i) => [name, times.has(name) ? timeCell(cells[i], delimiter) : cellValue(cells[i] ?? "")]),
+    names.map((name, i) => [name, times.has(name) ? timeCell(cells[i], delimiter) : cellValue(cells[i] ?? "", line)]),
   );
 }
 
@@ -119,7 +119,7 @@ const constants: ReadonlyMap<string, null | boolean> = new Map([
 ]);
 
 /** What a cell holds. Different texts are different values, but for constants and for 1.0, which pandas writes for 1. */
-function cellValue(cell: string): unknown {
+function cellValue(cell: string, line: number): unknown {
   const text = cell.trim().replace(/^(-?(?:0|[1-9]\d*))\.0$/, "$1");
   const constant = constants.get(text);
   if (constant !== undefined) return constant;
@@ -127,6 +127,8 @@ function cellValue(cell: string): unknown {
   if (String(number) === text && Number.isFinite(number) && (!Number.isInteger(number) || Number.isSafeInteger(number)))
     return number;
   const pair = /^[[(]\s*(-?\d+|null|nil)[\s,;]+(-?\d+|null|nil)\s*[\])]$/.exec(text);
-  if (pair !== null) return [cellValue(pair[1]!), cellValue(pair[2]!)];
-  return /^(?:[[{]|\(.*,)/.test(text) ? (parseAnyJson(text) ?? text) : text;
+  if (pair !== null) return [cellValue(pair[1]!, line), cellValue(pair[2]!, line)];
+  if (!/^(?:[[{]|\(.*,)/.test(text)) return text;
+  refuseDeepNesting(text, line);
+  return parseAnyJson(text) ?? text;
 }

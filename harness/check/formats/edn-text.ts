@@ -177,7 +177,7 @@ class FormReader {
   }
 }
 
-const DEEPEST = 500;
+export const DEEPEST = 500;
 
 const NEWLINE = 10;
 const SPACE = 32;

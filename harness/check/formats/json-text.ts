@@ -1,5 +1,6 @@
 /** Parses JSON text without losing large whole numbers, and finds the objects in a text that holds many. */
 
+import { DEEPEST } from "./edn-text.ts";
 import { FormatError, formatValue } from "./event.ts";
 import type { Row } from "./records.ts";
 
@@ -31,8 +32,25 @@ export function parseLooseJson(text: string): unknown {
   return parseJson(json);
 }
 
+/** Values are compared and printed recursively, so deeper ones would overflow the stack. `line`: where the text begins. @throws FormatError */
+export function refuseDeepNesting(text: string, line: number): void {
+  if (text.length <= 2 * DEEPEST) return;
+  let [depth, at, quote] = [0, line, ""];
+  for (let i = 0; i < text.length; i++) {
+    const character = text[i]!;
+    if (character === "\n") at++;
+    else if (character === "\\") i++;
+    else if (quote !== "") quote = character === quote ? "" : quote;
+    else if (character === '"' || character === "'") quote = character;
+    else if ("]})".includes(character)) depth--;
+    else if ("[{(".includes(character) && ++depth > DEEPEST)
+      throw new FormatError(at, `values nested at most ${DEEPEST} deep`, "more");
+  }
+}
+
 /** The object that a text holds. @throws FormatError */
 export function parseRow(text: string, line: number): Row {
+  refuseDeepNesting(text, line);
   const value = parseAnyJson(text);
   if (value === undefined)
     throw new FormatError(line, 'a JSON object such as {"process":0,"type":"invoke","f":"read","value":null}', excerpt(text));

@@ -44,7 +44,7 @@ export function jsonLinesReader(sink: Sink, options?: RecordOptions): EventReade
 export function jsonReader(sink: Sink, options?: RecordOptions): EventReader {
   const records = new Records(sink, options);
   const take = ({ text, line }: ObjectMatch): void => {
-    const list = listIn(text);
+    const list = listIn(text, line);
     if (list !== undefined) {
       const start = list.index + list[0].length;
       const inside = new Objects(take, line + text.slice(0, start).split("\n").length - 1);
@@ -65,9 +65,9 @@ export function jsonReader(sink: Sink, options?: RecordOptions): EventReader {
 }
 
 /** Where an object around everything names its list; undefined when it has none. */
-function listIn(text: string): RegExpExecArray | undefined {
+function listIn(text: string, line: number): RegExpExecArray | undefined {
   if (!/"(?:history|events|operations|ops)"\s*:\s*\[/.test(text)) return undefined;
-  const value = parseRow(text, 0);
+  const value = parseRow(text, line);
   const name = lists.find((one) => Array.isArray(value[one]));
   return name === undefined ? undefined : (new RegExp(`"${name}"\\s*:\\s*(?=\\[)`).exec(text) ?? undefined);
 }

@@ -219,7 +219,7 @@ class Interpreter {
   }
 
   #contentOf(event: HistoryEvent): Content {
-    const { key, value } = this.#hasKeys ? splitTuple(event) : event;
+    const { key, value } = this.#hasKeys ? splitTuple(event, this.#shapeOf(event)) : event;
     return { key, value: this.#meaning.shape === undefined ? value : this.#objects.of(value) };
   }
 
@@ -254,18 +254,23 @@ function areTuples(calls: Calls, model: string, shape: Shape): boolean {
     const own = operationShape(model, shape, invocation.f);
     const value = invocation.value ?? (own?.isEchoed === true && completion?.type === "ok" ? completion.value : null);
     if (own === undefined || value === null) continue;
-    if (!Array.isArray(value) || value.length !== 2 || typeof value[0] === "object") return false;
+    if (!Array.isArray(value) || typeof value[0] === "object") return false;
+    if (value.length !== 2) return own.takesPair === true && value.length === 3;
     if (own.takes === "anything") return value[1] === null;
     return own.input(value, "", 0) === undefined && own.input(value[1], "", 0) !== undefined;
   }
   return false;
 }
 
-function splitTuple({ line, value, f }: HistoryEvent): Content {
-  if (Array.isArray(value) && value.length === 2 && typeof value[0] !== "object") return { key: value[0], value: value[1] };
+/** A cas may be written as [key [from to]] or as [key from to]. */
+function splitTuple({ line, value, f }: HistoryEvent, { takesPair }: OperationShape): Content {
+  if (Array.isArray(value) && typeof value[0] !== "object") {
+    if (value.length === 2) return { key: value[0], value: value[1] };
+    if (value.length === 3 && takesPair === true) return { key: value[0], value: value.slice(1) };
+  }
   throw new FormatError(
     line,
-    `the value of ${withArticle(f)} to be [key value], as at the beginning of the file`,
+    `the value of ${withArticle(f)} to be [key ${takesPair === true ? "[from to]" : "value"}], as at the beginning of the file`,
     formatValue(value),
     "history-event",
   );

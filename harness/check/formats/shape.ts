@@ -15,6 +15,8 @@ export interface OperationShape {
   output(value: unknown, input: unknown): unknown;
   /** The input once it is answered, when the answer says more about it than the invocation did. */
   amended?(input: unknown, value: unknown): unknown;
+  /** True when its value is the pair [from, to]. */
+  readonly takesPair?: boolean;
   /** True when the operation has no meaning without a key. All others without one are about the same object. */
   readonly needsKey?: boolean;
   /** True when the value of an ok repeats that of the invocation, so that an invocation without one takes it from there. */
@@ -122,6 +124,7 @@ function pairOf(value: unknown): readonly unknown[] | undefined {
 
 const cas: OperationShape = {
   takes: "[from, to]",
+  takesPair: true,
   input(value, key) {
     const pair = pairOf(value);
     if (pair === undefined) return undefined;
@@ -291,7 +294,8 @@ export const shapes: ReadonlyMap<string, Shape> = new Map([
   ["stack", shape({ push: takesValue("push"), pop: take("pop") })],
   ["priority-queue", shape({ insert, "delete-min": minimum })],
   ["set", shape({ add, remove, contains, read: readAll })],
-  ["g-set", shape({ add, read: readAll })],
+  // Go writes an empty list as null.
+  ["g-set", shape({ add, read: takesNothing("read", readAll.answers, (value) => readList(value ?? [])) })],
   ["counter", shape({ add: takesNumber("add"), increment, read: takesNothing("read", "a number", readNumber) })],
   ["fetch-add", shape({ "fetch-add": takesNumber("fetch-add", "a number, the sum before it", unlessRefused(readNumber)) })],
   ["unique-ids", shape({ generate: takesNothing("generate", ONE, unlessRefused(readSingle)) })],

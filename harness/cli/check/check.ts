@@ -11,7 +11,6 @@ import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
 import type { RecordedHistory as DrawnHistory } from "../../report/html/recorded-page.ts";
 import { visible } from "../../text/data.ts";
-import { didYouMean } from "../../text/suggest.ts";
 import type { Add } from "../command.ts";
 import { duration } from "../options.ts";
 import { pageParts } from "../page-parts.ts";
@@ -19,7 +18,8 @@ import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { anomalyJson, anomalyLines } from "./anomaly-lines.ts";
 import { explanation, type Judged, jsonLine, verdictLine } from "./check-lines.ts";
-import { namedChecks, type PromiseCheck, type PromiseFlags, promiseOf, type Verdict } from "./promises.ts";
+import { maelstromWorkloads, workloadOfPath } from "./maelstrom.ts";
+import { modelNames, namedChecks, type PromiseCheck, type PromiseFlags, promiseOf, type Verdict } from "./promises.ts";
 
 /** Eight words, and as many again while the tables grow. */
 const bytesOfConfiguration = 64;
@@ -43,7 +43,10 @@ export const add: Add = (cli, end) => {
     .command("check")
     .description("check recorded histories for linearizability or another consistency level")
     .argument("<files...>", "histories: JSON, CSV, or Jepsen's files; - is standard input")
-    .option("--model <name>", "what a correct object does: a name listed below, or ./model.ts that exports a model")
+    .option(
+      "--model <name>",
+      "what a correct object does: a name listed below, or ./model.ts that exports a model (default: the workload that a path in Maelstrom's store/ names)",
+    )
     .option("--consistency <level>", "the consistency level, such as snapshot-isolation (default: linearizable)")
     .addOption(new Option("--bound <duration>", "for bounded-staleness: how old a read may be").argParser(duration))
     .option("--assume <guarantees>", "for rw-register, as in Elle: wfr-keys, sequential-keys, linearizable-keys, or nothing")
@@ -84,7 +87,7 @@ export const add: Add = (cli, end) => {
       "after",
       `
 Models: ${Object.keys(models).join(", ")}
-Judged as in Jepsen and Maelstrom: ${Object.keys(namedChecks).join(", ")}
+Judged as in Jepsen and Maelstrom: ${[...new Set([...Object.keys(namedChecks), ...maelstromWorkloads])].join(", ")}
 Exit status: 0 valid, 1 invalid, 3 unknown, 2 unreadable
 
 Examples:
@@ -97,18 +100,19 @@ Examples:
 
 The forms of a history, the models and what is judged: docs/checking-histories.md`,
     )
-    .action(async (files: string[], { model, ...flags }: Omit<CheckFlags, "model"> & { readonly model?: string }) => {
-      // Not a required option of commander, which would ask for it before it names a misspelt --modle.
-      if (model === undefined) {
-        const all = Object.keys(models).join(", ");
-        throw new UsageError(
-          `expected the option --model <name>, found none; the models are ${all}, or a file of your own`,
-          "command-line",
-        );
-      }
-      return end(await check(files, { ...flags, model }));
-    });
+    .action(async (files: string[], flags: TypedFlags) => end(await check(files, flags)));
 };
+
+type TypedFlags = Omit<CheckFlags, "model"> & { readonly model?: string };
+
+/** Not a required option of commander, which would ask for it before it names a misspelt --modle. */
+function modelNameFor(file: string, { model = workloadOfPath(file) }: TypedFlags): string {
+  if (model !== undefined) return model;
+  throw new UsageError(
+    `expected the option --model <name>, found none; the models are ${modelNames.join(", ")}, or a file of your own`,
+    "command-line",
+  );
+}
 
 const unitBytes: Readonly<Record<string, number>> = { KB: 1e3, MB: 1e6, GB: 1e9 };
 
@@ -133,12 +137,7 @@ function chosenFields(text: string): ChosenFields {
 }
 
 async function modelOf({ model: name, initial }: CheckFlags): Promise<Model> {
-  const model = isModelFile(name) ? await importModel(name) : models[modelName(name) ?? ""];
-  if (model === undefined)
-    throw new UsageError(
-      `--model ${name}: there is no such model; ${didYouMean(name, Object.keys({ ...models, ...namedChecks }))}`,
-      "unknown-name",
-    );
+  const model = isModelFile(name) ? await importModel(name) : models[modelName(name)!]!;
   if (initial === undefined) return model;
   const first = initialState(isModelFile(name) ? "" : modelName(name)!, initial);
   if ("expected" in first)
@@ -146,12 +145,16 @@ async function modelOf({ model: name, initial }: CheckFlags): Promise<Model> {
   return { ...model, init: first.state };
 }
 
-async function check(files: string[], flags: CheckFlags): Promise<number> {
-  if (flags.html !== undefined && files.length > 1)
-    throw new UsageError(`--html ${flags.html}: expected one history for the page, found ${files.length}`, "two-to-compare");
-  const judge = promiseOf(flags) ?? (await modelOf(flags));
+async function check(files: string[], typed: TypedFlags): Promise<number> {
+  const names = files.map((file) => modelNameFor(file, typed));
+  if (typed.html !== undefined && files.length > 1)
+    throw new UsageError(`--html ${typed.html}: expected one history for the page, found ${files.length}`, "two-to-compare");
+  const judges = new Map<string, Model | (() => PromiseCheck)>();
+  for (const model of new Set(names)) judges.set(model, promiseOf({ ...typed, model }) ?? (await modelOf({ ...typed, model })));
   const statuses: number[] = [];
-  for (const file of files) {
+  for (const [i, file] of files.entries()) {
+    const flags = { ...typed, model: names[i]! };
+    const judge = judges.get(flags.model)!;
     try {
       statuses.push(await (typeof judge === "function" ? checkPromise(file, judge(), flags) : checkFile(file, judge, flags)));
     } catch (error) {
@@ -186,7 +189,7 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
   const own = isModelFile(flags.model);
   const known = own ? "" : modelName(flags.model)!;
   // Elle's name for it, with Elle's meaning of nil: the initial value.
-  const nilReads = flags.nil ?? (flags.model === "rw-register" ? "absent" : undefined);
+  const nilReads = flags.nil ?? (flags.model.endsWith("rw-register") ? "absent" : undefined);
   const begunAt = performance.now();
   /** The time that is left. A step that begins late still gets a moment, in which the search ends by itself and says why. */
   const leftMs = (): number => Math.max(graceMs, begunAt + flags.timeout + graceMs - performance.now());

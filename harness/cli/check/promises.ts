@@ -1,5 +1,6 @@
 /** What `seedquake check` judges instead of linearizability, by --model and --consistency. */
 
+import { isModelFile } from "../../campaign/project/histories.ts";
 import { type ConsistencyResult, show } from "../../check/anomaly.ts";
 import type { FileOperation, Reading, RecordedHistory } from "../../check/formats/index.ts";
 import { parseValue } from "../../check/formats/initial.ts";
@@ -14,11 +15,12 @@ import { Steps, type TransactionModel } from "../../check/transactions/steps.ts"
 import { checkBankTotal } from "../../check/weak/bank.ts";
 import { checkKafka, checkTotalQueue } from "../../check/weak/delivery.ts";
 import { checkSequential, checkStaleness } from "../../check/weak/orders.ts";
-import { checkConvergence, checkCounterBounds, checkSetFull } from "../../check/weak/replicas.ts";
+import { checkConvergence, checkCounterBounds } from "../../check/weak/replicas.ts";
 import { checkSessions, sessionGuarantees } from "../../check/weak/sessions.ts";
 import type { Request } from "../../check/weak/shared.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { UsageError } from "../usage.ts";
+import { checkEcho, checkFinalCounts, checkGrowingSet, maelstromWorkloads } from "./maelstrom.ts";
 
 export interface PromiseFlags {
   readonly model: string;
@@ -47,24 +49,36 @@ export interface PromiseCheck {
 
 /** Makes the check for each file. Undefined if linearizability is asked for. @throws UsageError */
 export function promiseOf(flags: PromiseFlags): (() => PromiseCheck) | undefined {
-  const { model, consistency, assume } = flags;
+  const { model, assume } = flags;
   const known = modelName(model);
+  const named = Object.hasOwn(namedChecks, model) ? namedChecks[model] : undefined;
+  if (known === undefined && named === undefined && !isModelFile(model))
+    throw new UsageError(`--model ${model}: there is no such model; ${didYouMean(model, modelNames)}`, "unknown-name");
+  // Maelstrom's default for its transactional workloads.
+  const consistency = flags.consistency ?? (model.startsWith("txn-") && known !== undefined ? "strict-serializable" : undefined);
   const kind = known === "list-append" ? known : known === "multi-register" ? "rw-register" : undefined;
   if (assume !== undefined && (kind !== "rw-register" || consistency === undefined))
     throw new UsageError(`--assume ${assume}: expected --model rw-register and --consistency with it`, "option-value");
   if (flags.bound !== undefined && consistency !== "bounded-staleness")
     throw new UsageError("--bound: expected --consistency bounded-staleness with it", "option-value");
-  const named = Object.hasOwn(namedChecks, model) ? namedChecks[model] : undefined;
   if (named !== undefined && consistency === undefined) return weak(named.reads, named.check, flags);
-  if (consistency === undefined || consistency === "linearizable") return undefined;
+  if (consistency === undefined || (consistency === "linearizable" && (known !== undefined || named === undefined)))
+    return undefined;
+  if (named?.withDuplicates !== undefined && consistency === "at-least-once")
+    return weak(named.reads, named.withDuplicates, flags);
   const weaker = weakerChecks(known ?? "", flags);
   if (Object.hasOwn(weaker, consistency)) return weak(known!, weaker[consistency]!, flags);
   if (named !== undefined && consistency === "eventual") return weak(named.reads, named.check, flags);
   const offered: readonly string[] = kind === undefined ? Object.keys(weaker) : isolationLevels;
   const asked = consistency === "strong-serializable" ? "strict-serializable" : consistency;
   if (kind !== undefined && offered.includes(asked as IsolationLevel)) return isolation(kind, asked as IsolationLevel, flags);
+  const levels = [
+    ...offered,
+    ...(named?.withDuplicates === undefined ? [] : ["at-least-once"]),
+    known === undefined && named !== undefined ? "eventual" : "linearizable",
+  ];
   throw new UsageError(
-    `--consistency ${consistency}: the model ${model} has no such level; ${didYouMean(consistency, [...offered, "linearizable"])}`,
+    `--consistency ${consistency}: the model ${model} has no such level; ${didYouMean(consistency, levels)}`,
     "unknown-name",
   );
 }
@@ -104,15 +118,34 @@ function isolation(kind: TransactionModel, level: IsolationLevel, { initial, ass
 
 type WeakCheck = (history: History, model: Model) => ConsistencyResult;
 
-/** Checks that --model names. `reads` is the model as whose operations the file is read; "" leaves them as they are. */
-export const namedChecks: Readonly<Record<string, { readonly reads: string; readonly check: WeakCheck }>> = {
-  "set-full": { reads: "", check: checkSetFull },
-  broadcast: { reads: "", check: checkSetFull },
-  "g-counter": { reads: "counter", check: (history) => checkConvergence(history, "counter") },
+interface NamedCheck {
+  /** The model as whose operations the file is read; "" leaves them as they are. */
+  readonly reads: string;
+  readonly check: WeakCheck;
+  /** The check for `--consistency at-least-once`. */
+  readonly withDuplicates?: WeakCheck;
+}
+
+const growingSet = {
+  check: (history: History) => checkGrowingSet(history),
+  withDuplicates: (history: History) => checkGrowingSet(history, true),
+};
+
+/** Checks that --model names. */
+export const namedChecks: Readonly<Record<string, NamedCheck>> = {
+  "set-full": { reads: "", ...growingSet },
+  broadcast: { reads: "", ...growingSet },
+  "g-set": { reads: "g-set", ...growingSet },
+  "g-counter": { reads: "counter", check: checkFinalCounts },
+  "pn-counter": { reads: "counter", check: checkFinalCounts },
+  echo: { reads: "", check: checkEcho },
   "total-queue": { reads: "", check: checkTotalQueue },
   kafka: { reads: "", check: checkKafka },
   bank: { reads: "", check: (history, { init }) => checkBankTotal(history, typeof init === "number" ? init : undefined) },
 };
+
+/** All that --model accepts, without aliases. */
+export const modelNames: readonly string[] = [...new Set([...Object.keys({ ...models, ...namedChecks }), ...maelstromWorkloads])];
 
 /** By the name of the promise. */
 function weakerChecks(model: string, { bound }: PromiseFlags): Readonly<Record<string, WeakCheck>> {
@@ -138,7 +171,7 @@ function weak(reads: string, check: WeakCheck, { model: name, initial, nil }: Pr
     !(reads.endsWith("register") ? init === null || typeof init !== "object" : name === "bank" && typeof init === "number")
   )
     throw new UsageError(
-      `--initial ${initial}: this check takes only the initial value of a register, or the total of a bank`,
+      `--initial ${initial}: this check takes only the initial value of a register, or the total of a bank${reads === "g-set" || reads === "counter" ? "; add --consistency linearizable" : ""}`,
       "option-value",
     );
   const describe = (input: unknown, output: unknown): string => {
