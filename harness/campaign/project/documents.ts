@@ -6,7 +6,7 @@ import { parseDocument } from "yaml";
 import { TextDecoding } from "../../check/formats/bytes.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
 import { entriesOfHar } from "../../workloads/api/requests/har.ts";
-import { whyNoOpenApi } from "../../workloads/api/requests/openapi.ts";
+import { maxNesting, whyNoOpenApi } from "../../workloads/api/requests/openapi.ts";
 
 /** The message is a whole sentence that begins with the file. */
 export class DocumentError extends Error {}
@@ -65,6 +65,8 @@ function readData(name: string, path: string): unknown {
     const document = parseDocument(text, { merge: true, uniqueKeys: false });
     const [flaw] = document.errors;
     if (flaw !== undefined) {
+      if (flaw.code === "RESOURCE_EXHAUSTION")
+        throw new DocumentError(`${name}: expected values nested at most ${maxNesting} deep, found more`);
       const reason = flaw.message.replace(/ at line \d+.*/s, "");
       throw new DocumentError(`${name}:${flaw.linePos?.[0].line ?? 1}: expected JSON or YAML, found a syntax error: ${reason}`);
     }

@@ -30,12 +30,13 @@ export function sideCheck(
   name: string,
   demands: string,
   allowedAs: NonNullable<Settings["allow"]>[number],
-  find: (recording: Recording, reruns: Reruns) => Found,
+  find: (recording: Recording, reruns: Reruns) => Found | { readonly notes: readonly string[] },
 ): Checker {
   const judge = (recording: Recording, reruns?: Reruns): Finding => {
     const found =
       reruns === undefined || (reruns.settings as Settings).allow?.includes(allowedAs) ? undefined : find(recording, reruns);
     if (found === undefined) return valid;
+    if ("notes" in found) return { verdict: "valid", notes: found.notes };
     const { input, returnedAtUs } = found.operations.at(-1)!;
     const core = found.operations.map((operation) => recording.history.indexOf(operation));
     return {

@@ -79,7 +79,16 @@ export function whyNoOpenApi(data: unknown): string | undefined {
   const { openapi, swagger, paths } = nodeOf(data);
   if (!/^[23]\b/.test(String(openapi ?? swagger)))
     return 'expected an OpenAPI 3 or Swagger 2 document, found no field "openapi" or "swagger" with such a version';
+  if (isTooDeep(data)) return `expected values nested at most ${maxNesting} deep, found more; replace inner schemas with a $ref`;
   return Object.keys(nodeOf(paths)).length > 0 ? undefined : 'expected operations under "paths", found none';
+}
+
+/** Documents are copied and translated recursively, so deeper ones would overflow the stack. */
+export const maxNesting = 500;
+
+function isTooDeep(value: unknown, depth = 0): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  return depth >= maxNesting || Object.values(value).some((inner) => isTooDeep(inner, depth + 1));
 }
 
 /** `base` stands before each path; by default the path of the document's local or first server does. */
@@ -129,7 +138,7 @@ function baseOf({ basePath, servers }: Node): string {
 }
 
 /** What a $ref within the document leads to, with the fields that stand beside it. */
-function follow(document: Node, value: unknown): Node {
+export function follow(document: Node, value: unknown): Node {
   let node = nodeOf(value);
   for (let hops = 0; typeof node["$ref"] === "string" && hops < 20; hops++) {
     const { $ref, ...beside } = node;
@@ -144,8 +153,19 @@ function follow(document: Node, value: unknown): Node {
 
 const decoded = (step: string): string => step.replace(/%[0-7][\da-f]/gi, decodeURIComponent);
 
+/** By schema and depth. Without it, schemas that refer to each other take exponential time. */
+const flattened = new WeakMap<object, Schema[]>();
+
 /** One schema without $ref and allOf. Of several that may fit, the first that is not null is taken. */
 function flatten(document: Node, written: unknown, depth = 0): Schema {
+  const node = nodeOf(written);
+  const byDepth = flattened.get(node) ?? [];
+  flattened.set(node, byDepth);
+  byDepth[depth] ??= mergeParts(document, node, depth);
+  return byDepth[depth];
+}
+
+function mergeParts(document: Node, written: Node, depth: number): Schema {
   const { allOf, oneOf, anyOf, ...own } = follow(document, written) as Schema;
   if (depth > deepest.required) return own;
   const choice = listOf<Schema>(oneOf ?? anyOf).find((one) => one?.type !== "null");
@@ -154,7 +174,7 @@ function flatten(document: Node, written: unknown, depth = 0): Schema {
   );
   const all = [...parts, own];
   const properties = all.flatMap((part) => part.properties ?? []);
-  const required = all.flatMap((part) => listOf<string>(part.required));
+  const required = [...new Set(all.flatMap((part) => listOf<string>(part.required)))];
   return Object.assign({}, ...all, { required }, properties.length > 0 && { properties: Object.assign({}, ...properties) });
 }
 
@@ -224,7 +244,7 @@ function parsed(example: unknown): unknown {
   }
 }
 
-/** `given`: the part of an example of the whole body that stands at this place. */
+/** `given`: the part of an example of the whole body that stands at this place. `barren`: where each schema has yielded no slot before. */
 function addFields(
   document: Node,
   slots: Slot[],
@@ -232,7 +252,11 @@ function addFields(
   given: unknown,
   path: Slot["path"],
   isRequired: boolean,
+  barren = new Map<unknown, Set<string>>(),
 ): void {
+  const place = `${path.length} ${isRequired}`;
+  if (given === undefined && barren.get(written)?.has(place)) return;
+  const slotCount = slots.length;
   const schema = flatten(document, written);
   const example = given ?? exampleOf(document, schema as Node);
   if (schema.readOnly === true || slots.length >= mostSlots || path.length > deepest[isRequired ? "required" : "optional"])
@@ -245,13 +269,15 @@ function addFields(
   if (type === "object" && names.length > 0) {
     for (const name of names) {
       const needed = schema.properties === undefined || listOf(schema.required).includes(name);
-      addFields(document, slots, schema.properties?.[name], nodeOf(example)[name], [...path, name], isRequired && needed);
+      addFields(document, slots, schema.properties?.[name], nodeOf(example)[name], [...path, name], isRequired && needed, barren);
     }
   } else if (type === "array") {
     for (let i = 0; i < Math.min(Math.max(1, schema.minItems ?? 1), 10); i++)
-      addFields(document, slots, schema.items, listOf(example)[i], [...path, i], isRequired);
+      addFields(document, slots, schema.items, listOf(example)[i], [...path, i], isRequired, barren);
   } else {
     const name = path.findLast((step) => typeof step === "string") ?? "";
     slots.push({ in: "body", path, name, schema: { ...schema, type }, isRequired, example });
   }
+  if (given === undefined && slots.length === slotCount)
+    barren.set(written, (barren.get(written) ?? new Set<string>()).add(place));
 }
