@@ -1,6 +1,6 @@
 /** Which failing runs of a campaign are shrunk, and which shrunk failures are reported as one bug. */
 
-import { kindOf } from "../run/failure/violation-shape.ts";
+import { crashSite, kindOf } from "../run/failure/violation-shape.ts";
 import type { Failure } from "./campaign.ts";
 import { type FailureGroup, mostSeeds } from "./totals.ts";
 
@@ -29,19 +29,23 @@ function lowestSeeds(seeds: readonly number[]): number[] {
   return [...seeds].sort((a, b) => a - b).slice(0, mostSeeds);
 }
 
-/** One failure for each signature: that of the lowest seed, with the seeds of the others. `failures` must be in the order of their seeds. */
+/** One failure for each signature or crash site: that of the lowest seed, with the seeds of the others. `failures` must be in the order of their seeds. */
 export function distinctBugs(failures: readonly Failure[]): Failure[] {
   const bugs = new Map<string, Failure>();
+  const signatures = new Map<string | undefined, string>();
   for (const failure of failures) {
-    const known = bugs.get(failure.signature);
+    const site = crashSite(failure.violation);
+    const signature = signatures.get(site) ?? failure.signature;
+    if (site !== undefined) signatures.set(site, signature);
+    const known = bugs.get(signature);
     if (known === undefined) {
-      bugs.set(failure.signature, failure);
+      bugs.set(signature, failure);
       continue;
     }
     const otherSeeds = lowestSeeds([...known.otherSeeds, failure.seed, ...failure.otherSeeds]);
     const more = seedsOf(known) + seedsOf(failure) - 1 - otherSeeds.length;
     const { moreSeeds: _more, ...rest } = known;
-    bugs.set(failure.signature, { ...rest, otherSeeds, ...(more === 0 ? {} : { moreSeeds: more }) });
+    bugs.set(signature, { ...rest, otherSeeds, ...(more === 0 ? {} : { moreSeeds: more }) });
   }
   return [...bugs.values()];
 }

@@ -46,6 +46,17 @@ function entryOf(record: TraceRecord): Entry | undefined {
   }
 }
 
+/** The trace lacks what a node printed in the handler that ended the run, such as the output of its `exit` listeners. */
+function recordsOf(run: TracedRun): readonly TraceRecord[] {
+  const { node, printed } = run.violation?.data ?? {};
+  if (typeof node !== "string" || typeof printed !== "string") return judgedTrace(run);
+  return judgedTrace(run).flatMap((record): TraceRecord[] => {
+    if (record.kind !== "violation") return [record];
+    const { n, cause, atUs } = record;
+    return [...printed.split("\n").map((message): TraceRecord => ({ n, cause, atUs, node, kind: "log", message })), record];
+  });
+}
+
 /** The log of a run from `level` on: byte-identical for the same run, as nothing of the machine or its clock is in it. */
 export function logLines(run: TracedRun, level: LogLevel = "debug"): string {
   const lines: string[] = [];
@@ -62,7 +73,7 @@ export function logLines(run: TracedRun, level: LogLevel = "debug"): string {
     children.set(node, known);
     return known;
   };
-  for (const record of judgedTrace(run)) {
+  for (const record of recordsOf(run)) {
     const entry = entryOf(record);
     if (entry === undefined) continue;
     nowUs = record.atUs;
@@ -81,7 +92,7 @@ const looks: Readonly<Record<LogLevel, Style>> = { debug: "dim", info: "green", 
  * virtual time.
  */
 export function prettyLog(run: TracedRun, level: LogLevel, paint: Paint): string[] {
-  const entries = judgedTrace(run).flatMap((record) => {
+  const entries = recordsOf(run).flatMap((record) => {
     const entry = entryOf(record);
     return entry === undefined || logLevels.indexOf(entry.level) < logLevels.indexOf(level) ? [] : [{ record, entry }];
   });

@@ -72,3 +72,13 @@ describe("the shape of a violation", () => {
     );
   });
 });
+
+it("one error at one line is one bug in whichever handler, and keeps the shapes that baselines store", () => {
+  const crash = (handler: string, site: string): Violation => ({
+    ...{ family: "contract", check: "contract", code: "handler-threw", sentence: "", atUs: 1, site },
+    data: { node: "api", handler, error: "TypeError: x is null" },
+  });
+  expect(shapeKey(crash("timer ", "a.js:4"))).toBe(shapeKey(crash("order reset db", "a.js:4")));
+  expect(shapeKey(crash("timer ", "a.js:4"))).not.toBe(shapeKey(crash("timer ", "a.js:5")));
+  expect(violationShape(crash("order reset db", "a.js:4"))).toBe("contract: api threw in order reset db: TypeError: x is null");
+});

@@ -16,7 +16,15 @@ const shapeKeys = 64;
 
 /** Under which key a campaign counts a failing run until it is shrunk. */
 export function shapeKey(violation: Violation): string {
-  return `${kindOf(violation)}/${finish(hashText(violationShape(violation))) % shapeKeys}`;
+  return `${kindOf(violation)}/${finish(hashText(crashSite(violation) ?? violationShape(violation))) % shapeKeys}`;
+}
+
+/**
+ * The type and source line of an uncaught error; undefined for other violations. Failures with the same one are one bug, whichever event
+ * was being handled. It is no part of the shape, because baselines must survive an edit that moves the line.
+ */
+export function crashSite({ code, data, site }: Violation): string | undefined {
+  return code === "handler-threw" && site !== undefined ? `${String(data?.["error"]).split(":")[0]} at ${site}` : undefined;
 }
 
 /**

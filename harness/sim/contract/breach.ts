@@ -21,8 +21,8 @@ export interface Breach {
 
 const frozen = /read only property|not extensible|Cannot delete property|Cannot add property|Cannot redefine property/;
 
-/** `handler`: the label of the one that threw. */
-export function breachFromError(node: string, handler: string, error: unknown): Breach {
+/** `handler`: the label of the one that threw. `isProcess`: the node is a hosted program, whose author knows nothing of handlers. */
+export function breachFromError(node: string, handler: string, error: unknown, isProcess = false): Breach {
   const site = siteOf(error);
   const where = site === undefined ? {} : { where: site };
   const text = error instanceof Error ? error.message : String(error);
@@ -44,7 +44,7 @@ export function breachFromError(node: string, handler: string, error: unknown): 
   const named = error instanceof Error ? `${error.name}: ${text}` : text;
   return {
     // Node adds a "Require stack" to the message about a missing package, and the sentence ends with that place anyway.
-    sentence: `${node} threw in ${place}: ${named.replace(/\nRequire stack:\n.*/s, "").replace(/\n/g, " ")}`,
+    sentence: `${node} ${isProcess && place !== "start" ? "died of an uncaught error" : `threw in ${place}`}: ${named.replace(/\nRequire stack:\n.*/s, "").replace(/\n/g, " ")}`,
     code: "handler-threw",
     data: { node, handler, error: named },
     ...where,

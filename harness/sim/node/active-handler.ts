@@ -70,7 +70,7 @@ export class ActiveHandler {
       return;
     }
     if (error instanceof CannotHostError) this.deps.recorder.halt("budget", "cannot-host", error.message);
-    else this.reportBreach(breachFromError(node.id, this.label(), error));
+    else this.reportBreach(breachFromError(node.id, this.label(), error, node.code?.onKernel !== undefined));
   }
 
   /** "message AppendEntries": how reports and crash points name the handler. */

@@ -9,6 +9,7 @@ import type { Statement } from "../../sim/model/trace.ts";
 import { blameAddOn } from "./add-ons/refusal.ts";
 import { AppProcess, exit, type Host, type ProbeHooks } from "./app-process.ts";
 import type { Facts } from "./define.ts";
+import { blameMissingPackage, notePrinted } from "./diagnostics/missing-package.ts";
 import { notice } from "./diagnostics/notices.ts";
 import { printing } from "./diagnostics/printing.ts";
 import { findFacts } from "./facts.ts";
@@ -139,6 +140,7 @@ export class Machine implements Node<Segment>, Host {
     printing.onLine(this.options.mask?.(line) ?? line);
     this.ctx.log(line);
     this.match(() => line);
+    if (this.proc !== undefined) notePrinted(this.proc, line);
   }
   match(line: () => string): void {
     const { facts } = this.options;
@@ -184,6 +186,7 @@ export class Machine implements Node<Segment>, Host {
   exited(proc: AppProcess, code: number, error?: unknown): void {
     if (proc !== this.proc) return;
     blameAddOn(proc, error);
+    blameMissingPackage(proc, code, error);
     this.stop();
     // The source line is kept out of the fact, because a run must not depend on the project's location.
     const line = lineOfError(error);

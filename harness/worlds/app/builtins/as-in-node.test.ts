@@ -68,3 +68,21 @@ it("a timer is the `this` of its callback, a Console has its own stream, and the
     });
     return [text, port, isOwn];
   }));
+
+it.each(["refused", "destroyed"])("writes that wait for a connection fail when it is %s", (how) =>
+  expectAsInNode(async ({ require }) => {
+    const net = require<typeof sockets>("node:net");
+    const server = net.createServer();
+    await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
+    const { port } = server.address() as sockets.AddressInfo;
+    await new Promise((done) => server.close(done));
+    const events: string[] = [];
+    const note = (what: string) => (error?: unknown) => void events.push(`${what} ${(error as NodeJS.ErrnoException)?.code}`);
+    const socket = net.connect(port, "127.0.0.1").on("error", note("error"));
+    socket.write("a", note("first"));
+    socket.write("b", note("second"));
+    const ended = new Promise((done) => socket.end(() => done(note("end")())));
+    if (how === "destroyed") socket.destroy();
+    await ended;
+    return events;
+  }));

@@ -100,7 +100,8 @@ class Socket extends Duplex {
   private connection: Connection | undefined = undefined;
   private tap: Tap | undefined = undefined;
   private written = 0;
-  private waiting: (() => void)[] = [];
+  /** What waits for the connection. Each is called with an error if the socket is closed first. */
+  private waiting: ((error?: Error) => void)[] = [];
   private full: Done | undefined = undefined;
   private idle: { cancel(): void } | undefined = undefined;
   private keepAliveMs: number | undefined = undefined;
@@ -310,7 +311,7 @@ class Socket extends Duplex {
 
   private send(chunks: Buffer[], done: Done): void {
     if (this.connecting) {
-      this.waiting.push(() => this.send(chunks, done));
+      this.waiting.push((error) => (error === undefined ? this.send(chunks, done) : done(error)));
       return;
     }
     if (this.connection === undefined || this.connection.failure !== undefined || this[owner].dead) {
@@ -335,7 +336,7 @@ class Socket extends Duplex {
 
   override _final(done: Done): void {
     if (this.connecting) {
-      this.waiting.push(() => this._final(done));
+      this.waiting.push((error) => error === undefined && this._final(done));
       return;
     }
     if (!this[owner].dead) {
@@ -351,7 +352,7 @@ class Socket extends Duplex {
     const { connection, full } = this;
     this.connection = undefined;
     this.full = undefined;
-    this.waiting = [];
+    const waiting = this.waiting.splice(0);
     this[owner].handles.delete(this.keepsAlive);
     if (!this[owner].dead) {
       this.tap?.flush();
@@ -361,6 +362,8 @@ class Socket extends Duplex {
     done(error);
     process.nextTick(() => {
       this.emit("close", error !== null);
+      for (const fail of waiting)
+        fail(withCode("ERR_SOCKET_CLOSED_BEFORE_CONNECTION", new Error("Socket closed before the connection was established")));
       noteClosed(this);
     });
     const server = this._server;

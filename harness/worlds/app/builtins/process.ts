@@ -44,10 +44,9 @@ export function makeProcess(proc: AppProcess, argv: readonly string[]): { readon
   proc.uncaught = (error, isRejection) => {
     if (isRejection && bus.listenerCount("unhandledRejection") > 0)
       return bus.emit("unhandledRejection", error, Promise.resolve());
-    return (
-      bus.listenerCount("uncaughtException") > 0 &&
-      bus.emit("uncaughtException", error, isRejection ? "unhandledRejection" : "uncaughtException")
-    );
+    const origin = isRejection ? "unhandledRejection" : "uncaughtException";
+    bus.emit("uncaughtExceptionMonitor", error, origin);
+    return bus.emit("uncaughtException", error, origin);
   };
   const now = (): number => host.elapsed() - proc.startedMs + 1_000_000;
   const hrtime = (before?: readonly [number, number]): [number, number] => {

@@ -5,9 +5,12 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { logLines } from "../../../report/failure/log.ts";
+import { runTraced } from "../../../run/simulate.ts";
 import type { AppRole } from "../define.ts";
+import { inMacrotask } from "../drain.ts";
 import { roleFor } from "../startup/hosts.ts";
-import { printedBy, writeFiles } from "../testing/project.ts";
+import { prepareFile, printedBy, writeFiles, writeIdleScenario } from "../testing/project.ts";
 
 const top = mkdtempSync(join(tmpdir(), "programs-"));
 afterAll(() => rmSync(top, { recursive: true }));
@@ -124,7 +127,28 @@ it("a setup with arguments finds the project's migrations without a list", async
   expect(await printed(folder, { setup: { entry: "./migrate.mjs", args: ["up"] } })).toEqual(["up create table a"]);
 });
 
-it("a missing package is named in one line", async () => {
-  const [sentence] = await printed(project({ "main.cjs": 'require("not-installed")' }), { entry: "./main.cjs" });
-  expect(sentence).toMatch(/^app threw in start: Error: Cannot find module 'not-installed' \(\S*main.cjs:1\)$/);
+async function runOf(main: string) {
+  const prepared = await prepareFile(writeIdleScenario(project({ "main.cjs": main }), { entry: "./main.cjs" }));
+  return inMacrotask(() => runTraced(prepared, 1));
+}
+
+it.each([
+  ["is not caught", 'require("@shop/absent/lib")'],
+  ["is imported later", 'setTimeout(() => import(["@shop", "absent"].join("/")), 50)'],
+  ["is reworded", 'try { require("@shop/absent") } catch { throw new Error("Please install @shop/absent.") }'],
+  ["is printed before an exit", 'try { require("@shop/absent") } catch (error) { console.error(error); process.exit(1) }'],
+])("a missing package whose error %s gives no verdict", async (_, main) => {
+  expect(await runOf(main)).toMatchObject({
+    unknownCode: "cannot-host",
+    unknown: expect.stringMatching(/main\.cjs imports; run: npm install @shop\/absent$/),
+  });
+});
+
+it("a crash after an optional package was not found is a violation, and its listeners are in the log", async () => {
+  const run = await runOf(`try { require("optional") } catch {}
+    process.on("uncaughtExceptionMonitor", (error, origin) => console.log(origin, error.message));
+    process.on("exit", (code) => console.log("exit", code));
+    setTimeout(() => { throw new Error("missing row") }, 5);`);
+  expect(run.violation?.sentence).toMatch(/^app died of an uncaught error: Error: missing row/);
+  expect(logLines(run)).toMatch(/"uncaughtException missing row".*\n.*"exit 1".*\n.*"violation"/);
 });

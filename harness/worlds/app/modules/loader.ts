@@ -8,6 +8,7 @@ import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
+import { noteUnresolved } from "../diagnostics/missing-package.ts";
 import { notice } from "../diagnostics/notices.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
@@ -116,6 +117,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
         const path = find(name, place, "require");
         if (path !== undefined) return path;
       }
+      noteUnresolved(proc, name, from);
       const stack: string[] = [];
       for (let at = parent; at?.filename; at = at.parent) stack.push(at.filename);
       const message = `Cannot find module '${name}'${stack.length === 0 ? "" : `\nRequire stack:\n- ${stack.join("\n- ")}`}`;
@@ -294,6 +296,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
     const name = toPath(given).replace(/(?<=\.[cm]?[jt]s)\?.*$/, "");
     const path = find(name, from, way);
     if (path !== undefined) return path;
+    noteUnresolved(proc, name, from);
     const what = isPath(name) ? `module '${posix.resolve(posix.dirname(from), name)}'` : `package '${name}'`;
     throw errorWith(way === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND", `Cannot find ${what} imported from ${from}`);
   }
