@@ -15,6 +15,7 @@ import { formatShare } from "../text/units.ts";
 import type { Campaign, Failure } from "./campaign.ts";
 import { canForecast, forecastOf } from "./forecast.ts";
 import { holdsBySilence } from "./never.ts";
+import { notesOf } from "./notes.ts";
 import { thoroughnessOf } from "./thoroughness.ts";
 import type { CampaignTotals } from "./totals.ts";
 
@@ -75,6 +76,7 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
   const moreCodes = [cause ?? [], exceeded === "" ? [] : (["fault-model-exceeded"] as const)].flat();
   const thoroughness = verdict === "as expected" ? thoroughnessOf(scenario, totals.counts.valid) : undefined;
   const forecast = thoroughness && canForecast(scenario) ? forecastOf(totals.runs, totals.behaviours?.result().count) : undefined;
+  const results = totals.results();
   return {
     scenario,
     baseSeed,
@@ -83,7 +85,8 @@ export function judgeCampaign(prepared: Prepared, totals: CampaignTotals, end: C
     ...(moreCodes.length === 0 ? {} : { moreCodes }),
     reason: `${reason}${cutShort}${exceeded}`,
     ...(isCutShort && { cutShortOf: end.cutShortOf }),
-    ...totals.results(),
+    ...results,
+    ...notesOf(prepared, results),
     ...(thoroughness === undefined ? {} : { thoroughness }),
     ...(forecast === undefined ? {} : { forecast }),
     failures,

@@ -54,6 +54,7 @@ export function judgeRun(
     events: recording.events,
     messages: messages.sent,
     post: messages,
+    ...(recording.traffic && { traffic: recording.traffic }),
     virtualUs: endUs,
     operations,
     ...(settled?.tookUs === undefined ? {} : { settledUs: settled.tookUs }),

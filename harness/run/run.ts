@@ -3,7 +3,7 @@
 import type { Observed } from "../alerts/monitoring/observed.ts";
 import type { Scores } from "../alerts/monitoring/scores.ts";
 import type { Judgement, Violation } from "../check/checkers/checker.ts";
-import type { MessageFates, RecordedOperation, WorldKind } from "../check/checkers/recording.ts";
+import type { MessageFates, RecordedOperation, Traffic, WorldKind } from "../check/checkers/recording.ts";
 import type { Coverage } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import type { Plan } from "../scenario/scenario.ts";
@@ -30,6 +30,8 @@ export interface Run {
   readonly events: number;
   readonly messages: number;
   readonly post: MessageFates;
+  /** Only for programs that speak Maelstrom's protocol. */
+  readonly traffic?: Traffic;
   readonly virtualUs: number;
   /** Of the plan (probes not counted); `asked` were planned, the others add up to those that were invoked. */
   readonly operations: { readonly asked: number; readonly ok: number; readonly fail: number; readonly info: number };

@@ -17,13 +17,14 @@ const defaultClients = 3;
 
 /** The members. A protocol with one role has n1, n2 ...; with several, nodes carry the role's name, numbered where there is more than one. */
 export function compileServers(file: ScenarioFile, protocol: Protocol, report: Report): Servers {
+  const naming = { first: numberingOf(file, protocol).first, allowsList: worldOf(protocol).numbersFromZero === true };
   const { name, roles } = protocol;
   const asked = file.nodes;
   const only = roles.length === 1 ? roles[0] : undefined;
   // The servers of an app are known by their host names, which are those of its roles.
   const numbered = only !== undefined && !worldOf(protocol).usesTcp;
   if (asked !== undefined && (typeof asked !== "object" || Array.isArray(asked))) {
-    if (only !== undefined) return serversOfRole(only, asked, ["nodes"], numbered, file, report);
+    if (only !== undefined) return serversOfRole(only, asked, ["nodes"], { ...naming, numbered }, file, report);
     const example = roles.map((role) => `${role.name}: ${role.default}`).join(", ");
     report(
       ["nodes"],
@@ -39,7 +40,7 @@ export function compileServers(file: ScenarioFile, protocol: Protocol, report: R
   }
   return roles.flatMap((role) => {
     const size = asked !== undefined && Object.hasOwn(asked, role.name) ? asked[role.name]! : role.default;
-    return serversOfRole(role, size, ["nodes", role.name], numbered, file, report);
+    return serversOfRole(role, size, ["nodes", role.name], { ...naming, numbered }, file, report);
   });
 }
 
@@ -47,7 +48,7 @@ function serversOfRole(
   role: Role,
   asked: number | string | readonly string[],
   path: Path,
-  alone: boolean,
+  { numbered: alone, first, allowsList }: { readonly numbered: boolean; readonly first: number; readonly allowsList: boolean },
   file: ScenarioFile,
   report: Report,
 ): Servers {
@@ -61,10 +62,37 @@ function serversOfRole(
   const what = (number: number): string => (alone ? countOf(number, "node") : countOf(number, role.name));
   if (fewest < role.min) report(path, "cluster", `${file.protocol} needs at least ${what(role.min)}, found ${fewest}`);
   if (length > max) report(path, "cluster", `${file.protocol} takes at most ${what(max)}, found ${length}`);
-  if (typeof size !== "number") return readNameList(size, path, file, report).map((id) => ({ id, role: role.name }));
-  const numbers = Array.from({ length: Math.min(size, most) }, (_, i) => i + 1);
+  if (typeof size !== "number")
+    return (allowsList ? size : readNameList(size, path, file, report)).map((id) => ({ id, role: role.name }));
+  const numbers = Array.from({ length: Math.min(size, most) }, (_, i) => i + first);
   const id = (number: number): NodeId => (alone ? `n${number}` : size === 1 ? role.name : `${role.name}${number}`);
   return numbers.map((number) => ({ id: id(number), role: role.name }));
+}
+
+/**
+ * The number of the first node. Programs had n1, n2, ... in earlier releases. A scenario keeps those names if it mentions the last of them,
+ * which does not exist when counting from 0.
+ */
+export function numberingOf(
+  file: ScenarioFile,
+  protocol: Protocol,
+): { readonly first: 0 | 1; readonly notes?: readonly string[] } {
+  if (worldOf(protocol).numbersFromZero !== true) return { first: 1 };
+  const { nodes, description: _description, claim: _claim, protocol: _path, ...rest } = file;
+  const [role] = protocol.roles;
+  const size = (typeof nodes === "object" && !Array.isArray(nodes) ? nodes[role!.name] : nodes) ?? role!.default;
+  const mentioned = new Set(JSON.stringify(rest).match(/\bn\d+\b/g));
+  if (Array.isArray(size) || mentioned.size === 0 || mentioned.has("n0")) return { first: 0 };
+  const count = typeof size === "string" ? endsOf(size)[0] : size;
+  if (mentioned.has(`n${count}`) || file.format !== undefined) {
+    const note = `the nodes are numbered from n1, because the scenario names n${count}; Maelstrom numbers them from n0, so lower each number by one`;
+    return { first: 1, ...(file.format === undefined && { notes: [note] }) };
+  }
+  const list = Array.from({ length: Math.min(count, most) }, (_, i) => `n${i}`).join(", ");
+  return {
+    first: 0,
+    notes: [`the nodes are numbered from n0, as in Maelstrom, so n1 is the second; to hide this note, write nodes: [${list}]`],
+  };
 }
 
 const endsOf = (range: string): [number, number] => range.split("..").map(Number) as [number, number];

@@ -23,7 +23,7 @@ export const nodes = doc(
   z.union([count, sizes, names, z.record(z.string(), z.union([z.int().min(0), sizes, names], { error: someServers }))], {
     error: someServers,
   }),
-  "The number of servers, or for a protocol with several roles the number of each. With a range, each run picks a random number from it. An explicit scenario may list names instead.",
+  "The number of servers, or for a protocol with several roles the number of each. With a range, each run picks a random number from it. An explicit scenario, or one with `program`, may list names instead.",
   5,
   "3..5",
   { coordinator: 1, participant: 3 },

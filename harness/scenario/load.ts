@@ -17,6 +17,7 @@ import {
   compileServers,
   compileSpares,
   compileZones,
+  numberingOf,
 } from "./cluster.ts";
 import { checkClaim } from "./docs/claims.ts";
 import { isExplicit, readPlan } from "./explicit.ts";
@@ -297,6 +298,7 @@ function compile(
   const faults = compileItems(aimed, worldOf(protocol), targets, withinUs, explicit, report, lineOf);
   if (observe !== undefined && !explicit) checkNamedFaults(observe, faults, report);
   const name = scenarioName(path);
+  const { notes } = numberingOf(file, protocol);
   const own = variant.name === undefined ? { name } : { name, case: variant.name };
   return {
     file: path,
@@ -304,6 +306,7 @@ function compile(
     ...formerNames(own, file.aliases, variant.aliases),
     description: file.description ?? fullName(own),
     ...(file.claim === undefined ? {} : { claim: file.claim }),
+    ...(notes && { notes }),
     ...placed,
     ...(worldOf(protocol).isLive && { live: true }),
     ...(fewest === undefined ? {} : { fewest }),

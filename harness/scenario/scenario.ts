@@ -92,6 +92,8 @@ export interface Scenario {
   /** The names that it had before: of the file, the case, or both. */
   readonly aliases?: readonly ScenarioName[];
   readonly description: string;
+  /** Remarks on how the file was read. Reports show them. */
+  readonly notes?: readonly string[];
   /** The claim that the cases of its file test. */
   readonly claim?: Claim;
   readonly protocol: string;

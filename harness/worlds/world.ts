@@ -17,6 +17,8 @@ export interface World {
   readonly usesTcp?: true;
   /** Its nodes are processes: they have environment variables instead of options, and run none of a protocol's handlers. */
   readonly hasProcesses?: true;
+  /** Its nodes are named n0, n1, ... instead of n1, n2, ..., and any scenario may list their names. */
+  readonly numbersFromZero?: true;
   /** Its nodes show only facts: no state, typed messages or named disk records. */
   readonly showsOnlyFacts?: true;
   /** Faults can send SIGTERM to its nodes. */
@@ -73,6 +75,8 @@ export const appCapabilities = {
 /** A system under test. Without a world of its own, it is a protocol in the simulator. */
 export interface System extends Protocol {
   readonly world?: World;
+  /** Remarks on how it was set up, such as the migrations that were applied. Reports show them. */
+  readonly notes?: readonly string[];
 }
 
 /** A system whose nodes are programs. Its world starts them, so it states none of what only protocols have. */

@@ -41,6 +41,15 @@ export interface MessageFates {
   readonly cut: number;
 }
 
+/** The figures that Maelstrom reports for a run. */
+export interface Traffic {
+  /** Messages among nodes and services, and the number of operations by which to divide them. */
+  readonly serverMessages: number;
+  readonly operations: number;
+  /** For each element of a set, how long reads still lacked it after it was known, in microseconds. */
+  readonly stableLatenciesUs: readonly number[];
+}
+
 /** How the clients fared after the heal. */
 export interface Settled {
   /** From the first probe until the last client was answered; absent when not all were. */
@@ -128,6 +137,7 @@ export interface Recording {
   readonly digest: string;
   readonly events: number;
   readonly messages?: MessageFates;
+  readonly traffic?: Traffic;
   /** When the system was ready for clients, if the run waited for that. No operation or fault began earlier. */
   readonly readyAtUs?: number;
   /** When all faults ended. */

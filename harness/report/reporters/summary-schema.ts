@@ -131,6 +131,10 @@ const campaign = z.looseObject({
     latency: quantiles,
     failover: quantiles,
     unavailable: quantiles,
+    traffic: z
+      .looseObject({ serverMessages: count, operations: count, stableLatency: quantiles })
+      .describe("For a program: messages among nodes and services, operations, and Maelstrom's stable latencies")
+      .optional(),
   }),
   distinct: z.looseObject({ count, exact: z.boolean() }).describe("Runs that differ from all others").optional(),
   thoroughness: z

@@ -1,6 +1,6 @@
 /** Metrics: what one run counted, measured from its trace; and what all runs of a campaign came to. All in virtual time. */
 
-import type { MessageFates, RecordedOperation } from "../../check/checkers/recording.ts";
+import type { MessageFates, RecordedOperation, Traffic } from "../../check/checkers/recording.ts";
 import type { Sample, TraceRecord } from "../../sim/model/trace.ts";
 import { type Figures, figuresOf } from "./figures.ts";
 import { Histogram, type HistogramData, type Quantiles } from "./histogram.ts";
@@ -33,6 +33,8 @@ export interface CampaignMetrics {
   readonly failover: Quantiles;
   /** One value a run: the longest time in which operations were open and none was answered. */
   readonly unavailable: Quantiles;
+  /** Only for programs that speak Maelstrom's protocol: see `Traffic`. */
+  readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: Quantiles };
 }
 
 export function metricsOf(
@@ -122,6 +124,7 @@ export interface MetricsData {
   readonly latency: HistogramData;
   readonly failover: HistogramData;
   readonly unavailable: HistogramData;
+  readonly traffic?: { readonly serverMessages: number; readonly operations: number; readonly stableLatency: HistogramData };
 }
 
 const measured = ["latency", "failover", "unavailable"] as const;
@@ -132,20 +135,39 @@ export class MetricsTotals {
   private readonly latency = new Histogram();
   private readonly failover = new Histogram();
   private readonly unavailable = new Histogram();
+  private traffic: Omit<Traffic, "stableLatenciesUs"> | undefined;
+  private readonly stableLatency = new Histogram();
 
-  add({ post, figures }: { readonly post: MessageFates; readonly figures: Figures }): void {
+  add({ post, figures, traffic }: { readonly post: MessageFates; readonly figures: Figures; readonly traffic?: Traffic }): void {
+    if (traffic !== undefined) this.addTraffic(traffic);
+    for (const us of traffic?.stableLatenciesUs ?? []) this.stableLatency.add(us);
     for (const key of ["sent", "delivered", "lost", "cut"] as const) this.post[key] += post[key];
     for (const figure of measured) for (const value of figures[figure]) this[figure].add(value);
   }
 
-  merge({ post, ...all }: MetricsData): void {
+  private addTraffic({ serverMessages, operations }: Omit<Traffic, "stableLatenciesUs">): void {
+    const sum = this.traffic ?? { serverMessages: 0, operations: 0 };
+    this.traffic = { serverMessages: sum.serverMessages + serverMessages, operations: sum.operations + operations };
+  }
+
+  merge({ post, traffic, ...all }: MetricsData): void {
+    if (traffic !== undefined) {
+      this.addTraffic(traffic);
+      this.stableLatency.merge(traffic.stableLatency);
+    }
     for (const key of ["sent", "delivered", "lost", "cut"] as const) this.post[key] += post[key];
     for (const figure of measured) this[figure].merge(all[figure]);
   }
 
   data(): MetricsData {
     const { post, latency, failover, unavailable } = this;
-    return { post: { ...post }, latency: latency.data(), failover: failover.data(), unavailable: unavailable.data() };
+    return {
+      post: { ...post },
+      latency: latency.data(),
+      failover: failover.data(),
+      unavailable: unavailable.data(),
+      ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.data() } }),
+    };
   }
 
   metrics(): CampaignMetrics {
@@ -155,6 +177,7 @@ export class MetricsTotals {
       latency: latency.quantiles(),
       failover: failover.quantiles(),
       unavailable: unavailable.quantiles(),
+      ...(this.traffic && { traffic: { ...this.traffic, stableLatency: this.stableLatency.quantiles() } }),
     };
   }
 }

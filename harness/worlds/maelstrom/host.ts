@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Recording } from "../../check/checkers/recording.ts";
+import { stableLatenciesUs } from "../../check/weak/stable-latency.ts";
 import type { Protocol } from "../../protocol.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { dropNotices, printNotices } from "../app/diagnostics/notices.ts";
@@ -48,13 +49,25 @@ function refusing(offered: readonly string[]): World["refuses"] {
 /** What the nodes and clients of one run share. */
 function sharedOf({ scenario, workload }: Setup) {
   const { clients: names } = scenario;
-  const shared: Shared = { services: makeServices(), clients: names, hasTopology: workload.name === "broadcast" };
+  const shared: Shared = {
+    services: makeServices(),
+    clients: names,
+    hasTopology: workload.name === "broadcast",
+    serverMessages: 0,
+    isStarting: false,
+  };
   const all: Clients = { workload: workload.name, names, asked: new Map(), committed: new Map() };
   const createClient: NonNullable<Protocol["createClient"]> = (ctx, _options, _settings, policy) =>
     new MaelstromClient(ctx, policy, all);
-  /** Names the server that each client still waits for. */
+  /** Adds Maelstrom's figures, and names the server that each client still waits for. */
   const named = ({ settled, ...recording }: Recording): Recording => ({
     ...recording,
+    traffic: {
+      serverMessages: shared.serverMessages,
+      // Each client reads every node at the end, which would lower the figure in a large cluster.
+      operations: recording.history.filter(({ input }) => input["replica"] === undefined).length,
+      stableLatenciesUs: ["broadcast", "g-set"].includes(workload.name) ? stableLatenciesUs(recording.history) : [],
+    },
     settled: settled && {
       ...settled,
       unanswered: settled.unanswered.map((one) => ({ ...one, server: all.asked.get(one.client) })),
@@ -86,7 +99,12 @@ function realWorld(name: string): Omit<World, "runs"> {
       const { shared, createClient, named } = sharedOf(setup);
       const nodes: RealNode[] = [];
       const untilMs = performance.now() + startMs;
-      const isReady = (): boolean => nodes.every(({ wire }) => wire.isReady) || performance.now() > untilMs;
+      shared.isStarting = true;
+      const isReady = (): boolean => {
+        // A node that waits for a peer during init needs the clock to run, or its message never arrives.
+        shared.isStarting = nodes.some(({ wire }) => !wire.isReady && !wire.hasSentToPeer) && performance.now() <= untilMs;
+        return !shared.isStarting;
+      };
       const recording = runLive(setup, plan, seed, options, {
         what: { command },
         nodes: (remote) => ({ createClient, create: (ctx) => nodes[nodes.push(new RealNode(ctx, remote, shared)) - 1]! }),
@@ -133,7 +151,7 @@ export function hostProgram({ name, bundled }: HostedProgram, folder: string): S
   const world = bundled === undefined ? realWorld(name) : simulatedWorld(bundled, folder);
   return programsIn(
     // As long as Maelstrom lets nodes recover.
-    { ...world, runs: "program", hasProcesses: true, settleUs: 10_000_000 },
+    { ...world, runs: "program", hasProcesses: true, numbersFromZero: true, settleUs: 10_000_000 },
     {
       name,
       description: "A node that speaks Maelstrom's protocol.",

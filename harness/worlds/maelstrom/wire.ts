@@ -12,6 +12,10 @@ export interface Shared {
   readonly clients: readonly NodeId[];
   /** Whether nodes are told their neighbours. */
   readonly hasTopology: boolean;
+  /** How many messages nodes and services have sent to each other. */
+  serverMessages: number;
+  /** True while the clock is held at 0 for real processes to start. Services then respond without a delay. */
+  isStarting: boolean;
 }
 
 /** Who sends `init`. */
@@ -44,6 +48,8 @@ export class Wire {
   /** The requests of clients that have arrived. As in Maelstrom, the network doubles none of them. */
   private readonly arrived = new Set<string>();
   private count = 0;
+  /** Whether the node has sent a message to another node. */
+  hasSentToPeer = false;
 
   constructor(ctx: MachineContext, shared: Shared, write: (line: string) => void) {
     this.ctx = ctx;
@@ -95,9 +101,13 @@ export class Wire {
     const { src, dest, body } = message;
     if (dest === operator) this.greeted(body);
     else if (shared.services.has(dest)) this.later("request", dest, body);
-    else if (ctx.nodes().includes(dest) || shared.clients.includes(dest))
+    else if (ctx.nodes().includes(dest) || shared.clients.includes(dest)) {
+      if (!shared.clients.includes(dest)) {
+        shared.serverMessages++;
+        this.hasSentToPeer = true;
+      }
       ctx.send(dest, src === ctx.id ? body : { ...body, [origin]: src });
-    else {
+    } else {
       const known = [...ctx.nodes(), ...shared.clients, ...shared.services.keys()].join(", ");
       this.breach("not-a-message", `sent ${body.type} to "${shortened(dest, 40)}", which is none of ${known}`);
     }
@@ -122,7 +132,9 @@ export class Wire {
   }
 
   private later(kind: "request" | "answer", service: string, body: Body): void {
-    this.ctx.setTimer(`${kind} ${service} ${++this.count}`, this.ctx.random.integer(serviceMs.min, serviceMs.max), body);
+    this.shared.serverMessages++;
+    const delayMs = this.shared.isStarting ? 0 : this.ctx.random.integer(serviceMs.min, serviceMs.max);
+    this.ctx.setTimer(`${kind} ${service} ${++this.count}`, delayMs, body);
   }
 
   /** No fault strikes a service, so it is no node of the cluster, and the trace has its work at the node that asked. */

@@ -1,0 +1,36 @@
+/** The notes of a campaign: how its scenario was read and set up, Maelstrom's figures, and the remarks of its checkers. */
+
+import type { Prepared } from "../run/prepared.ts";
+import type { System } from "../worlds/world.ts";
+import type { Campaign } from "./campaign.ts";
+
+type Results = Pick<Campaign, "runs" | "valid" | "operations" | "metrics" | "notes">;
+
+/** The field `notes`, which is absent if there are none. */
+export function notesOf({ scenario, protocol }: Prepared, results: Results): Pick<Campaign, "notes"> {
+  const notes = [
+    ...(scenario.notes ?? []),
+    ...((protocol as System).notes ?? []),
+    ...trafficNotes(results),
+    ...(results.notes ?? []),
+  ];
+  return notes.length === 0 ? {} : { notes };
+}
+
+/** With a smaller share of the planned operations, the figures describe a much lighter load than the scenario states. */
+const minStartedShare = 0.7;
+
+/** A run that fails may end early, so there are figures only if all passed. */
+function trafficNotes({ runs, valid, operations: { asked, ok, fail, info }, metrics: { traffic } }: Results): string[] {
+  if (traffic === undefined || traffic.operations === 0 || valid < runs) return [];
+  const { p50, p95, max } = traffic.stableLatency;
+  const ms = (us = 0): string => `${Math.round(us / 1_000)} ms`;
+  const latency = max === undefined ? "" : `; stable latency p50 ${ms(p50)}, p95 ${ms(p95)}, max ${ms(max)}`;
+  const figures = `${(traffic.serverMessages / traffic.operations).toFixed(2)} server messages per operation${latency}`;
+  const started = ok + fail + info;
+  if (started >= asked * minStartedShare) return [figures];
+  return [
+    `only ${started} of ${asked} operations ran, because each client waits for a response before its next request; add \`clients\`, or delay only the messages between nodes, as in network: { links: { node -> node: 100ms } }`,
+    figures,
+  ];
+}
