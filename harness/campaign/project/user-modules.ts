@@ -144,6 +144,7 @@ async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean):
   // Loaded here, as they bring Node's HTTP, DNS and sockets with them, which the included protocols never need.
   const { definesApp, prepareApp } = await import("../../worlds/app/prepare.ts");
   const { BundleError } = await import("../../worlds/app/modules/bundle.ts");
+  const { MigrationError } = await import("../../worlds/app/databases/postgres/sql-script.ts");
   const apps = new Map<string, PreparedApp>();
   for (const [name, path] of files) {
     const isProgram = path.startsWith(asProgram);
@@ -158,7 +159,9 @@ async function prepareApps(files: ReadonlyMap<string, string>, isLive: boolean):
       // esbuild names a file by where it really lies: a package that was installed from a folder is a link to it.
       apps.set(realpathSync(path), await (isLive ? live() : prepareApp(name, path, live)));
     } catch (error) {
-      throw error instanceof BundleError ? new UserModuleError(error.message, "own-file") : error;
+      throw error instanceof BundleError || error instanceof MigrationError
+        ? new UserModuleError(error.message, "own-file")
+        : error;
     }
   }
   return apps;

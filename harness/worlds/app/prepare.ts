@@ -51,14 +51,20 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
   if (live !== undefined && Object.values(definition.roles).some((role) => "command" in role)) return live(definition);
   const programs = new Map<string, Bundle>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
+  const notes: string[] = [];
   for (const [role, fields] of Object.entries(definition.roles as Record<string, AppRole | ServiceRole>)) {
     if ("service" in fields) {
       const service = await serviceOf(name, role, fields);
       warnOfOthers(name, `the role ${role}`, fields.options, [...service.fields, "hosts"]);
       // The disk of such a program is written to no bundle, so it may hold the .env file that it lists.
       const bundle = (own: AppRole) => bundleRole(name, path, role, own, (own.files ?? []).filter(isEnvFile));
-      const { built, files = [] } = await service.build(fields.options, { app: name, role, from, root, bundle });
+      const {
+        built,
+        files = [],
+        notes: more = [],
+      } = await service.build(fields.options, { app: name, role, from, root, bundle });
       for (const file of files) programs.set(file.name, file);
+      notes.push(...more);
       roles.push({ name: role, service: fields.service, built });
       continue;
     }
@@ -93,7 +99,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
     hosts,
     root: relative(process.cwd(), root),
   };
-  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = await hostApp(${JSON.stringify(hosted)}, import.meta.url);\n`;
+  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(await hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
   return { module, programs: [...programs.values()] };
 }
 

@@ -9,6 +9,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, BuildOptions, Plugin } from "esbuild";
 import { findReplacements } from "../app/add-ons/replace.ts";
+import { readMigrations } from "../app/databases/postgres/migrations.ts";
 import type { App } from "../app/define.ts";
 import { defaultClientMs } from "../app/host.ts";
 import { type Bundle, BundleError, rootOf } from "../app/modules/bundle.ts";
@@ -35,9 +36,11 @@ export async function prepareLive(name: string, path: string, definition?: App):
     throw new BundleError(`${name}: expected \`export default defineApp({ roles, operate })\` with at least one role`);
   const programs = new Map([[own.name, own]]);
   const entries: Record<string, Entry> = {};
+  const notes: string[] = [];
   for (const [role, fields] of roles) {
     const whose = `${name}: the role ${role}`;
     checkRole(whose, fields);
+    if (fields.service === "postgres") notes.push(...readMigrations(fields.options?.sql ?? [], { app: name, role, from }).notes);
     const setup = fields.options?.setup ?? fields.setup;
     const first = typeof setup === "string" ? { ...fields, entry: setup } : setup;
     for (const [key, program] of [[role, fields] as const, [`${role} setup`, first] as const]) {
@@ -63,7 +66,7 @@ export async function prepareLive(name: string, path: string, definition?: App):
       .flatMap((file) => filesAt(resolve(from, file)))
       .map((file) => relative(process.cwd(), file)),
   };
-  const module = `import { hostLive } from "seedquake:live";\nexport const protocol = hostLive(${JSON.stringify(live)}, import.meta.url);\n`;
+  const module = `import { hostLive } from "seedquake:live";\nexport const protocol = Object.assign(hostLive(${JSON.stringify(live)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
   return { module, programs: [...programs.values()] };
 }
 

@@ -11,9 +11,12 @@ export interface Service<Options extends object = object, Built = unknown> {
   readonly fields: readonly string[];
   /**
    * Checks the options and does what is needed only once, such as migrations. It runs before any run, and may read the project.
-   * @throws BundleError
+   * Its `notes` appear in the report. @throws BundleError
    */
-  build(options: Options, site: Site): Promise<{ readonly built: Built; readonly files?: readonly Bundle[] }>;
+  build(
+    options: Options,
+    site: Site,
+  ): Promise<{ readonly built: Built; readonly files?: readonly Bundle[]; readonly notes?: readonly string[] }>;
   /** Called once in each thread. `folder` holds the `files` of the build. */
   load(built: Built, folder: URL): Server | Promise<Server>;
 }

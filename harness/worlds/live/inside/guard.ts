@@ -81,6 +81,19 @@ function readArguments(given: readonly unknown[]): { readonly options: Target; r
   return { options: { ...more, port, ...(typeof second === "string" && { host: second }) }, callback };
 }
 
+/** The SSLRequest message of PostgreSQL's protocol. */
+const postgresTlsRequest = Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]);
+
+/** If the server declines TLS, the client is told that it accepted, so that `sslmode=require` works as in the simulation. */
+function acceptPostgresTls(socket: net.Socket, onDeclined: () => void): void {
+  socket.push = (chunk: Buffer | null): boolean => {
+    Reflect.deleteProperty(socket, "push");
+    if (chunk?.length !== 1 || chunk.toString() !== "N") return socket.push(chunk);
+    onDeclined();
+    return socket.push(Buffer.from("S"));
+  };
+}
+
 function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell: (what: string) => void): void {
   /** The real port behind each one on which this process listens. */
   const own = new Map<number, number>();
@@ -129,7 +142,11 @@ function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell
   };
   const { write } = socketCalls;
   Reflect.set(globalThis, writesKey, 0);
+  /** Sockets on which TLS is only pretended. */
+  const unencrypted = new WeakSet<object>();
   socketCalls["write"] = function (...args) {
+    if (connected.has(this as object) && args[0] instanceof Uint8Array && postgresTlsRequest.equals(args[0]))
+      acceptPostgresTls(this as net.Socket, () => unencrypted.add(this as object));
     if (connected.has(this as object)) Reflect.set(globalThis, writesKey, (Reflect.get(globalThis, writesKey) as number) + 1);
     return write!.apply(this, args);
   };
@@ -138,9 +155,15 @@ function guardSockets(where: Whereabouts | undefined, routes: () => Routes, tell
   const secure = tls.connect as Call;
   (tls as unknown as Calls)["connect"] = (...args) => {
     const { options, callback } = readArguments(args);
-    const found = options.path || (options as tls.ConnectionOptions).socket ? undefined : destination(options);
-    if (found === undefined || "error" in found || !found.viaHosts) return secure(...args);
     const plain = { encrypted: true, authorized: true, alpnProtocol: false, getPeerCertificate: () => ({}), getSession() {} };
+    const { socket: open } = options as tls.ConnectionOptions;
+    if (open !== undefined && unencrypted.has(open)) {
+      if (callback !== undefined) open.once("secureConnect", callback);
+      process.nextTick(() => open.emit("secureConnect"));
+      return Object.assign(open, plain);
+    }
+    const found = options.path || open ? undefined : destination(options);
+    if (found === undefined || "error" in found || !found.viaHosts) return secure(...args);
     const socket = Object.assign(net.connect({ host: options.host ?? "localhost", port: Number(options.port) }), plain);
     if (callback !== undefined) socket.once("secureConnect", callback);
     return socket.once("connect", () => socket.emit("secureConnect"));

@@ -1,19 +1,8 @@
 /** `postgres()` and `redis()` as the installed servers. Like the simulated ones, they take any user, password and name of a database. */
 
-import {
-  chownSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { migrationsAt, statementsOf } from "../../app/databases/postgres/migrations.ts";
+import { chownSync, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { readMigrations } from "../../app/databases/postgres/migrations.ts";
 import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
 import type { Rewrite } from "./links.ts";
 import { findProgram } from "./programs.ts";
@@ -100,13 +89,20 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
       handOver();
     },
     async after() {
-      for (const file of sql.flatMap((one) => migrationsAt(resolve(from, one)))) {
-        const statements = statementsOf(readFileSync(file, "utf8"));
+      for (const statements of readMigrations(sql, { app: from, role, from }).scripts) {
         const script = join(folder, "migration.sql");
-        writeFileSync(
-          script,
-          statements.map(({ text, rows }) => `${text}\n;\n${rows === undefined ? "" : `${rows}\\.\n`}`).join(""),
-        );
+        const parts = statements.map(({ text, rows }) => `${text}\n;\n${rows === undefined ? "" : `${rows}\\.\n`}`);
+        writeFileSync(script, parts.join(""));
+        // psql names the line of this script on which the statement ends.
+        const withSource = ({ message }: Error): Error => {
+          let left = Number([...message.matchAll(/migration\.sql:(\d+): (?:ERROR|FATAL)/g)].at(-1)?.[1] ?? 1);
+          const failed = parts.findIndex((part) => {
+            left -= part.split("\n").length - 1;
+            return left <= 0;
+          });
+          const { file, line } = statements.at(failed) ?? { file: script, line: 1 };
+          return new Error(`${file}:${line}: ${message}`);
+        };
         await run([
           psql,
           "-Xq",
@@ -120,7 +116,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
           "postgres",
           "-f",
           script,
-        ]).catch((error: Error) => Promise.reject(new Error(`${file}: ${error.message}`)));
+        ]).catch((error: Error) => Promise.reject(withSource(error)));
       }
     },
     isReady: /ready to accept connections/,

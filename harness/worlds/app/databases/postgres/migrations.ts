@@ -1,65 +1,115 @@
-/** Finds files of SQL, and divides them into statements as psql does. */
+/** Turns the `sql` option of `postgres()` into statements for a new server with one database. The simulated and the live world share it. */
 
-import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, relative, resolve } from "node:path";
+import { countOf } from "../../../../text/count.ts";
+import { implicitRoleSuffix } from "./engine/roles.ts";
+import { type MigrationFile, migrationFiles } from "./migration-files.ts";
+import { MigrationError, quoteLiteral, readSqlScript, type SqlScript, type SqlStatement } from "./sql-script.ts";
 
-/** What undoes a migration: "2_users.down.sql", "down.sql", and Flyway's "U2__users.sql". */
-const undoes = /(?:^|[._-])down\.sql$|^U[\d._]+__/i;
-/** So that "10_x" follows "9_x". */
-const sortKey = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, "0"));
-
-/** A file, or the migrations in a folder and below it in the order of their names. Prisma and drizzle give each a folder or a file. */
-export function migrationsAt(path: string): string[] {
-  if (!statSync(path).isDirectory()) return [path];
-  return readdirSync(path)
-    .filter((name) => name !== "node_modules" && !undoes.test(name))
-    .sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
-    .map((name) => join(path, name))
-    .flatMap((one) => (/\.sql$/i.test(one) || statSync(one).isDirectory() ? migrationsAt(one) : []));
+export interface Migrations {
+  /** The statements of each file. Each file gets its own session, and each statement is sent separately. */
+  readonly scripts: readonly (readonly SqlStatement[])[];
+  /** For the report: which files were applied, and what was skipped. */
+  readonly notes: readonly string[];
 }
 
-export interface SqlStatement {
-  readonly text: string;
-  /** The line on which its text begins, from 1. */
-  readonly line: number;
-  /** What follows COPY ... FROM stdin in a dump. */
-  readonly rows?: string;
-}
-
-/** Where dbmate, goose and node-pg-migrate begin the part that undoes a migration. */
-const downPart = /^--\s*(?:migrate:down|\+goose down|\+migrate down|down migration)\b/im;
-const token =
-  /--.*|\/\*[\s\S]*?\*\/|^\\(?:un)?restrict .*|[eE]'(?:[^'\\]|\\[\s\S])*'|'[^']*'|"[^"]*"|(\$(?:[^\W\d]\w*)?\$)[\s\S]*?\1|[\w$]+|\S/gm;
-
-/** Statements are sent one by one, because some cannot run in a transaction, such as CREATE INDEX CONCURRENTLY. */
-export function statementsOf(file: string): SqlStatement[] {
-  const [sql = ""] = file
-    .replace(/^\uFEFF/, "")
-    .replaceAll("\r\n", "\n")
-    .split(downPart);
-  const found: SqlStatement[] = [];
-  const tokens = new RegExp(token);
-  let [start, depth, line, counted, before] = [-1, 0, 1, 0, ""];
-  const add = (end: number): void => {
-    if (start < 0) return;
-    line += sql.slice(counted, start).split("\n").length - 1;
-    const text = sql.slice(start, end);
-    [counted, start] = [start, -1];
-    const rows = /^copy\b.*\bfrom\s+stdin\b/is.test(text) ? /.*\n((?:.*\n)*?)\\\.$/my : undefined;
-    if (rows !== undefined) rows.lastIndex = end;
-    const data = rows?.exec(sql)?.[1];
-    if (data !== undefined) tokens.lastIndex = rows!.lastIndex;
-    found.push({ text, line, ...(data === undefined ? {} : { rows: data }) });
-  };
-  for (let match = tokens.exec(sql); match !== null; match = tokens.exec(sql)) {
-    const word = match[0].toLowerCase();
-    if (/^(?:--|\/\*|\\.)/.test(word)) continue;
-    if (word === ";" && depth === 0) add(match.index);
-    else if (start < 0) start = match.index;
-    if (word === "(" || word === "case" || (word === "atomic" && before === "begin")) depth++;
-    else if (word === ")" || word === "end") depth = Math.max(0, depth - 1);
-    before = word;
+/**
+ * `sql`: files and folders relative to `from`. `app` and `role` are for messages. `generated`: SQL to use instead of
+ * what is at an absolute path. @throws MigrationError
+ */
+export function readMigrations(
+  sql: readonly string[],
+  { app, role, from }: { readonly app: string; readonly role: string; readonly from: string },
+  generated: ReadonlyMap<string, string> = new Map(),
+): Migrations {
+  const scripts: SqlStatement[][] = [];
+  const notes: string[] = [];
+  for (const given of sql) {
+    const path = resolve(from, given);
+    const where = `${app}: "${given}" is listed under \`sql\` of the role ${role}`;
+    if (!existsSync(path))
+      throw new MigrationError(`${where}, but there is no such file or folder; write its path relative to this file`);
+    if (path.endsWith(".prisma") && !generated.has(path))
+      throw new MigrationError(`${where}, and a Prisma schema is applied only in the simulation; list its migrations instead`);
+    const files: MigrationFile[] = generated.has(path) ? [{ path }] : migrationFiles(path);
+    const read = new Map(
+      files.flatMap((file) => (file.skipped === undefined ? [[file.path, readSqlScript(file.path, generated.get(path))]] : [])),
+    );
+    const included = new Set([...read.values()].flatMap((script) => script.included));
+    const nameOf = (file: MigrationFile): string => relative(path, file.path).replaceAll("\\", "/") || basename(path);
+    const applied: string[] = [];
+    const skipped = new Map<string, string[]>();
+    const skip = (what: string, reason: string): void => void skipped.set(reason, [...(skipped.get(reason) ?? []), what]);
+    for (const file of files) {
+      if (file.skipped !== undefined || included.has(file.path)) {
+        skip(nameOf(file), included.has(file.path) ? "applied only where another file includes it" : file.skipped!);
+        continue;
+      }
+      const script = read.get(file.path)!;
+      applied.push(nameOf(file));
+      if (script.hasDownSection) skip(`the down section of ${nameOf(file)}`, "undo migration");
+      for (const { text, line } of script.statements)
+        if (createsDatabase.test(text)) skip(`${nameOf(file)}:${line}`, "there is only one database");
+      scripts.push(adapt(script));
+    }
+    const exceptions = [...skipped].map(([reason, names]) => `; skipped ${abbreviate(names)} (${reason})`).join("");
+    if (applied.length === 0)
+      throw new MigrationError(
+        `${where}, but holds no .sql file${exceptions && ` to apply${exceptions}`}; for migrations in JavaScript, name a program under \`setup\``,
+      );
+    if (files[0]!.path !== path || exceptions !== "")
+      notes.push(`${role}: applied ${countOf(applied.length, "file")} from ${given}: ${abbreviate(applied)}${exceptions}`);
   }
-  add(sql.length);
-  return found;
+  return { scripts, notes };
+}
+
+const maxListed = 8;
+
+function abbreviate(names: readonly string[]): string {
+  if (names.length <= maxListed) return names.join(", ");
+  return [...names.slice(0, maxListed - 2), `${names.length - maxListed + 1} more`, names.at(-1)].join(", ");
+}
+
+const createsDatabase = /^(?:create|drop)\s+database\b/i;
+const namesDatabase = /^(alter\s+database\s+|(?:grant|revoke|comment)\s[^'"]*?\bon\s+database\s+)(?:"[^"]*"|[^\s,]+)/i;
+const namesOwner =
+  /^(?:alter\b[^']*\bowner\s+to|create\s+schema\b[^']*\bauthorization|set\s+(?:session\s+authorization|role)|alter\s+default\s+privileges\s+for)\b/i;
+const namesRole = /^(?:grant|revoke|(?:create|alter)\s+policy|alter\s+(?:role|user|default\s+privileges))\b/i;
+/** What a dump may contain that fails on a new or older server, where psql reports the error and continues. */
+const optionalInDump = /^(?:set\s|drop\s|alter\s+table\s[^']*\sdrop\s|create\s+(?:schema\s+public|role\s+postgres)\s*$)/i;
+const needsTransaction =
+  /^(?:lock|savepoint|declare|set\s+(?:local|constraints))\b|^create\s+temp[^']*\bon\s+commit\s+(?:drop|delete)\b/i;
+
+/** Most tools run a file in a transaction. Some statements cannot run in one, so a file gets one only if it depends on it. */
+function adapt({ statements, isDump }: SqlScript): SqlStatement[] {
+  const all = statements
+    .filter(({ text }) => !createsDatabase.test(text))
+    .map((statement) => ({ ...statement, text: adaptText(statement.text.replace(namesDatabase, "$1postgres"), isDump) }));
+  const has = (pattern: RegExp): boolean => statements.some(({ text }) => pattern.test(text));
+  if (!has(needsTransaction) || has(/^(?:begin|start\s+transaction)\b|^(?:create|drop|reindex)\b[^(']*\bconcurrently\b/i))
+    return all;
+  const { file, line } = all.at(-1)!;
+  return [{ text: "BEGIN", file, line: 1 }, ...all, { text: "COMMIT", file, line }];
+}
+
+function adaptText(text: string, isDump: boolean): string {
+  if (namesOwner.test(text) || namesRole.test(text)) return creatingMissingRoles(text, namesOwner.test(text));
+  if (!isDump || !optionalInDump.test(text)) return text;
+  const missing = "undefined_object OR undefined_table OR undefined_function OR invalid_schema_name";
+  const block = `BEGIN EXECUTE ${quoteLiteral(text)}; EXCEPTION WHEN ${missing} OR duplicate_schema OR duplicate_object THEN NULL; END`;
+  return `DO ${quoteLiteral(block)}`;
+}
+
+/** Roles belong to the server, so dumps and migrations use them without creating them. This retries after creating each missing one. */
+function creatingMissingRoles(text: string, isOwner: boolean): string {
+  const block = `DECLARE missing text; BEGIN LOOP
+    BEGIN EXECUTE ${quoteLiteral(text)}; RETURN;
+    EXCEPTION WHEN undefined_object OR invalid_parameter_value THEN
+      missing := substring(SQLERRM FROM '^role "(.*)" does not exist$');
+      IF missing IS NULL THEN RAISE; END IF;
+    END;
+    EXECUTE format('CREATE ROLE %I${isOwner ? " SUPERUSER" : ""}; CREATE ROLE %I', missing, missing || '${implicitRoleSuffix}');
+  END LOOP; END`;
+  return `DO ${quoteLiteral(block)}`;
 }

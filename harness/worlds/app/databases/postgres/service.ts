@@ -10,9 +10,9 @@ import { BundleError } from "../../modules/bundle.ts";
 import type { Service, Site } from "../service.ts";
 import { cached } from "./cache.ts";
 import { Engine, MissingExtension } from "./engine/engine.ts";
-import { findPglite, hasExtension, pglite } from "./engine/pglite.ts";
+import { adviceOnExtension, findPglite, hasExtension, pglite } from "./engine/pglite.ts";
 import { newImage, packImage, unpackImage } from "./images.ts";
-import { migrationsAt, statementsOf } from "./migrations.ts";
+import { type Migrations, readMigrations } from "./migrations.ts";
 import { prismaFilesAt, sqlOfPrismaSchema } from "./prisma-schema.ts";
 import { type Replication, serverOf } from "./server.ts";
 import { allSettings, fixedSettings } from "./settings.ts";
@@ -29,11 +29,6 @@ interface Built {
   readonly extensions: readonly string[];
   readonly settings: Readonly<Record<string, string>>;
   readonly replication: Replication;
-}
-
-interface Migration {
-  readonly path: string;
-  readonly text: string;
 }
 
 /** Libraries that come without an extension of their own: text search in a language needs this one. */
@@ -54,7 +49,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
     checkOptions(options, site, folder, refuse);
     const own = Object.fromEntries(Object.entries(options.settings ?? {}).map(([name, value]) => [name, String(value)]));
     const settings = allSettings(own);
-    const migrations = (await Promise.all((options.sql ?? []).map((one) => readMigrations(one, site, refuse)))).flat();
+    const { scripts, notes } = readMigrations(options.sql ?? [], site, await generatedSql(options.sql ?? [], site));
     const role = typeof options.setup === "string" ? { entry: options.setup } : options.setup;
     const bundled = role && (await site.bundle(role));
     const make = async (
@@ -63,14 +58,14 @@ export const postgresService: Service<PostgresOptions, Built> = {
       try {
         // All of a migration's locks must fit, and the copies of shared memory are few.
         const engine = await Engine.load(folder, extensions, { ...settings, max_locks_per_transaction: "128" });
-        let image = migrate(engine, unpackImage(await newImage(folder)), migrations);
+        let image = migrate(engine, unpackImage(await newImage(folder)), scripts);
         let reads: Reads = [];
         if (role !== undefined) {
           const server = serverOf(engine, new Workshop(engine, image).freeze(), portOf(settings), "none");
           const after = await runSetup(server, site.role, portOf(settings), role, bundled!).catch((error: Error) =>
             error instanceof MissingExtension
               ? Promise.reject(error)
-              : refuse(`the setup of the role ${site.role}, ${role.entry}, failed: ${error.message}`),
+              : refuse(`the setup of the role ${site.role}, ${role.entry}, failed: ${withAdvice(error.message)}`),
           );
           image = new Workshop(engine, after.image).close();
           reads = after.reads;
@@ -83,7 +78,8 @@ export const postgresService: Service<PostgresOptions, Built> = {
       }
     };
     const setup = [site.role, site.root, bundled?.entry, role?.args, role && envOfSetup(role, site.role, portOf(settings))];
-    const inputs = [migrations.map(({ text }) => text), options.extensions, settings, role && setup];
+    const statements = scripts.map((script) => script.map(({ text, rows }) => [text, rows]));
+    const inputs = [statements, options.extensions, settings, role && setup];
     const { image, extensions } = await cached(
       folder,
       inputs,
@@ -95,6 +91,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
     return {
       built: { folder: relative(process.cwd(), folder), image: name, extensions, settings, replication },
       files: [{ name, text: image }],
+      notes,
     };
   },
 
@@ -119,9 +116,7 @@ function checkOptions(options: PostgresOptions, { role }: Site, folder: string, 
   }
   for (const name of extensions) {
     if (!hasExtension(folder, name) && !otherLibraries.includes(name))
-      refuse(
-        `the role ${role} lists the extension "${name}", which PGlite does not include; only PostgreSQL's contrib extensions are available`,
-      );
+      refuse(`the role ${role} lists the extension "${name}", which is not available; ${adviceOnExtension(name)}`);
   }
   if (replicas !== 0 && replicas !== 1)
     refuse(`expected 0 or 1 as \`replicas\` of the role ${role}, found ${JSON.stringify(replicas)}`);
@@ -131,36 +126,32 @@ function checkOptions(options: PostgresOptions, { role }: Site, folder: string, 
   }
 }
 
-async function readMigrations(given: string, { role, from }: Site, refuse: Refuse): Promise<Migration[]> {
-  const path = resolve(from, given);
-  const where = `"${given}" is listed under \`sql\` of the role ${role}`;
-  if (!existsSync(path)) refuse(`${where}, but there is no such file or folder; write its path relative to this file`);
-  const schema = prismaFilesAt(path);
-  if (schema.length > 0) return [{ path: relative(process.cwd(), path), text: await sqlOfPrismaSchema(schema, from) }];
-  const files = migrationsAt(path);
-  if (files.length === 0)
-    refuse(`${where}, but holds no .sql file; for migrations in JavaScript, name a program under \`setup\``);
-  return files.map((file) => {
-    const bytes = readFileSync(file);
-    return {
-      path: relative(process.cwd(), file),
-      text: bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8"),
-    };
-  });
+/** The SQL of each Prisma schema that is listed, by its absolute path. */
+async function generatedSql(sql: readonly string[], { from }: Site): Promise<Map<string, string>> {
+  const generated = new Map<string, string>();
+  for (const path of sql.map((one) => resolve(from, one)).filter(existsSync)) {
+    const schema = prismaFilesAt(path);
+    if (schema.length > 0) generated.set(path, await sqlOfPrismaSchema(schema, from));
+  }
+  return generated;
+}
+
+function withAdvice(error: string): string {
+  const extension = /extension "([^"]*)" is not available/.exec(error)?.[1];
+  return extension === undefined ? error : `${error}; ${adviceOnExtension(extension)}`;
 }
 
 /** Each file has a session of its own, as with psql. @throws BundleError at the first statement that fails */
-function migrate(engine: Engine, image: Image, migrations: readonly Migration[]): Image {
+function migrate(engine: Engine, image: Image, scripts: Migrations["scripts"]): Image {
   const workshop = new Workshop(engine, image);
-  for (const { path, text } of migrations) {
-    const statements = statementsOf(text);
+  for (const statements of scripts) {
     const { problem, failed } = workshop.ask(
       statements.flatMap(({ text, rows }) => [query(text), ...(rows === undefined ? [] : [message("d", rows), message("c")])]),
     );
     if (problem === undefined) continue;
-    const { line, text: sql } = statements[Math.min(failed, statements.length - 1)]!;
+    const { file, line, text: sql } = statements[Math.min(failed, statements.length - 1)]!;
     const at = line + sql.slice(0, problem.position ?? 0).split("\n").length - 1;
-    throw new BundleError(`${path}:${at}: PostgreSQL rejected this statement: ${problem.text} (${problem.code})`);
+    throw new BundleError(withAdvice(`${file}:${at}: PostgreSQL rejected this statement: ${problem.text} (${problem.code})`));
   }
   return workshop.close();
 }

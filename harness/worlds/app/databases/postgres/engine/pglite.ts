@@ -4,7 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -88,7 +88,7 @@ export interface Binary {
   pointerTo(call: Import, signature: string): number;
   /** The files that come with PostgreSQL, by path: time zones, scripts of extensions, libraries. */
   readonly files: Map<string, Buffer>;
-  /** Loads a library among `files`, and resolves all its functions, so that their pointers do not depend on the order of their use. */
+  /** Loads a library among `files`, and resolves its entry points, so that their pointers do not depend on the order of their use. */
   loadLibrary(path: string): void;
 }
 
@@ -150,8 +150,10 @@ export async function instantiate(
       runtime.FS.writeFile(path, bytes);
       const library = exports.dlopen(runtime.stringToNewUTF8(path), resolveNow | forAll);
       if (library === 0) throw new Error(`PostgreSQL cannot load ${path}`);
-      for (const { name, kind } of webAssembly.Module.exports(new webAssembly.Module(bytes))) {
-        if (kind !== "function" || name.startsWith("__")) continue;
+      // Each lookup takes time in proportion to the number of exports, and pgcrypto exports 8,000 functions of OpenSSL.
+      const names = new Set(webAssembly.Module.exports(new webAssembly.Module(bytes)).map(({ name }) => name));
+      for (const name of names) {
+        if (!/^(?:pg_finfo_|_PG_|Pg_magic_func$)/.test(name) && !names.has(`pg_finfo_${name}`)) continue;
         const text = runtime.stringToNewUTF8(name);
         exports.dlsym(library, text);
         exports.free(text);
@@ -167,16 +169,35 @@ function filesBelow(runtime: Emscripten, path: string): [string, Buffer][] {
 }
 
 export function hasExtension(folder: string, name: string): boolean {
-  return /^[\w-]+$/.test(name) && existsSync(archiveOf(folder, name));
+  return /^[\w-]+$/.test(name) && archiveOf(folder, name) !== undefined;
 }
 
 /** The trigger functions of PostgreSQL's contrib/spi share one archive. */
 const spi: ReadonlySet<string> = new Set(["autoinc", "insert_username", "moddatetime", "refint"]);
-const archiveOf = (folder: string, name: string): string => join(folder, `${spi.has(name) ? "spi" : name}.tar.gz`);
 
-/** The files of an extension that comes with the package, by their paths among those of `Binary`. */
+/** PGlite includes PostgreSQL's contrib. Its makers publish other extensions as packages named `@electric-sql/pglite-*`. */
+function archiveOf(folder: string, name: string): string | undefined {
+  const scope = join(folder, "../..");
+  const packages = readdirSync(scope).filter((one) => one.startsWith("pglite-"));
+  return [folder, ...packages.sort().map((one) => join(scope, one, "dist"))]
+    .map((one) => join(one, `${spi.has(name) ? "spi" : name}.tar.gz`))
+    .find((path) => existsSync(path));
+}
+
+/** What to do about an extension that `hasExtension` does not find. */
+export function adviceOnExtension(name: string): string {
+  const live = "run with --live on an installed PostgreSQL that has it";
+  if (name === "pgvector") return 'the extension of pgvector is named "vector"';
+  if (name !== "vector")
+    return `the simulation has PostgreSQL's contrib extensions and those of installed ${pglite.name}-* packages; remove the statements that need ${name} from a copy of the schema, or ${live}`;
+  // The package names PGlite 0.6.3 as its peer, which npm refuses without the override.
+  const override = `"overrides": { "${pglite.name}": "${pglite.version}" }`;
+  return `for pgvector, add ${override} to package.json and run: npm install --save-dev --save-exact ${pglite.name}-pgvector@0.1.3; or ${live}`;
+}
+
+/** The files of an extension that `hasExtension` finds, by their paths among those of `Binary`. */
 export function filesOfExtension(folder: string, name: string): [string, Buffer][] {
-  return untar(gunzipSync(readFileSync(archiveOf(folder, name)))).map(([path, bytes]) => [`/pglite/${path}`, bytes]);
+  return untar(gunzipSync(readFileSync(archiveOf(folder, name)!))).map(([path, bytes]) => [`/pglite/${path}`, bytes]);
 }
 
 /** The files of a tar archive whose names are short. The name of a folder ends with a slash. */

@@ -3,6 +3,7 @@
 import { message, query } from "../wire.ts";
 import { type Backend, type Engine, exited, type ForkPoint, newBackend, type Surroundings, type Wait } from "./engine.ts";
 import { Memory, type Snapshot } from "./memory.ts";
+import { implicitRoleSuffix } from "./roles.ts";
 import { SharedMemory } from "./shared-memory.ts";
 import type { Group } from "./turns.ts";
 
@@ -114,7 +115,8 @@ export class Postmaster {
         exports.StartTransactionCommand();
         for (const [name, value] of settings)
           exports.SetConfigOption(engine.newText(name), engine.newText(value), superuserBackend, byClient);
-        if (exports.get_role_oid(engine.newText(user), 1) !== 0)
+        const hasRole = (name: string): boolean => exports.get_role_oid(engine.newText(name), 1) !== 0;
+        if (hasRole(user) && !hasRole(user + implicitRoleSuffix))
           exports.SetConfigOption(engine.newText("session_authorization"), engine.newText(user), superuserBackend, byOverride);
         exports.CommitTransactionCommand();
         engine.serve();

@@ -1,5 +1,6 @@
 /** PostgreSQL's system calls for files, carried out on the simulated disk. Structures and numbers are those of emscripten's C library. */
 
+import { createHash } from "node:crypto";
 import { DiskError } from "../../../../../protocol.ts";
 import type { Entry } from "../../../image.ts";
 import { FileError } from "../../../kernel/files.ts";
@@ -49,7 +50,7 @@ export const errorNumbers = {
 } as const;
 
 const [creates, isExclusive, truncates, appends, wantsFolder] = [0o100, 0o200, 0o1000, 0o2000, 0o200000];
-const [statBytes, direntBytes] = [96, 280];
+const [statBytes, inodeOffset, direntBytes] = [96, 88, 280];
 /** The user id that PGlite gives itself. */
 const owner = 123;
 const none = Buffer.alloc(0);
@@ -112,6 +113,8 @@ export function fileCalls(caller: Caller): Record<string, Import> {
     fields.writeInt32LE(owner, 12);
     fields.writeInt32LE(entry?.kind === "file" ? caller.files().size(entry) : 0, 24);
     fields.writeInt32LE(4_096, 32);
+    // PostgreSQL takes two libraries with the same inode number for one.
+    if (entry?.id.endsWith(".so")) createHash("sha1").update(entry.id).digest().copy(fields, inodeOffset, 0, 4);
     caller.give(at, fields);
   };
   const sync = (fd: number): void => caller.files().sync(entryOf(fd), opened(fd).path);
