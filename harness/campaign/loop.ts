@@ -6,6 +6,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import type { ShrinkProgress, Tally } from "./executors/executor.ts";
+import { runRemainingFindings } from "./findings.ts";
 import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
 import { type Entry, lastOf, owns, type Shard, type Stretch, selectCountedEntries, stretches } from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";
@@ -79,6 +80,8 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const recorded = options.journal?.entries ?? [];
   const end = options.gather === true ? undefined : yield* runBatches(dispatch, prepared, seeds, totals, options);
   for (const { from, part } of selectCountedEntries(recorded)) if (end === undefined || from < end) totals.merge(part);
+  if (!seeds.bail && options.shard === undefined && options.interrupted?.() !== true)
+    yield* runRemainingFindings(dispatch, prepared.scenario, totals, seeds.baseSeed);
   const { timeMs } = options;
   const { live, expect } = prepared.scenario;
   const shrinkMs = timeMs === undefined ? live && liveShrinkMs[expect.kind] : Math.max(timeMs, leastShrinkMs);

@@ -7,6 +7,7 @@ import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending } from "./dispatch.ts";
 import type { Executor } from "./executors/executor.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
+import { withUnconfirmed } from "./unconfirmed.ts";
 import { runBatch, shrinkFailure } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */
@@ -52,7 +53,8 @@ export async function runCampaign(
     const loop = campaignLoop(dispatch, prepare(scenario, catalogue), options);
     let step = loop.next();
     while (!step.done) step = loop.next(await step.value());
-    return step.value;
+    if (options.interrupted?.() !== true) return step.value;
+    return withUnconfirmed(step.value, executor.suspicions?.(scenario) ?? [], catalogue);
   } finally {
     clearInterval(poll);
   }

@@ -6,6 +6,7 @@ import type { Run } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Dispatch, type Steps, wait } from "./dispatch.ts";
 import { distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
+import { findingOf } from "./findings.ts";
 import type { CampaignTotals, FailureGroup } from "./totals.ts";
 import { isExpected } from "./verdict.ts";
 
@@ -37,8 +38,10 @@ export function* shrinkFailures(
     const asFound = shrink === "none" || (shrink === "unexpected" && expected) || interrupted?.() === true;
     return asFound ? 0 : (shrinkRuns ?? shrinkBudget(expected));
   };
-  const byBug = shrink === "first" || shrink === "unexpected";
+  const isSearched = (totals.coverage?.findings ?? 0) > 0;
+  const byBug = !isSearched && (shrink === "first" || shrink === "unexpected");
   const groups: FailureGroup[] = byBug ? failuresToShrink(totals.kinds) : [...totals.kinds.values()];
+  if (isSearched) groups.sort((a, b) => (findingOf(a.first) ?? 0) - (findingOf(b.first) ?? 0));
   if (shrink === "all") {
     // The totals keep only the first run of each group, so the others are made again.
     const seeds = groups.flatMap(({ others }) => others);
@@ -51,6 +54,6 @@ export function* shrinkFailures(
   onRan?.();
   const failures: Failure[] = [];
   for (const [i, group] of groups.entries()) failures.push({ ...(yield* wait(pending[i]!)), ...otherSeedsOf(group) });
-  failures.sort((a, b) => a.seed - b.seed);
+  if (!isSearched) failures.sort((a, b) => a.seed - b.seed);
   return byBug ? distinctBugs(failures) : failures;
 }

@@ -13,6 +13,7 @@ import type { Limit } from "../scenario/scenario.ts";
 import { finish, mix, type SilentCheck } from "../sim/index.ts";
 import type { Campaign } from "./campaign.ts";
 import { DistinctCount, type DistinctData } from "./distinct.ts";
+import { findingOf } from "./findings.ts";
 import { behaviourOf } from "./forecast.ts";
 
 /** So many seeds of each kind of violation are kept; the rest is counted. */
@@ -141,7 +142,11 @@ export class CampaignTotals {
     for (const fact of run.facts ?? []) this.facts.add(fact);
     for (const note of run.notes ?? []) this.notes.add(note);
     this.coverage ??= run.coverage;
-    if (run.violation !== undefined) this.addFailures(shapeKey(run.violation), { first: run, others: [], count: 1 });
+    if (run.violation === undefined) return;
+    // The findings of a search are distinct, even if they went wrong in the same way.
+    const finding = findingOf(run);
+    const key = finding === undefined ? shapeKey(run.violation) : `finding ${finding}`;
+    this.addFailures(key, { first: run, others: [], count: 1 });
   }
 
   merge(part: TotalsData): void {

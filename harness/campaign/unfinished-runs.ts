@@ -1,7 +1,7 @@
 /** Runs that the user's code keeps from ending: it loops, runs out of memory, or throws outside a handler. They are violations of the contract. */
 
 import type { FailureTask, FoundFailure } from "../run/failure/failure.ts";
-import { untracedFailure } from "../run/failure/unfinished.ts";
+import { emptyRun, untracedFailure } from "../run/failure/unfinished.ts";
 import type { Run } from "../run/run.ts";
 import { scenarioOfSeed } from "../run/seeds.ts";
 import type { Catalogue, Scenario } from "../scenario/index.ts";
@@ -59,20 +59,7 @@ function unfinishedRun({ scenario, firstSeed }: BatchTask, { code, how, at }: Un
     ...(printed.length === 0 ? {} : { printed: printed.join("\n") }),
   };
   const sentence = `${what}${advice[code as keyof typeof advice] ?? ""}`;
-  return {
-    seed,
-    digest: "0".repeat(16),
-    verdict: "invalid",
-    violation: { family: "contract", check: code, sentence, code, data, atUs },
-    events: event,
-    messages: 0,
-    post: { sent: 0, delivered: 0, lost: 0, cut: 0 },
-    virtualUs: atUs,
-    operations: { asked: 0, ok: 0, fail: 0, info: 0 },
-    effects: {},
-    goals: [],
-    figures: { failover: [], unavailable: [], latency: [], messages: [] },
-  };
+  return { ...emptyRun(seed, { family: "contract", check: code, sentence, code, data, atUs }), events: event };
 }
 
 /** A smaller candidate may be unfinished where the failing run was not: then the failure is reported as it was found. */

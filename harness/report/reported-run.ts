@@ -124,6 +124,9 @@ export function heading({ origin, scenario, run, failure }: ReportedRun, headlin
       count(plan.faults.length, "fault"),
       `digest ${digest}`,
     ].join(", "),
+    ...(failure?.unconfirmed === true
+      ? ["unconfirmed, because the search was interrupted; replay it to see whether it holds"]
+      : []),
     ...(origin.live === true ? [`on real processes; ${doesNotRepeat}`] : []),
     ...(failure !== undefined && endedEarly(failure)
       ? [`partly shrunk: ${sizes(failure)}; to continue, pass the counterexample.yaml in this folder to \`seedquake run\``]

@@ -1,6 +1,7 @@
 /** Postpones drawn plans by the time that a system needs to start, so that clients and faults meet one that is ready. */
 
 import type { Plan } from "../scenario/scenario.ts";
+import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { record } from "./simulate.ts";
 
@@ -15,7 +16,11 @@ const measuredSeed = -2_000;
 export function measureLead(prepared: Prepared): number {
   if (prepared.world.takesTimeToStart !== true) return 0;
   const plan = { operations: [], faults: [], healAtUs: 0 };
-  const { readyAtUs = 0 } = record(prepared, measuredSeed, { plan, untilReady: true });
+  const readyAtUs = keptOnDisk(
+    prepared,
+    "start-up",
+    () => record(prepared, measuredSeed, { plan, untilReady: true }).readyAtUs ?? 0,
+  );
   return readyAtUs <= stepUs ? 0 : Math.ceil((readyAtUs * margin) / stepUs) * stepUs;
 }
 

@@ -13,6 +13,7 @@ import { parseMutation, roots } from "../sim/index.ts";
 import { checkersOf } from "../workloads/checkers.ts";
 import { assessor } from "./alerts.ts";
 import { measureLead, postponed } from "./lead.ts";
+import { keptOnDisk } from "./on-disk.ts";
 import { type Prepared, withoutLemmas, withoutPlantedBug } from "./prepared.ts";
 import { rerunsOf } from "./reruns.ts";
 import { withSecrets } from "./secrets.ts";
@@ -160,12 +161,14 @@ const dryRuns = 4;
 const firstDrySeed = -1_000;
 
 function takeProfile(prepared: Prepared, drawn: (seed: number) => Plan): Profile {
-  const census = new Census();
-  for (let i = 0; i < dryRuns; i++) {
-    const seed = firstDrySeed - i;
-    record(prepared, seed, { plan: drawn(seed), observer: census.begin() });
-  }
-  return census.profile();
+  return keptOnDisk(prepared, "profile", () => {
+    const census = new Census();
+    for (let i = 0; i < dryRuns; i++) {
+      const seed = firstDrySeed - i;
+      record(prepared, seed, { plan: drawn(seed), observer: census.begin() });
+    }
+    return census.profile();
+  });
 }
 
 function find<T extends { readonly name: string }>(list: readonly T[], name: string, kind: string): T {

@@ -5,6 +5,7 @@ import type { Reruns } from "../check/checkers/reruns.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import type { Latency } from "../sim/index.ts";
 import type { WorldOptions } from "../worlds/world.ts";
+import { keptOnDisk } from "./on-disk.ts";
 import type { Prepared } from "./prepared.ts";
 import { scenarioOfSeed } from "./seeds.ts";
 import { runWatchers } from "./watchers.ts";
@@ -61,7 +62,8 @@ export function rerunsOf(
       if (results.size > mostKept) results.delete(results.keys().next().value!);
       return result;
     },
-    keepOnDisk: (key, compute) => reruns.keep(key, compute),
+    keepOnDisk: (key, compute) =>
+      reruns.keep(key, () => keptOnDisk({ ...prepared, scenario, mutation: planted }, key, compute, true)),
     hasFault: (word, nodes) =>
       scenario.faults.some(
         ({ fault, item }) =>

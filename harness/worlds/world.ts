@@ -52,10 +52,23 @@ export interface World {
   readonly secrets?: readonly Variables[];
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
+  /** Where results that depend only on its system and a key are kept across commands. Undefined if they cannot be kept safely. */
+  cache?(): ResultCache | undefined;
   /** Why the nodes of this role cannot get the fault of this word, and what to write instead; undefined when they can. */
   refuses(fault: string, role: string): string | undefined;
   /** Runs a plan. `seed` decides what the plan leaves open, such as delays. A world that must wait blocks its thread. */
   run(setup: Setup, plan: Plan, seed: number, options: WorldOptions): Recording;
+}
+
+/**
+ * Returns what `compute` returned for this key before, or else calls it. The value must be plain data, which may include maps. With `turns`,
+ * threads and processes that need the same result wait for the first, as long as it calls `showProgress` every few seconds.
+ */
+export type ResultCache = <Value>(key: string, compute: (showProgress: () => void) => Value, turns?: Turns) => Value;
+
+export interface Turns {
+  /** Called many times a second while another computes the result. False ends the wait. */
+  readonly keepsWaiting: () => boolean;
 }
 
 /** What holds for an app both in the simulator and as real processes. */

@@ -4,7 +4,7 @@ import { CodedError } from "../../codes.ts";
 import type { Run } from "../../run/run.ts";
 import type { Scenario } from "../../scenario/scenario.ts";
 import type { TotalsData } from "../totals.ts";
-import type { BatchTask, ResultOf, Task } from "./task-runner.ts";
+import type { BatchTask, ResultOf, Suspicion, Task } from "./task-runner.ts";
 
 export interface Executor {
   /** How many tasks it works at side by side, away from the calling thread; 0 when the calling thread does them. */
@@ -17,6 +17,8 @@ export interface Executor {
   dropBatches?(scenario: Scenario): void;
   /** Ends batches after their current run and shrinking with its best result so far, and waits only briefly for handlers that do not return. This lasts until it is closed. */
   cutShort?(): void;
+  /** What the searches of this scenario have seen so far, whether or not they confirmed it later. */
+  suspicions?(scenario: Scenario): readonly Suspicion[];
   /** The violations that are being shrunk at this moment. */
   shrinking?(): readonly ShrinkProgress[];
   close(): Promise<void>;

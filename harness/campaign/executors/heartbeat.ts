@@ -22,6 +22,8 @@ export const beatAt = {
   pulse: 8,
   /** How many lines were printed during this event. */
   lines: 9,
+  /** 1 while a batch plans its first run, so that it has no result to lose. */
+  planning: 10,
 } as const;
 
 /** The indexes of numbers that may be large: the seed of the run that began last, or NaN, and the virtual time of its last event in microseconds. */

@@ -7,7 +7,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { describeForeignError } from "../project/foreign-code.ts";
 import { type Executor, type ShrinkProgress, TaskDroppedError, UnfinishedRunError } from "./executor.ts";
 import { beatAt, positionOf } from "./heartbeat.ts";
-import type { ResultOf, Task } from "./task-runner.ts";
+import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";
 import type { WorkerJob, WorkerMessage, WorkerSetting } from "./worker.ts";
 
@@ -22,7 +22,9 @@ export interface PoolOptions {
   /** The same for a task that was asked to end; default 2 s. */
   readonly hurriedMs?: number;
   /** Called as soon as a run has a violation, which may be long before its batch ends. */
-  readonly onViolation?: ((scenario: Scenario, run: Pick<Run, "seed" | "violation">) => void) | undefined;
+  readonly onViolation?: ((scenario: Scenario, run: Pick<Run, "seed" | "violation" | "coverage">) => void) | undefined;
+  /** Called when a search has seen a violation and has yet to confirm it; once, however many workers see it. */
+  readonly onSuspicion?: ((scenario: Scenario, suspicion: Suspicion) => void) | undefined;
 }
 
 interface Job {
@@ -79,6 +81,9 @@ export class Pool implements Executor {
   private readonly queue: Job[] = [];
   private next = 0;
   private hurried = false;
+  private hurriedAtMs = Number.POSITIVE_INFINITY;
+  /** By their sentences. */
+  private readonly suspected = new WeakMap<Scenario, Map<string, Suspicion>>();
   private closed = false;
   private readonly watch: NodeJS.Timeout;
 
@@ -100,7 +105,19 @@ export class Pool implements Executor {
 
   cutShort(): void {
     this.hurried = true;
+    this.hurriedAtMs = Math.min(this.hurriedAtMs, performance.now());
     for (const { beats } of this.slots) Atomics.store(beats, beatAt.hurry, 1);
+  }
+
+  suspicions(scenario: Scenario): readonly Suspicion[] {
+    return [...(this.suspected.get(scenario)?.values() ?? [])];
+  }
+
+  private suspect(scenario: Scenario, suspicion: Suspicion): void {
+    const known = this.suspected.get(scenario) ?? new Map<string, Suspicion>();
+    if (known.has(suspicion.violation.sentence)) return;
+    this.suspected.set(scenario, known.set(suspicion.violation.sentence, suspicion));
+    this.options.onSuspicion?.(scenario, suspicion);
   }
 
   shrinking(): readonly ShrinkProgress[] {
@@ -182,9 +199,13 @@ export class Pool implements Executor {
       seen: -1,
       seenAt: readClocks(),
     };
-    worker.on("message", ({ id, result, error, thrown, found }: WorkerMessage) => {
+    worker.on("message", ({ id, result, error, thrown, found, suspicion }: WorkerMessage) => {
       const { job, pool } = slot;
       if (job === undefined || job.id !== id) return;
+      if (suspicion !== undefined) {
+        pool.suspect(job.task.scenario, suspicion);
+        return;
+      }
       if (found !== undefined) {
         if (!slot.unneeded) pool.options.onViolation?.(job.task.scenario, found);
         return;
@@ -248,6 +269,12 @@ export class Pool implements Executor {
   private checkWatchdog(): void {
     const now = readClocks();
     for (const slot of [...this.slots]) {
+      // A search stops between two tries, but a single start of a large app may take much longer.
+      const isPlanning = slot.job !== undefined && slot.beats[beatAt.planning] === 1;
+      if (isPlanning && now.wallMs - this.hurriedAtMs >= this.options.hurriedMs / 4) {
+        this.retire(slot, new TaskDroppedError("it was still planning after it was asked to stop"));
+        continue;
+      }
       const pulse = slot.beats[beatAt.pulse]!;
       if (slot.job === undefined || slot.beats[beatAt.busy] === 0 || pulse !== slot.seen) {
         slot.seen = pulse;

@@ -14,7 +14,7 @@ import type { Watch } from "../../run/failure/shrink/search.ts";
 import { type UnfinishedTask, unfinishedFailure } from "../../run/failure/unfinished.ts";
 import { prepare } from "../../run/prepare.ts";
 import type { Prepared } from "../../run/prepared.ts";
-import type { Run, TracedRun } from "../../run/run.ts";
+import type { Run, TracedRun, Violation } from "../../run/run.ts";
 import { secretsOf, withoutSecrets } from "../../run/secrets.ts";
 import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../../run/simulate.ts";
 import { stoppable } from "../../run/stoppable.ts";
@@ -68,12 +68,22 @@ export interface Finding {
   readonly run?: Run;
 }
 
+/** A violation that a search has seen and not confirmed, and the plan that showed it. */
+export interface Suspicion {
+  readonly violation: Violation;
+  readonly plan: Plan;
+}
+
 /** What goes on outside while a task is worked at. */
 export interface TaskObserver extends Watch {
   /** Called before each run of a batch or a search, with its index. */
   readonly begins?: (index: number) => void;
   /** Called with each run of a batch that has a violation. */
   readonly found?: (run: Run) => void;
+  /** Called when a batch's search has seen a violation that it has not confirmed yet. */
+  readonly suspects?: (suspicion: Suspicion) => void;
+  /** Called when a batch begins to plan its first run, which may take a whole search, and again when it has that plan. */
+  readonly plans?: (isPlanning: boolean) => void;
   readonly watcher?: RunWatcher;
   /** The time in ms since 1970. Without it, `untilMs` of a task never comes. */
   readonly nowMs?: () => number;
@@ -159,11 +169,15 @@ export class TaskRunner {
     let isPlanning = false;
     const plan = (seed: number): Plan => {
       isPlanning = true;
+      outside.plans?.(runs.length === 0);
       const planned = prepared.plan(seed);
+      outside.plans?.(false);
       isPlanning = false;
       return planned;
     };
-    stoppable(outside.interrupted, () => batch({ ...prepared, plan }, task, outside, runs));
+    watchingRuns({ suspects: (violation, plan) => outside.suspects?.({ violation, plan }) }, () =>
+      stoppable(outside.interrupted, () => batch({ ...prepared, plan }, task, outside, runs)),
+    );
     // A strategy that was stopped between its dry runs may have learnt only half of what they tell.
     if (isPlanning) this.kept = undefined;
     return runs;

@@ -10,7 +10,7 @@ import { describeForeignError } from "../project/foreign-code.ts";
 import { catalogueFrom } from "../project/load.ts";
 import { writeStacks } from "../project/written-stacks.ts";
 import { beatAt, heartOf, keepLine, wideAt } from "./heartbeat.ts";
-import type { Task, TaskObserver } from "./task-runner.ts";
+import type { Suspicion, Task, TaskObserver } from "./task-runner.ts";
 import { ThisThread } from "./this-thread.ts";
 
 /** The first message to a worker. */
@@ -27,7 +27,7 @@ export interface WorkerJob {
   readonly task: Task;
 }
 
-/** What a worker says about a job. Only `found` may come before its last word. */
+/** What a worker says about a job. Only `found` and `suspicion` may come before its last word. */
 export interface WorkerMessage {
   readonly id: number;
   readonly result?: unknown;
@@ -36,7 +36,8 @@ export interface WorkerMessage {
   /** What the user's code threw outside a handler. */
   readonly thrown?: string;
   /** A run of a batch that goes on has a violation. */
-  readonly found?: Pick<Run, "seed" | "violation">;
+  readonly found?: Pick<Run, "seed" | "violation" | "coverage">;
+  readonly suspicion?: Suspicion;
 }
 
 /** The bundle's entry file uses this to keep the compiled code. */
@@ -93,10 +94,14 @@ const observer: TaskObserver = {
     ends: () => beat(0, 0, wide[wideAt.atUs]!),
   },
   begins,
-  found({ seed, violation }) {
+  found({ seed, violation, coverage }) {
     if (announced.has(violation!.check)) return;
     announced.add(violation!.check);
-    say({ id: job, found: { seed, violation: violation! } });
+    say({ id: job, found: { seed, violation: violation!, ...(coverage && { coverage }) } });
+  },
+  suspects: (suspicion) => say({ id: job, suspicion }),
+  plans(isPlanning) {
+    beats[beatAt.planning] = Number(isPlanning);
   },
   progress(runs, operations, faults) {
     beats[beatAt.shrinkRuns] = runs;
@@ -117,6 +122,7 @@ async function answer({ id, task }: WorkerJob, loaded: Promise<ThisThread>): Pro
     announced.clear();
     begins(0);
     beats[beatAt.shrinkRuns] = 0;
+    beats[beatAt.planning] = 0;
     beats[beatAt.busy] = 1;
     const result = await executor.submit(task);
     if (task.kind === "batch") hooks.afterBatch();

@@ -224,24 +224,24 @@ export function readRecorded(file: string, scenario: Scenario, seed: number, out
   if (scenario.explicit !== undefined) {
     const where = join(dirname(file), "failure.json");
     const failure = readJson(where) as
-      | { readonly digest?: unknown; readonly failure?: { readonly digest?: unknown } }
+      | { readonly digest?: unknown; readonly unconfirmed?: unknown; readonly failure?: { readonly digest?: unknown } }
       | undefined;
     const digest = failure?.digest ?? failure?.failure?.digest;
-    return typeof digest === "string" ? { digest, where } : undefined;
+    return typeof digest === "string" && failure?.unconfirmed !== true ? { digest, where } : undefined;
   }
   const where = join(outDir, "summary.json");
   const summary = readJson(where) as
     | {
         readonly campaigns?: readonly {
           readonly scenario: { readonly name: string; readonly case?: string };
-          readonly failures: readonly { readonly seed: number; readonly foundDigest?: string }[];
+          readonly failures: readonly { readonly seed: number; readonly foundDigest?: string; readonly unconfirmed?: true }[];
         }[];
       }
     | undefined;
   const campaign = summary?.campaigns?.find(
     ({ scenario: { name, case: own } }) => name === scenario.name && own === scenario.case,
   );
-  const digest = campaign?.failures.find((failure) => failure.seed === seed)?.foundDigest;
+  const digest = campaign?.failures.find((failure) => failure.seed === seed && failure.unconfirmed !== true)?.foundDigest;
   return digest === undefined ? undefined : { digest, where };
 }
 

@@ -213,8 +213,8 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     status.clear();
     complain(line);
   };
-  const onViolation = terminal.live === undefined || flags.shrink === "none" ? undefined : announcer(say);
-  const threads = { workers: flags.workers, registry, own: catalogue.own, onViolation };
+  const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
+  const threads = { workers: flags.workers, registry, own: catalogue.own, ...listeners };
   const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));
   const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
 

@@ -23,7 +23,9 @@ export interface SavedRegression {
 export function saveFailures(campaigns: readonly Campaign[], catalogue: Catalogue): readonly string[] {
   return campaigns.flatMap(({ scenario, failures }) =>
     failures
-      .filter(({ violation }) => !isExpected(scenario, violation) && scenario.regression !== true)
+      .filter(
+        ({ violation, unconfirmed }) => unconfirmed !== true && !isExpected(scenario, violation) && scenario.regression !== true,
+      )
       .map(({ scenario: explicit, violation, seed, run }) => {
         const name = folderName(scenario, seed);
         if (existsSync(regressionFile(name))) return `${regressionFile(name)} already exists`;

@@ -3,6 +3,7 @@
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import type { Words } from "../reporter.ts";
+import { type Advice, adviceOf } from "../words/findings.ts";
 import { messageName } from "../words/messages.ts";
 import { visible } from "../words/text.ts";
 import { appStory } from "./apps/steps.ts";
@@ -21,7 +22,7 @@ import type { CauseStep } from "./step.ts";
 const otherCauses: ReadonlySet<string> = new Set(["invariant", "liveness", "contract"]);
 const mostAnswers = 4;
 
-export interface Cause {
+export interface Cause extends Advice {
   readonly headline: string;
   readonly steps: readonly CauseStep[];
   /** Where a mutant's run departs from that of the correct code. */
@@ -53,6 +54,7 @@ export function causeOf(run: TracedRun, words: Words, right?: TracedRun): Cause 
     ...(departure && { departure }),
     ...(race && { race }),
     ...(difference && { nearest: difference.sentence }),
+    ...adviceOf(run.violation),
   };
 }
 

@@ -16,9 +16,9 @@ export type { CauseStep } from "./step.ts";
 
 const known = new WeakMap<TracedRun, Cause | undefined>();
 
-/** Undefined when nothing was violated. */
-export function causeFor({ scenario, run, folder }: ReportedRun, setting: Setting): Cause | undefined {
-  if (run.violation === undefined) return undefined;
+/** Undefined when nothing was violated, and for an unconfirmed finding, which has no trace. */
+export function causeFor({ scenario, run, folder, failure }: ReportedRun, setting: Setting): Cause | undefined {
+  if (run.violation === undefined || failure?.unconfirmed === true) return undefined;
   if (!known.has(run)) {
     const words = setting.words(scenario.workload.name);
     known.set(
@@ -33,5 +33,6 @@ export function causeFor({ scenario, run, folder }: ReportedRun, setting: Settin
 export function headlineFor(reported: ReportedRun, setting: Setting): string {
   // A nondeterministic run may have no violation when it is rerun for its trace. Its failure still has the sentence.
   const violation = reported.run.violation ?? reported.failure?.violation;
-  return causeFor(reported, setting)?.headline ?? visible(violation?.sentence ?? "");
+  const mark = reported.failure?.unconfirmed === true ? "unconfirmed: " : "";
+  return causeFor(reported, setting)?.headline ?? `${mark}${visible(violation?.sentence ?? "")}`;
 }

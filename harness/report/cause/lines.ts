@@ -2,6 +2,7 @@
 
 import type { Paint, Style } from "../reporter.ts";
 import { shortSite } from "../words/events.ts";
+import { adviceLines } from "../words/findings.ts";
 import { ms } from "../words/text.ts";
 import { wrapped } from "../words/wrap.ts";
 import type { Cause } from "./cause.ts";
@@ -14,7 +15,7 @@ const gap = " | ";
 const narrowestSide = 20;
 
 /** The events that led to the violation, a time and a node each, and what the correct code does differently. */
-export function causeLines({ steps, departure, race, nearest }: Cause, width: number, paint: Paint): string[] {
+export function causeLines({ steps, departure, race, nearest, ...advice }: Cause, width: number, paint: Paint): string[] {
   const timeOf = ({ time, atUs }: CauseStep): string => time ?? `${ms(atUs)} ms`;
   const timeWidth = Math.max(0, ...steps.map((step) => timeOf(step).length));
   const whoWidth = Math.max(0, ...steps.map(({ who }) => who.length));
@@ -46,7 +47,7 @@ export function causeLines({ steps, departure, race, nearest }: Cause, width: nu
     return style === undefined ? all : all.map((line) => paint(style, line));
   });
   const after = departure === undefined ? nearest : departureSentence(departure);
-  return after === undefined ? lines : [...lines, "", ...wrapped(after, "", "", width)];
+  return [...lines, ...(after === undefined ? [] : ["", ...wrapped(after, "", "", width)]), ...adviceLines(advice, width)];
 }
 
 /** A word that is longer than its column would push the other column aside. */

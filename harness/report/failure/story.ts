@@ -59,13 +59,15 @@ function findMomentaryFaults(trace: readonly TraceRecord[]): ReadonlySet<string>
   return found;
 }
 
-/** What an app's story omits: routine work, the search's delays, a pause that its node reports too, and operations that start at the very end. */
+/** What an app's story omits: routine work, the search's delays, the heal of a plan without faults, a pause that its node reports too, and operations that start at the very end. */
 function findAppNoise(run: TracedRun): TraceRecord[] {
   const { trace, violation } = run;
   const isNoise = (record: TraceRecord): boolean =>
     record.kind === "invoke"
       ? record.atUs === violation?.atUs && violation.family !== "contract"
-      : isSearchFault(record) || (record.kind === "fault" && record.fault === "pause");
+      : (record.kind === "heal" && record.atUs === 0) ||
+        isSearchFault(record) ||
+        (record.kind === "fault" && record.fault === "pause");
   return [...trace.filter(isNoise), ...actsOf(run).flatMap(({ isRoutine, record }) => (isRoutine ? [record] : []))];
 }
 

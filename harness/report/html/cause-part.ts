@@ -9,7 +9,7 @@ import type { PageCause, SourceFile, StoryStep } from "./model.ts";
 /** The maximum number of source lines in a page, which may be loaded over a slow link. */
 const mostLines = 600;
 
-export function causePart({ headline, steps, departure, race, nearest }: Cause): PageCause {
+export function causePart({ headline, steps, departure, race, nearest, rows, remedy }: Cause): PageCause {
   return {
     headline,
     steps: steps.map(({ n, atUs, time, who, text, changes, weight, side }): StoryStep => {
@@ -27,6 +27,8 @@ export function causePart({ headline, steps, departure, race, nearest }: Cause):
     ...(departure === undefined ? {} : { departure }),
     ...(race && { race }),
     ...(nearest !== undefined && { nearest }),
+    ...(rows && { rows }),
+    ...(remedy !== undefined && { remedy }),
   };
 }
 

@@ -1,6 +1,7 @@
 /** The data of an HTML page: plain JSON, written by the reports and read in the browser. Parts that a page may lack are optional. */
 
 import type { Anomaly } from "../../check/anomaly.ts";
+import type { Coverage } from "../../check/coverage.ts";
 import type { HolderPeriod } from "../../run/metrics/holders.ts";
 import type { CampaignMetrics, RunMetrics } from "../../run/metrics/metrics.ts";
 import type { Sample } from "../../sim/model/trace.ts";
@@ -94,6 +95,9 @@ export interface PageCause {
   readonly race?: readonly [string, string];
   /** How the nearest run that passes differs. */
   readonly nearest?: string;
+  /** The rows of the database that differ from those of a serial ordering. */
+  readonly rows?: readonly string[];
+  readonly remedy?: string;
 }
 
 export interface SourceFile {
@@ -272,6 +276,8 @@ export interface SuiteRow {
   readonly forecast?: string | undefined;
   /** What the checks say beside their verdict, such as which operations never succeeded. */
   readonly notes?: readonly string[];
+  /** What the search of the workload `api` tested. */
+  readonly coverage?: Coverage;
   readonly expects: string;
   readonly runs: number;
   readonly valid: number;

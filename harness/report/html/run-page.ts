@@ -11,7 +11,7 @@ import { partOf } from "../missing.ts";
 import { asFound, judgedTrace, type ReportedRun, replayOf, smallerOf } from "../reported-run.ts";
 import type { Setting } from "../reporter.ts";
 import { correlationLines, dashboardPart } from "../telemetry/index.ts";
-import { endedEarly } from "../words/sizes.ts";
+import { endedEarly, isFromSearch } from "../words/sizes.ts";
 import { count, visible } from "../words/text.ts";
 import { causePart, sourcePart } from "./cause-part.ts";
 import { faultBands } from "./fault-bands.ts";
@@ -94,13 +94,16 @@ function aboutRows(reported: ReportedRun, setting: Setting): [string, string][] 
       : [["mutant", `${origin.mutant}${breaks === undefined ? "" : `: ${visible(breaks)}`}`] as [string, string]]),
     ["checks", [...new Set([...origin.check, ...(origin.observe === undefined ? [] : ["alerts"])])].join(", ")],
     [
-      failure === undefined ? "size" : failure.minimal ? "shrunk" : "partly shrunk",
+      failure === undefined || isFromSearch(failure) ? "size" : failure.minimal ? "shrunk" : "partly shrunk",
       [
         small(before?.nodes, scenario.servers.length, "node"),
         small(before?.clients, scenario.clients.length, "client"),
         small(before?.operations, run.plan.operations.length, "operation"),
         small(before?.faults, run.plan.faults.length, "fault"),
-      ].join(", ") + (failure === undefined ? "" : ` in ${count(failure.shrinkRuns, "run")}${describeMinimality(failure)}`),
+      ].join(", ") +
+        (failure === undefined || isFromSearch(failure)
+          ? ""
+          : ` in ${count(failure.shrinkRuns, "run")}${describeMinimality(failure)}`),
     ],
     ["seed", String(failure?.seed ?? run.seed)],
     ["digest", run.digest],
@@ -118,7 +121,7 @@ function commands(reported: ReportedRun, { out }: Setting): { what: string; comm
   const what =
     reported.origin.live === true ? "try this plan again: runs on real processes do not repeat exactly" : "replay this run";
   const replay = { what, command: replayOf(reported, out) };
-  if (reported.failure === undefined) return [replay];
+  if (reported.failure === undefined || isFromSearch(reported.failure)) return [replay];
   const smaller = smallerOf(reported, out);
   return [
     replay,

@@ -58,6 +58,7 @@ function row(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun>, se
     thoroughness: thoroughnessSentence(campaign),
     forecast: forecastSentence(campaign),
     ...(campaign.notes === undefined ? {} : { notes: campaign.notes.map(visible) }),
+    ...(campaign.coverage && { coverage: campaign.coverage }),
     expects: describeExpectation(scenario),
     runs,
     valid,

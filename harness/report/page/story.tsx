@@ -36,6 +36,21 @@ export function StorySection({ page, steps, cursor, isWhole, onWhole, onStep }: 
       )}
       {story !== undefined && isWhole && story.left > 0 && <p class="faint">{story.left} more events are in the diagram.</p>}
       {cause?.nearest !== undefined && <p>{cause.nearest}</p>}
+      {cause?.rows !== undefined && (
+        <>
+          <h3>Rows that differ</h3>
+          <ul class="rows">
+            {cause.rows.map((row) => (
+              <li key={row}>{row}</li>
+            ))}
+          </ul>
+        </>
+      )}
+      {cause?.remedy !== undefined && (
+        <p>
+          <strong>Remedy:</strong> {cause.remedy}
+        </p>
+      )}
       {cause?.departure !== undefined && (
         <CodeComparison departure={cause.departure} sources={page.sources ?? []} verdict={page.headline} onStep={onStep} />
       )}

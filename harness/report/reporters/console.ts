@@ -1,7 +1,6 @@
 /** What a terminal shows: a line for each scenario, and each failure as its story with the command that repeats it. */
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
-import { describeCoverage } from "../../check/coverage.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { formatUs } from "../../text/units.ts";
@@ -12,6 +11,7 @@ import { missingLines } from "../missing.ts";
 import { asFound, doesNotRepeat, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
 import { correlationLines, scoreLines } from "../telemetry/index.ts";
+import { adviceLines, adviceOf, testedSentence } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -135,14 +135,17 @@ export function failureLines(campaign: Campaign, failure: Failure, reported: Rep
 /** What went wrong, and the events that led there. */
 function storyLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
   const { paint, width = usualWidth } = setting;
-  const nth = `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
+  const nth =
+    failure.unconfirmed === true
+      ? "not confirmed by a fresh start"
+      : `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
   const style = isExpectedFind(campaign) ? "bold" : "red";
   const cause = causeFor(reported, setting);
   const inner = width - indent;
   return [
     `${paint(style, `${visible(failure.violation.check)} is violated`)} (${nth})`,
     ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
-    ...(cause === undefined ? [] : ["", ...causeLines(cause, inner, paint)]),
+    ...(cause === undefined ? adviceLines(adviceOf(failure.violation), inner) : ["", ...causeLines(cause, inner, paint)]),
     ...lastLinesOf(reported.run),
   ];
 }
@@ -157,10 +160,26 @@ function aboutLines(failure: Failure, reported: ReportedRun, { out, paint }: Set
 function reasonBeside({ scenario, verdict, code, reason, failures }: Campaign): string[] {
   // The reason gives the share of schedules covered.
   if (scenario.strategy === "exhaustive") return [reason];
-  if (verdict === "as expected") return [];
+  if (verdict === "as expected" || (verdict === "interrupted" && failures[0]?.unconfirmed === true)) return [];
   // In the other cases the reason only repeats the first failure, as it was before shrinking.
   if (verdict !== "violation" || failures.length === 0 || code === "limit-exceeded") return [reason];
   return scenario.expect.kind === "valid" ? [] : [`expected a violation of ${scenario.expect.check}, but found another`];
+}
+
+/** More notes than this would bury a failure. */
+const maxNotesBesideFailure = 3;
+
+/** What was tested, and the notes. */
+function searchLines(campaign: Campaign, { width = usualWidth, verbose = false, out }: Setting): string[] {
+  const { notes = [], failures } = campaign;
+  const tested = testedSentence(campaign);
+  const shown = verbose || failures.length === 0 ? notes : notes.slice(0, maxNotesBesideFailure);
+  const left = notes.length - shown.length;
+  return [
+    ...(tested === undefined ? [] : wrapped(tested, "  tested: ", "    ", width)),
+    ...shown.flatMap((note) => wrapped(visible(note), "  note: ", "    ", width)),
+    ...(left === 0 ? [] : [`  ${count(left, "more note")}: --verbose, or ${inFolder(out, "index.html")}`]),
+  ];
 }
 
 function scenarioJudgesAlerts({ scenario: { observe } }: Campaign): boolean {
@@ -184,8 +203,7 @@ export function campaignLines(
       lines.push(`  ${found(campaign, failure)}${short ? `; ${sizes(failure)}` : ""}`);
   } else lines.push(...(status === "known" ? [campaign.reason] : reasonBeside(campaign)).map((line) => `  ${visible(line)}`));
   lines.push(...[...fruitlessLine(campaign), ...bugsLine(campaign), ...beyondLine(campaign)].map((line) => `  ${line}`));
-  if (campaign.coverage !== undefined) lines.push(`  tested: ${describeCoverage(campaign.coverage)}`);
-  lines.push(...(campaign.notes ?? []).map((note) => `  note: ${visible(note)}`));
+  lines.push(...searchLines(campaign, setting));
   // A campaign that ends at its first violation has scored too few runs to compare anything.
   if (!expected && !(short && status === "as expected" && scenarioJudgesAlerts(campaign) && !verbose))
     lines.push(...scoreLines(campaign.alerts, (setting.width ?? usualWidth) - 2, paint).map((line) => `  ${line}`));
@@ -239,7 +257,7 @@ function failureNames({ campaigns, notRun = [] }: Suite, setting: Setting): stri
         // The only failure has its headline a few lines above.
         ...named(
           isAlone && campaign.failures.length === 1
-            ? `${visible(failure.violation.check)} is violated`
+            ? `${visible(failure.violation.check)} is violated${failure.unconfirmed === true ? " (unconfirmed)" : ""}`
             : headlineFor(own, setting),
         ),
         `  report  ${inFolder(out, own.folder, "report.html")}`,

@@ -4,7 +4,9 @@ import type { Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/scenario.ts";
 import { reportedFailures } from "../reported-run.ts";
 import type { Live, Look, Reporter, Setting, Style } from "../reporter.ts";
+import { testedSentence } from "../words/findings.ts";
 import { isGood, type Standing, standing } from "../words/sentences.ts";
+import { visible } from "../words/text.ts";
 import { campaignLines, endLines, nameWidth, rendered } from "./console.ts";
 
 const perLine = 80;
@@ -34,6 +36,14 @@ function failures(suite: Suite, setting: Setting): string[] {
   });
 }
 
+/** What the searches of the scenarios that passed have tested. */
+function testedByOthers({ campaigns }: Suite, setting: Setting): string[] {
+  return campaigns.flatMap((campaign) => {
+    const tested = isGood(standing(campaign, setting)) ? testedSentence(campaign) : undefined;
+    return tested === undefined ? [] : [`${visible(fullName(campaign.scenario))} tested: ${tested}`];
+  });
+}
+
 const live: Live = {
   each(campaigns, _told, setting) {
     const [sign, style] = signs[standing(campaigns.at(-1)!, setting)];
@@ -44,6 +54,7 @@ const live: Live = {
       ...(suite.campaigns.length % perLine === 0 ? [] : [""]),
       "",
       ...failures(suite, setting),
+      ...testedByOthers(suite, setting),
       ...endLines(suite, setting),
       "",
     ].join("\n"),

@@ -6,6 +6,7 @@ import { visible, withoutCommands } from "../../text/data.ts";
 import { describeBaselineEntry } from "../baseline.ts";
 import { replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
+import { testedLines } from "../words/findings.ts";
 import { shellQuote } from "../words/names.ts";
 import { isGood, type Standing, standing, whyNotRun } from "../words/sentences.ts";
 import { count } from "../words/text.ts";
@@ -45,12 +46,14 @@ export function github(suite: Suite, setting: Setting): string {
     const { scenario, reason, failures } = campaign;
     const status = standing(campaign, setting);
     const [first] = failures;
-    const what = first === undefined ? status : `${first.violation.check} is violated`;
+    const what =
+      first === undefined ? status : `${first.violation.check} is violated${first.unconfirmed === true ? " (unconfirmed)" : ""}`;
     const message = [
       // For an unexpected violation, the shrunk failure's sentence says the same as the reason, and is shorter.
       ...(failures.length === 0 || scenario.expect.kind === "violation" ? [reason] : []),
       ...failures.map(({ violation }) => violation.sentence),
       ...failures.map((failure) => `replay: ${replayOf(reported.get(failure)!, setting.out)}`),
+      ...testedLines(campaign).slice(0, 1),
     ];
     const title = `${fullName(scenario)}: ${status === "known" ? `known, ` : ""}${what}`;
     return formatCommand(

@@ -5,6 +5,7 @@ import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { story } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
+import { adviceLines, adviceOf, testedSentence } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import { found, isExpectedFind, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
@@ -31,7 +32,8 @@ function outcomeOf(campaign: Campaign, setting: Setting): Outcome {
   // As with pytest's expected failures: reported, but not counted as a failure.
   if (standing(campaign, setting) === "known") return "skipped";
   // Failures found before an interruption still count.
-  if (verdict === "interrupted" && scenario.expect.kind === "valid" && failures.length > 0) return "failure";
+  if (verdict === "interrupted" && scenario.expect.kind === "valid" && failures.some(({ unconfirmed }) => !unconfirmed))
+    return "failure";
   return outcomes[verdict];
 }
 
@@ -42,6 +44,7 @@ function failureText(failure: Failure, reported: ReportedRun, { words, out }: Se
     `seed ${failure.seed}; ${sizes(failure)}`,
     "",
     ...story(failure.run, words(failure.scenario.workload.name)),
+    ...adviceLines(adviceOf(failure.violation), 120),
     "",
     `replay:   ${replayOf(reported, out)}`,
     `as found: ${asFound(reported)}`,
@@ -58,7 +61,8 @@ function resultOf(campaign: Campaign, reported: ReadonlyMap<Failure, ReportedRun
     if (!isExpectedFind(campaign)) return [];
     return [{ name: "system-out", text: `${failures.map((failure) => found(campaign, failure)).join("\n")}\n\n${text}` }];
   }
-  const first = verdict === "violation" || verdict === "interrupted" ? failures[0]?.violation : undefined;
+  const confirmed = failures.find(({ unconfirmed }) => !unconfirmed);
+  const first = verdict === "violation" || verdict === "interrupted" ? confirmed?.violation : undefined;
   const known = standing(campaign, setting) === "known" ? `listed in ${setting.baseline!.file}: ` : "";
   const attributes = { type: first?.check ?? verdict, message: `${known}${first?.sentence ?? reason}` };
   return [{ name: outcome, attributes, text: text === "" ? reason : text }];
@@ -92,12 +96,14 @@ function properties(campaigns: readonly Campaign[], reported: ReadonlyMap<Failur
   const own = campaigns.flatMap((campaign) => {
     const { scenario, baseSeed, digest, verdict, runs, failures } = campaign;
     const prefix = campaigns.length === 1 ? "" : `${fullName(scenario)}: `;
+    const tested = testedSentence(campaign);
     const values: [string, string | number][] = [
       ["description", scenario.description],
       ["verdict", verdict],
       ["seed", baseSeed],
       ["runs", runs],
       ["digest", digest],
+      ...(tested === undefined ? [] : [["tested", tested] satisfies [string, string]]),
       ...failures.map((failure): [string, string] => ["replay", replayOf(reported.get(failure)!, out)]),
     ];
     return values.map(([name, value]): Element => ({ name: "property", attributes: { name: `${prefix}${name}`, value } }));

@@ -6,6 +6,7 @@ import { story } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
+import { adviceLines, adviceOf, testedLines } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import { baselineLines, effective, isExpectedFind, isGood, notRunLine, type Standing, standing } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
@@ -60,6 +61,23 @@ function table(campaigns: readonly Campaign[], setting: Setting): string[] {
   return [head, head.map((_, i) => ([2, 3, 4].includes(i) ? "--:" : "---")), ...rows].map((cells) => `| ${cells.join(" | ")} |`);
 }
 
+/** How many notes of one scenario are listed. */
+const maxNotes = 10;
+
+/** What the searches tested. It stands outside the folded table, because a pass means little without it. */
+function testedSection(campaigns: readonly Campaign[]): string[] {
+  const items = campaigns.flatMap((campaign) => {
+    if (campaign.coverage === undefined) return [];
+    const [tested, ...notes] = testedLines(campaign);
+    const more = notes.length > maxNotes ? [`${count(notes.length - maxNotes, "more note")}: see index.html`] : [];
+    return [
+      `- ${escapeMarkdown(`${fullName(campaign.scenario)} ${tested}`)}`,
+      ...[...notes.slice(0, maxNotes), ...more].map((note) => `  - ${escapeMarkdown(note)}`),
+    ];
+  });
+  return items.length === 0 ? [] : ["### What was tested", "", ...items, ""];
+}
+
 function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, { words, out }: Setting): string[] {
   const smaller = smallerOf(reported, out);
   return [
@@ -69,7 +87,10 @@ function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRu
     "",
     `Seed ${failure.seed}; ${sizes(failure)}.`,
     "",
-    ...codeBlock(story(failure.run, words(failure.scenario.workload.name)), "text"),
+    ...codeBlock(
+      [...story(failure.run, words(failure.scenario.workload.name)), ...adviceLines(adviceOf(failure.violation), 120)],
+      "text",
+    ),
     "",
     ...codeBlock(
       [
@@ -115,6 +136,7 @@ export function markdown(suite: Suite, setting: Setting): string {
     ...(failures.length <= mostStories
       ? []
       : [`${count(failures.length - mostStories, "further failure")}: see index.html.`, ""]),
+    ...testedSection(campaigns),
     ...(good.length === 0
       ? []
       : [

@@ -69,6 +69,10 @@ const failure = z.looseObject({
   after: sizes.describe("After shrinking"),
   shrinkRuns: count.describe("Runs that shrinking took; 0: it was not tried"),
   minimal: z.boolean().describe("True: nothing that remains can be removed"),
+  unconfirmed: z
+    .literal(true)
+    .describe("A search saw it and was interrupted before it could confirm it; its digests are all zeros")
+    .optional(),
   signature: z.string().optional().describe("Equal for failures that are the same bug, judging by their traces"),
   necessity: z
     .array(
@@ -156,6 +160,34 @@ const campaign = z.looseObject({
   notes: z
     .array(z.string())
     .describe("What was left untested or uncompared, such as operations of an API that never succeeded")
+    .optional(),
+  coverage: z
+    .looseObject({
+      operations: z
+        .array(
+          z.looseObject({
+            name: z.string(),
+            status: z.enum(["exercised", "not-reached", "skipped"]),
+            reason: z.string().describe("Why it was not reached").optional(),
+            isAuthentication: z.literal(true).describe("Sign-up and log-in do not count towards the required share").optional(),
+          }),
+        )
+        .describe("The write operations"),
+      pairs: z
+        .array(
+          z.looseObject({
+            first: z.string(),
+            second: z.string(),
+            status: z.enum(["held", "failed", "not-tried", "unknown"]).describe("unknown: tried, but not judged"),
+            interleavings: count,
+            reason: z.string().describe("Why it was not tried or not judged").optional(),
+          }),
+        )
+        .describe("The pairs of operations whose requests conflict"),
+      faultPoints: count.describe("At how many steps a process was killed or a connection was broken"),
+      findings: count,
+    })
+    .describe("With the workload `api`: what its search tested")
     .optional(),
   alerts: z
     .looseObject({

@@ -76,6 +76,7 @@ function failureFields(failure: Failure, reported: ReportedRun, setting: Setting
     after,
     shrinkRuns,
     minimal,
+    unconfirmed: failure.unconfirmed,
     signature,
     necessity,
     noReturn,
@@ -115,6 +116,7 @@ function campaignFields(campaign: Campaign, reported: ReadonlyMap<Failure, Repor
     forecast,
     exceeded,
     notes: campaign.notes,
+    coverage: campaign.coverage,
     alerts: campaign.alerts && { ...campaign.alerts, alerts: Object.fromEntries(campaign.alerts.alerts) },
     digest,
     failures: failures.map((failure) => ({

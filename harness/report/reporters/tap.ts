@@ -7,6 +7,7 @@ import type { Campaign, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/scenario.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
+import { testedLines } from "../words/findings.ts";
 import { isExpectedFind, runsUntil, standing, whyNotRun } from "../words/sentences.ts";
 import { visible } from "../words/text.ts";
 
@@ -27,6 +28,7 @@ function diagnostics(
   const found = failures.flatMap((failure) => [
     `  - check: ${quoteYaml(failure.violation.check)}`,
     `    sentence: ${quoteYaml(failure.violation.sentence)}`,
+    ...(failure.unconfirmed === true ? ["    unconfirmed: true"] : []),
     `    seed: ${failure.seed}`,
     `    foundAfter: ${runsUntil(campaign, failure)}`,
     `    replay: ${quoteYaml(replayOf(reported.get(failure)!, out))}`,
@@ -57,7 +59,8 @@ export function tap(suite: Suite, setting: Setting): string {
     const directive =
       status === "known" ? " # TODO listed in the baseline" : status === "interrupted" ? " # SKIP interrupted" : "";
     const line = `${ok ? "ok" : "not ok"} ${i + 1} - ${escapeDescription(fullName(campaign.scenario))}${directive}`;
-    return ok && campaign.failures.length === 0 ? [line] : [line, ...diagnostics(campaign, reported, setting)];
+    const yaml = ok && campaign.failures.length === 0 ? [] : diagnostics(campaign, reported, setting);
+    return [line, ...yaml, ...testedLines(campaign).map((text) => `# ${text}`)];
   });
   const left = notRun.map(
     (scenario, i) => `ok ${campaigns.length + i + 1} - ${escapeDescription(fullName(scenario))} # SKIP ${whyNotRun(suite)}`,

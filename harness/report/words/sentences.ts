@@ -64,7 +64,9 @@ export function beyondLine({ exceeded, runs }: Campaign): string[] {
  * "at least 3 distinct bugs in 212 failing seeds", if several seeds failed. "At least", because not every failure is
  * shrunk.
  */
-export function bugsLine({ failures, invalid }: Campaign): string[] {
+export function bugsLine({ failures, invalid, coverage }: Campaign): string[] {
+  if ((coverage?.findings ?? 0) > 0)
+    return failures.length < 2 ? [] : [`${failures.length} distinct findings, the most serious first`];
   const bugs = new Set(failures.map(({ signature }) => signature)).size;
   if (invalid < 2 || bugs === 0) return [];
   return [`${failures.length < invalid ? "at least " : ""}${count(bugs, "distinct bug")} in ${invalid} failing seeds`];

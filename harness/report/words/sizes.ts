@@ -8,9 +8,18 @@ export function endedEarly({ shrinkRuns, minimal, cutShort = !minimal }: Failure
   return shrinkRuns > 0 && cutShort;
 }
 
+/** Whether a search has scheduled its requests step by step. Such a failure is small as it is, so reports say nothing of shrinking. */
+export function isFromSearch({ shrinkRuns, minimal, unconfirmed }: Failure): boolean {
+  return unconfirmed === true || (shrinkRuns === 0 && minimal);
+}
+
 /** "5 nodes -> 3, 47 operations -> 2, 9 faults -> 2, in 212 runs". */
 export function sizes(failure: Failure): string {
   const { before, after, shrinkRuns } = failure;
+  if (isFromSearch(failure)) {
+    const size = `${count(after.nodes, "node")}, ${count(after.operations, "operation")}`;
+    return failure.unconfirmed === true ? `${size}; unconfirmed, because the search was interrupted` : size;
+  }
   if (shrinkRuns === 0) {
     return `${count(after.nodes, "node")}, ${count(after.operations, "operation")}, ${count(after.faults, "fault")}, not shrunk`;
   }

@@ -37,6 +37,8 @@ export interface Failure {
   readonly necessity?: readonly Need[];
   /** From when on it was lost; absent when nothing was taken away, or nothing led to it. */
   readonly noReturn?: NoReturn;
+  /** A search saw it and was interrupted before it could confirm it. Its run has no trace, and its digest is all zeros. */
+  readonly unconfirmed?: true;
   /** Equal for failures that are the same bug, as far as their stories tell. */
   readonly signature: string;
   /** Other seeds of this campaign with the same bug, ascending; the lowest thousand. */
@@ -69,11 +71,11 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     const explicit = asExplicit(prepared.scenario, rootSeed(prepared.scenario, run.seed), plan, catalogue);
     const scenario = asCounterexample(prepared, explicit, violation);
     const traced = withCorrectRun(prepared, catalogue, tracedOf(prepared, run));
-    return asFound(run, scenario, traced);
+    return { ...asFound(run, scenario, traced), minimal: prepared.workload.isMinimal?.(plan.operations) === true };
   }
   if (prepared.workload.isMinimal?.(prepared.plan(run.seed).operations) === true) {
     const found = failure(prepared, catalogue, { ...task, budget: 0 }, watch);
-    return { ...found, minimal: true, signature: signature(found.scenario, found.run) };
+    return { ...found, signature: signature(found.scenario, found.run) };
   }
   const small = shrink(prepared, catalogue, run.seed, run, budget, watch);
   const left = prepare(small.scenario, catalogue);

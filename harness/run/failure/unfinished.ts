@@ -3,7 +3,7 @@
 import { asExplicit, type Catalogue } from "../../scenario/index.ts";
 import type { Plan, Scenario } from "../../scenario/scenario.ts";
 import type { Prepared } from "../prepared.ts";
-import type { Run, TracedRun } from "../run.ts";
+import type { Run, TracedRun, Violation } from "../run.ts";
 import { rootSeed } from "../seeds.ts";
 import { type RunWatcher, runOnce, runTraced, watchingRuns } from "../simulate.ts";
 import { asFound, type FoundFailure } from "./failure.ts";
@@ -45,6 +45,24 @@ export function untracedFailure(
   plan: Plan = scenario.explicit?.plan ?? { operations: [], faults: [], healAtUs: 0 },
 ): FoundFailure {
   return asFound(run, asExplicit(scenario, rootSeed(scenario, run.seed), plan, catalogue), withoutTrace(run, plan));
+}
+
+/** A failing run of which only the violation is known. */
+export function emptyRun(seed: number, violation: Violation): Run {
+  return {
+    seed,
+    digest: "0".repeat(16),
+    verdict: "invalid",
+    violation,
+    events: 0,
+    messages: 0,
+    post: { sent: 0, delivered: 0, lost: 0, cut: 0 },
+    virtualUs: violation.atUs,
+    operations: { asked: 0, ok: 0, fail: 0, info: 0 },
+    effects: {},
+    goals: [],
+    figures: { failover: [], unavailable: [], latency: [], messages: [] },
+  };
 }
 
 function withoutTrace(run: Run, plan: Plan): TracedRun {

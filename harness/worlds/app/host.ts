@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ClientContext, Context, NodeId } from "../../protocol.ts";
-import { programsIn, type System } from "../world.ts";
+import { programsIn, type ResultCache, type System } from "../world.ts";
 import type { ProbeHooks } from "./app-process.ts";
 import { ClientMachine, type ForApi } from "./client.ts";
 import { services } from "./databases/index.ts";
@@ -24,6 +24,7 @@ import type { Segment } from "./kernel/tcp.ts";
 import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
 import { loadProgram, type Program } from "./program.ts";
 import { starts } from "./restart-invariant.ts";
+import { cacheOfApp } from "./results/inputs.ts";
 import { Discovery } from "./scraper/discovery.ts";
 import { maskOf, readEnvFile } from "./startup/env-files.ts";
 import type { HostName } from "./startup/hosts.ts";
@@ -71,7 +72,7 @@ export interface HostedService {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** `folder`: the URL of the folder that contains the bundled programs. */
+/** `folder`: the URL of the bundle of the user's own files, whose folder contains the bundled programs. */
 export async function hostApp(hosted: HostedApp, folder: string): Promise<System> {
   const own = hosted.roles.filter((role) => "program" in role);
   const servers = new Map<string, Server>();
@@ -107,6 +108,13 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     programs.set(file, program);
     return program;
   };
+  let cache: readonly [ResultCache | undefined] | undefined;
+  // A result may contain the values of .env files, in any encoding, so nothing is kept for an app that has one.
+  const cacheOf = (): ResultCache | undefined => {
+    if (own.some(({ secretFiles }) => secretFiles.length > 0)) return undefined;
+    cache ??= [cacheOfApp({ ownBundle: folder, description: JSON.stringify(hosted), programs, programOf })];
+    return cache[0];
+  };
   const images = new Map(
     own.map(({ name, files, secretFiles }) => [
       name,
@@ -141,7 +149,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     began: (client) => run?.probe?.began(client) === true,
   };
   return programsIn(
-    { ...world, refuses, secrets },
+    { ...world, cache: cacheOf, refuses, secrets },
     {
       name: hosted.name,
       description: hosted.description,

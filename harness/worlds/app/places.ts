@@ -64,7 +64,7 @@ export function nameLines(earlier: () => string | undefined, occasion: () => Seg
   isTraced = false;
   findSitesWith(() => {
     isTraced = true;
-    return withOccasion(lineNow() ?? earlier(), occasion());
+    return withOccasion(lineWithCallers() ?? earlier(), occasion());
   });
   return () => {
     findSitesWith(undefined);
@@ -85,10 +85,20 @@ export function lineToKeep(): string | undefined {
 
 /** The innermost stack line in the user's files, or else the innermost one in a package. */
 export function lineNow(): string | undefined {
-  const own = follower === undefined ? undefined : askingLine(deepest);
-  if (own !== undefined) return own;
+  return (follower && askingLines(deepest)[0]?.text) ?? lineOnStack();
+}
+
+/** Separates a line from those of its callers, which handler-lines.ts takes off again. */
+export const callerMark = "\u0001";
+
+function lineWithCallers(): string | undefined {
+  const lines = follower === undefined ? [] : askingLines(deepest);
+  return lines.length === 0 ? lineOnStack() : lines.map(({ text }) => text).join(callerMark);
+}
+
+function lineOnStack(): string | undefined {
   let inPackage: string | undefined;
-  for (const frame of captureStack(lineNow, deepest, (_error, frames) => frames)) {
+  for (const frame of captureStack(lineOnStack, deepest, (_error, frames) => frames)) {
     const place = placeOf(frame);
     if (place?.isPackage === false) return place.text;
     inPackage ??= place?.text;
@@ -102,45 +112,64 @@ const packageLines = new Set<string>();
 /** Whether a line that `lineNow` gave is in a package. */
 export const isInPackage = (line: string): boolean => packageLines.has(line);
 
+interface Line {
+  readonly text: string;
+  /** Identifies the function that it is in. */
+  readonly within: string;
+}
+
+/** A line of the user's and those of its callers, from the innermost outwards. */
+type Lines = readonly Line[];
+const maxLines = 6;
+
 let follower: AsyncHook | undefined;
-/** For promises, ticks and whatever waits in a driver's queue: the user's line that asked for it. */
-const askers = new WeakMap<object, string | undefined>();
-let carried: { readonly line: string | undefined } | undefined;
+/** For promises, ticks and whatever waits in a driver's queue: the user's lines that asked for it. */
+const askers = new WeakMap<object, Lines>();
+let carried: Lines | undefined;
 /** Each frame costs time, and a promise that lies deeper in a package is nearly always one of several. */
 const deepestForPromise = 16;
 
 /**
  * Makes work that a package defers keep the user's line, until the run ends. The stack does not show it where an ORM returns an object with a
- * `then` of its own. This costs time for every promise, so it happens only in a traced run of an app that loads a database's driver.
+ * `then` of its own. This costs time for every promise, so it happens only in a traced run of an app that loads a database's driver or opens SQLite.
  */
 export function followLines(): void {
   if (!isTraced) return;
   follower ??= createHook({
-    init: (_id, _type, _trigger, resource) => void askers.set(resource, askingLine(deepestForPromise)),
+    init: (_id, _type, _trigger, resource) => void askers.set(resource, askingLines(deepestForPromise)),
   }).enable();
 }
 
-/** The user's line for which the current work is done. */
-function askingLine(depth: number): string | undefined {
-  for (const frame of captureStack(askingLine as () => unknown, depth, (_error, frames) => frames)) {
+/** The user's lines for which the current work is done: those on the stack, and then those that deferred it. */
+function askingLines(depth: number): Lines {
+  const inherited = carried ?? askers.get(executionAsyncResource()) ?? [];
+  const own: Line[] = [];
+  for (const frame of captureStack(askingLines as () => unknown, depth, (_error, frames) => frames)) {
     if (frame.isAsync() || (carried !== undefined && frame.getFunctionName() === withLine.name)) break;
     const place = placeOf(frame);
-    if (place?.isPackage === false) return place.text;
+    if (place?.isPackage !== false) continue;
+    own.push({
+      text: place.text,
+      within: `${frame.getFileName()}:${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`,
+    });
   }
-  return carried === undefined ? askers.get(executionAsyncResource()) : carried.line;
+  if (own.length === 0) return inherited;
+  // A function that continues after an await inherits its own earlier line, which is no caller.
+  const callers = inherited.slice(inherited.findLastIndex(({ within }) => within === own.at(-1)!.within) + 1);
+  return [...own, ...callers].filter(({ text }, i, all) => text !== all[i - 1]?.text).slice(0, maxLines);
 }
 
-/** The user's line at which `subject` was first seen, if lines are followed. */
-export function keptLine(subject: unknown): string | undefined {
+/** The user's lines at which `subject` was first seen, if lines are followed. */
+export function keptLine(subject: unknown): Lines | undefined {
   if (follower === undefined || Object(subject) !== subject) return undefined;
-  if (!askers.has(subject as object)) askers.set(subject as object, askingLine(deepest));
+  if (!askers.has(subject as object)) askers.set(subject as object, askingLines(deepest));
   return askers.get(subject as object);
 }
 
 /** Does `work` for a line of the user's, regardless of the caller. */
-export function withLine<Result>(line: string | undefined, work: () => Result): Result {
+export function withLine<Result>(lines: Lines | undefined, work: () => Result): Result {
   const before = carried;
-  carried = { line };
+  carried = lines ?? [];
   try {
     return work();
   } finally {

@@ -40,6 +40,8 @@ export interface Program {
   readonly file: string;
   /** Runs the program's modules, with a value for each of `parameters`. */
   start(values: readonly unknown[]): unknown;
+  /** Its modules. */
+  code(): Code;
 }
 
 /** The names of the global variables that each process has to itself. */
@@ -50,14 +52,9 @@ export function loadProgram(file: string): Program {
   return programOf(file, () => new Code(JSON.parse(readFileSync(file, "utf8")) as PackedProgram, ownGlobals));
 }
 
-/** `makeCode` is called at the first start. */
+/** `makeCode` is called when the code is first needed. */
 export function programOf(file: string, makeCode: () => Code): Program {
-  let code: Code | undefined;
-  return {
-    file,
-    start([runtime]) {
-      code ??= makeCode();
-      return runProgram(code, runtime as Runtime);
-    },
-  };
+  let made: Code | undefined;
+  const code = (): Code => (made ??= makeCode());
+  return { file, code, start: ([runtime]) => runProgram(code(), runtime as Runtime) };
 }

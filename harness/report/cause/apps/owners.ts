@@ -25,11 +25,8 @@ export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, str
       return own;
     }
     if (record.kind === "timer") return undefined;
-    if (record.kind === "statement" && record.from !== record.node) {
-      // A pool sends a waiting statement while it takes back another request's connection, so the record itself knows best.
-      if (record.operation !== undefined) askers.set(record.connection, record.operation);
-      return askers.get(record.connection);
-    }
+    if (record.kind === "statement" && record.from === record.node && record.operation !== undefined) return record.operation;
+    if (record.kind === "statement" && record.from !== record.node) return askers.get(record.connection);
     if (record.kind === "send" && record.tcp === "data" && askers.has(-connectionOf(record)))
       return askers.get(-connectionOf(record));
     return owners.get(record.follows ?? record.cause);

@@ -1,6 +1,7 @@
 /** The scenarios of one protocol as a table, with their results and links to their failures. */
 
 import type { JSX } from "preact";
+import { describeCoverage } from "../../../check/coverage.ts";
 import type { SuiteRow } from "../../html/model.ts";
 import { Copyable } from "../ui/copy.tsx";
 
@@ -67,6 +68,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
     thoroughness,
     forecast,
     notes = [],
+    coverage,
     runs,
     invalid,
     unknown,
@@ -107,6 +109,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
             <Copyable what={`replay seed ${failure.seed}`} text={failure.replay} />
           </div>
         ))}
+        {coverage !== undefined && <p>Tested: {describeCoverage(coverage)}</p>}
         {notes.map((note) => (
           <p key={note} class="faint">
             Note: {note}

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
+import { CoverageSection } from "./coverage.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 
 /** What is read first. */
@@ -70,6 +71,7 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
       {groups.map(([protocol, own]) => (
         <SuiteRows key={protocol} protocol={protocol} rows={own} />
       ))}
+      {rows.map(({ row: { name, coverage } }) => coverage && <CoverageSection key={name} name={name} coverage={coverage} />)}
       {found.length > 0 && <Others others={found} />}
       <Notes page={page} />
     </main>

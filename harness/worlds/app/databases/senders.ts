@@ -3,6 +3,7 @@
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { Segment } from "../kernel/tcp.ts";
 import { isInPackage } from "../places.ts";
+import { withHandlerLines } from "./handler-lines.ts";
 
 interface Sender {
   /** The line behind the connection's latest data. A driver may send one statement in several parts, and only the first for the user. */
@@ -13,6 +14,10 @@ interface Sender {
 }
 
 export function withSenders(trace: readonly TraceRecord[]): TraceRecord[] {
+  return withHandlerLines(withSendersLines(trace));
+}
+
+function withSendersLines(trace: readonly TraceRecord[]): TraceRecord[] {
   const senders = new Map<number, Sender>();
   const sites = new Map<string, string | undefined>();
   return trace.map((record) => {

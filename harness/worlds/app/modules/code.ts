@@ -5,6 +5,7 @@ import { compileFunction } from "node:vm";
 import { outsideProcess } from "../app-process.ts";
 import { noteSource } from "../places.ts";
 import type { PackedProgram } from "./bundle.ts";
+import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
 import type { Way } from "./resolve.ts";
 import { type Source, Sources } from "./sources.ts";
 
@@ -27,6 +28,7 @@ export class Code {
   private readonly sources: Sources;
   private readonly globals: RegExp;
   private readonly compiled = new Map<Source, Compiled>();
+  private readonly late = new Map<string, LateLoad>();
   private readonly written = new Map<string, Source>();
   /** What names lead to, by the importing file, including those that were computed. */
   private readonly links: Record<Way, Map<string, Map<string, string | undefined>>> = { import: new Map(), require: new Map() };
@@ -54,13 +56,13 @@ export class Code {
     const { links, listed } = this.packed;
     const linked = links[from]?.[`${way} ${name}`];
     if (typeof linked === "string") return linked;
-    const found = linked === null ? undefined : this.sources.find(name, from, way);
+    const found = linked === null ? undefined : this.noted(["find", name, from, way], this.sources.find(name, from, way));
     if (found !== undefined && this.sources.isInReach(found, name, from)) return found;
     return Object.hasOwn(listed, name) ? listed[name] : undefined;
   }
 
   read(path: string): Source {
-    return this.packed.sources[path] ?? outsideProcess(() => this.sources.read(path));
+    return this.packed.sources[path] ?? outsideProcess(() => this.noted(["read", path], this.sources.read(path)));
   }
 
   /** Code that the program has made itself. */
@@ -74,7 +76,25 @@ export class Code {
 
   /** The path at which the program sees a file of a stack trace. */
   pathOf(file: string): string {
-    return this.sources.pathOf(file);
+    return this.noted(["pathOf", file], this.sources.pathOf(file));
+  }
+
+  /** What the program has looked up on the real disk so far, in order. */
+  get lateLoads(): readonly LateLoad[] {
+    return [...this.late.values()];
+  }
+
+  /** Whether the late loads of an earlier command would have the same results now. If so, they count as this program's own from now on. */
+  adopt(loads: readonly LateLoad[]): boolean {
+    if (!areUnchanged(loads, new Sources({ ...this.packed, sources: { ...this.packed.sources }, links: {} }))) return false;
+    for (const load of loads) if (!this.late.has(load[0].join("\0"))) this.late.set(load[0].join("\0"), load);
+    return true;
+  }
+
+  private noted<Result>(lookup: Lookup, result: Result): Result {
+    const key = lookup.join("\0");
+    if (!this.late.has(key)) this.late.set(key, lateLoadOf(lookup, result));
+    return result;
   }
 
   /** The exports of a stateless package, which Node loads once for all processes. */

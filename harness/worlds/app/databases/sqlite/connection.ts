@@ -3,6 +3,7 @@
 import type { Statement } from "../../../../sim/model/trace.ts";
 import type { AppProcess } from "../../app-process.ts";
 import { endRun } from "../../builtins/refused.ts";
+import { followLines } from "../../places.ts";
 import { reportSql } from "../../startup/sql-activity.ts";
 import { type Engine, engineOf, Failure, nameOfCode, openFlags, readValue, type Value, writeValue } from "./engine.ts";
 import { lackOf } from "./lacks.ts";
@@ -82,6 +83,7 @@ export class Connection {
     wasm.c.sqlite3_busy_timeout(this.at, defaults.busyTimeoutMs);
     const notice = (_: Pointer, action: number, first: Pointer, second: Pointer): number => this.notice(action, first, second);
     wasm.c.sqlite3_set_authorizer(this.at, wasm.pointersTo([["iiiiii", notice]])[0]!, 0);
+    followLines();
     proc.host.probe?.addStore(proc, this.path || `:memory: ${this.number}`, new SqliteStore((work) => this.inspect(work)));
   }
 
