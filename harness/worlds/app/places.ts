@@ -90,10 +90,12 @@ export function lineNow(): string | undefined {
 
 /** Separates a line from those of its callers, which handler-lines.ts takes off again. */
 export const callerMark = "\u0001";
+/** Separates each of those lines from its column, which tells two calls on one line apart. */
+export const columnMark = "\u0002";
 
 function lineWithCallers(): string | undefined {
   const lines = follower === undefined ? [] : askingLines(deepest);
-  return lines.length === 0 ? lineOnStack() : lines.map(({ text }) => text).join(callerMark);
+  return lines.length === 0 ? lineOnStack() : lines.map(({ text, column }) => `${text}${columnMark}${column}`).join(callerMark);
 }
 
 function lineOnStack(): string | undefined {
@@ -114,13 +116,14 @@ export const isInPackage = (line: string): boolean => packageLines.has(line);
 
 interface Line {
   readonly text: string;
+  readonly column: number | null;
   /** Identifies the function that it is in. */
   readonly within: string;
 }
 
 /** A line of the user's and those of its callers, from the innermost outwards. */
 type Lines = readonly Line[];
-const maxLines = 6;
+const maxLines = 8;
 
 let follower: AsyncHook | undefined;
 /** For promises, ticks and whatever waits in a driver's queue: the user's lines that asked for it. */
@@ -150,13 +153,16 @@ function askingLines(depth: number): Lines {
     if (place?.isPackage !== false) continue;
     own.push({
       text: place.text,
+      column: frame.getColumnNumber(),
       within: `${frame.getFileName()}:${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`,
     });
   }
   if (own.length === 0) return inherited;
   // A function that continues after an await inherits its own earlier line, which is no caller.
   const callers = inherited.slice(inherited.findLastIndex(({ within }) => within === own.at(-1)!.within) + 1);
-  return [...own, ...callers].filter(({ text }, i, all) => text !== all[i - 1]?.text).slice(0, maxLines);
+  return [...own, ...callers]
+    .filter(({ text, column }, i, all) => text !== all[i - 1]?.text || column !== all[i - 1]?.column)
+    .slice(0, maxLines);
 }
 
 /** The user's lines at which `subject` was first seen, if lines are followed. */

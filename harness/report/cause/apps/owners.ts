@@ -11,7 +11,13 @@ export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, str
   const open = new Map<string, string | undefined>();
   /** For whom data last came on each connection. An answer is for them, no matter who released the lock that it waited for. */
   const askers = new Map<number, string | undefined>();
+  // Where requests were followed by their async context, a statement without an operation is background work.
+  const isFollowed = trace.some((record) => record.kind === "statement" && record.operation !== undefined);
   const ownerOf = (record: TraceRecord): string | undefined => {
+    if (record.kind === "statement" && isFollowed) {
+      if (record.from !== record.node) askers.set(record.connection, record.operation);
+      return record.operation;
+    }
     if (record.kind === "invoke") open.set(record.node, record.op);
     if (record.kind === "deliver") {
       const owner = owners.get(record.cause);
@@ -25,7 +31,6 @@ export function ownersOf(trace: readonly TraceRecord[]): ReadonlyMap<number, str
       return own;
     }
     if (record.kind === "timer") return undefined;
-    if (record.kind === "statement" && record.from === record.node && record.operation !== undefined) return record.operation;
     if (record.kind === "statement" && record.from !== record.node) return askers.get(record.connection);
     if (record.kind === "send" && record.tcp === "data" && askers.has(-connectionOf(record)))
       return askers.get(-connectionOf(record));

@@ -3,7 +3,7 @@
 import type { Hold, HoldState, Schedule } from "../../schedule.ts";
 import type { AppProcess } from "../app-process.ts";
 import { running } from "../loop.ts";
-import { lineToKeep } from "../places.ts";
+import { forLineOfNow, lineToKeep } from "../places.ts";
 
 interface Item {
   readonly request: string | undefined;
@@ -40,7 +40,7 @@ export class Gate {
       run();
       return;
     }
-    lane.items.push({ request, hold, run: withOrigin(lane.proc, run) });
+    lane.items.push({ request, hold, run: withOrigin(lane.proc, forLineOfNow(run)) });
     this.lanes.add(lane);
     this.site.interrupt();
   }
