@@ -129,8 +129,9 @@ export class TaskRunner {
   do<T extends Task>(task: T, outside: TaskObserver = {}): ResultOf<T> {
     const secrets = secretsOf(task.scenario, this.catalogue);
     const found = (run: Run): void => outside.found?.(withoutSecrets(run, secrets));
+    const suspects = (suspicion: Suspicion): void => outside.suspects?.(withoutSecrets(suspicion, secrets));
     try {
-      const result = watchingRuns(outside.watcher ?? {}, () => this.resultOf(task, { ...outside, found }));
+      const result = watchingRuns(outside.watcher ?? {}, () => this.resultOf(task, { ...outside, found, suspects }));
       return withoutSecrets(result, secrets) as ResultOf<T>;
     } catch (error) {
       if (error instanceof Error && !secrets.isEmpty)
