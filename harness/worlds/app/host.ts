@@ -22,7 +22,7 @@ import { leadGlobals } from "./globals.ts";
 import { makeImage, type StartFiles } from "./image.ts";
 import type { Segment } from "./kernel/tcp.ts";
 import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
-import { loadProgram, type Program } from "./program.ts";
+import { type BundledProgram, loadProgram } from "./program.ts";
 import { starts } from "./restart-invariant.ts";
 import { cacheOfApp } from "./results/inputs.ts";
 import { Discovery } from "./scraper/discovery.ts";
@@ -102,8 +102,8 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     fault === "fail-over" && servers.get(role)?.canFailOver !== true
       ? `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`
       : world.refuses(fault, role);
-  const programs = new Map<string, Program>();
-  const programOf = (file: string): Program => {
+  const programs = new Map<string, BundledProgram>();
+  const programOf = (file: string): BundledProgram => {
     const program = programs.get(file) ?? loadProgram(fileURLToPath(new URL(file, folder)));
     programs.set(file, program);
     return program;

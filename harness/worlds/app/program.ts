@@ -40,6 +40,9 @@ export interface Program {
   readonly file: string;
   /** Runs the program's modules, with a value for each of `parameters`. */
   start(values: readonly unknown[]): unknown;
+}
+
+export interface BundledProgram extends Program {
   /** Its modules. */
   code(): Code;
 }
@@ -48,12 +51,12 @@ export interface Program {
 export const ownGlobals = parameters.filter((name) => name !== "__seedquake" && name !== "require");
 
 /** `file`: a bundle from bundle.ts. */
-export function loadProgram(file: string): Program {
+export function loadProgram(file: string): BundledProgram {
   return programOf(file, () => new Code(JSON.parse(readFileSync(file, "utf8")) as PackedProgram, ownGlobals));
 }
 
 /** `makeCode` is called when the code is first needed. */
-export function programOf(file: string, makeCode: () => Code): Program {
+export function programOf(file: string, makeCode: () => Code): BundledProgram {
   let made: Code | undefined;
   const code = (): Code => (made ??= makeCode());
   return { file, code, start: ([runtime]) => runProgram(code(), runtime as Runtime) };

@@ -341,6 +341,8 @@ function drawMoments({ view }: Scene, { pen, height, colours }: Surface, { x, to
   for (const record of view.moments) {
     const at = x(record.atUs);
     const bad = record.kind === "violation";
+    // A plan without faults heals at once.
+    if (!bad && record.atUs === 0) continue;
     const colour = bad ? colours.bad : colours.good;
     pen.strokeStyle = colour;
     pen.lineWidth = bad ? 3 : 1.5;

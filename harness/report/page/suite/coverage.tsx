@@ -50,7 +50,7 @@ export function CoverageSection({ name, coverage }: { readonly name: string; rea
                 {looks[status].label}
               </span>
             ))}
-            <span class="faint">empty: no conflict</span>
+            {shown.length === pairs.length && <span class="faint">empty: no conflict</span>}
           </div>
           {shown.length === 0 ? <p>No pair matches.</p> : <Matrix pairs={shown} />}
           <Reasons pairs={shown.filter(({ status }) => status !== "held")} />

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { ResultCache } from "../../world.ts";
 import { cacheFolder } from "../modules/cache.ts";
 import type { LateLoad } from "../modules/late-loads.ts";
-import type { Program } from "../program.ts";
+import type { BundledProgram } from "../program.ts";
 import { resultCache } from "./store.ts";
 
 export interface CachedApp {
@@ -16,8 +16,8 @@ export interface CachedApp {
   /** This app's description. It names the files beside that bundle which belong to it. */
   readonly description: string;
   /** The programs that have been used so far, by their files. */
-  readonly programs: ReadonlyMap<string, Program>;
-  programOf(file: string): Program;
+  readonly programs: ReadonlyMap<string, BundledProgram>;
+  programOf(file: string): BundledProgram;
 }
 
 type Late = readonly (readonly [program: string, loads: readonly LateLoad[]])[];
