@@ -3,7 +3,7 @@
  * time; its code stays.
  */
 
-/** To add one: write it here, and its section at the same place in docs/errors.md. */
+/** To add one: write it here, and its section at the same place in docs/reference/errors.md. */
 export const codes = [
   // Verdicts of a campaign
   "linearizable",

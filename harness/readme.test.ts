@@ -34,9 +34,9 @@ describe("README.md", () => {
   });
 });
 
-describe("docs/library.md", () => {
+describe("docs/reference/library.md", () => {
   it("lists every value that the package exports, and no other", async () => {
-    const page = readFileSync(join(dirname(file), "docs", "library.md"), "utf8");
+    const page = readFileSync(join(dirname(file), "docs", "reference/library.md"), "utf8");
     const exported = Object.keys(await import(pathToFileURL(join(dirname(command), "index.js")).href));
     const reference = page.slice(page.indexOf("## Reference"));
     expect(exported.filter((name) => !new RegExp(`\`${name}[(\`]`).test(reference))).toEqual([]);

@@ -1,4 +1,4 @@
-/** docs/command-line.md and docs/ci.md name only commands and options that exist, and every command. */
+/** docs/reference/command-line.md and docs/ci.md name only commands and options that exist, and every command. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ it("documents every command, with options that exist", async () => {
   const help = (await type(root, "--help")).out;
   const shown = [...help.matchAll(/^ {2}([a-z]+) .*/gm)].map(([, name]) => name!);
   const commands = [...shown, .../^Further commands: (.*)\.$/m.exec(help)![1]!.split(", ")];
-  const text = page("command-line.md");
+  const text = page("reference/command-line.md");
   expect([...text.matchAll(/^### `(\w+)`/gm)].map(([, name]) => name!).sort()).toEqual(commands.sort());
 
   const wrong: string[] = [];

@@ -1,6 +1,6 @@
 /**
  * How `seedquake explain` recognises the messages of released versions when they are pasted. The table is frozen: a new or
- * reworded message is recognised by its example in docs/errors.md, or by the code that its command prints.
+ * reworded message is recognised by its example in docs/reference/errors.md, or by the code that its command prints.
  */
 
 import type { Code } from "../codes.ts";

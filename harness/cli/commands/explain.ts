@@ -30,7 +30,7 @@ Examples:
 };
 
 function explain(words: readonly string[]): number {
-  const groups = parseExplanations(readFileSync(new URL("docs/errors.md", packageFolder), "utf8"));
+  const groups = parseExplanations(readFileSync(new URL("docs/reference/errors.md", packageFolder), "utf8"));
   const explanations = groups.flatMap((group) => group.explanations);
   if (words.length === 0) {
     for (const line of listCodes(groups)) out(line);

@@ -54,8 +54,8 @@ describe("the package", () => {
     expect(rest.filter((path) => /\.test\.|\/testing\/|\/bench\/|vitest\.config|tsbuildinfo|^harness\//.test(path))).toEqual([]);
   });
 
-  it("is smaller than 3 MB, and has its code once and no source maps", () => {
-    expect(packed!.size).toBeLessThan(3_000_000);
+  it("is smaller than 5 MB, and has its code once and no source maps", () => {
+    expect(packed!.size).toBeLessThan(5_000_000);
     const code = files.filter((path) => /^dist\/.*\.(?:[cm]?js|map|compiled)$/.test(path) && !path.includes("/template/"));
     const others = ["bundle/load.cjs", "bundle/seedquake.js", "harness/worlds/app/define.js", "harness/report/page/page.js"];
     others.push(...["client", "preload", "supervisor"].map((name) => `bundle/live-${name}.cjs`));

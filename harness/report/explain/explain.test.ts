@@ -1,4 +1,4 @@
-/** Every code is used and has its section in docs/errors.md; pasted messages are recognised, also those of released versions. */
+/** Every code is used and has its section in docs/reference/errors.md; pasted messages are recognised, also those of released versions. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { explanationsOf } from "./pasted.ts";
 import sentences from "./testing/sentences.json" with { type: "json" };
 
 const root = join(import.meta.dirname, "..", "..");
-const page = readFileSync(join(root, "..", "docs", "errors.md"), "utf8");
+const page = readFileSync(join(root, "..", "docs", "reference/errors.md"), "utf8");
 const read = (text: string) => parseExplanations(text).flatMap((group) => group.explanations);
 const explanations = read(page);
 const codesOf = (pasted: string, all = explanations) => explanationsOf(pasted, all).map(({ code }) => code);
@@ -20,7 +20,7 @@ const shipped = readdirSync(root, { recursive: true, withFileTypes: true })
   .filter((file) => !/\.test\.ts$|\/testing\/|\/report\/explain\/|\/compat\/|\/codes\.ts$/.test(file.replaceAll("\\", "/")));
 
 describe("every code", () => {
-  it("has one section in docs/errors.md, in the order of the list", () => {
+  it("has one section in docs/reference/errors.md, in the order of the list", () => {
     expect(explanations.map(({ code }) => code)).toEqual(codes);
   });
 
@@ -82,7 +82,7 @@ describe("the page", () => {
 
   it("has the sections that docs/troubleshooting.md links to", () => {
     const text = readFileSync(join(root, "..", "docs", "troubleshooting.md"), "utf8");
-    const linked = [...text.matchAll(/\(errors\.md#([^)]+)\)/g)].map(([, code]) => code);
+    const linked = [...text.matchAll(/errors\.md#([^)]+)\)/g)].map(([, code]) => code);
     expect(linked).toContain("endless");
     expect(codes).toEqual(expect.arrayContaining(linked));
   });

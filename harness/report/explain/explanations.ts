@@ -1,4 +1,4 @@
-/** Reads the explanations of codes from the text of docs/errors.md, so that the page and `seedquake explain` cannot differ. */
+/** Reads the explanations of codes from the text of docs/reference/errors.md, so that the page and `seedquake explain` cannot differ. */
 
 import { type Code, codes } from "../../codes.ts";
 
@@ -33,7 +33,7 @@ export function parseExplanations(page: string): readonly Group[] {
 function parseSection(section: string): Explanation {
   const [heading = "", ...blocks] = section.trim().split(/\n{2,}/);
   const mistake = (expected: string): never => {
-    throw new Error(`docs/errors.md, section ${heading}: expected ${expected}`);
+    throw new Error(`docs/reference/errors.md, section ${heading}: expected ${expected}`);
   };
   /** Removes the next block if it has this form, and returns the form's group. */
   const take = (form: RegExp): string | undefined => {

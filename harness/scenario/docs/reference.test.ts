@@ -1,4 +1,4 @@
-/** docs/scenarios.md matches the schema. SEEDQUAKE_UPDATE=1 rewrites it. */
+/** docs/reference/scenarios.md matches the schema. SEEDQUAKE_UPDATE=1 rewrites it. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -8,9 +8,9 @@ import { workloads } from "../../workloads/index.ts";
 import { topLevelKeys } from "../keys.ts";
 import { reference } from "./reference.ts";
 
-const place = new URL("../../../docs/scenarios.md", import.meta.url);
+const place = new URL("../../../docs/reference/scenarios.md", import.meta.url);
 
-test("docs/scenarios.md is current (SEEDQUAKE_UPDATE=1 rewrites it)", () => {
+test("docs/reference/scenarios.md is current (SEEDQUAKE_UPDATE=1 rewrites it)", () => {
   const text = reference({ protocols, workloads, faults });
   if (process.env["SEEDQUAKE_UPDATE"] !== undefined) writeFileSync(place, text);
   expect(readFileSync(place, "utf8")).toBe(text);

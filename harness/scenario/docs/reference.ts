@@ -1,4 +1,4 @@
-/** Generates docs/scenarios.md, the reference of the scenario language, from the schema and the catalogue. */
+/** Generates docs/reference/scenarios.md, the reference of the scenario language, from the schema and the catalogue. */
 
 import { z } from "zod";
 import { targetDoc } from "../../faults/target.ts";
@@ -167,7 +167,7 @@ faults:
   - { crash: coordinator, before: { send: commit, nth: 2 } }
 \`\`\`
 
-For a protocol, the item \`tolerated\` stands for [every fault that it states it tolerates](writing-a-protocol.md#ask-for-every-tolerated-fault): \`faults: [tolerated]\`.
+For a protocol, the item \`tolerated\` stands for [every fault that it states it tolerates](../writing-a-protocol.md#ask-for-every-tolerated-fault): \`faults: [tolerated]\`.
 
 | target | meaning |
 |---|---|
@@ -195,7 +195,7 @@ ${Object.entries(momentWords)
   .join("\n")}`;
 
 const protocolsIntro = `
-[protocols/README.md](../protocols/README.md) leads to the page of each protocol, which lists its options, selectors, goals, invariants and mutants. \`seedquake list\` prints the mutants.`;
+[protocols/README.md](../../protocols/README.md) leads to the page of each protocol, which lists its options, selectors, goals, invariants and mutants. \`seedquake list\` prints the mutants.`;
 
 const searching = `
 A strategy decides which of the schedules that a scenario allows are tried. Choose one with \`strategy:\` in the file or \`--strategy\` on the command line.
