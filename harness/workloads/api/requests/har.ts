@@ -1,7 +1,8 @@
-/** Reads the requests that a browser made to an app from its HAR file. */
+/** Reads the requests that a browser made to an app from its HAR file, or those of a Postman collection. */
 
 import { type Answer, type Call, isRecord } from "../call.ts";
 import { hiddenFieldsOf } from "../http.ts";
+import { harOfPostman, isPostman } from "./postman.ts";
 
 /** A request as it was sent, with its answer. Its body is still a text. */
 export interface Exchange {
@@ -48,9 +49,13 @@ const headersOf = (list: unknown): [string, string][] => pairsOf(list).map(([nam
 
 /** The exchanges with a local origin, or else the one at which most paths got writes, without scripts, styles and pictures. A text says why there are none. */
 export function entriesOfHar(data: unknown): readonly Exchange[] | string {
+  if (isPostman(data)) {
+    const har = harOfPostman(data);
+    return typeof har === "string" ? har : entriesOfHar(har);
+  }
   const entries = isRecord(data) && isRecord(data["log"]) ? data["log"]["entries"] : undefined;
   if (!Array.isArray(entries))
-    return "expected a HAR file with a list under log.entries, found none; export it from the network tab of a browser";
+    return "expected a HAR file with a list under log.entries, or a Postman collection, found neither; export it from the network tab of a browser, or record one with `seedquake record`";
   const usable = (entries as readonly (Entry | null)[]).flatMap((entry) => {
     const [method, url] = [String(entry?.request?.method).trim().toUpperCase(), String(entry?.request?.url)];
     const isUsable =

@@ -1,0 +1,41 @@
+/** Reads which variables a Postman script sets, without running it. */
+
+/** A constant, or the path of a field in the response's JSON. Neither, if the script computes the value. */
+export interface Assignment {
+  readonly name: string;
+  readonly constant?: string;
+  readonly path?: readonly string[];
+}
+
+const declaration = /\b(?:const|let|var)\s+(?<target>[\w$]+|\{[\w$,\s]*\})\s*=\s*(?<value>[^;\n]+)/;
+const setter =
+  /\b(?:pm\.(?:environment|collectionVariables|globals|variables)\.set|postman\.set(?:Environment|Global)Variable)\(\s*["'`](?<name>[^"'`]+)["'`]\s*,\s*(?<argument>(?:[^()]|\([^()]*\))*)(?<end>\))?/;
+const response = /^(?:pm\.response\.json\(\)|JSON\.parse\((?:responseBody|pm\.response\.text\(\))\))/;
+const access = /\??\.([\w$]+)|\[(?:(\d+)|["']([\w-]+)["'])\]/g;
+
+export function assignmentsOf(script: string): Assignment[] {
+  const locals = new Map<string, readonly string[] | undefined>();
+  const pathOf = (expression: string): readonly string[] | undefined => {
+    const [start = ""] = response.exec(expression) ?? /^[\w$]+/.exec(expression) ?? [];
+    const [base, rest] = [response.test(start) ? [] : locals.get(start), expression.slice(start.length)];
+    if (base === undefined || rest.replace(access, "") !== "") return undefined;
+    return [...base, ...[...rest.matchAll(access)].map(([, field, index, quoted]) => (field ?? index ?? quoted)!)];
+  };
+  const found: Assignment[] = [];
+  for (const { groups } of script
+    .replace(/^\s*\/\/.*/gm, "")
+    .matchAll(new RegExp(`${declaration.source}|${setter.source}`, "g"))) {
+    const { target, value, name, argument = "", end } = groups!;
+    if (target !== undefined) {
+      const path = pathOf(value!.trim());
+      for (const local of target.match(/[\w$]+/g) ?? [])
+        locals.set(local, target.startsWith("{") ? path && [...path, local] : path);
+      continue;
+    }
+    const expression = end === undefined ? "" : argument.trim();
+    const constant = /^(?:"([^"\\]*)"|'([^'\\]*)'|(-?[\d.]+|true|false))$/.exec(expression)?.slice(1).join("");
+    const path = pathOf(expression);
+    found.push({ name: name!, ...(constant !== undefined && { constant }), ...(path !== undefined && { path }) });
+  }
+  return found;
+}
