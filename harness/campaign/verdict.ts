@@ -46,8 +46,10 @@ export function extent(scenario: Scenario): { readonly runs: number; readonly ba
 }
 
 /** Whether an enumeration ends with this run: the enumerated faults found no further effect to fall on, or it is the last finding of a search. */
-export function endsEnumeration({ faults }: Scenario, { effects, coverage, seed }: Run): boolean {
+export function endsEnumeration({ faults, live }: Scenario, { effects, coverage, seed }: Run): boolean {
   if (coverage !== undefined && coverage.findings > 0) return seed % coverage.findings === 0;
+  // On real processes a run takes seconds, and without faults random timing adds little to the search.
+  if (coverage !== undefined && live === true && faults.length === 0) return true;
   const enumerated = faults.filter(({ when }) => "enumerate" in when);
   return enumerated.length > 0 && enumerated.every(({ id }) => (effects[id] ?? 0) === 0);
 }

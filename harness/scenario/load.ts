@@ -252,10 +252,9 @@ function compile(
       "key",
     );
   }
-  if (workload.script !== undefined && !world.repeats) {
-    const message = `the workload ${serving} reruns the app many times and needs deterministic runs, so it works only in the simulator; choose another workload`;
-    report(["workload", serving], "workload-not-served", message, "key");
-  }
+  const whyNoScripts = workload.script && world.whyNoScripts?.();
+  if (whyNoScripts !== undefined)
+    report(["workload", serving], "workload-not-served", `the workload ${serving} ${whyNoScripts}`, "key");
   for (const problem of workload.check(settings))
     report(["workload", serving, ...problem.path], problem.code ?? "wrong-value", problem.message);
   const members = compileServers(file, protocol, report);

@@ -12,6 +12,8 @@ export type Hold = { readonly kind: "send" | "receive" } | { readonly kind: "wai
 const patienceUs = 150_000;
 /** A request that has slept this long, or made the same step this often with sleeps between, polls for one that is held. */
 const polling = { maxSleepMs: 500, maxRepeats: 3 } as const;
+/** Where sleeps cannot be seen, the world itself reports a request that has stalled, and every repeated step may be polling. */
+const withoutTimers = { patienceUs: 30_000_000, maxRepeats: 10 } as const;
 
 interface Runner {
   readonly id: string;
@@ -36,12 +38,17 @@ export class Schedule {
   private readonly order: Runner[];
   private running: Runner | undefined;
   private readonly stateOf: (id: string) => HoldState;
+  private readonly seesTimers: boolean;
+  private readonly limits: { readonly patienceUs: number; readonly maxRepeats: number };
 
-  /** `requests`: in the order of their priority at the start. */
+  /** `requests`: in the order of their priority at the start. `seesTimers`: whether the world reports the sleeps of requests. */
   constructor(
     requests: readonly (readonly [id: string, preemptions: readonly Preemption[]])[],
     stateOf: (id: string) => HoldState,
+    seesTimers = true,
   ) {
+    this.seesTimers = seesTimers;
+    this.limits = seesTimers ? { patienceUs, maxRepeats: polling.maxRepeats } : withoutTimers;
     this.stateOf = stateOf;
     this.order = requests.map(([id, preemptions]) => ({
       id,
@@ -69,7 +76,7 @@ export class Schedule {
       if (runner.state === "ended") continue;
       const held = this.stateOf(runner.id);
       const action = runner.state === "new" ? "start" : held === "ready" ? "release" : "wait";
-      if (action !== "wait") runner.busyUntilUs = Math.max(runner.busyUntilUs, nowUs + patienceUs);
+      if (action !== "wait") runner.busyUntilUs = Math.max(runner.busyUntilUs, nowUs + this.limits.patienceUs);
       else if (held === "queued" || runner.busyUntilUs <= nowUs) continue;
       runner.state = "started";
       this.running = runner;
@@ -96,7 +103,7 @@ export class Schedule {
       runner.sleptMs += hold.ms;
       runner.hasSlept ||= hold.ms >= 1;
     }
-    runner.busyUntilUs = nowUs + patienceUs;
+    runner.busyUntilUs = nowUs + this.limits.patienceUs;
     return true;
   }
 
@@ -111,7 +118,7 @@ export class Schedule {
     const runner = this.find(id);
     if (runner === undefined) return;
     runner.steps++;
-    if (runner.hasSlept) runner.repeats.set(step.text, (runner.repeats.get(step.text) ?? 0) + 1);
+    if (runner.hasSlept || !this.seesTimers) runner.repeats.set(step.text, (runner.repeats.get(step.text) ?? 0) + 1);
     runner.hasSlept = false;
     const [point] = runner.preemptions;
     if (point === undefined || !("after" in point) || point.fault === undefined || runner.steps < point.after) return;
@@ -136,7 +143,7 @@ export class Schedule {
 
   private isPolling(runner: Runner): boolean {
     if (!this.order.some((other) => other !== runner && other.state === "started")) return false;
-    return runner.sleptMs > polling.maxSleepMs || [...runner.repeats.values()].some((count) => count >= polling.maxRepeats);
+    return runner.sleptMs > polling.maxSleepMs || [...runner.repeats.values()].some((count) => count >= this.limits.maxRepeats);
   }
 
   private demote(runner: Runner): void {

@@ -14,6 +14,8 @@ export interface Interleaver {
   stateOf(request: string): HoldState;
   /** Lets go whatever the schedule admits now. */
   release(): void;
+  /** Only on real processes: returns when the system has nothing left to do, or after `maxUs`. */
+  awaitQuiet?(maxUs: number): void;
 }
 
 export interface Direction {
@@ -69,8 +71,10 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     } else cluster.disconnect(id, from, to, "both");
     interruptions.push({ node: from, atUs, ...(kind === "kill" && { restartedAtUs: cluster.nowUs }) });
   };
+  const isRealTime = instruments?.awaitQuiet !== undefined;
   const stage: Stage = {
     instruments,
+    isRealTime,
     interruptions,
     get nowUs() {
       return cluster.nowUs;
@@ -102,6 +106,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       schedule = new Schedule(
         operations.map(({ id }, i) => [id, preemptions[i] ?? []]),
         (id) => instruments.stateOf(id),
+        !isRealTime,
       );
       instruments.follow(schedule);
       for (const lastUs = cluster.nowUs + 2 * longestWaitUs; !schedule.isOver && cluster.nowUs < lastUs; ) {
@@ -121,6 +126,10 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       return operations.map(({ id }) => (ended.has(id) ? direction.recorded(ended.get(id)!) : undefined));
     },
     wait: (forUs) => runUntil(cluster.nowUs + Math.max(0, forUs)),
+    pause(forUs) {
+      instruments?.awaitQuiet?.(forUs);
+      stage.wait(isRealTime ? 0 : forUs);
+    },
     awaitHeal() {
       runUntil(Math.max(cluster.nowUs, healAtUs));
       runUntil(cluster.graceEndsUs);
@@ -131,7 +140,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
       cluster.restart("restart", node, "process");
     },
     jumpClocks(byUs) {
-      for (const node of cluster.servers) cluster.jumpClock("clocks", node, byUs);
+      for (const node of isRealTime ? [] : cluster.servers) cluster.jumpClock("clocks", node, byUs);
     },
   };
   try {

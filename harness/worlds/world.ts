@@ -50,6 +50,8 @@ export interface World {
   readonly isLive?: true;
   /** The variables of its .env files, whose values no result may show. */
   readonly secrets?: readonly Variables[];
+  /** Why a workload with a script cannot run on this system; undefined if it can. */
+  whyNoScripts?(): string | undefined;
   /** The moments that its faults can wait for; default: all. */
   readonly moments?: readonly MomentWord[];
   /** Where results that depend only on its system and a key are kept across commands. Undefined if they cannot be kept safely. */

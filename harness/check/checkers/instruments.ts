@@ -28,6 +28,8 @@ export interface Activity {
   readonly waits: number;
   /** The files that it read or wrote, apart from those of a database. */
   readonly files: { readonly reads: readonly string[]; readonly writes: readonly string[] };
+  /** On real processes: it sent a statement while another request was held in the same database. */
+  readonly hasOverlapped?: boolean;
 }
 
 /**
@@ -59,6 +61,10 @@ export interface Snapshot {
   readonly isPartial?: true;
   /** Whether the system has a database. */
   readonly hasDatabase: boolean;
+  /** The clock cannot be set ahead, so no variation shows which values follow it. */
+  readonly hasRealClock?: true;
+  /** Statements that the app repeats while it is idle. They are never held, and are no steps. */
+  readonly backgroundStatements?: readonly string[];
 }
 
 /** How requests are executed from now on. Repeating requests under a variation shows which values are generated. */

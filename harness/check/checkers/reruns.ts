@@ -43,7 +43,11 @@ export interface Stage {
   readonly instruments: Instruments | undefined;
   /** The faults that preemptions have caused so far. */
   readonly interruptions: readonly Interruption[];
+  /** Whether its nodes are real processes. Waiting then costs real time, and `jumpClocks` does nothing. */
+  readonly isRealTime: boolean;
   wait(forUs: number): void;
+  /** Leaves the system alone so that it can finish its work. In real time, this ends as soon as the system is quiet. */
+  pause(forUs: number): void;
   /** Waits until all faults have ended. */
   awaitHeal(): void;
   /** Kills the process of a node, and starts it again. */

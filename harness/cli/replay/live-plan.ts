@@ -32,7 +32,9 @@ function scaled<T>(value: T, times: number): T {
  * beside long delays real code takes nearly none. The others keep the pace, since the app's own timers cannot be slowed.
  */
 export function scenarioOfTry(scenario: Scenario, nth: number): { readonly scenario: Scenario; readonly times: number } {
-  if (scenario.explicit === undefined) return { scenario, times: 1 };
+  // A schedule holds requests at their statements, so slow motion would change nothing.
+  if (scenario.explicit === undefined || scenario.explicit.plan.operations.some(({ op }) => "preempt" in op))
+    return { scenario, times: 1 };
   const { plan, seed } = scenario.explicit;
   const firstUs = [...plan.operations, ...plan.faults].reduce((first, { atUs }) => Math.min(first, atUs), plan.healAtUs);
   const times = Math.min(slow.most, Math.floor(slow.longestUs / Math.max(1, plan.healAtUs - firstUs)));

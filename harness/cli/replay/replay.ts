@@ -132,6 +132,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     throw new UsageError(`${file}: the file contains its own seed ${seed}; remove --seed ${flags.seed}`, "seed-needed");
   }
   const workers = { workers: 1, registry, own: catalogue.own };
+  if (scenario.live === true && scenario.workload.name === "api")
+    return replayLive(scenario, seed, catalogue, { ...flags, live: true });
   if (flags.live === true || flags.runs !== undefined) return replayLive(scenario, seed, catalogue, flags);
   if (flags.until !== undefined) {
     requireRepeating(scenario, "--until");

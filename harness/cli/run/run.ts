@@ -213,6 +213,8 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     status.clear();
     complain(line);
   };
+  // Each worker would make a search of its own, and on real processes their findings may differ.
+  if (scenarios.some(({ live, workload }) => live === true && workload.name === "api")) flags = { ...flags, workers: 1 };
   const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
   const threads = { workers: flags.workers, registry, own: catalogue.own, ...listeners };
   const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));

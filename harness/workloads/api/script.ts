@@ -43,7 +43,8 @@ function playTimed(
   isPatient: boolean,
 ): Settled["unanswered"] {
   const session = new Session(stage, settings);
-  const longerUs = isPatient ? staleForUs(settings) : 0;
+  const longerUs = isPatient ? staleForUs(settings, stage.isRealTime) : 0;
+  if (stage.isRealTime) stage.pause(stage.settleUs);
   let lost: readonly Call[] = [];
   let hasHealed = false;
   for (const batch of batchesOf(operations)) {

@@ -77,7 +77,9 @@ export const settingsSchema = z.strictObject({
   ),
   ordered: fields("lists whose order counts, by their name, or by their operation where the response is the list", "entries"),
   "stale-for": duration
-    .describe("how long after settling reads may still show an old state, as a cache with a time limit does (default: 5m)")
+    .describe(
+      "how long after settling reads may still show an old state, as a cache with a time limit does (default: 5m; on real processes 1s)",
+    )
     .optional(),
   allow: z
     .array(
@@ -96,8 +98,8 @@ export function withinUs({ within = "3s" }: Settings): number {
   return parseDuration(within)!;
 }
 
-export function staleForUs(settings: Settings): number {
-  return parseDuration(settings["stale-for"] ?? "5m")!;
+export function staleForUs(settings: Settings, isRealTime = false): number {
+  return parseDuration(settings["stale-for"] ?? (isRealTime ? "1s" : "5m"))!;
 }
 
 /** Whether one of the patterns names the operation "POST /api/orders/{id}". A pattern may leave out the method and the start of the path. */

@@ -77,7 +77,7 @@ export interface AppRole {
 
 /** A node of a role with `command`. */
 export interface CommandNode extends AppNode {
-  /** An empty folder, in which the process starts. It outlasts a kill, and is removed after the run. */
+  /** An empty folder, in which the process starts unless the role has `cwd`. It outlasts a kill, and is removed after the run. */
   readonly folder: string;
   /** The scenario's `env`. */
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -94,10 +94,24 @@ export interface CommandRole extends Pick<AppRole, "nodes" | "hosts" | "envFile"
    * once for each node and run, and may write files into `node.folder`.
    */
   readonly command: readonly (string | number)[] | ((node: CommandNode) => readonly (string | number)[]);
+  /** The folder in which it starts, relative to the file that defines the app, such as "..". Default: `node.folder`. */
+  readonly cwd?: string;
   /** Its TCP ports by name, each with the number that `operate` and programs under Node dial. It is ready when the first one is open. */
   readonly ports?: Readonly<Record<string, number>>;
   /** Environment variables. Of your own ones, it gets only PATH. */
   readonly env?: CommandNode["env"] | ((node: CommandNode) => CommandNode["env"]);
+}
+
+/**
+ * A program in any language that prepares a real database, such as `alembic upgrade head`. It gets the `cwd` and `env` of the first role with
+ * `command`, and DATABASE_URL unless that role sets it. It runs once, and every run starts from a copy of the result.
+ */
+export interface SetupCommand {
+  /** The program and its arguments. A path counts from the file that defines the app. */
+  readonly command: readonly (string | number)[];
+  readonly cwd?: string;
+  /** Further environment variables. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
 /** A server that seedquake brings, such as `postgres()` or `smtp()`. It has one node. */
@@ -194,8 +208,8 @@ export function defineApp<Op = Operation, Session = unknown>(app: App<Op, Sessio
 export interface PostgresOptions extends Pick<AppRole, "hosts"> {
   /** Files of SQL, folders of migrations, and Prisma schemas, applied once and in order. Every run starts from the result. */
   readonly sql?: readonly string[];
-  /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. */
-  readonly setup?: string | Omit<AppRole, "nodes" | "hosts" | "envFile">;
+  /** A program that runs once after `sql`, such as the migrations of knex. It finds the server in DATABASE_URL and PGHOST. With `command`, the app runs on real processes. */
+  readonly setup?: string | Omit<AppRole, "nodes" | "hosts" | "envFile"> | SetupCommand;
   /** Extensions that the app creates or uses while it runs, such as "pgcrypto". Those of `sql` and `setup` are found without this. */
   readonly extensions?: readonly string[];
   /** Settings as in postgresql.conf: `{ synchronous_commit: "off" }`. */

@@ -48,7 +48,8 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
   warnOfOthers(name, "the app", definition, appFields);
   checkFields(name, definition);
   const hosts = hostsOf(name, definition);
-  if (live !== undefined && Object.values(definition.roles).some((role) => "command" in role)) return live(definition);
+  const hasCommand = (role: object): boolean => "command" in role || "command" in Object(Object(role).options?.setup);
+  if (live !== undefined && Object.values(definition.roles).some(hasCommand)) return live(definition);
   const programs = new Map<string, Bundle>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
   const notes: string[] = [];

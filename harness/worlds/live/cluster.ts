@@ -8,6 +8,8 @@ import type { NodeId } from "../../protocol.ts";
 import { Cluster } from "../../sim/index.ts";
 import type { FaultId, Heard, Link, LinkChange, NetworkConditions } from "../../sim/model/fault-target.ts";
 import type { ClusterOptions } from "../../sim/options.ts";
+import type { GateOrder } from "./gate/messages.ts";
+import type { News } from "./orders.ts";
 import type { Remote } from "./remote.ts";
 
 /** The longest wait for news, so that the watchdog sees the run alive. */
@@ -19,6 +21,8 @@ const realUs = (): number => Number(process.hrtime.bigint() / 1000n);
 export class LiveCluster extends Cluster {
   /** The longest time by which the supervisor's answer was late, in ms. */
   lateMs = 0;
+  /** Called for all news, in the order of its arrival and before the nodes get it. */
+  onNews: ((news: News) => void) | undefined;
   protected readonly remote: Remote;
   private readonly options: ClusterOptions;
   private readonly isReady: () => boolean;
@@ -45,8 +49,25 @@ export class LiveCluster extends Cluster {
     this.lateMs = 0;
   }
 
+  /** The time that `nowUs` has yet to catch up with. */
+  get realNowUs(): number {
+    return realUs() - this.zeroUs;
+  }
+
+  /** Runs until the gate has answered. Undefined if it could not, or the run has ended. */
+  ask(order: GateOrder): unknown {
+    this.remote.order({ kind: "gate", order });
+    while (this.stop === undefined) {
+      const answer = this.listen(longestWaitMs, () => this.realNowUs).find((news) => news.kind === "answer");
+      this.goOn();
+      super.runUntil(this.realNowUs);
+      if (answer !== undefined) return answer.value;
+    }
+    return undefined;
+  }
+
   override runUntil(untilUs: number): void {
-    const nowUs = (): number => Math.min(untilUs, realUs() - this.zeroUs);
+    const nowUs = (): number => Math.min(untilUs, this.realNowUs);
     for (;;) {
       super.runUntil(nowUs());
       if (this.stop !== undefined || this.loop.finished || this.nowUs >= untilUs) return;
@@ -55,26 +76,29 @@ export class LiveCluster extends Cluster {
     }
   }
 
-  private listen(waitMs: number, nowUs: () => number): void {
+  private listen(waitMs: number, nowUs: () => number): readonly News[] {
     this.options.beat?.(this.events + 1, 0, this.nowUs);
     const beganUs = realUs();
     const all = this.remote.exchange(waitMs);
     this.lateMs = Math.max(this.lateMs, (realUs() - beganUs) / 1000 - waitMs);
-    if (all.length === 0) return;
+    if (all.length === 0) return all;
     this.at(nowUs(), () => {
       for (const node of new Set(all.flatMap((news) => ("node" in news ? news.node : [])))) this.wake(node);
       for (const news of all) {
+        this.onNews?.(news);
         if (news.kind === "started") this.hasStarted = true;
         if (news.kind === "effect") this.effect(news.by);
         // In an event of its own, after the lines that came with it.
         if (news.kind === "failed") this.at(this.nowUs, () => this.recorder.halt("budget", "cannot-host", news.sentence));
       }
     });
+    return all;
   }
 
   override offer(atUs: number, client: NodeId, id: string, op: unknown): void {
     this.offered++;
-    super.offer(atUs, client, id, op);
+    // A script may have computed for a while, and that time must not count toward the timeout of its next operation.
+    super.offer(this.onNews === undefined ? atUs : Math.max(atUs, this.realNowUs), client, id, op);
   }
 
   /** Real operations take longer than a plan for the simulation allows, so clients get a moment to catch up. */

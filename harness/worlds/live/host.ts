@@ -5,6 +5,7 @@ import { selectorOf } from "../app/facts.ts";
 import { masked, maskOf, readEnvFile } from "../app/startup/env-files.ts";
 import { appCapabilities, programsIn, type System, type World } from "../world.ts";
 import { ProxiedCluster } from "./cluster.ts";
+import { liveDatabases } from "./databases/index.ts";
 import { ClientNode, ProcessNode, starts } from "./nodes.ts";
 import type { AppFiles } from "./orders.ts";
 import { runLive } from "./run.ts";
@@ -15,6 +16,10 @@ export interface LiveApp extends Omit<AppFiles, "kept"> {
   readonly description: string;
   readonly timeoutMs: number;
   readonly roles: System["roles"];
+  /** Whether its file has `operate`. */
+  readonly operates: boolean;
+  /** The name of the service of each role that is one. */
+  readonly services: Readonly<Record<string, string>>;
   /** The files whose values reports must not show. */
   readonly envFiles: readonly string[];
   readonly facts: Readonly<Record<string, { readonly source: string; readonly flags: string }>>;
@@ -49,6 +54,15 @@ function refuses(fault: string): string | undefined {
   return `real processes do not support the fault ${fault}; ${instead}`;
 }
 
+/** Only a server that seedquake has started itself is rewound. */
+function whyNoScripts({ name, services }: LiveApp): string | undefined {
+  const supported = Object.keys(liveDatabases);
+  const other = Object.values(services).find((service) => !supported.includes(service));
+  if (other !== undefined) return `cannot rewind ${other}() on real processes; choose another workload`;
+  if (Object.keys(services).length > 0) return undefined;
+  return `rewinds the app's database, and on real processes it does that only with a server that it has started itself; add a role such as db: postgres() to ${name} (supported: ${supported.join(", ")}), and give the app its node.address()`;
+}
+
 /** `folder`: the URL of the folder that contains the app's bundles. */
 export function hostLive(app: LiveApp, folder: string): System {
   const { name, description, timeoutMs, roles, bundle, from, root, entries } = app;
@@ -58,6 +72,7 @@ export function hostLive(app: LiveApp, folder: string): System {
   );
   const secrets = app.envFiles.map((file) => readEnvFile(file));
   const mask = maskOf(secrets);
+  const inspection = { services: app.services, timings: { pausesMs: {}, lagsMs: {} } };
   const world: World = {
     ...appCapabilities,
     repeats: false,
@@ -65,13 +80,15 @@ export function hostLive(app: LiveApp, folder: string): System {
     settleUs: 10_000_000,
     secrets,
     refuses,
+    whyNoScripts: () => whyNoScripts(app),
     moments: ["fact"],
     run(setup, plan, seed, options) {
       const recording = runLive(setup, plan, seed, options, {
         what: { bundle, from, root, kept, entries },
-        nodes: (remote) => ({
-          create: (ctx) => new ProcessNode(ctx, remote, facts),
-          createClient: (ctx, _options, _settings, policy) => new ClientNode(ctx, remote, facts, policy),
+        inspection: setup.workload.usesInstruments && inspection,
+        nodes: (remote, probe) => ({
+          create: (ctx) => new ProcessNode(ctx, remote, facts, probe()),
+          createClient: (ctx, _options, _settings, policy) => new ClientNode(ctx, remote, facts, policy, probe()),
         }),
         cluster: (given, remote) => new ProxiedCluster(given, remote),
       });
@@ -86,6 +103,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     client: { target: "any", tryMs: timeoutMs, timeoutMs, retry: false },
     // Each run brings its own. This one tells scenarios that there are such.
     createClient: () => ({ onMessage() {} }),
+    workloads: app.operates ? [] : ["api"],
     invariants: [starts],
     goals,
     selectors: Object.fromEntries(

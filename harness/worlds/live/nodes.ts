@@ -2,13 +2,18 @@
 
 import type { ClientContext, ClientPolicy, Context, Invariant, NodeId, Request } from "../../protocol.ts";
 import type { MachineContext, MachineNode, MachineOrder } from "../../sim/contract/machine.ts";
+import { longTimeoutMs } from "../app/api-client/operate.ts";
 import type { Facts } from "../app/define.ts";
 import { findFacts } from "../app/facts.ts";
+import type { LiveProbe } from "./gate/probe.ts";
 import type { Answer, Question } from "./orders.ts";
 import type { Remote } from "./remote.ts";
 
 /** A process that ends by itself is started again after this long, as in the simulation. */
 const restartMs = { min: 500, max: 1_000 };
+
+/** A real app may load code at its first request, and may hash a password on a busy machine. */
+const minApiTimeoutMs = 10_000;
 
 /** While faults last, a real process may die because another one is down. So only deaths after the heal count. */
 const mostDeaths = 5;
@@ -45,9 +50,12 @@ export class ProcessNode implements MachineNode {
   protected readonly ctx: Context;
   protected readonly remote: Remote;
   protected state: "up" | "terminating" | "down" = "up";
+  /** Given for the workload `api`. */
+  protected readonly probe: LiveProbe | undefined;
   private readonly facts: Facts;
 
-  constructor(ctx: Context, remote: Remote, facts: Facts = {}) {
+  constructor(ctx: Context, remote: Remote, facts: Facts = {}, probe?: LiveProbe) {
+    this.probe = probe;
     this.ctx = ctx;
     this.remote = remote;
     this.facts = facts;
@@ -76,6 +84,7 @@ export class ProcessNode implements MachineNode {
     for (const news of this.remote.take(this.ctx.id)) {
       if (news.kind === "exit") this.exited(news.code, news.isDone);
       else if (news.kind === "line") this.heard(news.text);
+      else if (news.kind === "statement") (this.ctx as MachineContext).statement(news.statement);
       else this.print(news.text);
     }
   }
@@ -90,11 +99,13 @@ export class ProcessNode implements MachineNode {
   protected start(): void {
     this.ctx.cancelTimer("restart");
     this.state = "up";
+    this.probe?.restarted(this.ctx.id);
     this.remote.order({ kind: "start", node: this.ctx.id });
   }
 
   protected stopped(): void {
     this.state = "down";
+    this.probe?.stopped(this.ctx.id);
   }
 
   /** The process has ended, although nobody told it to. */
@@ -134,9 +145,10 @@ export class ClientNode extends ProcessNode {
   private readonly client: ClientContext;
   private readonly policy: ClientPolicy;
   private request: Request | undefined;
+  private timeoutMs = 0;
 
-  constructor(ctx: ClientContext, remote: Remote, facts: Facts, policy: ClientPolicy) {
-    super(ctx, remote, facts);
+  constructor(ctx: ClientContext, remote: Remote, facts: Facts, policy: ClientPolicy, probe?: LiveProbe) {
+    super(ctx, remote, facts, probe);
     this.client = ctx;
     this.policy = policy;
   }
@@ -147,15 +159,17 @@ export class ClientNode extends ProcessNode {
       return;
     }
     this.request = request;
-    const { replica } = request.op as { readonly replica?: NodeId };
+    const { replica, f, command } = request.op as { readonly replica?: NodeId; readonly f: string; readonly command?: unknown };
+    const isLong = this.probe?.began(this.client.id, f) === true || command !== undefined;
+    this.timeoutMs = Math.max(this.policy.timeoutMs, this.probe === undefined ? 0 : isLong ? longTimeoutMs : minApiTimeoutMs);
     this.ask({ ask: "operate", id: request.id, op: request.op, only: replica });
-    this.client.setTimer("give up", this.policy.timeoutMs);
+    this.client.setTimer("give up", this.timeoutMs);
   }
 
   override onTimer(name: string): void {
     super.onTimer(name);
     if (name !== "give up" || this.request === undefined) return;
-    this.client.giveUp(this.end(), `no answer within ${this.policy.timeoutMs} ms`, { timedOut: true });
+    this.client.giveUp(this.end(), `no answer within ${this.timeoutMs} ms`, { timedOut: true });
     this.ask({ ask: "abort" });
   }
 

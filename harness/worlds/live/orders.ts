@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Latency } from "../../sim/model/fault-target.ts";
+import type { GateNews, GateOrder, StatementNews, Timings } from "./gate/messages.ts";
 
 /** Where the program of a role with `entry` lies. Paths without a leading slash count from the project's folder. */
 export interface Entry {
@@ -36,6 +37,8 @@ export interface Cast {
   readonly timeoutMs: number;
   /** What the scenario adds to the environment. */
   readonly env: Readonly<Record<string, string>>;
+  /** Given for the workload `api`, whose connections to databases pass the gate. */
+  readonly timings?: Timings | undefined;
 }
 
 /** Something that makes a link slower. `by`: the fault, unless it is the ordinary network. */
@@ -53,6 +56,7 @@ export interface LinkState {
 }
 
 export type Order =
+  | { readonly kind: "gate"; readonly order: GateOrder }
   | { readonly kind: "start" | "kill" | "terminate" | "pause" | "resume"; readonly node: NodeId }
   /** A line for the process: for a client, or for the standard input of a program. */
   | { readonly kind: "write"; readonly node: NodeId; readonly line: string }
@@ -61,6 +65,7 @@ export type Order =
   | { readonly kind: "reset"; readonly node: NodeId; readonly peer: NodeId; readonly heard: boolean; readonly by: string };
 
 export type NodeNews =
+  | StatementNews
   /** "log": a line for people. "line": one for us. */
   | { readonly kind: "log" | "line"; readonly node: NodeId; readonly text: string }
   /** The process has ended, and not by the order "kill". `code` is 128 plus the number of a signal. `isDone`: it was a job. */
@@ -68,6 +73,7 @@ export type NodeNews =
 
 export type News =
   | NodeNews
+  | GateNews
   /** Everything is ready for the first operation. */
   | { readonly kind: "started" }
   /** The run cannot go on, and says nothing about the system under test. */

@@ -32,8 +32,8 @@ export async function prepareLive(name: string, path: string, definition?: App):
   const own = named((await bundle(path, { format: "esm", define })).text);
   const app = JSON.parse(definition === undefined ? readOutline(name, own) : outlineText(definition)) as Outline;
   const roles = Object.entries(app.roles ?? {});
-  if (roles.length === 0 || app.operate !== true)
-    throw new BundleError(`${name}: expected \`export default defineApp({ roles, operate })\` with at least one role`);
+  if (roles.length === 0)
+    throw new BundleError(`${name}: expected \`export default defineApp({ roles })\` with at least one role`);
   const programs = new Map([[own.name, own]]);
   const entries: Record<string, Entry> = {};
   const notes: string[] = [];
@@ -42,7 +42,14 @@ export async function prepareLive(name: string, path: string, definition?: App):
     checkRole(whose, fields);
     if (fields.service === "postgres") notes.push(...readMigrations(fields.options?.sql ?? [], { app: name, role, from }).notes);
     const setup = fields.options?.setup ?? fields.setup;
-    const first = typeof setup === "string" ? { ...fields, entry: setup } : setup;
+    const first = typeof setup === "string" ? { ...fields, entry: setup } : (setup as RoleOutline | undefined);
+    if (
+      first?.command !== undefined &&
+      (fields.service === undefined || !Array.isArray(first.command) || first.command.length === 0)
+    )
+      throw new BundleError(
+        `${whose}: expected a list of strings as \`command\` in the setup of a database, found ${JSON.stringify(first.command)}; write it as in postgres({ setup: { command: ["alembic", "upgrade", "head"] } })`,
+      );
     for (const [key, program] of [[role, fields] as const, [`${role} setup`, first] as const]) {
       if (program?.entry === undefined) continue;
       const { entry, translated } = await findEntry(whose, program, path, root);
@@ -55,6 +62,8 @@ export async function prepareLive(name: string, path: string, definition?: App):
     description: app.description ?? "",
     timeoutMs: app.timeoutMs ?? defaultClientMs,
     roles: roles.map(([role, { nodes = 1, service }]) => ({ name: role, min: 1, default: nodes, ...(service && { max: 1 }) })),
+    operates: app.operate === true,
+    services: Object.fromEntries(roles.flatMap(([role, { service }]) => (service === undefined ? [] : [[role, service]]))),
     facts: app.facts ?? {},
     bundle: own.name,
     // From the working directory, so that the code is the same on every machine.

@@ -9,13 +9,17 @@ import type { ClusterOptions } from "../../sim/options.ts";
 import { simulate } from "../simulated.ts";
 import type { Setup, WorldOptions } from "../world.ts";
 import type { LiveCluster } from "./cluster.ts";
+import type { Timings } from "./gate/messages.ts";
+import { LiveProbe } from "./gate/probe.ts";
 import type { Cast } from "./orders.ts";
 import { Remote } from "./remote.ts";
 
 /** What a kind of system puts into its runs. */
 export interface Staging {
   readonly what: Cast["what"];
-  nodes(remote: Remote): Pick<Protocol, "create" | "createClient">;
+  /** For the workload `api`: the name of the service of each role that is a database, and what earlier runs have measured. */
+  readonly inspection?: { readonly services: Readonly<Record<string, string>>; readonly timings: Timings } | undefined;
+  nodes(remote: Remote, probe: () => LiveProbe | undefined): Pick<Protocol, "create" | "createClient">;
   cluster(options: ClusterOptions, remote: Remote): LiveCluster;
 }
 
@@ -23,8 +27,9 @@ export interface Staging {
 const budgets = { ...defaultBudgets, effects: 1_000_000 };
 /** A machine counts as overloaded with so many waiting processes for each core, or when it stood still for so long. */
 const overload = { load: 2, lateMs: 1_000 };
+const withoutDelays = { latency: { kind: "constant", us: 0 }, lossPpm: 0, duplicatePpm: 0 } as const;
 
-export function runLive(setup: Setup, plan: Plan, seed: number, { beat }: WorldOptions, staging: Staging): Recording {
+export function runLive(setup: Setup, plan: Plan, seed: number, { beat, script }: WorldOptions, staging: Staging): Recording {
   const { servers, clients, policy, options } = setup.scenario;
   if (process.platform === "win32") {
     const sentence = "real processes need signals and named pipes, which Windows lacks; run this under WSL";
@@ -33,18 +38,38 @@ export function runLive(setup: Setup, plan: Plan, seed: number, { beat }: WorldO
   }
   const asked = policy.role ?? setup.protocol.roles[0]!.name;
   const env = options as Cast["env"];
-  const remote = new Remote({ what: staging.what, servers, clients, asked, timeoutMs: policy.timeoutMs, env });
+  const { what, inspection } = staging;
+  const remote = new Remote({ what, servers, clients, asked, timeoutMs: policy.timeoutMs, env, timings: inspection?.timings });
+  let probe: LiveProbe | undefined;
   let cluster: LiveCluster | undefined;
   try {
     // No code of the user's runs in this thread, so it needs no traps.
-    const protocol = { ...setup.protocol, ...staging.nodes(remote), surround: () => () => {} };
+    const protocol = { ...setup.protocol, ...staging.nodes(remote, () => probe), surround: () => () => {} };
     const create = (given: ClusterOptions): LiveCluster => {
-      cluster = staging.cluster(given, remote);
+      // A schedule decides the order of statements, so delays would only cost time.
+      const isScheduled = inspection !== undefined && plan.faults.length === 0;
+      cluster = staging.cluster(isScheduled ? { ...given, conditions: withoutDelays } : given, remote);
+      if (inspection === undefined) return cluster;
+      const { services, timings } = inspection;
+      const databases = servers.flatMap(({ id, role }) =>
+        Object.hasOwn(services, role) ? [[id, services[role]!] as const] : [],
+      );
+      probe = new LiveProbe(cluster, remote, new Map(databases), timings);
+      cluster.onNews = (news) => probe!.hear(news);
       return cluster;
     };
-    const how = { trace: true, sites: false, budgets, ...(beat && { beat }) };
-    const recording = simulate({ ...setup, protocol }, plan, seed, how, { finalReads: true, cluster: create });
-    return { ...recording, overloaded: overloadOf(cluster!) };
+    const how = { trace: true, sites: false, budgets, ...(beat && { beat }), ...(script && { script }) };
+    const recording = simulate({ ...setup, protocol }, plan, seed, how, {
+      finalReads: true,
+      cluster: create,
+      instruments: () => probe,
+      listens: (node) => probe?.listens(node) ?? true,
+    });
+    return {
+      ...recording,
+      overloaded: overloadOf(cluster!),
+      ...(probe && { observations: probe.observations, restarts: probe.restarts }),
+    };
   } finally {
     remote.close();
   }

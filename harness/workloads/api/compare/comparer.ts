@@ -81,6 +81,7 @@ export class Comparer {
 
   private equalityOf(source: string, found: Execution, expected: Execution): Equality {
     const { ordered } = this.settings;
+    const hasRealClock = found.state?.hasRealClock === true;
     const spans = Number.isFinite(found.firstFaultUs) ? undefined : ([spanOf(found), spanOf(expected)] as const);
     return {
       isIgnored: (field) => this.isIgnored(source, field),
@@ -88,6 +89,8 @@ export class Comparer {
         !(source in (found.state?.tables ?? {})) && (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
       areEqual: (field, own, other) => {
         const rule = this.evidence.rules.get(placeOf({ source, field }));
+        if (rule === undefined && hasRealClock && typeof own === "string" && Number.isNaN(Number(own)))
+          return areEqualBy({ kind: "time" }, own, other, spans);
         if (rule?.kind !== "reference" || own == null || other == null) return areEqualBy(rule, own, other, spans);
         return this.contentsOf(found.state!, rule.table, own) === this.contentsOf(expected.state!, rule.table, other);
       },

@@ -7,7 +7,7 @@ import { type Answer, isSuccess } from "../call.ts";
 import { answerIn, type Sending, Session, type SessionState } from "../session.ts";
 import { type Settings, staleForUs } from "../settings.ts";
 import { attemptsIn, type Course, type Execution, type Manner, type Move } from "./course.ts";
-import { finish } from "./final-requests.ts";
+import { affordable, finish } from "./final-requests.ts";
 
 const pauseUs = 500_000;
 /** How long a client waits before each retry of a request that got 429 or 503. */
@@ -41,7 +41,7 @@ export class Bench {
     this.session = new Session(stage, settings);
     stage.awaitServers("all");
     // Many apps create their tables while they already listen.
-    stage.wait(pauseUs);
+    stage.pause(pauseUs);
     if (rewinds) this.start = this.mark(stage.nowUs);
     if (this.start?.snapshot.hasDatabase !== true) this.start = undefined;
   }
@@ -78,16 +78,16 @@ export class Bench {
       if (i < skipped) continue;
       const answers = this.make(move);
       if (pace !== "hasty")
-        stage.wait(pace === "patient" || answers.some((one) => one?.status === 202) ? stage.settleUs : pauseUs);
+        stage.pause(pace === "patient" || answers.some((one) => one?.status === 202) ? stage.settleUs : pauseUs);
       const hasFailed = !answers.every(isSuccess);
       if (hasFailed && manner.isTrial === true) break;
       if (hasFailed) keys.length = 0;
       if (i < keys.length) this.marks.set(keys[i]!, this.mark(beganUs, known));
     }
     // Durations such as the age of a thing must vary too.
-    stage.wait(variation * longerWaitUs);
+    if (!stage.isRealTime) stage.wait(variation * longerWaitUs);
     const interruptions = stage.interruptions.slice(interruptionsBefore);
-    const longerUs = pace === "patient" ? staleForUs(this.settings) : 0;
+    const longerUs = pace === "patient" ? staleForUs(this.settings, stage.isRealTime) : 0;
     const mayExpire = longerUs > 0 || interruptions.length > 0 || moves.some((move) => "restart" in move);
     const ending =
       manner.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
@@ -112,12 +112,13 @@ export class Bench {
     if ("command" in move) session.command(move.id, move.command);
     else if ("restart" in move) {
       // The app gets the time to finish, or work that it acknowledges and only then stores would be lost here too.
-      stage.wait(stage.settleUs);
+      stage.pause(stage.settleUs);
       stage.restart(move.restart);
-      stage.wait(stage.settleUs);
+      if (stage.isRealTime) stage.awaitServers("all");
+      stage.pause(stage.settleUs);
     } else {
       let answer = answerIn(session.send(move));
-      for (const waitUs of move.mayBeRefused === true ? [] : retryWaitsUs) {
+      for (const waitUs of move.mayBeRefused === true ? [] : affordable(stage, retryWaitsUs)) {
         if (answer?.status !== 429 && answer?.status !== 503) break;
         stage.wait(waitUs);
         answer = answerIn(session.send(move));

@@ -18,8 +18,15 @@ export interface Ending {
   readonly readsTwice?: boolean;
 }
 
+const maxRealWaitUs = 2_000_000;
+
+/** Leaves out the waits that would take too long in real time. */
+export function affordable(stage: Stage, allUs: readonly number[]): number[] {
+  return allUs.filter((waitUs) => !stage.isRealTime || waitUs <= maxRealWaitUs);
+}
+
 export function settle(stage: Stage, longerUs: number): void {
-  stage.wait(stage.settleUs);
+  stage.pause(stage.settleUs);
   const untilUs = stage.nowUs + longerUs;
   const lastEvent = stage.events + maxEventsOfWait;
   while (stage.nowUs < untilUs && stage.events < lastEvent) stage.wait(Math.min(1_000_000, untilUs - stage.nowUs));
@@ -52,7 +59,7 @@ export function finish(
 /** Retries a request once its user has logged in again, after a 429, and if it is a read that fails. */
 export function sendFinal(session: Session, sending: Sending, mayExpire: boolean): Outcome {
   const { stage } = session;
-  const left = { limited: [...waitsUs.limited], failed: [...waitsUs.failed] };
+  const left = { limited: affordable(stage, waitsUs.limited), failed: [...waitsUs.failed] };
   const untilUs = stage.nowUs + stage.settleUs;
   let mayRenew = mayExpire;
   for (;;) {

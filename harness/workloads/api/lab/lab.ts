@@ -21,6 +21,8 @@ export function* execute(course: Course, manner: Manner = {}): Experiment<Execut
 const maxEventsPerStart = 300_000;
 /** A try of a small app has about this many events. */
 const eventsPerTry = 150;
+/** On real processes this much time counts as one try, and a start counts as this many. */
+const realTime = { usPerTry: 50_000, startCost: 50 } as const;
 
 export class Lab {
   /** False once it is known that the app keeps state which a rewind does not reach. */
@@ -28,6 +30,8 @@ export class Lab {
   /** The work so far, counted in tries of a small app. */
   cost = 0;
   starts = 0;
+  /** On real processes: whether two requests have ever been inside a database at the same time. */
+  hasOverlapped = false;
   readonly settings: Settings;
   private readonly reruns: Reruns;
   /** Operations that got 429 after a start too, so that a rate limiter in memory is not the reason. */
@@ -52,13 +56,16 @@ export class Lab {
       const { stop } = this.reruns.calm(
         (stage) => {
           const bench = new Bench(stage, this.settings, this.rewinds);
-          this.cost += stage.instruments?.startCost ?? 1;
+          this.cost += stage.isRealTime ? realTime.startCost : (stage.instruments?.startCost ?? 1);
           for (let job = first; ; ) {
-            const { events } = stage;
+            const { events, nowUs } = stage;
             isExecuting = true;
             const execution = bench.execute(job.course, job.manner);
             isExecuting = false;
-            this.cost += 0.5 + (stage.events - events) / (2 * eventsPerTry);
+            this.cost += stage.isRealTime
+              ? Math.max(1, (stage.nowUs - nowUs) / realTime.usPerTry)
+              : 0.5 + (stage.events - events) / (2 * eventsPerTry);
+            this.hasOverlapped ||= [...(execution?.activities.values() ?? [])].some((one) => one.hasOverlapped === true);
             if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
             next = experiment.next(execution);
             if (next.done === true || typeof next.value === "function") return [];

@@ -15,6 +15,7 @@ import { Candidates, type Plan, planOf } from "./candidates.ts";
 import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
 import { type Races, searchRaces } from "./races.ts";
+import { notesOnRealProcesses, withoutEmptyPasses } from "./real-processes.ts";
 
 /** Plain data. */
 export interface SearchResult {
@@ -54,9 +55,12 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
   const findings = new Findings(lab, evidence, reruns);
   const notes: string[] = [];
   const writes = survey.known.filter(({ recipe }) => !isRead(recipe));
+  let isLive = false;
   if (writes.length > 0) {
     const tour = courseOf(candidates.tour());
     const afterStart = yield* execute(tour, { bootSeed: 1 });
+    isLive = afterStart.state?.hasRealClock === true;
+    if (isLive) notes.push(...notesOnRealProcesses(afterStart.state!));
     const kept = yield* checkRewinding(lab, tour, afterStart);
     if (kept !== undefined)
       notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);
@@ -65,7 +69,15 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
     if (afterStart.state?.hasDatabase === false && writes.length === survey.known.length)
       notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
   }
-  const races = yield* searchRaces(lab, survey, candidates, findings, budgetOf(settings, writes.length), reruns.clients.length);
+  const searched = yield* searchRaces(
+    lab,
+    survey,
+    candidates,
+    findings,
+    budgetOf(settings, writes.length),
+    reruns.clients.length,
+  );
+  const races = isLive ? yield* withoutEmptyPasses(searched, lab, survey, candidates) : searched;
   for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution);
   const operations = operationsOf(survey, races.pairs, settings);
   const unreached = [...survey.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));

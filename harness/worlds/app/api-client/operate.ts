@@ -2,14 +2,14 @@
 
 import { hasGraphqlErrors } from "../../../workloads/api/graphql.ts";
 import { type Answer, type Command, type Sent, withCookies } from "../../../workloads/api/http.ts";
-import type { AppProcess } from "../app-process.ts";
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
 import { lastNotice } from "../diagnostics/notices.ts";
+import type { ClientProcess } from "./client-process.ts";
 import { type Address, dataOf, type Exchange, exchange, withoutRaw } from "./send.ts";
 
 export interface Surroundings {
-  readonly proc: AppProcess;
+  readonly proc: ClientProcess;
   readonly app: App;
   readonly signal: AbortSignal;
   portOf(host: string): number | undefined;
@@ -32,7 +32,7 @@ export async function operateApi(op: Operation, { proc, app, signal, portOf }: S
   return withoutRaw(await ask(proc, op as unknown as Sent, { host, port, signal }));
 }
 
-async function ask(proc: AppProcess, request: Sent, address: Address): Promise<Exchange> {
+async function ask(proc: ClientProcess, request: Sent, address: Address): Promise<Exchange> {
   const before = lastNotice();
   const received = await exchange(proc, request, address);
   const answer: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
@@ -46,11 +46,11 @@ interface Visitor {
   readonly cookies: Map<string, string>;
 }
 
-const visitors = new WeakMap<AppProcess, Map<string, Visitor>>();
+const visitors = new WeakMap<ClientProcess, Map<string, Visitor>>();
 
 /** Runs a flow, or without one the log-in. The recorded requests have neither the log-in's headers nor cookies. */
 async function record(
-  proc: AppProcess,
+  proc: ClientProcess,
   app: App,
   { user, flow }: Command & { kind: "run-flow" },
   address: Address,

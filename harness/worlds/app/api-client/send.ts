@@ -2,7 +2,7 @@
 
 import type * as Http from "node:http";
 import { type Answer, hiddenFieldsOf, type Sent } from "../../../workloads/api/http.ts";
-import type { AppProcess } from "../app-process.ts";
+import type { ClientProcess } from "./client-process.ts";
 import { answerForRole } from "./role-requests.ts";
 
 export interface Address {
@@ -21,7 +21,7 @@ export interface Exchange extends Answer {
 }
 
 /** Each request has a connection of its own, so that none fails for a connection that broke before it. */
-export function exchange(proc: AppProcess, request: Sent, address: Address): Promise<Exchange> {
+export function exchange(proc: ClientProcess, request: Sent, address: Address): Promise<Exchange> {
   const get = async (host: string, port: number, url: string): Promise<unknown> =>
     (await overHttp(proc, { f: `GET ${url}`, url }, { ...address, host, port })).body;
   const rawHeaders = ["content-type", "application/json"];
@@ -34,7 +34,7 @@ export function exchange(proc: AppProcess, request: Sent, address: Address): Pro
   );
 }
 
-function overHttp(proc: AppProcess, request: Sent, { host, port, signal }: Address): Promise<Exchange> {
+function overHttp(proc: ClientProcess, request: Sent, { host, port, signal }: Address): Promise<Exchange> {
   const { getBuiltinModule } = proc.globals!["process"] as { getBuiltinModule(name: "http"): typeof Http };
   const [type, payload] = payloadOf(request);
   const headers = {

@@ -10,6 +10,7 @@ interface Recorded extends Activity {
   waits: number;
   readonly files: { readonly reads: string[]; readonly writes: string[] };
   turn: number;
+  hasOverlapped?: boolean;
 }
 
 export class Activities {

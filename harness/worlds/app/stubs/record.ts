@@ -7,9 +7,9 @@ import type { AppProcess } from "../app-process.ts";
 /** The port on which a client can read what a stub has received. */
 export const recordPort = 8025;
 
-export function builtinOf(proc: AppProcess, name: "http"): typeof Http;
-export function builtinOf(proc: AppProcess, name: "net"): typeof Net;
-export function builtinOf(proc: AppProcess, name: string): unknown {
+export function builtinOf(proc: Pick<AppProcess, "globals">, name: "http"): typeof Http;
+export function builtinOf(proc: Pick<AppProcess, "globals">, name: "net"): typeof Net;
+export function builtinOf(proc: Pick<AppProcess, "globals">, name: string): unknown {
   return (proc.globals["process"] as { getBuiltinModule(name: string): unknown }).getBuiltinModule(name);
 }
 

@@ -1,20 +1,28 @@
 /** The process of a client: it imports the app's file, and calls `operate` for each operation that comes on its fourth descriptor. */
 
+import { readFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
+import { operateApi } from "../../app/api-client/operate.ts";
 import type { App, Operation } from "../../app/define.ts";
 import { causes, explain } from "../../app/diagnostics/errors.ts";
 import type { Answer, Cast, Question } from "../orders.ts";
 import { writesKey } from "./guard.ts";
+import type { Routes } from "./routes.ts";
 
 /** How long it waits after an error before it goes on, and between two questions to `ready`, in ms. */
 const pauseMs = 50;
 const readyMs = 30_000;
 
 const [bundle, client, cast] = process.argv.slice(2) as [string, string, string];
-const { servers, asked, timeoutMs } = JSON.parse(cast) as Pick<Cast, "servers" | "asked" | "timeoutMs">;
+const { servers, asked, timeoutMs, isApi, routes } = JSON.parse(cast) as Pick<Cast, "servers" | "asked" | "timeoutMs"> & {
+  readonly isApi: boolean;
+  /** The file of its routes. */
+  readonly routes: string;
+};
+const proc = { globals: { process }, after: (ms: number, run: () => void) => setTimeout(run, ms) };
 const nodes = (role?: string): string[] => servers.filter((one) => role === undefined || one.role === role).map(({ id }) => id);
 const common = { servers: nodes(asked), client, nodes };
 const channel = new Socket({ fd: 3 }).on("close", () => process.exit(0));
@@ -53,6 +61,13 @@ async function prepare(isFirst: boolean, first: unknown): Promise<unknown> {
   return app.setup?.({ ...common, first, signal: AbortSignal.timeout(readyMs) });
 }
 
+/** The first port of a `command` role, or the one on which a program under Node listens. */
+function portOf(app: App, host: string): number | undefined {
+  const role = app.roles[servers.find(({ id }) => id === host)?.role ?? ""];
+  if (role !== undefined && "command" in role) return Object.values(role.ports ?? {})[0];
+  return (JSON.parse(readFileSync(routes, "utf8")) as Routes).open[host]?.[0]?.[0];
+}
+
 async function operate({ id, op, only }: Question & { readonly ask: "operate" }): Promise<void> {
   controller = new AbortController();
   const { signal } = controller;
@@ -62,11 +77,10 @@ async function operate({ id, op, only }: Question & { readonly ask: "operate" })
     // A last read is meant for one server, whichever of the list the app picks.
     const chosen = only !== undefined && common.servers.includes(only) ? common.servers.map(() => only) : common.servers;
     if (signal.aborted) return;
-    say({
-      id,
-      outcome: "ok",
-      output: (await app.operate!(op as Operation, { ...common, servers: chosen, signal, session })) ?? null,
-    });
+    const output = isApi
+      ? await operateApi(op as Operation, { proc, app, signal, portOf: (host) => portOf(app, host) })
+      : await app.operate!(op as Operation, { ...common, servers: chosen, signal, session });
+    say({ id, outcome: "ok", output: output ?? null });
   } catch (error) {
     // A refused connection proves nothing once the client has sent something: it may have been the retry of a request that arrived.
     const isNotDone = causes(error).some((one) => {

@@ -1,22 +1,27 @@
 /** The processes of an app in one run: how each role is started, in which order, and when it is ready. */
 
-import { mkdirSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { didYouMean } from "../../../text/suggest.ts";
-import type { App, AppNode, AppRole, CommandNode, CommandRole, PostgresOptions } from "../../app/define.ts";
+import type { App, AppNode, AppRole, CommandNode, CommandRole, PostgresOptions, SetupCommand } from "../../app/define.ts";
 import { readEnvFile } from "../../app/startup/env-files.ts";
+import { liveDatabases } from "../databases/index.ts";
+import { Gate } from "../gate/gate.ts";
 import { dial, serve } from "../inside/guard.ts";
 import type { Whereabouts } from "../inside/routes.ts";
 import type { Answer, AppFiles, Cast, NodeNews, Question } from "../orders.ts";
 import type { Child, Launch } from "./child.ts";
 import { diallerAmong } from "./family.ts";
 import { copyProgram } from "./folders.ts";
+import type { Destination } from "./links.ts";
+import { Processes } from "./processes.ts";
 import { findProgram } from "./programs.ts";
 import { claimPorts, Proxies } from "./proxies.ts";
-import { type RealService, realPostgres, realRedis } from "./services.ts";
+import { type RealService, realServices } from "./services.ts";
 import type { Supervisor } from "./supervisor.ts";
 
 type Environment = Launch["env"];
@@ -25,6 +30,7 @@ type Role = App["roles"][string];
 /** How long a role may take to get ready. A program under Node that clients do not ask may never listen, and gets only a moment. */
 const patienceMs = { ready: 40_000, unasked: 1_500 };
 const lookEveryMs = 25;
+const setupTimeoutS = 600;
 
 /** A server of the run. */
 interface Member {
@@ -33,6 +39,8 @@ interface Member {
   /** The port that programs dial and the real one, the first of which shows that it is ready. Unknown for a program under Node. */
   readonly ports?: readonly (readonly [port: number, real: number])[];
   readonly service?: RealService;
+  /** Leads to its first port through the gate. */
+  readonly gated?: Destination | undefined;
   /** Whatever must be done before its first start, and after it. */
   before?(): Promise<void>;
   after?(): Promise<void>;
@@ -41,6 +49,7 @@ interface Member {
 }
 
 export class AppRun {
+  readonly gate: Gate | undefined;
   private readonly supervisor: Supervisor;
   private readonly app: App;
   private readonly files: AppFiles;
@@ -57,6 +66,13 @@ export class AppRun {
     this.app = app;
     this.files = files;
     this.cast = cast;
+    const processes = new Processes(
+      () => [...this.members.values()].filter(({ service }) => service === undefined).map(({ child }) => child),
+      () => cast.clients.map((id) => supervisor.child(id)),
+    );
+    this.gate =
+      cast.timings &&
+      new Gate({ timings: cast.timings, tell: (news) => supervisor.tell(news), isRunnable: () => processes.isRunnable() });
   }
 
   /** Settles when clients can begin. @throws a sentence for the user */
@@ -67,7 +83,11 @@ export class AppRun {
     const { servers, asked, timeoutMs } = cast;
     const clients = cast.clients.map((id) => {
       const folder = supervisor.folderOf(id);
-      const args = [join(this.files.kept, this.files.bundle), id, JSON.stringify({ servers, asked, timeoutMs })];
+      const args = [
+        join(this.files.kept, this.files.bundle),
+        id,
+        JSON.stringify({ servers, asked, timeoutMs, isApi: this.gate !== undefined, routes: this.guarded.get(id) }),
+      ];
       const command = [process.execPath, join(__dirname, "live-client.cjs"), ...args];
       return supervisor.add(id, { command, cwd: folder, env: this.underNode(id, folder, cast.env), talks: "fourth" });
     });
@@ -104,6 +124,8 @@ export class AppRun {
     }
     if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
       this.sessions.set(news.node, JSON.parse(news.text) as Answer);
+    if (news.kind === "line" && news.text.startsWith('{"id"'))
+      this.gate?.responded(news.node, Number(/^[^{]*\{[^{]*\{"status":(\d+)/.exec(news.text)?.[1] ?? 0));
     if (news.kind === "log" && member?.service?.isReady.test(news.text)) this.open(member, ...member.ports![0]!);
     return news;
   }
@@ -151,6 +173,9 @@ export class AppRun {
 
   private diallerOf({ remotePort = 0, localPort = 0 }: Socket): string | undefined {
     const running = [...this.members.values()].filter(({ child, ports }) => child.pid !== undefined && ports !== undefined);
+    // Looking through /proc takes milliseconds, and many apps connect once for each request.
+    const programs = running.filter(({ service }) => service === undefined);
+    if (this.gate !== undefined && programs.length === 1) return programs[0]!.child.id;
     const pid = diallerAmong(
       running.map(({ child }) => child.pid!),
       remotePort,
@@ -248,7 +273,29 @@ export class AppRun {
     };
     const { command, env } = describe();
     const program = findProgram(`the role ${role}`, command[0]!, this.files.from);
-    return { child: this.supervisor.add(id, { command: [program, ...command.slice(1)], cwd: folder, env }), role, ports };
+    const cwd = this.folderOf(`the role ${role}`, fields.cwd) ?? folder;
+    return { child: this.supervisor.add(id, { command: [program, ...command.slice(1)], cwd, env }), role, ports };
+  }
+
+  private folderOf(whose: string, cwd: string | undefined): string | undefined {
+    const folder = cwd === undefined ? undefined : resolve(this.files.from, String(cwd));
+    if (folder !== undefined && !existsSync(folder))
+      throw new Error(`${whose} starts in ${folder}, which does not exist; \`cwd\` counts from the file that defines the app`);
+    return folder;
+  }
+
+  /** A setup command runs as a part of the app, so it gets the folder and the variables of the first role with `command`. */
+  private setupLaunchOf({ id, role }: AppNode, { command, cwd, env }: SetupCommand, server: Environment): Launch {
+    const whose = `the setup of the role ${role}`;
+    const first = this.cast.servers.find((one) => "command" in this.app.roles[one.role]!);
+    const inherited = first && this.supervisor.child(first.id).launch;
+    const place = this.supervisor.folderOf(`${id}.setup`);
+    const [program, ...args] = command.map(String);
+    return {
+      command: [findProgram(whose, program!, this.files.from), ...args],
+      cwd: this.folderOf(whose, cwd) ?? inherited?.cwd ?? place,
+      env: { ...this.plainEnv(id, place), ...server, ...inherited?.env, ...env, ...this.cast.env },
+    };
   }
 
   private serviceOf(node: AppNode, folder: string, name: string, options: PostgresOptions): Member {
@@ -256,19 +303,28 @@ export class AppRun {
     const { supervisor, files } = this;
     const [real, env] = [this.takePort(), this.plainEnv(id, folder)];
     const run = (command: readonly string[], owner?: number) => supervisor.run(id, { command, cwd: folder, env, owner });
-    const site = { role, folder, from: files.from, kept: files.kept, real, run };
-    const service = name === "postgres" ? realPostgres(options, site) : realRedis(options as object, site);
+    const { setup } = options;
+    const isCommand = typeof setup === "object" && "command" in setup;
+    const inputs = createHash("sha256").update(JSON.stringify([files.bundle, role, this.cast.env]));
+    const prepared = isCommand ? join(files.kept, `prepared-${inputs.digest("hex").slice(0, 16)}`) : undefined;
+    const isPrepared = prepared !== undefined && existsSync(prepared);
+    const site = { role, folder, from: files.from, kept: files.kept, real, run, isInspected: this.gate !== undefined, prepared };
+    const service = realServices[name]!(options as never, site);
     const { command, owner, farewell, stopSignal } = service;
     const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell, stopSignal });
     const after = async (): Promise<void> => {
       await service.after?.();
-      const { setup } = options;
-      if (setup === undefined) return;
+      if (setup === undefined || isPrepared) return;
+      if (isCommand) {
+        await supervisor.run(id, this.setupLaunchOf(node, setup, service.clientEnv?.(real) ?? {}), setupTimeoutS);
+        return service.savePrepared?.();
+      }
       const server = { DATABASE_URL: `postgres://postgres@${id}:${service.port}/postgres`, PGHOST: id, PGUSER: "postgres" };
       const place = supervisor.folderOf(`${id}.setup`);
       await supervisor.run(id, this.launchOf(node, place, `${role} setup`, typeof setup === "string" ? {} : setup, server));
     };
-    return { child, role, ports: [[service.port, real]], service, after, before: async () => service.before?.() };
+    const gated = this.gate?.add(id, real, liveDatabases[name]!.inspect(real));
+    return { child, role, ports: [[service.port, real]], service, gated, after, before: async () => service.before?.() };
   }
 
   /** Databases first, and then the roles from the last to the first, which faces the clients. Neighbours under Node start together. */
@@ -318,7 +374,8 @@ export class AppRun {
     const { pid } = child;
     void this.supervisor.inTurn(async () => {
       if (pid === undefined || child.pid !== pid) return;
-      await this.proxies.open(child.id, port, real, service?.rewriter);
+      await this.proxies.open(child.id, port, member.gated ?? real, service?.rewriter);
+      if (this.gate !== undefined) this.supervisor.tell({ kind: "listens", server: child.id });
       member.isReady = true;
       member.hasListened = true;
     });

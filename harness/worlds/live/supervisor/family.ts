@@ -20,6 +20,11 @@ export function familyOf(pid: number): number[] {
   return [pid, ...children.flatMap((child) => familyOf(Number(child)))];
 }
 
+/** Whether one of these threads of the process is running, is ready to run, or waits for the disk. Default: all of its threads. */
+export function isRunnable(pid: number, threads: readonly (string | number)[] = list(`/proc/${pid}/task`)): boolean {
+  return threads.some((thread) => /\) [RD] [^)]*$/.test(text(`/proc/${pid}/task/${thread}/stat`)));
+}
+
 export function signal(pid: number, name: NodeJS.Signals): void {
   orElse(() => process.kill(pid, name), false);
 }

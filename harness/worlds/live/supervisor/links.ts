@@ -3,7 +3,8 @@
  * a cut keeps the bytes of its direction until it ends, and a lost segment comes late.
  */
 
-import type { Socket } from "node:net";
+import { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { delayUs } from "../../../sim/network/latency.ts";
 import { dial } from "../inside/guard.ts";
 import type { LinkState } from "../orders.ts";
@@ -21,8 +22,8 @@ interface Flow {
   readonly from: string;
   readonly to: string;
   readonly waiting: { readonly piece: Piece; readonly dueMs: number }[];
-  source?: Socket;
-  sink?: Socket;
+  source?: Duplex;
+  sink?: Duplex;
   timer?: NodeJS.Timeout | undefined;
 }
 
@@ -35,6 +36,9 @@ interface Connection {
 
 /** Changes what a client sends first. */
 export type Rewrite = (chunk: Buffer) => Buffer;
+
+/** A real port, or a function that connects to it for the node that dials. */
+export type Destination = number | ((from: string) => Duplex);
 
 export class Links {
   private readonly states = new Map<string, LinkState>();
@@ -52,15 +56,15 @@ export class Links {
     }
   }
 
-  /** Carries a connection that `from` has opened to the real `port` of `to`. */
-  carry(near: Socket, from: string, to: string, port: number, rewrite?: Rewrite): void {
+  /** Carries a connection that `from` has opened to the node `to`. */
+  carry(near: Socket, from: string, to: string, destination: Destination, rewrite?: Rewrite): void {
     const [up, down]: [Flow, Flow] = [
       { from, to, waiting: [], source: near },
       { from: to, to: from, waiting: [], sink: near },
     ];
     const connection: Connection = { flows: [up, down] };
     connection.establish = () => {
-      const far = dial(port, { allowHalfOpen: true });
+      const far = typeof destination === "number" ? dial(destination, { allowHalfOpen: true }) : destination(from);
       [up.sink, down.source] = [far, far];
       this.read(connection, down);
     };
@@ -169,9 +173,9 @@ export class Links {
   }
 }
 
-function abort(socket: Socket | undefined): void {
+function abort(socket: Duplex | undefined): void {
   if (socket === undefined || socket.destroyed) return;
   // A reset fails while a socket connects or shuts down.
-  if (socket.connecting || socket.writableEnded) socket.destroy();
+  if (!(socket instanceof Socket) || socket.connecting || socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();
 }

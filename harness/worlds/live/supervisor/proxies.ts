@@ -7,7 +7,7 @@ import { renameSync, writeFileSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { serve } from "../inside/guard.ts";
 import type { Routes } from "../inside/routes.ts";
-import type { Links, Rewrite } from "./links.ts";
+import type { Destination, Links, Rewrite } from "./links.ts";
 
 /** Below the ports that systems hand out to outgoing connections, so that none is taken while its server is down. */
 const range = { from: 20_000, blocks: 190, size: 64 };
@@ -67,7 +67,7 @@ export class Proxies {
   }
 
   /** From now on `port` of the node leads to the `real` one. `rewriter` is called for each connection. */
-  async open(node: string, port: number, real: number, rewriter?: () => Rewrite): Promise<void> {
+  async open(node: string, port: number, real: Destination, rewriter?: () => Rewrite): Promise<void> {
     const { links, guarded, diallerOf } = this.setting;
     this.close(node, port);
     const own: OpenPort = { node, port, servers: [], proxies: new Map() };

@@ -15,6 +15,10 @@ export interface ServiceSite {
   readonly kept: string;
   /** The port to listen on. */
   readonly real: number;
+  /** Whether the workload `api` holds its statements and rewinds it. */
+  readonly isInspected: boolean;
+  /** Given if the role has a setup command: a folder in which the server may keep its data after that, for later runs. */
+  readonly prepared: string | undefined;
   /** Runs a program to its end. @throws when it fails */
   run(command: readonly string[], owner?: number): Promise<void>;
 }
@@ -32,13 +36,24 @@ export interface RealService {
   /** Whether it has recovered and takes clients, by what it prints. */
   readonly isReady: RegExp;
   rewriter(): Rewrite;
+  /** The variables by which a setup command finds the server at this port of 127.0.0.1. */
+  clientEnv?(port: number): Readonly<Record<string, string>>;
+  /** Copies its data to `prepared`, after the setup command. Where that folder exists, a run must start from it, and skips the command. */
+  savePrepared?(): Promise<void>;
 }
+
+/** By the name of the service. */
+export const realServices: Readonly<Record<string, (options: never, site: ServiceSite) => RealService>> = {
+  postgres: realPostgres,
+  redis: realRedis,
+};
 
 /** PostgreSQL refuses to run as root. */
 const nobody = 65_534;
 
 export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site: ServiceSite): RealService {
-  const { role, folder, from, kept, real, run } = site;
+  const { role, folder, from, kept, real, run, prepared } = site;
+  const isPrepared = prepared !== undefined && existsSync(prepared);
   const find = (name: string): string => findProgram(`the role ${role}`, name, from);
   const server = realpathSync(find("postgres"));
   const beside = (name: string): string => (existsSync(join(dirname(server), name)) ? join(dirname(server), name) : find(name));
@@ -53,6 +68,8 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
   const all = {
     fsync: "off",
     shared_buffers: "16MB",
+    // The request that closes a cycle of locks is then always the victim, and nothing moves rows between two tries.
+    ...(site.isInspected && { deadlock_timeout: "1ms", autovacuum: "off" }),
     ...settings,
     port: real,
     listen_addresses: "127.0.0.1",
@@ -60,6 +77,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
   };
   // Shared memory of other kinds would outlast a killed server.
   const memory = { dynamic_shared_memory_type: "mmap", lc_messages: "C" };
+  const client = [psql, "-Xq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", String(real), "-U", "postgres"];
   return {
     port: Number(settings["port"] ?? 5432),
     command: [
@@ -74,7 +92,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
     // A fast shutdown, as in its Docker image. After SIGTERM it would wait until all clients have left.
     stopSignal: "SIGINT",
     async before() {
-      const template = join(kept, "postgres");
+      const template = isPrepared ? prepared : join(kept, "postgres");
       if (existsSync(template)) cpSync(template, data, { recursive: true });
       else {
         mkdirSync(data, { recursive: true });
@@ -89,7 +107,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
       handOver();
     },
     async after() {
-      for (const statements of readMigrations(sql, { app: from, role, from }).scripts) {
+      for (const statements of readMigrations(isPrepared ? [] : sql, { app: from, role, from }).scripts) {
         const script = join(folder, "migration.sql");
         const parts = statements.map(({ text, rows }) => `${text}\n;\n${rows === undefined ? "" : `${rows}\\.\n`}`);
         writeFileSync(script, parts.join(""));
@@ -103,31 +121,29 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
           const { file, line } = statements.at(failed) ?? { file: script, line: 1 };
           return new Error(`${file}:${line}: ${message}`);
         };
-        await run([
-          psql,
-          "-Xq",
-          "-v",
-          "ON_ERROR_STOP=1",
-          "-h",
-          "127.0.0.1",
-          "-p",
-          String(real),
-          "-U",
-          "postgres",
-          "-f",
-          script,
-        ]).catch((error: Error) => Promise.reject(withSource(error)));
+        await run([...client, "-f", script]).catch((error: Error) => Promise.reject(withSource(error)));
       }
     },
     isReady: /ready to accept connections/,
     rewriter: () => firstChunks(asSuperuser),
+    clientEnv: (port) => ({
+      DATABASE_URL: `postgresql://postgres@127.0.0.1:${port}/postgres`,
+      PGHOST: "127.0.0.1",
+      PGPORT: String(port),
+      PGUSER: "postgres",
+    }),
+    async savePrepared() {
+      // Nothing else is connected, so the copy is what a kill would leave.
+      await run([...client, "-c", "CHECKPOINT"]);
+      keep(data, prepared!);
+    },
   };
 }
 
 /** Several runs may make the template at once, and the first one counts. */
 function keep(data: string, template: string): void {
   const own = `${template}.${process.pid}`;
-  cpSync(data, own, { recursive: true });
+  cpSync(data, own, { recursive: true, filter: (path) => !path.endsWith("postmaster.pid") });
   try {
     renameSync(own, template);
   } catch {

@@ -3,6 +3,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import type { Gate } from "../gate/gate.ts";
 import type { News, NodeNews, Order } from "../orders.ts";
 import { Child, type Launch } from "./child.ts";
 import { heirsOf, signal } from "./family.ts";
@@ -10,6 +11,8 @@ import { Links } from "./links.ts";
 
 /** What an app does beyond starting and stopping processes. */
 export interface Hooks {
+  /** Only for the workload `api`. */
+  readonly gate: Gate | undefined;
   start(id: string): Promise<void>;
   stopped(id: string): void;
   filter(news: NodeNews): NodeNews;
@@ -56,7 +59,7 @@ export class Supervisor {
   }
 
   /** Runs a program to its end, as part of this node. @throws when it fails */
-  async run(id: string, launch: Launch): Promise<void> {
+  async run(id: string, launch: Launch, timeoutS = 60): Promise<void> {
     if (this.isOver) throw new Error("the run is over");
     const job = new Child(
       `${basename(launch.command[launch.command[0] === process.execPath ? 1 : 0]!)}, for ${id},`,
@@ -66,11 +69,11 @@ export class Supervisor {
       },
     );
     this.jobs.add(job);
-    const timer = setTimeout(() => void job.kill(), 60_000);
+    const timer = setTimeout(() => void job.kill(), timeoutS * 1_000);
     await job.start();
     clearTimeout(timer);
     if (job.code !== 0)
-      throw this.failureOf(job, job.code === undefined ? "did not end within 60 s" : `exited with code ${job.code}`);
+      throw this.failureOf(job, job.code === undefined ? `did not end within ${timeoutS} s` : `exited with code ${job.code}`);
   }
 
   failureOf({ id, printed }: Child, what: string): Error {
@@ -97,6 +100,7 @@ export class Supervisor {
   }
 
   async obey(order: Order): Promise<void> {
+    if (order.kind === "gate") return this.hooks?.gate?.obey(order.order);
     if (order.kind === "link") return this.links.set(order.from, order.to, order);
     if (order.kind === "reset") return this.links.reset(order.node, order.peer, order.heard, order.by);
     const child = this.child(order.node);
@@ -142,7 +146,7 @@ export class Supervisor {
     if (!this.news.some((news) => news.kind === "effect" && news.by === by)) this.news.push({ kind: "effect", by });
   }
 
-  private tell(news: News): void {
+  tell(news: News): void {
     this.news.push(news);
     this.onNews();
   }

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { PostgresOptions } from "../../define.ts";
+import type { AppRole, PostgresOptions } from "../../define.ts";
 import type { Image } from "../../image.ts";
 import { BundleError } from "../../modules/bundle.ts";
 import type { Service, Site } from "../service.ts";
@@ -50,7 +50,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
     const own = Object.fromEntries(Object.entries(options.settings ?? {}).map(([name, value]) => [name, String(value)]));
     const settings = allSettings(own);
     const { scripts, notes } = readMigrations(options.sql ?? [], site, await generatedSql(options.sql ?? [], site));
-    const role = typeof options.setup === "string" ? { entry: options.setup } : options.setup;
+    const role = typeof options.setup === "string" ? { entry: options.setup } : (options.setup as AppRole | undefined);
     const bundled = role && (await site.bundle(role));
     const make = async (
       extensions: readonly string[],

@@ -1,0 +1,63 @@
+/** The workload `api` on a Python app and a real PostgreSQL, wrong beside right. */
+
+import { spawnSync } from "node:child_process";
+import { describe, expect, it } from "vitest";
+import { project } from "./testing/project.ts";
+
+const { write, start, run, leftOver } = project();
+const python = ["python3", "/usr/bin/python3"].find((name) => spawnSync(name, ["-c", "import psycopg"]).status === 0);
+if (python === undefined) console.warn("skipped: Python lacks psycopg; run: sudo apt-get install python3-psycopg postgresql");
+
+/** `variant`: the words that wallet.py takes. */
+function scenario(variant: string, ...lines: string[]): string {
+  const name = variant.replaceAll(" ", "-");
+  const hasRedis = variant.includes("redis");
+  write(
+    `${name}.app.ts`,
+    'import { defineApp, postgres, redis } from "seedquake/app";',
+    "export default defineApp({ roles: {",
+    `  api: { ports: { http: 8000 }, cwd: ${JSON.stringify(`${import.meta.dirname}/testing`)},`,
+    `    command: (node) => ["${python}", "wallet.py", node.port()],`,
+    `    env: (node) => ({ VARIANT: "${variant}", DATABASE_URL: "postgres://app@" + node.address("db", 5432) + "/app",`,
+    `      REDIS: ${hasRedis ? 'node.address("cache", 6379)' : '""'} }) },`,
+    `  db: postgres({ setup: { command: ["${python}", "wallet.py", "migrate"] } }),`,
+    hasRedis ? "  cache: redis()," : "",
+    "} });",
+  );
+  return write(`${name}.yaml`, `app: ./${name}.app.ts`, "workload: { api: { openapi: /openapi.json } }", ...lines);
+}
+
+describe.skipIf(python === undefined)("the workload api on real processes", { timeout: 300_000 }, () => {
+  it("finds a lost update beside a polling job, shows its SQL, and repeats it", async () => {
+    const { status, said } = await run(scenario("polling"), "--out", "lost");
+    expect(said).toMatch(/as-if-serial is violated/);
+    expect(said).toMatch(/UPDATE wallets SET balance/);
+    expect(status).toBe(1);
+    expect((await start("replay", "lost", "--runs", "2").ended).said).toContain("the violation occurred in 2 of 2 tries");
+    expect(leftOver()).toEqual([]);
+  });
+
+  it.each(["row-lock redis-quota", "mutex"])("passes the twin with %s", async (variant) => {
+    const { status, said } = await run(scenario(variant));
+    expect(said).toContain("outgoing calls are not compared");
+    expect(said).not.toContain("started again for each try");
+    expect({ status, said }).toMatchObject({ status: 0 });
+  });
+
+  it("does not pass an app with a pool of one", async () => {
+    const { status, said } = await run(scenario("pool-of-one"));
+    expect(said).toMatch(/requests never overlapped.*a pool of at least two connections/);
+    expect([0, 1]).not.toContain(status);
+  });
+});
+
+it("refuses an app whose database seedquake does not start", async () => {
+  write(
+    "own.app.ts",
+    'import { defineApp } from "seedquake/app";',
+    'export default defineApp({ roles: { api: { ports: { http: 8000 }, command: ["false"] } } });',
+  );
+  const { status, said } = await run(write("own.yaml", "app: ./own.app.ts", "workload: { api: { openapi: /openapi.json } }"));
+  expect(said).toContain("only with a server that it has started itself");
+  expect(status).toBe(2);
+});

@@ -1,0 +1,126 @@
+/** Cuts a connection to PostgreSQL into statements: a client's messages up to Query, or up to Execute and a Sync that directly follows. */
+
+import { StatementReader } from "../../../app/databases/postgres/statements.ts";
+import { letterOf, message, split, stringsOf } from "../../../app/databases/postgres/wire.ts";
+import type { ClientPiece, Conversation, ServerPiece } from "../database.ts";
+import { type Tables, withoutLiterals } from "./tables.ts";
+
+const flush = message("H");
+const [tlsRequest, gssRequest] = [80_877_103, 80_877_104];
+
+export class PostgresConversation implements Conversation {
+  session: number | undefined;
+  private readonly tablesOf: (text: string) => Tables;
+  private readonly reader = new StatementReader();
+  private phase: "startup" | "negotiation" | "messages" = "startup";
+  private rest: Buffer = Buffer.alloc(0);
+  private readonly queue: Buffer[] = [];
+  /** The SQL of prepared statements and of portals, by their names. */
+  private readonly prepared = new Map<string, string>();
+  private readonly portals = new Map<string, string>();
+  /** The statement that runs, and whether it came as a Query. */
+  private running: { readonly tables: Tables; readonly isSimple: boolean } | undefined;
+  private awaitsReady = false;
+  private isCopying = false;
+  /** After an error the server skips all messages until the next Sync. */
+  private isSkipping = false;
+
+  /** `tablesOf` is called once for each statement that is executed. */
+  constructor(tablesOf: (text: string) => Tables) {
+    this.tablesOf = tablesOf;
+  }
+
+  fromClient(bytes: Buffer): void {
+    this.rest = this.rest.length === 0 ? bytes : Buffer.concat([this.rest, bytes]);
+  }
+
+  next(): ClientPiece | undefined {
+    if (this.phase !== "messages") return this.phase === "startup" ? this.startup() : undefined;
+    const { queue, reader } = this;
+    const [whole, rest] = split(this.rest);
+    this.rest = rest;
+    for (const one of whole) queue.push(one);
+    if (queue.length === 0) return undefined;
+    if (this.isCopying) {
+      const end = queue.findIndex((one) => "cf".includes(letterOf(one)));
+      this.isCopying = end < 0;
+      return { bytes: Buffer.concat(queue.splice(0, end < 0 ? queue.length : end + 1)) };
+    }
+    if (this.running !== undefined || this.awaitsReady) return undefined;
+    const last = queue.findIndex((one) => (this.isSkipping ? "S" : "QESF").includes(letterOf(one)));
+    const letter = last < 0 ? "" : letterOf(queue[last]!);
+    const hasSync = letter === "E" && last + 1 < queue.length && letterOf(queue[last + 1]!) === "S";
+    const messages = queue.splice(0, last < 0 ? queue.length : last + 1 + Number(hasSync));
+    this.awaitsReady = hasSync || (last >= 0 && letter !== "E");
+    reader.clear();
+    let sql: string | undefined;
+    for (const one of this.isSkipping ? [] : messages) sql = this.read(one) ?? sql;
+    if (sql === undefined) return { bytes: Buffer.concat(messages) };
+    const text = withoutLiterals(sql);
+    const tables = this.tablesOf(text);
+    this.running = { tables, isSimple: letter === "Q" };
+    return {
+      // In a pipeline the server would keep its response back until the Sync.
+      bytes: Buffer.concat(this.awaitsReady ? messages : [...messages, flush]),
+      statement: {
+        description: { language: "sql", verb: reader.verb, text: reader.text ?? "" },
+        shape: text.replace(/\b\d+\b/g, "?"),
+        touchesData: tables.reads.length + tables.writes.length > 0,
+      },
+    };
+  }
+
+  fromServer(bytes: Buffer): readonly ServerPiece[] {
+    if (this.phase === "negotiation") {
+      if (bytes[0] !== "N".charCodeAt(0))
+        throw new Error("the statements of an encrypted connection cannot be held; remove `ssl` from the settings of postgres()");
+      this.phase = "startup";
+      return [{ bytes }];
+    }
+    const pieces: ServerPiece[] = [];
+    const messages: Buffer[] = [];
+    for (const one of this.reader.answered(bytes)) {
+      const letter = letterOf(one);
+      const { running, awaitsReady } = this;
+      messages.push(one);
+      if (letter === "K") this.session = one.readInt32BE(5);
+      if (letter === "G") {
+        this.isCopying = true;
+        // The server ignores the Sync that came with the Execute.
+        this.awaitsReady = running?.isSimple === true;
+      }
+      if (letter === "E") [this.isCopying, this.isSkipping] = [false, !awaitsReady];
+      if (letter === "Z") [this.awaitsReady, this.isSkipping] = [false, false];
+      if (running === undefined || !(awaitsReady ? "Z" : "CEsI").includes(letter)) continue;
+      this.running = undefined;
+      const inTransaction = letter !== "Z" || one[5] !== "I".charCodeAt(0);
+      pieces.push({
+        bytes: Buffer.concat(messages.splice(0)),
+        outcome: { ...this.reader.outcome, ...running.tables, inTransaction },
+      });
+    }
+    return messages.length === 0 ? pieces : [...pieces, { bytes: Buffer.concat(messages) }];
+  }
+
+  /** The first messages of a client have no letter. */
+  private startup(): ClientPiece | undefined {
+    const { rest } = this;
+    if (rest.length < 8 || rest.length < rest.readInt32BE(0)) return undefined;
+    const length = Math.max(8, rest.readInt32BE(0));
+    this.rest = rest.subarray(length);
+    this.phase = [tlsRequest, gssRequest].includes(rest.readInt32BE(4)) ? "negotiation" : "messages";
+    this.awaitsReady = this.phase === "messages";
+    return { bytes: rest.subarray(0, length) };
+  }
+
+  /** Returns the SQL that the message executes, if it does. */
+  private read(whole: Buffer): string | undefined {
+    const letter = letterOf(whole);
+    if (!"QPBE".includes(letter)) return undefined;
+    this.reader.asked(whole);
+    const [first = "", second = ""] = stringsOf(whole, 2);
+    if (letter === "P") this.prepared.set(first, second);
+    if (letter === "B") this.portals.set(first, this.prepared.get(second) ?? "");
+    return letter === "Q" ? first : letter === "E" ? (this.portals.get(first) ?? "") : undefined;
+  }
+}

@@ -1,0 +1,66 @@
+/** The supervisor's view of a PostgreSQL server: the names of its tables, its lock waits, and the queries of the store. */
+
+import { letterOf, problemOf, query, split, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
+import { OwnConnection, type ResponseReader } from "../connection.ts";
+import type { Conversation, Inspector } from "../database.ts";
+import { PostgresConversation } from "./conversation.ts";
+import { type Catalog, tablesOf, withoutLiterals } from "./tables.ts";
+
+/** The rows of each statement. */
+export type Results = (string | null)[][][];
+
+/** Tables come last, so that their names win. */
+const catalogQuery = `SELECT proname, prosrc FROM pg_proc WHERE oid >= 16384 AND prosrc <> '';
+  SELECT relname, coalesce(pg_get_viewdef(oid), '') FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm')`;
+const blockedQuery = "SELECT pid FROM pg_locks WHERE NOT granted AND cardinality(pg_blocking_pids(pid)) > 0";
+const settings = { user: "postgres", application_name: "seedquake", lock_timeout: "1s", statement_timeout: "0", jit: "off" };
+
+/** Collects messages up to ReadyForQuery. */
+function untilReady(): ResponseReader<Buffer[]> {
+  const messages: Buffer[] = [];
+  let rest: Buffer = Buffer.alloc(0);
+  return (bytes) => {
+    const [whole, left] = split(Buffer.concat([rest, bytes]));
+    rest = left;
+    for (const one of whole) messages.push(one);
+    return whole.some((one) => letterOf(one) === "Z") ? messages : undefined;
+  };
+}
+
+export class PostgresInspector implements Inspector<string, Results> {
+  private readonly connection: OwnConnection;
+  private catalog: Catalog = new Map();
+  private isCatalogStale = true;
+
+  constructor(port: number) {
+    this.connection = new OwnConnection(port, () => [startup(settings), untilReady()]);
+  }
+
+  converse(): Conversation {
+    return new PostgresConversation((text) => {
+      this.isCatalogStale ||= /\b(?:CREATE|ALTER|DROP) /i.test(text);
+      return tablesOf(text, this.catalog);
+    });
+  }
+
+  async refresh(): Promise<void> {
+    if (!this.isCatalogStale) return;
+    const rows = (await this.query(catalogQuery)).flat();
+    this.catalog = new Map(rows.map(([name, definition]) => [name!, withoutLiterals(definition!)]));
+    this.isCatalogStale = false;
+  }
+
+  async blockedSessions(): Promise<readonly number[]> {
+    return (await this.query(blockedQuery)).flat(2).map(Number);
+  }
+
+  async query(sql: string): Promise<Results> {
+    const results: Results = [[]];
+    for (const one of await this.connection.exchange(query(sql), untilReady())) {
+      if (letterOf(one) === "E") throw new Error(problemOf(one).text);
+      if (letterOf(one) === "C") results.push([]);
+      if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));
+    }
+    return results;
+  }
+}

@@ -1,0 +1,313 @@
+/**
+ * Stands between an app and its databases. It finds out which request a statement belongs to, holds statements and responses, and reports
+ * when a request waits for a lock or has stalled. A wrong attribution may keep a schedule from repeating, but cannot cause a violation:
+ * every order of release could also happen without the gate.
+ */
+
+import type { Duplex } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeId } from "../../../protocol.ts";
+import type { Conversation, Inspector, Outcome } from "../databases/database.ts";
+import { dial } from "../inside/guard.ts";
+import { Background } from "./background.ts";
+import { GatedConnection, type SentStatement } from "./connection.ts";
+import type { GateNews, GateOrder, Quiet, StatementNews, Timings } from "./messages.ts";
+
+export interface GateSite {
+  readonly timings: Timings;
+  tell(news: GateNews | StatementNews): void;
+  /** Whether a thread of the app or of a client is running or ready to run. */
+  isRunnable(): boolean;
+}
+
+interface Request {
+  readonly id: string;
+  readonly client: NodeId;
+  readonly operation: string;
+  /** Set when the client has its response. `key` is that of `Timings.lagsMs`. */
+  ended?: { readonly atMs: number; readonly key: string };
+  isStalled: boolean;
+}
+
+interface Lane {
+  readonly number: number;
+  readonly from: NodeId;
+  readonly database: NodeId;
+  readonly conversation: Conversation;
+  /** Whose statement or transaction is on the connection. */
+  owner?: Request | "background" | undefined;
+  /** Who was running when data arrived that had to wait for the current statement. */
+  nextOwner?: Request | undefined;
+  current?: { readonly statement: SentStatement; state: "held" | "running" | "blocked"; sinceMs: number } | undefined;
+}
+
+const tickMs = 2;
+/** A request has stalled after `base` and twice its longest pause, or after `unmeasured`, and at least this many looks at the processes. */
+const stall = { baseMs: 25, unmeasuredMs: 150, samples: 5 };
+/** How long the app is watched for background jobs after its start, and for late writes after the first response of each kind. */
+const watchMs = { start: 300, write: 150, accepted: 1_500 };
+const maxLagMs = 3_000;
+/** How long the next request waits for the previous one to come to rest. */
+const maxSwitchMs = 500;
+
+export class Gate {
+  private readonly site: GateSite;
+  private readonly inspectors = new Map<NodeId, Inspector>();
+  private readonly lanes = new Set<Lane>();
+  private readonly background = new Background();
+  private readonly held = new Map<number, { readonly request: Request; readonly pass: () => void }>();
+  /** The requests in progress. The one that was started or released last comes last. */
+  private requests: Request[] = [];
+  /** Those that have ended since the app was last quiet. */
+  private ended: Request[] = [];
+  private latest: Request | undefined;
+  private numbers = 0;
+  private isHolding = false;
+  /** The app has been quiet since the last request. Undefined while it starts. */
+  private isIdle: boolean | undefined;
+  private isWatching = false;
+  /** Counts whatever shows that a request makes progress. */
+  private progress = 0;
+
+  constructor(site: GateSite) {
+    this.site = site;
+  }
+
+  /** Returns the function that opens a connection to this database through the gate. */
+  add(database: NodeId, port: number, inspector: Inspector): (from: NodeId) => Duplex {
+    this.inspectors.set(database, inspector);
+    return (from) => {
+      const lane: Lane = { number: ++this.numbers, from, database, conversation: inspector.converse() };
+      this.lanes.add(lane);
+      return new GatedConnection(dial(port, { allowHalfOpen: true }), lane.conversation, {
+        arrived: () => {
+          if (lane.current !== undefined) lane.nextOwner ??= this.running();
+        },
+        statement: (statement, pass) => this.onStatement(lane, statement, pass),
+        response: (outcome, pass) => this.onResponse(lane, outcome, pass),
+        closed: () => this.lanes.delete(lane),
+      });
+    };
+  }
+
+  async obey(order: GateOrder): Promise<void> {
+    const { tell } = this.site;
+    switch (order.kind) {
+      case "request":
+        return this.begin({ id: order.request, client: order.client, operation: order.operation, isStalled: false });
+      case "holding":
+        this.isHolding = order.isOn;
+        for (const item of [...this.held.keys()]) await this.release(item);
+        return;
+      case "release":
+        return this.release(order.item);
+      case "query":
+        return tell({
+          kind: "answer",
+          value: await this.inspectors
+            .get(order.database)!
+            .query(order.query)
+            .catch(() => undefined),
+        });
+      case "await-quiet":
+        return tell({ kind: "answer", value: await this.settle(order.maxMs) });
+    }
+  }
+
+  /** The request of this client has ended. `status` is 0 without a response. */
+  responded(client: NodeId, status: number): void {
+    const request = this.requests.find((one) => one.client === client);
+    if (request === undefined) return;
+    const key = `${request.operation} ${status}`;
+    request.ended = { atMs: performance.now(), key };
+    this.requests = this.requests.filter((one) => one !== request);
+    this.ended.push(request);
+    this.progress++;
+    if (status < 200 || status >= 400 || request.operation.startsWith("GET ")) this.site.timings.lagsMs[key] ??= 0;
+  }
+
+  private async begin(request: Request): Promise<void> {
+    this.responded(request.client, 0);
+    await this.refresh();
+    if (this.isHolding && this.requests.length > 0) await this.awaitQuiet(maxSwitchMs);
+    this.isIdle = false;
+    this.background.requestBegan();
+    this.activate(request);
+    if (!this.isWatching) void this.watch();
+  }
+
+  /** A server that is down has no statements that its names would be needed for. */
+  private async refresh(): Promise<void> {
+    for (const inspector of this.inspectors.values()) await inspector.refresh?.().catch(() => {});
+  }
+
+  private activate(request: Request): void {
+    if (request.ended === undefined) this.requests = [...this.requests.filter((one) => one !== request), request];
+    request.isStalled = false;
+    this.latest = request;
+    this.progress++;
+  }
+
+  private async release(item: number): Promise<void> {
+    const held = this.held.get(item);
+    if (held === undefined) return;
+    if (this.isHolding && held.request !== this.latest) await this.awaitQuiet(maxSwitchMs);
+    this.held.delete(item);
+    this.activate(held.request);
+    held.pass();
+  }
+
+  private isInDatabase(request: Request): boolean {
+    return [...this.lanes].some(({ owner, current }) => owner === request && current !== undefined);
+  }
+
+  /** The request that new work belongs to. What the app does after a response belongs to that request until the app is quiet. */
+  private running(): Request | undefined {
+    const { requests } = this;
+    const free = requests.findLast((one) => !this.isInDatabase(one));
+    return free ?? requests.at(-1) ?? (this.isIdle === false ? this.latest : undefined);
+  }
+
+  private onStatement(lane: Lane, statement: SentStatement, pass: () => void): void {
+    const { shape, touchesData } = statement;
+    if (touchesData && this.isIdle === true) this.background.seenWhileIdle(shape, lane.number, performance.now());
+    const hasOwner = lane.owner === "background" || (lane.owner !== undefined && lane.owner.ended === undefined);
+    if (touchesData && !hasOwner)
+      lane.owner = this.background.has(shape, lane.number) ? "background" : (lane.nextOwner ?? this.running());
+    lane.nextOwner = undefined;
+    const { owner } = lane;
+    const isInside = (other: Lane): boolean =>
+      other.database === lane.database &&
+      other.current !== undefined &&
+      other.owner !== owner &&
+      this.requests.includes(other.owner as Request);
+    if (this.isHolding && typeof owner === "object" && [...this.lanes].some(isInside))
+      this.site.tell({ kind: "overlapped", request: owner.id });
+    const current: Lane["current"] = { statement, state: "held", sinceMs: 0 };
+    lane.current = current;
+    this.hold(lane, "send", () => {
+      [current.state, current.sinceMs] = ["running", performance.now()];
+      pass();
+    });
+  }
+
+  private onResponse(lane: Lane, { inTransaction, ...outcome }: Outcome, pass: () => void): void {
+    const { writes = [], rowCount, error } = outcome;
+    const hasChanged =
+      writes.length > 0 && rowCount !== 0 && error === undefined && lane.current!.statement.description.verb !== "SELECT";
+    if (lane.owner !== "background") this.report(lane, outcome);
+    else if (hasChanged) this.background.wrote(writes);
+    const ended = this.latest?.ended;
+    if (hasChanged && lane.owner !== "background" && this.isIdle === true && ended !== undefined) {
+      const { lagsMs } = this.site.timings;
+      lagsMs[ended.key] = Math.min(maxLagMs, Math.max(lagsMs[ended.key] ?? 0, 1.5 * (performance.now() - ended.atMs) + 20));
+    }
+    lane.current!.state = "held";
+    this.hold(lane, "receive", () => {
+      lane.current = undefined;
+      if (!inTransaction) lane.owner = undefined;
+      pass();
+    });
+  }
+
+  private report({ owner, current, from, number, database }: Lane, outcome: Partial<StatementNews["statement"]>): void {
+    // The statements of migrations would fill the trace.
+    if (this.latest === undefined) return;
+    const request = typeof owner === "object" ? owner : this.running();
+    const statement = {
+      ...current!.statement.description,
+      ...outcome,
+      from,
+      connection: number,
+      ...(request && { operation: request.id }),
+    };
+    this.site.tell({ kind: "statement", node: database, statement });
+  }
+
+  private hold({ owner }: Lane, at: "send" | "receive", pass: () => void): void {
+    if (typeof owner === "object") this.progress++;
+    if (!this.isHolding || typeof owner !== "object" || owner.ended !== undefined) {
+      pass();
+      return;
+    }
+    this.held.set(++this.numbers, { request: owner, pass });
+    this.site.tell({ kind: "held", request: owner.id, item: this.numbers, at });
+  }
+
+  private runningLanes(): Lane[] {
+    return [...this.lanes].filter(({ owner, current }) => typeof owner === "object" && current?.state === "running");
+  }
+
+  private isBusy(): boolean {
+    return this.runningLanes().length > 0 || this.site.isRunnable();
+  }
+
+  /** Waits until nothing has happened between two looks. */
+  private async awaitQuiet(maxMs: number): Promise<void> {
+    const untilMs = performance.now() + maxMs;
+    for (let quietAt = -1; performance.now() < untilMs; await sleep(1)) {
+      if (this.isBusy()) quietAt = -1;
+      else if (quietAt === this.progress) return;
+      else quietAt = this.progress;
+    }
+  }
+
+  /** Waits until the app has finished the work of the requests that have ended. */
+  private async settle(maxMs: number): Promise<Quiet> {
+    const { timings } = this.site;
+    const isStart = this.isIdle === undefined;
+    await this.awaitQuiet(maxMs);
+    if (isStart) await this.refresh();
+    this.isIdle = this.requests.length === 0;
+    const watchedUntilMs = this.ended.splice(0).map(({ ended }) => {
+      const lagMs = timings.lagsMs[ended!.key] ?? (ended!.key.endsWith(" 202") ? watchMs.accepted : watchMs.write);
+      timings.lagsMs[ended!.key] ??= 0;
+      return ended!.atMs + lagMs;
+    });
+    const leftMs = isStart ? watchMs.start : Math.max(...watchedUntilMs) - performance.now();
+    if (leftMs > 0) {
+      await sleep(leftMs);
+      await this.awaitQuiet(maxMs);
+    }
+    return { timings, background: this.background.summary };
+  }
+
+  /** While requests are in progress: finds lock waits and stalls, and measures the pauses of requests that run alone. */
+  private async watch(): Promise<void> {
+    const { pausesMs } = this.site.timings;
+    this.isWatching = true;
+    let quiet = { progress: -1, sinceMs: 0, samples: 0 };
+    while (this.requests.length > 0) {
+      await sleep(this.isHolding ? tickMs : 3 * tickMs);
+      if (this.isHolding) await this.findLockWaits();
+      const nowMs = performance.now();
+      if (quiet.progress !== this.progress || this.isBusy()) quiet = { progress: this.progress, sinceMs: nowMs, samples: 0 };
+      const pauseMs = nowMs - quiet.sinceMs;
+      quiet.samples++;
+      for (const request of this.requests) {
+        const known = pausesMs[request.operation];
+        if (!this.isHolding && this.requests.length === 1)
+          pausesMs[request.operation] = Math.min(maxLagMs, Math.max(known ?? 0, pauseMs));
+        const limitMs = known === undefined ? stall.unmeasuredMs : stall.baseMs + 2 * known;
+        if (!this.isHolding || request.isStalled || quiet.samples < stall.samples || pauseMs < limitMs) continue;
+        if ([...this.held.values()].some((item) => item.request === request)) continue;
+        request.isStalled = true;
+        this.site.tell({ kind: "stalled", request: request.id });
+      }
+    }
+    this.isWatching = false;
+  }
+
+  private async findLockWaits(): Promise<void> {
+    const slow = this.runningLanes().filter(({ current }) => performance.now() - current!.sinceMs > tickMs);
+    for (const [lane, current] of slow.map((one) => [one, one.current!] as const)) {
+      const blocked = await this.inspectors
+        .get(lane.database)!
+        .blockedSessions?.()
+        .catch(() => undefined);
+      if (current.state !== "running" || lane.current !== current || !blocked?.includes(lane.conversation.session!)) continue;
+      current.state = "blocked";
+      this.report(lane, { blocked: true, waitsFor: lane.from });
+    }
+  }
+}

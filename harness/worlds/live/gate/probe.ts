@@ -1,0 +1,178 @@
+/** The instruments of one run on real processes. They live in the thread of the run, and work through the gate in its supervisor. */
+
+import type { Activity, Instruments, Observations, Snapshot, Table, Variation } from "../../../check/checkers/instruments.ts";
+import type { NodeId } from "../../../protocol.ts";
+import type { Statement } from "../../../sim/model/trace.ts";
+import { Activities, tableOfKey } from "../../app/probe/activities.ts";
+import type { Contents, Store } from "../../app/probe/store.ts";
+import type { HoldState, Schedule } from "../../schedule.ts";
+import type { Interleaver } from "../../stage.ts";
+import type { LiveCluster } from "../cluster.ts";
+import { liveDatabases } from "../databases/index.ts";
+import type { News } from "../orders.ts";
+import type { Remote } from "../remote.ts";
+import type { GateNews, Quiet, Timings } from "./messages.ts";
+
+/** An app that is never quiet is given this long. */
+const maxSettleMs = 2_000;
+
+type Held = Extract<GateNews, { readonly kind: "held" }>;
+
+export class LiveProbe implements Instruments, Interleaver {
+  /** The lab measures the time that a start takes. */
+  readonly startCost = 0;
+  readonly randomCalls = 0;
+  readonly restarts: { readonly node: NodeId; readonly atUs: number }[] = [];
+  private readonly cluster: LiveCluster;
+  private readonly remote: Remote;
+  private readonly timings: Timings;
+  private readonly stores = new Map<NodeId, Store>();
+  private readonly saved = new WeakMap<Snapshot, ReadonlyMap<NodeId, Contents | undefined>>();
+  private readonly snapshots: Snapshot[] = [];
+  private readonly activities = new Activities();
+  private readonly listening = new Set<NodeId>();
+  private background: Quiet["background"] = { statements: [], writes: [] };
+  private schedule: Schedule | undefined;
+  private held: Held[] = [];
+  private firstInterruptionUs: number | undefined;
+  private isVaried = false;
+  /** When the last request without a variation may have read the clock. */
+  private plainUntilMs = Date.now();
+
+  /** `services`: the name of the service of each node that is a database. `timings` is updated. */
+  constructor(cluster: LiveCluster, remote: Remote, services: ReadonlyMap<NodeId, string>, timings: Timings) {
+    this.cluster = cluster;
+    this.remote = remote;
+    this.timings = timings;
+    for (const [database, service] of services) {
+      const store = liveDatabases[service]!.store((query) => cluster.ask({ kind: "query", database, query }));
+      this.stores.set(database, store);
+    }
+  }
+
+  get observations(): Observations {
+    return { snapshots: this.snapshots, activities: this.activities.all, firstInterruptionUs: this.firstInterruptionUs };
+  }
+
+  // What the nodes and the supervisor report
+
+  /** Returns whether the request may take much longer than usual, because it is held. */
+  began(client: NodeId, operation: string): boolean {
+    const { id } = this.cluster.operations.findLast((one) => one.client.id === client)!;
+    this.remote.order({ kind: "gate", order: { kind: "request", request: id, client, operation } });
+    return this.schedule !== undefined;
+  }
+
+  stopped(node: NodeId): void {
+    this.listening.delete(node);
+  }
+
+  restarted(node: NodeId): void {
+    this.restarts.push({ node, atUs: this.cluster.nowUs });
+  }
+
+  hear(news: News): void {
+    if (news.kind === "listens") this.listening.add(news.server);
+    else if (news.kind === "statement") this.executed(news.node, news.statement);
+    else if (news.kind === "overlapped") this.activities.of(news.request).hasOverlapped = true;
+    else if (news.kind === "stalled") this.schedule?.blocked(news.request);
+    else if (news.kind === "held") this.held.push(news);
+    else return;
+    if (this.schedule !== undefined) this.cluster.finish();
+  }
+
+  listens(node: NodeId): boolean {
+    return this.listening.has(node);
+  }
+
+  // Instruments
+
+  snapshot(): Snapshot {
+    const states = new Map([...this.stores].map(([node, store]) => [node, store.read()]));
+    const tables: Record<string, Table> = Object.create(null);
+    const omitted: Record<string, string> = {};
+    for (const [node, state] of states) {
+      if (state === undefined) omitted[node] = "the database could not be read";
+      Object.assign(omitted, state?.omitted);
+      for (const [name, table] of Object.entries(state?.tables ?? {})) tables[name in tables ? `${node} ${name}` : name] = table;
+    }
+    for (const name of this.background.writes) omitted[name in tables ? name : tableOfKey(name)] = "a background job changes it";
+    const snapshot: Snapshot = {
+      clockMs: Date.now(),
+      tables,
+      omitted,
+      hasDatabase: this.stores.size > 0,
+      hasRealClock: true,
+      backgroundStatements: this.background.statements,
+      ...([...states.values()].includes(undefined) && { isPartial: true }),
+    };
+    this.saved.set(snapshot, states);
+    // Only those of a single try are judged from the recording.
+    if (this.snapshots.push(snapshot) > 8) this.snapshots.shift();
+    return snapshot;
+  }
+
+  restore(snapshot: Snapshot): boolean {
+    this.awaitQuiet(maxSettleMs * 1_000);
+    this.activities.all.clear();
+    return [...this.saved.get(snapshot)!].every(([node, state]) => state !== undefined && this.stores.get(node)!.restore(state));
+  }
+
+  shiftSequences(factor: number): void {
+    for (const store of this.stores.values()) store.shiftSequences?.(factor);
+  }
+
+  /** Real clocks cannot be set ahead, so a variation waits for the next second. Whatever holds a time in seconds then differs. */
+  vary({ delayMs }: Variation): void {
+    if (!this.isVaried) this.plainUntilMs = Date.now();
+    this.isVaried = delayMs !== undefined;
+    const leftMs = (Math.floor(this.plainUntilMs / 1_000) + 1) * 1_000 - Date.now();
+    if (this.isVaried && leftMs > 0) this.cluster.runUntil(this.cluster.realNowUs + (leftMs + 1) * 1_000);
+  }
+
+  activityOf(id: string): Activity {
+    return this.activities.of(id);
+  }
+
+  // Interleaver
+
+  awaitQuiet(maxUs: number): void {
+    const quiet = this.cluster.ask({ kind: "await-quiet", maxMs: Math.min(maxSettleMs, maxUs / 1_000) }) as Quiet | undefined;
+    if (quiet === undefined) return;
+    Object.assign(this.timings, quiet.timings);
+    this.background = quiet.background;
+  }
+
+  follow(schedule: Schedule | undefined): void {
+    this.schedule = schedule;
+    this.held = [];
+    this.remote.order({ kind: "gate", order: { kind: "holding", isOn: schedule !== undefined } });
+  }
+
+  stateOf(request: string): HoldState {
+    return this.held.some((item) => item.request === request) ? "ready" : "none";
+  }
+
+  release(): void {
+    this.held = this.held.filter(({ request, item, at }) => {
+      if (this.schedule?.admit(request, { kind: at }, this.cluster.nowUs) === false) return true;
+      this.remote.order({ kind: "gate", order: { kind: "release", item } });
+      return false;
+    });
+  }
+
+  private executed(database: NodeId, statement: Statement): void {
+    const { operation: request, blocked } = statement;
+    if (blocked === true) {
+      if (request !== undefined) this.schedule?.blocked(request);
+      return;
+    }
+    const made = this.activities.stepOf(statement, database);
+    if (made === undefined || request === undefined) return;
+    const { steps } = this.activities.of(request);
+    const step = { ...made, turn: steps.length };
+    steps.push(step);
+    this.schedule?.stepped(request, step);
+    if (this.schedule?.fault !== undefined) this.firstInterruptionUs ??= this.cluster.nowUs;
+  }
+}
