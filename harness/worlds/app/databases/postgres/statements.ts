@@ -24,6 +24,12 @@ export class StatementReader {
   private tag: string | undefined;
   private error: string | undefined;
   private rest: Buffer = Buffer.alloc(0);
+  private readonly valueText: (value: Buffer | undefined) => string;
+
+  /** `decode`: the text of a binary value, if it is known. */
+  constructor(decode: (value: Buffer) => string | undefined = () => undefined) {
+    this.valueText = (value) => (value && decode(value)) ?? valueText(value);
+  }
 
   /** The first word of the statement, in capitals. END is another word for COMMIT. */
   get verb(): string {
@@ -50,7 +56,8 @@ export class StatementReader {
     } else {
       const formats = whole.indexOf(0, whole.indexOf(0, 5) + 1) + 1;
       const values = formats + 2 > whole.length ? [] : valuesAt(whole, formats + 2 + 2 * whole.readUInt16BE(formats));
-      const fill = (place: string, n: string): string => (Number(n) <= values.length ? valueText(values[Number(n) - 1]) : place);
+      const fill = (place: string, n: string): string =>
+        Number(n) <= values.length ? this.valueText(values[Number(n) - 1]) : place;
       this.portals.set(first, cut((this.prepared.get(second) ?? "").replace(/\$(\d+)/g, fill), longestText));
     }
   }
@@ -61,7 +68,8 @@ export class StatementReader {
     this.rest = rest;
     for (const whole of messages) {
       const letter = letterOf(whole);
-      if (letter === "D" && this.rows.length <= rowsShown) this.rows.push(`(${valuesAt(whole, 5).map(valueText).join(", ")})`);
+      if (letter === "D" && this.rows.length <= rowsShown)
+        this.rows.push(`(${valuesAt(whole, 5).map(this.valueText).join(", ")})`);
       else if (letter === "C") [this.tag] = stringsOf(whole, 1);
       else if (letter === "E") {
         const { code, text } = problemOf(whole);

@@ -8,10 +8,16 @@ import { type Tables, withoutLiterals } from "./tables.ts";
 const flush = message("H");
 const [tlsRequest, gssRequest] = [80_877_103, 80_877_104];
 
+/** Many drivers send integers in binary. No text begins with a zero byte, and a binary time has fewer than three. */
+function integerOf(value: Buffer): string | undefined {
+  if (value.length === 8 && value.readUIntBE(0, 3) === 0) return String(value.readBigInt64BE());
+  return (value.length === 2 || value.length === 4) && value[0]! < 9 ? String(value.readIntBE(0, value.length)) : undefined;
+}
+
 export class PostgresConversation implements Conversation {
   session: number | undefined;
   private readonly tablesOf: (text: string) => Tables;
-  private readonly reader = new StatementReader();
+  private readonly reader = new StatementReader(integerOf);
   private phase: "startup" | "negotiation" | "messages" = "startup";
   private rest: Buffer = Buffer.alloc(0);
   private readonly queue: Buffer[] = [];
