@@ -54,7 +54,7 @@ export async function findStart(
   const seeds = failures.find(({ config, outcome }) => config.tables === "seeded" && isAboutTables(String(outcome)));
   if (started !== undefined)
     return { ...started, seedProblem: started.config.tables === "migrated" ? String(seeds?.outcome ?? "") : undefined };
-  const areSeedsToBlame = !tried.some(({ config, outcome }) => config.tables === "migrated" && outcome === seeds?.outcome);
+  const areSeedsToBlame = tried.some(({ config, outcome }) => config.tables === "migrated" && outcome !== seeds?.outcome);
   return (
     failures.find((one) => one !== seeds || !areSeedsToBlame) ??
     failures[0] ??
