@@ -6,7 +6,7 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import { type Dispatch, type Pending, type Steps, wait } from "./dispatch.ts";
 import type { ShrinkProgress, Tally } from "./executors/executor.ts";
-import { runRemainingFindings } from "./findings.ts";
+import { runRemainingFindings } from "./findings/remaining.ts";
 import { fruitlessEnd, fruitlessRuns } from "./fruitless.ts";
 import { type Entry, lastOf, owns, type Shard, type Stretch, selectCountedEntries, stretches } from "./journal/slices.ts";
 import { JournalWriter } from "./journal/writer.ts";

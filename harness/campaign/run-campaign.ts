@@ -6,8 +6,8 @@ import type { Scenario } from "../scenario/scenario.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending } from "./dispatch.ts";
 import type { Executor } from "./executors/executor.ts";
+import { withUnconfirmed } from "./findings/unconfirmed.ts";
 import { type CampaignOptions, campaignLoop } from "./loop.ts";
-import { withUnconfirmed } from "./unconfirmed.ts";
 import { runBatch, shrinkFailure } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */

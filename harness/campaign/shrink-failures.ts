@@ -1,12 +1,12 @@
 /** The second half of the campaign loop: shrinks the failures, and puts those of one bug together. */
 
+import { findingOf } from "../check/coverage.ts";
 import type { Failure } from "../run/failure/failure.ts";
 import { shrinkBudget } from "../run/failure/shrink/shrink.ts";
 import type { Run } from "../run/run.ts";
 import type { Scenario } from "../scenario/scenario.ts";
 import { type Dispatch, type Steps, wait } from "./dispatch.ts";
 import { distinctBugs, failuresToShrink, otherSeedsOf } from "./failure-groups.ts";
-import { findingOf } from "./findings.ts";
 import type { CampaignTotals, FailureGroup } from "./totals.ts";
 import { isExpected } from "./verdict.ts";
 

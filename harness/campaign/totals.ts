@@ -1,7 +1,7 @@
 /** The totals of some runs of a campaign, in memory that does not grow with their number. Totals of parts add up to those of the whole, in any order. */
 
 import { addScores, type Scores } from "../alerts/monitoring/scores.ts";
-import type { Coverage } from "../check/coverage.ts";
+import { type Coverage, findingOf } from "../check/coverage.ts";
 import type { Code } from "../codes.ts";
 import { shapeKey } from "../run/failure/violation-shape.ts";
 import { type FiguresData, FigureTotals } from "../run/metrics/figures.ts";
@@ -13,7 +13,6 @@ import type { Limit } from "../scenario/scenario.ts";
 import { finish, mix, type SilentCheck } from "../sim/index.ts";
 import type { Campaign } from "./campaign.ts";
 import { DistinctCount, type DistinctData } from "./distinct.ts";
-import { findingOf } from "./findings.ts";
 import { behaviourOf } from "./forecast.ts";
 
 /** So many seeds of each kind of violation are kept; the rest is counted. */

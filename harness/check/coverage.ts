@@ -59,3 +59,9 @@ export function describeCoverage({ operations, pairs, faultPoints }: Coverage): 
     ...(faultPoints > 0 ? [`${countOf(faultPoints, "fault")} at steps`] : []),
   ].join(", ");
 }
+
+/** Which finding the run of this seed shows, from 0 for the most serious; undefined if there is no search, or it has found nothing. */
+export function findingOf({ seed, coverage }: { readonly seed: number; readonly coverage?: Coverage }): number | undefined {
+  const findings = coverage?.findings ?? 0;
+  return findings === 0 ? undefined : (seed + findings - 1) % findings;
+}

@@ -5,7 +5,7 @@ import type { Prepared } from "./prepared.ts";
 import { runWatchers, watchingRuns } from "./watchers.ts";
 
 /** Whoever computes a result shows progress at each run, and after this many events. */
-const eventsPerSign = 500;
+const eventsPerSign = 100;
 
 /** While a thread waits, its watchdog must see that it is alive. */
 const turns: Turns = {

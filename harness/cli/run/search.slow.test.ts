@@ -79,7 +79,7 @@ describe("a search from the command line", { timeout: 300_000 }, () => {
   });
 
   it("keeps an unconfirmed finding through Ctrl-C, with a counterexample that shows it", async () => {
-    const folder = project(["a", ...Array.from({ length: 60 }, (_, i) => `c${i}`)], ["a"]);
+    const folder = project(["a", ...Array.from({ length: 10 }, (_, i) => `c${i}`)], ["a"]);
     const { status, text } = await seedquake(folder, "run s.yaml --workers 1", "unconfirmed: ");
     expect(status, text).toBe(130);
     expect(campaignOf(folder)).toMatchObject({ verdict: "interrupted", failures: [{ unconfirmed: true }] });

@@ -21,7 +21,7 @@ export interface Inputs<Late> {
 const maxEntries = 300;
 const pollMs = 50;
 /** A lock that has not grown for this many polls is taken over. At worst the work is then done twice. */
-const maxIdlePolls = 200;
+const maxIdlePolls = 600;
 const checksumBytes = 32;
 
 const checksumOf = (name: string, bytes: Uint8Array): Buffer => createHash("sha256").update(name).update(bytes).digest();

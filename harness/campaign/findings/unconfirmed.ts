@@ -1,9 +1,9 @@
 /** Keeps in an interrupted campaign what its search had seen. No further run is made, so these failures have a counterexample and no trace. */
 
-import { emptyRun, untracedFailure } from "../run/failure/unfinished.ts";
-import type { Catalogue } from "../scenario/index.ts";
-import type { Campaign, Failure } from "./campaign.ts";
-import type { Suspicion } from "./executors/task-runner.ts";
+import { emptyRun, untracedFailure } from "../../run/failure/unfinished.ts";
+import type { Catalogue } from "../../scenario/index.ts";
+import type { Campaign, Failure } from "../campaign.ts";
+import type { Suspicion } from "../executors/task-runner.ts";
 
 /** The verdict stays as it is, because an unconfirmed finding proves nothing. */
 export function withUnconfirmed(campaign: Campaign, suspicions: readonly Suspicion[], catalogue: Catalogue): Campaign {
