@@ -100,6 +100,11 @@ describe("seedquake", () => {
     const again = inProcess(["replay", replayed!, ...quickly]);
     expect(again.status).toBe(1);
     expect(again.out).toContain("the digest matches");
+    // Without --explain or --futures, the analysis comes from failure.json alone.
+    const [needs] = /^needs .*$/m.exec(again.out)!;
+    expect((await seedquake("replay", replayed!)).out).toContain(needs);
+    const alone = file("alone.yaml", readFileSync(join(folder, replayed!), "utf8"));
+    expect((await seedquake("replay", alone)).out).not.toMatch(/^needs /m);
     const found = await seedquake("replay", "forgetful.yaml", "--seed", seed!);
     expect(found.status).toBe(1);
     expect(found.out).toContain("the digest matches");

@@ -151,6 +151,7 @@ const doors: Readonly<Record<string, string>> = {
   "harness/campaign/loop.ts": "time-outs of campaigns",
   "harness/campaign/suite.ts": "time-outs of suites",
   "harness/campaign/tally.ts": "waits for threads",
+  "harness/campaign/findings/analyses.ts": "waits for threads",
   "harness/campaign/queue/checkout.ts": "files",
   "harness/campaign/queue/connection.ts": "the network",
   "harness/campaign/queue/coordinator.ts": "the network",

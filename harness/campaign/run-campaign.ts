@@ -11,7 +11,7 @@ import { type CampaignOptions, campaignLoop } from "./loop.ts";
 import { runBatch, shrinkFailure } from "./unfinished-runs.ts";
 
 /** How often an interrupt is passed on to the executor, and the progress of shrinking is reported. */
-const pollMs = 100;
+export const pollMs = 100;
 
 /** @throws when a worker fails. */
 export async function runCampaign(

@@ -18,6 +18,8 @@ export interface ShrinkOptions {
   readonly shrink?: Shrinking;
   /** Overrides the number of continuations that are run on each side of a failure's point of no return. */
   readonly futures?: number | undefined;
+  /** False leaves it to the caller to analyse the failures: see findings/analyses.ts. */
+  readonly analyses?: boolean | undefined;
   /** How many runs shrinking one violation may take, instead of the usual number. */
   readonly shrinkRuns?: number | undefined;
   /** Asked before each batch and each failure: true ends the campaign, keeping what was found. */
@@ -30,7 +32,7 @@ export function* shrinkFailures(
   dispatch: Dispatch,
   scenario: Scenario,
   totals: CampaignTotals,
-  { shrink = "first", shrinkRuns, futures, interrupted, onRan }: ShrinkOptions,
+  { shrink = "first", shrinkRuns, futures, analyses, interrupted, onRan }: ShrinkOptions,
   untilMs?: number,
 ): Steps<Failure[]> {
   const budgetOf = (run: Run): number => {
@@ -49,7 +51,7 @@ export function* shrinkFailures(
       for (const first of (yield* wait(again)) ?? []) groups.push({ first, others: [], count: 1 });
   }
   const pending = groups.map(({ first: run }) =>
-    dispatch.failure({ kind: "failure", scenario, run, budget: budgetOf(run), futures, untilMs }),
+    dispatch.failure({ kind: "failure", scenario, run, budget: budgetOf(run), futures, analyses, untilMs }),
   );
   onRan?.();
   const failures: Failure[] = [];

@@ -3,9 +3,10 @@
 import { type Catalogue, fullName, type Scenario } from "../scenario/index.ts";
 import type { Campaign, Suite } from "./campaign.ts";
 import type { Executor } from "./executors/executor.ts";
+import { withAnalyses } from "./findings/analyses.ts";
 import { inTurn } from "./in-turn.ts";
 import type { CampaignOptions, Progress } from "./loop.ts";
-import { runCampaign } from "./run-campaign.ts";
+import { pollMs, runCampaign } from "./run-campaign.ts";
 import { runBatch } from "./unfinished-runs.ts";
 
 export interface SuiteOptions {
@@ -14,6 +15,10 @@ export interface SuiteOptions {
   readonly timeMs?: number | undefined;
   /** The options of each campaign; they take precedence. */
   readonly optionsOf: (scenario: Scenario) => Partial<CampaignOptions>;
+  /** Calls `onCampaign` before a campaign's failures are analysed, and `onAnalysing` if the suite then has to wait for that. */
+  readonly onAnalysing?: (() => void) | undefined;
+  /** For those analyses: see `ShrinkOptions`. */
+  readonly futures?: number | undefined;
   /** Whether the suite ends with this campaign. */
   readonly endsWith?: ((campaign: Campaign) => boolean) | undefined;
   readonly interrupted: () => boolean;
@@ -32,10 +37,11 @@ export async function runSuite(
   executor: Executor,
   scenarios: readonly Scenario[],
   catalogue: Catalogue,
-  { baseSeed, timeMs, optionsOf, endsWith, interrupted, onProgress, onCampaign }: SuiteOptions,
+  { baseSeed, timeMs, optionsOf, endsWith, interrupted, onProgress, onCampaign, onAnalysing, futures }: SuiteOptions,
 ): Promise<Suite | StaleJournal> {
   const startedAt = performance.now();
   const campaigns: Campaign[] = [];
+  const analysed: Promise<Campaign>[] = [];
   const begin = async (turn: number, onRan: () => void): Promise<Campaign | StaleJournal> => {
     const scenario = scenarios[turn]!;
     const own = { baseSeed, ...optionsOf(scenario) };
@@ -45,6 +51,7 @@ export async function runSuite(
     return runCampaign(executor, scenario, catalogue, {
       timeMs: timeMs === undefined ? undefined : Math.max(1, (startedAt + timeMs - begunAt) / (scenarios.length - turn)),
       turn,
+      analyses: onAnalysing === undefined,
       interrupted,
       onRan,
       onProgress: (progress) => {
@@ -59,10 +66,15 @@ export async function runSuite(
     if ("stale" in campaign) return campaign;
     campaigns.push(campaign);
     onCampaign(campaigns);
+    analysed.push(onAnalysing === undefined ? Promise.resolve(campaign) : withAnalyses(executor, campaign, futures));
+    // An error is thrown where all are awaited.
+    analysed.at(-1)!.catch(() => {});
     if (endsWith?.(campaign) === true) break;
   }
+  if (campaigns.some(({ failures }) => failures.some(({ shrinkRuns }) => shrinkRuns > 0))) onAnalysing?.();
+  const poll = setInterval(() => interrupted() && executor.cutShort?.(), pollMs);
   return {
-    campaigns,
+    campaigns: await Promise.all(analysed).finally(() => clearInterval(poll)),
     baseSeed,
     interrupted: interrupted(),
     wallMs: Math.round(performance.now() - startedAt),

@@ -45,6 +45,8 @@ export interface SeedTask<Kind extends "trace" | "plan"> {
   readonly kind: Kind;
   readonly scenario: Scenario;
   readonly seed: number;
+  /** For a trace: false leaves out the nearest run that passes. */
+  readonly seeksNearest?: boolean;
 }
 
 /** What a violation takes and when it was lost, of an explicit scenario as it is. */
@@ -149,13 +151,13 @@ export class TaskRunner {
       case "unfinished":
         return unfinishedFailure(prepare(task.scenario, this.catalogue), this.catalogue, task);
       case "why":
-        return this.why(task);
+        return stoppable(outside.interrupted, () => this.why(task)) ?? {};
       case "plan":
         return this.prepared(task.scenario).plan(task.seed);
       case "find":
         return find(prepare(task.scenario, this.catalogue), task, outside.begins);
       case "trace":
-        return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed);
+        return tracedForReport(this.prepared(task.scenario), this.catalogue, task.seed, task.seeksNearest);
       case "survey":
         return survey(this.prepared(task.scenario), task);
       case "trial":

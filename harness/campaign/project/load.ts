@@ -214,6 +214,8 @@ export function readScenarios(
 export interface RecordedDigest {
   readonly digest: string;
   readonly where: string;
+  /** Beside a counterexample: the contents of its failure.json. */
+  readonly failure?: unknown;
 }
 
 /**
@@ -227,7 +229,7 @@ export function readRecorded(file: string, scenario: Scenario, seed: number, out
       | { readonly digest?: unknown; readonly unconfirmed?: unknown; readonly failure?: { readonly digest?: unknown } }
       | undefined;
     const digest = failure?.digest ?? failure?.failure?.digest;
-    return typeof digest === "string" && failure?.unconfirmed !== true ? { digest, where } : undefined;
+    return typeof digest === "string" && failure?.unconfirmed !== true ? { digest, where, failure } : undefined;
   }
   const where = join(outDir, "summary.json");
   const summary = readJson(where) as

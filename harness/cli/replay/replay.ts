@@ -3,14 +3,15 @@
 import { Option } from "commander";
 import type { Executor } from "../../campaign/executors/executor.ts";
 import { withExecutor } from "../../campaign/executors/open.ts";
-import { readRecorded } from "../../campaign/project/load.ts";
+import { type RecordedDigest, readRecorded } from "../../campaign/project/load.ts";
 import { failureOfUnfinished, isUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { causeLines } from "../../report/cause/index.ts";
+import { causeFor, causeLines } from "../../report/cause/index.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat } from "../../report/reported-run.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
+import { readAnalysis } from "../../report/reporters/summary-schema.ts";
 import { alertCause, correlationLines, scoreLines } from "../../report/telemetry/index.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
@@ -26,6 +27,7 @@ import {
   mutationExpected,
   type Scenario,
   type StrategyName,
+  workloadOf,
 } from "../../scenario/index.ts";
 import { parseMutation } from "../../sim/index.ts";
 import { type Add, registry } from "../command.ts";
@@ -46,6 +48,7 @@ interface ReplayFlags {
   readonly out: string;
   /** Alternative continuations on each side of the point of no return. */
   readonly futures?: number;
+  readonly explain?: boolean;
   readonly logLevel?: LogLevel;
   readonly until?: string;
   readonly inspectBrk?: string | true;
@@ -66,6 +69,10 @@ export const add: Add = (cli, end) => {
     .option("--mutation <id>", "plant a bug, by the id that `seedquake mutate` prints")
     .option("--live", "run the plan on real processes several times, and report how often the violation occurs")
     .addOption(new Option("--runs <n>", `with --live: how many times (default: ${usualTries})`).argParser(count(1)))
+    .option(
+      "--explain",
+      "make further runs to find what a counterexample needs, and the nearest run that passes; --futures implies it",
+    )
     .addOption(futuresOption())
     .addOption(outOption())
     .addOption(logLevelOption("show the nodes' log from this level on instead of the timeline; it also applies to run.log"))
@@ -94,20 +101,41 @@ function canAnalyse({ explicit }: Scenario, run: Run): boolean {
   return explicit !== undefined && !isUnfinished(run) && check !== undefined && check !== "determinism" && check !== "async";
 }
 
-/** The run as a campaign makes it, and with its trace. `halted`: the explicit scenario of a run that cannot come to its end. */
+interface Replayed {
+  readonly bare: Run;
+  readonly traced: TracedRun;
+  /** The explicit scenario of a run that cannot come to its end. */
+  readonly halted?: Scenario;
+}
+
+interface ReplayOptions {
+  readonly explains?: boolean;
+  readonly recorded?: RecordedDigest | undefined;
+}
+
+/** These violations show only between runs or after one, or keep it from ending. */
+const needsBatch = /^(?:determinism|async|endless|out-of-memory|code-threw)$/;
+
+/** The run with its trace. Unless that repeats a recorded failure, it is also made as a campaign makes it, which checks determinism. */
 async function runAgain(
   executor: Executor,
   scenario: Scenario,
   seed: number,
   catalogue: Catalogue,
-): Promise<{ readonly bare: Run; readonly traced: TracedRun; readonly halted?: Scenario }> {
+  { explains = false, recorded }: ReplayOptions = {},
+): Promise<Replayed> {
   const { repeats } = worldOf(protocolOf(scenario, catalogue));
+  const trace = { kind: "trace", scenario, seed, seeksNearest: explains } as const;
+  const check = Object(recorded?.failure).violation?.check;
+  const first = typeof check === "string" && !needsBatch.test(check) ? await unlessHung(executor.submit(trace)) : undefined;
+  if (first !== undefined && first.digest === recorded?.digest && first.violation?.check === check)
+    return { bare: first, traced: first };
   const [bare] = (repeats && (await runBatch(executor, { kind: "batch", scenario, firstSeed: seed, count: 1 }))) || [];
   if (bare !== undefined && isUnfinished(bare)) {
     const { run, scenario: halted } = await failureOfUnfinished(executor, scenario, bare, catalogue);
     return { bare: run, traced: run, halted };
   }
-  const traced = await executor.submit({ kind: "trace", scenario, seed });
+  const traced = first ?? (await executor.submit(trace));
   return { bare: bare ?? traced, traced };
 }
 
@@ -148,21 +176,23 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
   ensureWritable(flags.out);
   const { repeats } = worldOf(protocolOf(scenario, catalogue));
   return withExecutor(workers, async (executor) => {
-    const { bare, traced, halted } = await runAgain(executor, scenario, seed, catalogue);
+    const explains = flags.explain === true || flags.futures !== undefined;
+    // An earlier report describes the run without the mutation.
+    const earlier = flags.mutation === undefined && repeats ? readRecorded(file, scenario, seed, flags.out) : undefined;
+    const { bare, traced, halted } = await runAgain(executor, scenario, seed, catalogue, { explains, recorded: earlier });
     const { logLevel } = flags;
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
     const whyTask = { kind: "why", scenario, futures: flags.futures } as const;
-    const why = (canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : undefined) ?? {};
-    // The folder gets its own name, so that the campaign's report is not overwritten.
-    const reported = { ...alone, folder: `${alone.folder}.replay`, why };
-    const alert = alertCause(traced);
+    // The timeline of requests that a search has scheduled would show mostly how they were held.
+    const isScheduled = workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations) === true;
+    const cause = isScheduled ? causeFor(alone, how) : alertCause(traced);
     const width = how.width ?? usualWidth;
     const shown =
       logLevel !== undefined
         ? prettyLog(traced, logLevel, how.paint)
-        : alert !== undefined
-          ? causeLines(alert, width, how.paint)
+        : cause !== undefined
+          ? causeLines(cause, width, how.paint)
           : timeline(traced, scenario, how.words(scenario.workload.name));
     for (const line of shown) out(line);
     out("");
@@ -176,6 +206,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
           : `${paint("yellow", "unknown")}: ${bare.unknown}`,
       );
     for (const line of lastLinesOf(traced)) out(line);
+    const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
+    const why = (explains && canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : stored) ?? {};
     for (const line of whyLines(why, traced)) out(line);
     for (const line of scoreLines(traced.alerts, width, how.paint)) out(line);
     for (const line of correlationLines(traced, scenario)) out(`tracing   ${line}`);
@@ -194,6 +226,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     }
     out(`seed ${seed}, digest ${bare.digest}, ${bare.events} events, ${traced.trace.length} records`);
     out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
+    // The folder gets its own name, so that the campaign's report is not overwritten.
+    const reported = { ...alone, folder: `${alone.folder}.replay`, why };
     writeRun(flags.out, reported, how);
     out(`report ${inFolder(how.out, reported.folder, "report.html")}`);
     if (traced.digest !== bare.digest) {
@@ -211,10 +245,8 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
         return exit.undecided;
       }
     }
-    // An earlier report describes the run without the mutation.
     // The moment at which the memory runs out depends on the machine.
-    const isComparable = flags.mutation === undefined && repeats && violation?.check !== "out-of-memory";
-    const recorded = isComparable ? readRecorded(file, scenario, seed, flags.out) : undefined;
+    const recorded = violation?.check === "out-of-memory" ? undefined : earlier;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       complain(
         `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,

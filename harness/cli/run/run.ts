@@ -262,6 +262,12 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     // A shard runs everything, as `merge` needs the results of all shards.
     endsWith: flags.bail === true && shard === undefined ? (campaign) => !gate.lets(campaign) : undefined,
     interrupted: stopped,
+    futures,
+    // With --time, the analyses share the time limit of shrinking.
+    onAnalysing:
+      flags.time === undefined && queue === undefined
+        ? () => status.show("", 0, 1, undefined, () => "analysing the failures")
+        : undefined,
     onProgress: (turn, sinceMs, progress) =>
       status.campaign(
         `[${turn + 1}/${scenarios.length}] ${fullName(scenarios[turn]!)}`,

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { CodedError } from "../../codes.ts";
+import type { FailureAnalysis } from "../../run/failure/failure.ts";
 import { schemaVersion } from "./summary.ts";
 
 const count = z.int().nonnegative();
@@ -111,6 +112,18 @@ const failure = z.looseObject({
   asFound: z.string().describe("The command that replays the run as it was found"),
   foundAfter: count.describe("How many runs it took"),
 });
+
+/** The parts of a failure.json that took further runs to find; undefined if it has another form. */
+export function readAnalysis(json: unknown): FailureAnalysis | undefined {
+  const { data } = failure.pick({ necessity: true, noReturn: true }).safeParse(json);
+  return (
+    data &&
+    ({
+      ...(data.necessity && { necessity: data.necessity }),
+      ...(data.noReturn && { noReturn: data.noReturn }),
+    } as FailureAnalysis)
+  );
+}
 
 const campaign = z.looseObject({
   scenario,

@@ -55,6 +55,8 @@ export interface FailureTask {
   readonly budget: number;
   /** How many futures are played from each side of the point of no return, instead of the usual number. */
   readonly futures?: number | undefined;
+  /** False leaves out `necessity` and `noReturn`, which the caller then asks for separately. */
+  readonly analyses?: boolean | undefined;
   /** Shrinking ends at this time, in ms since 1970. */
   readonly untilMs?: number | undefined;
 }
@@ -94,7 +96,7 @@ export function failure(prepared: Prepared, catalogue: Catalogue, task: FailureT
     minimal: small.minimal,
     cutShort: small.cutShort,
     // After an interrupt the failure is reported as it is, without further runs.
-    ...stoppable(watch.interrupted, () => why(left, catalogue, traced, futures)),
+    ...(task.analyses !== false && stoppable(watch.interrupted, () => why(left, catalogue, traced, futures))),
     signature: signature(small.scenario, traced),
   };
 }
@@ -137,9 +139,10 @@ export function why(prepared: Prepared, catalogue: Catalogue, traced: TracedRun,
   };
 }
 
-/** A seed's run with everything that its report draws. */
-export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number): TracedRun {
-  return withNearest(prepared, withCorrectRun(prepared, catalogue, runTraced(prepared, seed)));
+/** A seed's run with everything that its report draws. The search for the nearest run that passes takes several more runs. */
+export function tracedForReport(prepared: Prepared, catalogue: Catalogue, seed: number, seeksNearest = true): TracedRun {
+  const run = withCorrectRun(prepared, catalogue, runTraced(prepared, seed));
+  return seeksNearest ? withNearest(prepared, run) : run;
 }
 
 /** Adds to a failing run how it goes without the mutant or the planted bug, so that its report can show where the two part. */
