@@ -79,9 +79,9 @@ describe("the console", () => {
     );
     expect(with_({})).not.toContain("smaller ");
     expect(with_({ cutShort: true })).toBe(with_({ minimal: false }));
-    expect(with_({ shrinkRuns: 0, after: { nodes: 1, clients: 1, operations: 2, faults: 1, events: 9 } })).toContain(
-      "1 node, 2 operations, 1 fault, not shrunk\n",
-    );
+    expect(
+      with_({ shrinkRuns: 0, minimal: false, after: { nodes: 1, clients: 1, operations: 2, faults: 1, events: 9 } }),
+    ).toContain("1 node, 2 operations, 1 fault, not shrunk\n");
   });
 
   it("lists other seeds of the same kind, and counts them when there are many", () => {
