@@ -150,7 +150,7 @@ export const check = doc(
   z.union([z.string(), z.array(z.string()).min(1)], {
     error: "expected linearizable, invariants, the name of an invariant, or a list of these",
   }),
-  "The checks that judge the runs: linearizable, invariants (all of them), or single invariants by name (default: everything that the workload and the protocol offer). Liveness is always checked.",
+  "The checks that judge the runs: those that the workload offers, such as linearizable, as-if-serial, converges or an isolation level; invariants (all of them); or single invariants by name (default: the workload's standard checks and all invariants). Liveness is always checked.",
   ["linearizable", "invariants"],
 );
 

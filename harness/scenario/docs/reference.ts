@@ -47,13 +47,12 @@ export function reference(catalogue: Catalogue): string {
     table(Object.fromEntries(shared)),
     "### Moments",
     moments,
-    ...catalogue.faults.flatMap(({ word }, i) => faultPart(word, items[i]!)),
+    ...sections(
+      catalogue.faults.map(({ word }, i) => [word, withOwnOptions(items[i]!)]),
+      "Shared options of faults",
+    ),
     "## Workloads",
-    ...workloads.flatMap(([name, part]) => [
-      `### \`${name}\``,
-      `${part.description}`,
-      table(part.properties ?? {}, part.required),
-    ]),
+    ...sections(workloads, "Shared settings of workloads"),
     "## Protocols",
     protocolsIntro,
     protocolTable(catalogue.protocols),
@@ -154,6 +153,7 @@ const limits = `
 | \`unavailable\` | the longest period of a run in which operations were pending and none got a response |
 | \`latency\` | from the invocation of an operation to its response |
 | \`messages\` | the messages of a run, divided by its answered operations |
+| \`staleness\` | how old the values are that reads return. It needs the check \`bounded-staleness\` |
 
 With \`.p50\`, \`.p95\` or \`.p99\` the limit applies to that quantile over all runs. Without one, or with \`.max\`, it applies to every single value.`;
 
@@ -233,12 +233,35 @@ workload:
 The file exports a \`protocol\`, \`workload\`, \`fault\`, \`selector\` or \`invariant\`, with the types from the package \`seedquake\`. A workload applies to the protocols that list its \`name\` under \`workloads\`.
 Reports contain the sha256 of the bundled code.`;
 
-function faultPart(word: string, { description, properties }: Part): string[] {
+/** A row that this many tables would have is printed only once. */
+const minSharing = 5;
+
+/** One section for each fault or workload. The rows that many of them share come first, under `title`. */
+function sections(parts: readonly (readonly [string, Part])[], title: string): string[] {
+  const tables = parts.map(([, { properties = {}, required }]) => rowsOf(properties, required));
+  const all = tables.flat();
+  const shared = [...new Set(all)].filter((row) => all.filter((other) => other === row).length >= minSharing);
+  const link = `[shared keys](#${title.toLowerCase().replaceAll(" ", "-")})`;
+  const own = parts.flatMap(([name, { description }], i) => {
+    const keys = tables[i]!.filter((row) => shared.includes(row)).map((row) => row.split(" ")[1]);
+    return [
+      `### \`${name}\``,
+      `${description}`,
+      formatRows(tables[i]!.filter((row) => !shared.includes(row))),
+      keys.length === 0 ? "" : `With ${link}: ${keys.join(", ")}.`,
+    ];
+  });
+  return shared.length === 0
+    ? own
+    : [`### ${title}`, "Each section below lists those that it takes.", formatRows(shared), ...own];
+}
+
+function withOwnOptions({ description = "", properties }: Part): Part {
   // Links to the table of targets above. Repeating the list in each fault's table would hide what is special to that fault.
   const options = Object.entries(properties!)
     .filter(([key]) => !Object.hasOwn(envelope, key))
     .map(([key, part]) => [key, { ...part, description: linkTargets(part.description) }] as const);
-  return [`### \`${word}\``, `${description}`, table(Object.fromEntries(options))];
+  return { description, properties: Object.fromEntries(options) };
 }
 
 function linkTargets(description = ""): string {
@@ -252,12 +275,19 @@ function partsOf(part: Part): Readonly<Record<string, Part>> {
 }
 
 function table(parts: Readonly<Record<string, Part>>, required: readonly string[] = []): string {
-  const rows = Object.entries(parts).map(([key, { description = "", examples = [], default: usual }]) => {
+  return formatRows(rowsOf(parts, required));
+}
+
+function rowsOf(parts: Readonly<Record<string, Part>>, required: readonly string[] = []): readonly string[] {
+  return Object.entries(parts).map(([key, { description = "", examples = [], default: usual }]) => {
     const stop = description.endsWith(".") ? "" : ".";
     const must = required.includes(key) && usual === undefined ? `${stop} Required.` : "";
     const example = examples.map((one) => `\`${flow(one)}\``).join(", ");
     return `| \`${key}\` | ${cell(description)}${must} | ${usual === undefined ? cell(example) : `default: \`${flow(usual)}\``} |`;
   });
+}
+
+function formatRows(rows: readonly string[]): string {
   return rows.length === 0 ? "" : ["| key | meaning | example |", "|---|---|---|", ...rows].join("\n");
 }
 
