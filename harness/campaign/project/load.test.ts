@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { findScenarioFiles } from "./load.ts";
 
 let folder: string;
@@ -15,6 +15,14 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 it("finds the scenarios of a folder that also holds code", () => {
   expect(findScenarioFiles([folder])).toEqual([join(folder, "counter.yaml")]);
+});
+
+it("skips the OpenAPI document that init writes, but not a scenario with a misplaced key", () => {
+  const own = mkdtempSync(join(tmpdir(), "load-"));
+  onTestFinished(() => rmSync(own, { recursive: true }));
+  writeFileSync(join(own, "shop.openapi.yaml"), "# The requests.\n\nopenapi: 3.1.0\npaths: {}\n");
+  writeFileSync(join(own, "shop.yaml"), "workload: { api: {} }\nopenapi: ./shop.openapi.yaml\n");
+  expect(findScenarioFiles([own])).toEqual([join(own, "shop.yaml")]);
 });
 
 it("sends whoever names an app's file to the scenario that uses it", () => {

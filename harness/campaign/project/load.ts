@@ -45,11 +45,11 @@ function readBeside(scenarioFile: string, written: string): { readonly name: str
   }
 }
 
-/** Rule files and the configuration of Alertmanager lie beside the scenarios that name them. */
-function isForMonitor(file: string): boolean {
+/** Rule files, the configuration of Alertmanager and OpenAPI documents lie beside the scenarios that name them. */
+function isSupportingFile(file: string): boolean {
   try {
     const text = readText(file);
-    return /^"?(?:groups|route)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) && !/^workload:/m.test(text);
+    return /^"?(?:groups|route|openapi|swagger)"?:|^kind: *"?(?:PrometheusRule|List)/m.test(text) && !/^workload:/m.test(text);
   } catch {
     return false;
   }
@@ -101,7 +101,7 @@ export function findScenarioFiles(paths: readonly string[]): string[] {
         "no-such-file",
       );
     }
-    for (const file of files) if (!isForMonitor(file)) found.add(file);
+    for (const file of files) if (!isSupportingFile(file)) found.add(file);
   }
   return [...found].map((file) => tidyPath(file)).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
 }
