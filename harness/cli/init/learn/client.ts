@@ -6,7 +6,7 @@ import { rerunsOf } from "../../../run/reruns.ts";
 import { record } from "../../../run/simulate.ts";
 import type { Statement, TraceRecord } from "../../../sim/model/trace.ts";
 import { isRecord } from "../../../workloads/api/call.ts";
-import { type Answer, type Sent, withCookies } from "../../../workloads/api/http.ts";
+import { type Answer, type Command, type Sent, withCookies } from "../../../workloads/api/http.ts";
 import { wordOf } from "../../../workloads/api/requests/values.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
 import type { RawRoute } from "./observe/adapter.ts";
@@ -127,8 +127,8 @@ export class Client {
     };
   }
 
-  private command(command: { readonly kind: string; readonly user?: string }): unknown {
-    return this.perform({ f: command.kind, ...command, command });
+  private command(command: Command): unknown {
+    return this.perform({ f: command.kind, command });
   }
 
   /** Undefined if the operation failed. */

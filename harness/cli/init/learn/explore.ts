@@ -100,7 +100,7 @@ export class Explorer {
         if (working() < count) this.login = ordinary;
         if (working() < count) before = -1;
       }
-      const writes = this.operations.filter((one) => !isRead(one));
+      const writes = this.open().filter((one) => !isRead(one));
       this.progress(`${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`);
       if (this.open().every(({ outcome }) => outcome === "works")) break;
     }
@@ -178,7 +178,7 @@ export class Explorer {
         // Most operations that name a user are meant for another than the sender.
         for (const { request, response } of [...(ann?.exchanges ?? []), ...(bob?.exchanges ?? [])].filter(isOk))
           for (const data of [request.body ?? request.form, response?.body]) learner.pool.add(data, "user", undefined, 0.45);
-        if (ann !== undefined) learner.session = ann.session;
+        if (ann !== undefined) [learner.session, learner.isSignedIn] = [ann.session, true];
         learner.signUp = login?.steps.find(({ purpose }) => purpose === "sign-up")?.operation;
         const gateStatus = (): number =>
           login?.gate.isRead === true ? client.send(login.gate.request, learner.session).status : 0;
@@ -208,7 +208,8 @@ export class Explorer {
           }
           if (wasKnown || login === undefined || isRead(operation) || operation.outcome === "refused") return true;
           const touchesAccount =
-            operation !== learner.signUp && sentFieldsOf(operation).some((field) => isPassword(field) || isIdentity(field));
+            operation !== learner.signUp &&
+            (isDeletion(operation) || sentFieldsOf(operation).some((field) => isPassword(field) || isIdentity(field)));
           if (isSignedIn() && !(touchesAccount && logIn.length > 0 && !canLogIn())) return true;
           // The search may have sent more than the final request does, so the operation gets a second chance.
           if (this.suspects.has(operation)) operation.skipped = "it ends the user's session";

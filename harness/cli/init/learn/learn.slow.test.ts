@@ -214,6 +214,7 @@ describe("accounts", () => {
   });
 
   it.each([
+    ["SQLite", accountTables(", verified INTEGER DEFAULT 0, role TEXT DEFAULT 'user'"), undefined, ""],
     [
       "PostgreSQL",
       `CREATE TYPE rank AS ENUM ('MEMBER', 'ADMIN'); ${accountTables(", verified boolean DEFAULT false, role rank DEFAULT 'MEMBER'", "serial")}`,

@@ -15,7 +15,7 @@ import { seededAccounts } from "./account/seeded.ts";
 import { type Client, Host, isDenied } from "./client.ts";
 import { entryOf, LearnedDocument, lineOf, originalEntry } from "./document.ts";
 import { Explorer, listOperations } from "./explore.ts";
-import { generated, isLeaf, omit } from "./fields.ts";
+import { generated, isIdentity, isLeaf, isPassword, omit } from "./fields.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
 import { fieldsOf, isRead, type Operation, sentFieldsOf } from "./operation.ts";
 import { stuckWrites } from "./stuck.ts";
@@ -192,11 +192,11 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
 
 const unsupportedBody = "its body is neither JSON nor a form";
 
-/** Changes when a field is added, or gets a value that its document does not suggest. */
+/** Changes when a field is added to what the document states, or when one that would lock the user out is dropped. */
 function signatureOf(operation: Operation): string {
   return JSON.stringify(
     sentFieldsOf(operation)
-      .filter(({ stated }) => stated === undefined || stated.type === undefined)
+      .filter((field) => field.stated?.type === undefined || isPassword(field) || isIdentity(field))
       .map(({ place }) => place)
       .filter(([root]) => root !== "path"),
   );

@@ -41,6 +41,7 @@ export class Learner {
   signUp: Operation | undefined;
   /** Called after a 401. Returns true if the session had ended and there is a new one. */
   renew: () => boolean = () => false;
+  isSignedIn = false;
   private readonly operations: readonly Operation[];
   private word = firstWord;
 
@@ -110,6 +111,7 @@ export class Learner {
 
   /** Searches for a request that works. Without one, it keeps the request that came furthest. */
   learn(operation: Operation): void {
+    if (operation.method !== "POST" && operation.isEdited !== true && this.isSignedIn) spareAccount(operation, true);
     // Only other links can help a request that gets the same response as before.
     const repeated = operation.stuckAt === undefined ? undefined : this.send(operation);
     const isAsBefore =
@@ -169,6 +171,7 @@ export class Learner {
       const hasProbes = fieldsOf(operation).some(({ choice }) => choice.kind === "probe");
       let attempt = this.send(operation, true);
       if (messagesOf(attempt).some((message) => message.includes("could not be cloned"))) operation.isUntracked = true;
+
       const outcome = this.outcomeOf(operation, attempt);
       const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6, refused: progressOf(attempt) }[outcome];
       const isNews = !signatures.has(signatureOf(attempt));
@@ -290,9 +293,11 @@ function omitOptional(operation: Operation): boolean {
 }
 
 /** A new password or address may lock the test user out, so an update changes other fields if it has any. */
-function spareAccount(operation: Operation): void {
+function spareAccount(operation: Operation, onlyOptional = false): void {
   const leaves = sentFieldsOf(operation).filter((field) => isLeaf(field) && field.place[0] === "body");
-  const risky = leaves.filter((field) => (isPassword(field) || isIdentity(field)) && field.choice.kind !== "probe");
+  const risky = leaves.filter(
+    (field) => (isPassword(field) || isIdentity(field)) && field.choice.kind !== "probe" && !(onlyOptional && field.isRequired),
+  );
   if (risky.length < leaves.length) for (const field of risky) field.choice = omit;
 }
 

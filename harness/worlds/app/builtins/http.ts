@@ -6,6 +6,7 @@ import { clearInterval } from "node:timers";
 import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
+import { answerSql, sqlPath } from "../databases/sqlite/sql-request.ts";
 import { noteRequest } from "../diagnostics/request-lines.ts";
 import { noteAnswered, noteClosed, noteListener, noteReceived } from "../diagnostics/unanswered.ts";
 import { permit } from "../escapes.ts";
@@ -250,6 +251,11 @@ export function makeHttp(proc: AppProcess, net: NetModule): HttpModule {
         const parser = Reflect.get(socket, "parser") as Parser | null | undefined;
         if (parser != null) watch(parser);
       });
+    }
+    override emit(event: string, ...args: unknown[]): boolean {
+      if (event !== "request" || (args[0] as http.IncomingMessage).url !== sqlPath) return super.emit(event, ...args);
+      answerSql(proc, args[0] as http.IncomingMessage, args[1] as http.ServerResponse);
+      return true;
     }
     override listen(...args: unknown[]): this {
       return net.listen.apply(this, args) as this;

@@ -45,10 +45,14 @@ export function wrap<Self>(
   Reflect.defineProperty(holder as object, name, { value, writable: true, configurable: true });
 }
 
-/** Calls `listener` before each call of a method. */
+/** Calls `listener` before each call of a method. Its errors do not reach the app. */
 export function before<Self>(holder: unknown, name: string, listener: (self: Self, args: unknown[]) => void): void {
   wrap<Self>(holder, name, (self, args, proceed) => {
-    listener(self, args);
+    try {
+      listener(self, args);
+    } catch {
+      // An unknown version of the package is observed less, and must still run.
+    }
     return proceed();
   });
 }
