@@ -19,6 +19,8 @@ interface Runner {
   readonly id: string;
   readonly preemptions: Preemption[];
   state: "new" | "started" | "ended";
+  /** It has its response, and may still reach a preemption in work that it does afterwards. */
+  hasResponded: boolean;
   steps: number;
   waits: number;
   /** Until when it counts as running although it shows no activity. */
@@ -54,6 +56,7 @@ export class Schedule {
       id,
       preemptions: [...preemptions],
       state: "new",
+      hasResponded: false,
       steps: 0,
       waits: 0,
       busyUntilUs: 0,
@@ -75,6 +78,10 @@ export class Schedule {
     for (const runner of this.order) {
       if (runner.state === "ended") continue;
       const held = this.stateOf(runner.id);
+      if (runner.hasResponded && held === "none" && (runner.preemptions.length === 0 || runner.busyUntilUs <= nowUs)) {
+        runner.state = "ended";
+        continue;
+      }
       const action = runner.state === "new" ? "start" : held === "ready" ? "release" : "wait";
       if (action !== "wait") runner.busyUntilUs = Math.max(runner.busyUntilUs, nowUs + this.limits.patienceUs);
       else if (held === "queued" || runner.busyUntilUs <= nowUs) continue;
@@ -134,7 +141,9 @@ export class Schedule {
 
   ended(id: string): void {
     const runner = this.find(id);
-    if (runner !== undefined) runner.state = "ended";
+    if (runner === undefined) return;
+    runner.hasResponded = true;
+    if (runner.preemptions.length === 0 && this.stateOf(id) === "none") runner.state = "ended";
   }
 
   private find(id: string): Runner | undefined {

@@ -114,6 +114,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
         schedule.fault = undefined;
         if (fault !== undefined) interrupt(fault.kind, fault.step);
         const turn = schedule.next(cluster.nowUs);
+        if (schedule.isOver) break;
         const operation = operations.find(({ id }) => id === turn?.id);
         if (turn?.action === "start") cluster.offer(cluster.nowUs, operation!.client, operation!.id, operation!.op);
         if (turn?.action === "release") instruments.release();

@@ -14,6 +14,7 @@ const findings: readonly (readonly RegExp[])[] = [
   [/election safety violated/, /n\d crashes .*votedFor n\d -> null/, /faults -> 1,/],
   [/stale-read\.jsonl: invalid/, /write "draft" .* write "final" .* read -> "draft"/],
   [/counter\.synced 20 runs/, /counter\.not-synced linearizable violated/],
+  [/oversold as-if-serial violated/, /check then insert: both requests POST \/events\/1\/tickets got 201/],
   [/charged-twice linearizable violated/, /insert into charges .* COMMIT .* insert into charges/],
   [/on-workers alerts violated/, /0 of \d+ operations failed/, /WorkerDown is a false alarm/],
 ];

@@ -55,6 +55,13 @@ export const stops: readonly Stop[] = [
     status: exit.asExpected,
   },
   {
+    title: "A race in an API is found without test code",
+    says: "A shop counts the tickets that are sold, and then inserts one. From its OpenAPI document alone, seedquake finds the requests that conflict, holds one between two statements, and compares the result with what the same app gives when it takes them one at a time.",
+    args: ["run", "scenarios/apps/tickets", "--case", "oversold"],
+    status: exit.asExpected,
+    needs: { [pglite.name]: pglite.version, pg: "8" },
+  },
+  {
     title: "An app is tested together with a real PostgreSQL",
     says: "A server books payments, and retries when its database connection breaks. Here it breaks just after a commit, whose response is lost, so a payment is charged twice.",
     args: ["run", "scenarios/apps/payments", "--case", "charged-twice", "--futures", "1"],

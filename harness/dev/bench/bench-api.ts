@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { correct, writeApp } from "../../workloads/api/testing/apps.ts";
+import { correctWithDatabase } from "../../workloads/api/testing/database-apps.ts";
 import { initialised, tryProject } from "../../workloads/api/testing/projects.ts";
 import { usual } from "../../workloads/api/testing/usual-apps.ts";
 import { installPackages, type Mistake, mistakes } from "../../worlds/app/testing/mistakes/projects.ts";
@@ -30,5 +31,5 @@ for (const twin of ["wrong", "fixed"] as const) {
   for (const name of Object.keys(mistakes) as Mistake[])
     if (isAsked(twin, name)) await report(`${name} (${twin})`, await initialised(name, twin, root), twin === "wrong");
 }
-for (const [name, app] of Object.entries({ ...correct, ...usual }))
+for (const [name, app] of Object.entries({ ...correct, ...usual, ...correctWithDatabase }))
   if (isAsked("correct", name)) await report(name, writeApp(mkdtempSync(join(root, "app-")), app), false);

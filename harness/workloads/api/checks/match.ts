@@ -75,12 +75,11 @@ function flagsThatDiffer({ body: found }: Answer, { body: expected }: Answer): s
 
 /**
  * Whether a boolean in a response says what came of the request, as in `{ ok: false }`, and does not just show the state. The evidence is
- * that the request changed a database in one execution and not in the other, and that no final read has the field.
+ * that the request changed a database in one execution and not in the other, or, without a database, that no final read has the field.
  */
 function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: Asked, serial: Execution): boolean {
   const commits = (activity: Activity | undefined): boolean => activity?.steps.some((step) => step.commits) === true;
-  if (serial.state?.hasDatabase === true && commits(execution.activities.get(id)) === commits(serial.activities.get(id)))
-    return false;
+  if (serial.state?.hasDatabase === true) return commits(execution.activities.get(id)) !== commits(serial.activities.get(id));
   return !last.some(
     ({ call, answer }) =>
       call.f !== serial.attempts.get(id)?.input.f &&

@@ -18,12 +18,20 @@ function maySignifyState(difference: Difference): boolean {
 /**
  * Executes the course after a start, and again after a rewind. What differs between the two, and not between two starts, lives in memory
  * or in a file: the lab then stops rewinding, and that difference is returned. `afterStart`: the first of these, if it has been made.
+ * `logInLength`: how many requests at its beginning log in. The rest is then repeated in the same session too, as a search does.
  */
-export function* checkRewinding(lab: Lab, course: Course, afterStart?: Execution): Experiment<Difference | undefined> {
+export function* checkRewinding(
+  lab: Lab,
+  course: Course,
+  afterStart?: Execution,
+  logInLength = 0,
+): Experiment<Difference | undefined> {
   const first = afterStart ?? (yield* execute(course, { bootSeed: 1 }));
   if (first.state?.hasDatabase === false) lab.rewinds = false;
   if (!lab.rewinds || first.stop !== undefined) return undefined;
-  const suspects = rawDifferences(first, yield* execute(course, { repeatsSetUp: true }), true).filter(maySignifyState);
+  const repeats = [yield* execute(course, { repeatsSetUp: true })];
+  if (logInLength > 0) repeats.push(yield* execute(course, { repeatsSetUp: true, keeps: logInLength }));
+  const suspects = repeats.flatMap((again) => rawDifferences(first, again, true)).filter(maySignifyState);
   if (suspects.length === 0) return undefined;
   const random = new Set(rawDifferences(first, yield* execute(course, { bootSeed: 2 }), true).map(placeOf));
   const kept = suspects.find((one) => !random.has(placeOf(one)));

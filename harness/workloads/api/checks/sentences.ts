@@ -91,7 +91,13 @@ function culpritsOf(observed: Observed, differences: readonly Difference[], witn
       ) +
     (witness === undefined ? 0 : partsOf(one).filter((part, i) => i > 0 && part === partsOf(witness)[i]).length);
   const nearest = (all: readonly Asked[]): Asked | undefined => all.toSorted((a, b) => nearness(a) - nearness(b)).at(-1);
-  const earlier = requests.filter((one) => one.fate !== "read" && one.fromUs <= (witness?.guessUs ?? Number.POSITIVE_INFINITY));
+  const isWrite = (one: Asked): boolean =>
+    one.fate !== "read" ||
+    (groupOf(one).length > 1 &&
+      groupOf(one).every(
+        ({ id, fate }) => fate === "read" && execution.activities.get(id)?.steps.some(({ commits }) => commits),
+      ));
+  const earlier = requests.filter((one) => isWrite(one) && one.fromUs <= (witness?.guessUs ?? Number.POSITIVE_INFINITY));
   const lost = nearest(earlier.filter(({ fate }) => fate === "lost"));
   if (lost !== undefined && hasFault(observed)) return [lost];
   const raced = earlier.filter((one) => groupOf(one).length > 1);

@@ -4,7 +4,8 @@ import type { Snapshot } from "../../../check/checkers/instruments.ts";
 import { type Call, isRead, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
 import { type Execution, responseTo } from "../lab/course.ts";
 import { isListed, isNamed, type Settings } from "../settings.ts";
-import { type Difference, type Evidence, placeOf, spanOf } from "./evidence.ts";
+import { duplicatesInResponses, duplicatesInTables } from "./duplicates.ts";
+import { type Difference, type Evidence, familyOf, placeOf, spanOf } from "./evidence.ts";
 import { renumberingOf } from "./renumbering.ts";
 import { areEqualBy } from "./rules.ts";
 import { differencesOfTables, rowsOf } from "./tables.ts";
@@ -57,10 +58,14 @@ export class Comparer {
     // A reference differs as soon as the row that it leads to does, so it explains least.
     const isReference = (one: Difference): number => Number(this.evidence.rules.get(placeOf(one))?.kind === "reference");
     const isRenumbered = renumberingOf(found, expected, calls, mayHaveGaps);
-    return [
+    const differences = [
       ...this.differencesOfReads(found, expected, calls),
       ...inTables.sort((a, b) => isReference(a) - isReference(b)),
     ].filter((one) => !isRenumbered(one));
+    if (differences.length > 0) return differences;
+    return [...duplicatesInTables(found, expected, this.evidence), ...duplicatesInResponses(found, expected, calls)].filter(
+      ({ source, field }) => !this.isIgnored(source, field) && !this.isIgnored(source, ""),
+    );
   }
 
   private noteWritesOfReads(execution: Execution): void {
@@ -74,7 +79,7 @@ export class Comparer {
     const place = placeOf({ source, field });
     return (
       this.writtenByReads.has(place) ||
-      this.evidence.rules.get(place)?.kind === "ignored" ||
+      [place, familyOf(source)].some((one) => this.evidence.rules.get(one)?.kind === "ignored") ||
       this.isListedAsIgnored({ source, field })
     );
   }
@@ -86,7 +91,8 @@ export class Comparer {
     return {
       isIgnored: (field) => this.isIgnored(source, field),
       isOrdered: (field) =>
-        !(source in (found.state?.tables ?? {})) && (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
+        !Object.hasOwn(found.state?.tables ?? {}, source) &&
+        (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
       areEqual: (field, own, other) => {
         const rule = this.evidence.rules.get(placeOf({ source, field }));
         if (rule === undefined && hasRealClock && typeof own === "string" && Number.isNaN(Number(own)))

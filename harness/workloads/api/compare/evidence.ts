@@ -57,6 +57,16 @@ export function mayBeGenerated({ kind, found, expected }: Difference): boolean {
   return kind === "value" && isData(found) && isData(expected) && !(isWord(found) && isWord(expected));
 }
 
+/** By how much each number in the value has changed, if nothing else has. */
+function shiftsOf({ found, expected }: Difference): number[] {
+  const [own = [], other = []] = [found, expected].map((value) => String(value).split(/(\d+)/));
+  if (own.length !== other.length || own.some((part, i) => i % 2 === 0 && part !== other[i])) return [];
+  return own.flatMap((part, i) => (part === other[i] ? [] : [Number(other[i]) - Number(part)]));
+}
+
+/** A Redis key or a URL whose last segment is generated stands for all that differ only there: "redis link:abc" for "redis link:*". */
+export const familyOf = (source: string): string => source.replace(/(?<=[:/])[^:/]+$/, "*");
+
 const strictness: readonly Rule["kind"][] = ["time", "reference", "stamped", "numbered", "any", "ignored"];
 
 export class Evidence {
@@ -100,8 +110,10 @@ export class Evidence {
         .reverse()
         .map((one) => [pairOf(one), one.source]),
     );
+    const shifts = new Set(differences.filter(isKey).flatMap(shiftsOf));
+    const isInBoth = (source: string): boolean => source in base.state!.tables && source in varied.state!.tables;
     for (const one of differences) {
-      if (uneven.has(one.source)) this.rules.set(one.source, { kind: "ignored" });
+      if (uneven.has(one.source)) this.rules.set(isInBoth(one.source) ? one.source : familyOf(one.source), { kind: "ignored" });
       else if (!mayBeGenerated(one)) this.rules.set(placeOf(one), { kind: "ignored" });
       else
         this.relax(
@@ -109,6 +121,9 @@ export class Evidence {
           [spanOf(base), spanOf(varied)],
           one.store === "sql" && !isKey(one) ? tablesOfKeys.get(pairOf(one)) : undefined,
         );
+      const rule = this.rules.get(placeOf(one));
+      if (rule !== undefined && rule.kind !== "time" && !isKey(one) && shiftsOf(one).some((by) => shifts.has(by)))
+        this.rules.set(placeOf(one), { ...rule, followsSequence: true });
     }
     return [];
   }

@@ -19,6 +19,11 @@ interface Renaming {
 }
 
 const nameOf = (field: string): string => field.slice(field.lastIndexOf(".") + 1);
+/** "orderNo" and "order_no" are, and so are "orderId" and "id". */
+function areAlike(...names: [string, string]): boolean {
+  const [one = "", other = ""] = names.map((name) => `_${name.replace(/(?<=[a-z])(?=[A-Z])/g, "_").toLowerCase()}`);
+  return one.endsWith(other) || other.endsWith(one);
+}
 const sorted = (values: readonly Scalar[] = []): string => JSON.stringify(values.map(String).sort());
 const areDistinct = (values: readonly Scalar[]): boolean => new Set(values).size === values.length;
 
@@ -30,18 +35,21 @@ export function renumberingOf(
   mayHaveGaps: boolean,
 ): (difference: Difference) => boolean {
   let renamings: readonly Renaming[] | undefined;
+  const scalars = new Map<object | undefined, Map<string, Scalar[]>>();
   const valuesAt = (execution: Execution, difference: Difference): Scalar[] => {
-    const document =
-      difference.store === undefined
-        ? responseTo(execution, difference.id)?.body
-        : rowsOf(execution.state?.tables[difference.source]);
-    return scalarsOf(document).get(difference.field) ?? [];
+    const response = difference.store === undefined ? responseTo(execution, difference.id) : undefined;
+    const table = difference.store === undefined ? undefined : execution.state?.tables[difference.source];
+    const owner = response ?? table;
+    if (!scalars.has(owner)) scalars.set(owner, scalarsOf(table === undefined ? response?.body : rowsOf(table)));
+    return scalars.get(owner)!.get(difference.field) ?? [];
   };
   return (difference) => {
-    if (difference.kind !== "value" || difference.store === "sql") return false;
+    // Equal values differ only as references, which the rows that they lead to decide.
+    if (difference.kind !== "value" || difference.found === difference.expected) return false;
     const own = valuesAt(found, difference);
     // The same distinct values, given to other items.
-    if (own.length > 1 && areDistinct(own) && sorted(own) === sorted(valuesAt(expected, difference))) return true;
+    const mayBePermuted = difference.store !== "sql" && own.length > 1 && areDistinct(own);
+    if (mayBePermuted && sorted(own) === sorted(valuesAt(expected, difference))) return true;
     renamings ??= renamingsOf(found, expected, calls, mayHaveGaps);
     const usable = renamings.filter(({ isWeak }) => !isWeak || difference.item !== undefined);
     const [parts, otherParts] = [difference.found, difference.expected].map((value) => String(value).split(/(\W+)/)) as [
@@ -55,7 +63,9 @@ export function renumberingOf(
         (one) =>
           one.found === part &&
           one.expected === otherParts[i] &&
-          (!isWhole || one.name === nameOf(difference.field) || (difference.store === "command" && difference.field === "key")),
+          (!isWhole ||
+            areAlike(one.name, nameOf(difference.field)) ||
+            (difference.store === "command" && difference.field === "key")),
       );
     return (
       areDistinct(own) &&

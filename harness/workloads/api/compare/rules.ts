@@ -6,11 +6,13 @@ import type { Scalar } from "./values.ts";
 /**
  * From the strictest. "time": it follows the clock, and is compared by its distance from the time of the execution. "reference": it is the
  * key of a row, and stands for that row's contents. "stamped": a text that holds times or tokens. "numbered": a text that holds ids.
- * "any": all values are equal. "ignored": so is whatever stands there, or nothing.
+ * "any": all values are equal. "ignored": so is whatever stands there, or nothing. `followsSequence`: the value changes with the ids of
+ * a table, so two items have the same value only if they do in a serial execution.
  */
-export type Rule =
+export type Rule = (
   | { readonly kind: "time" | "stamped" | "numbered" | "any" | "ignored" }
-  | { readonly kind: "reference"; readonly table: string };
+  | { readonly kind: "reference"; readonly table: string }
+) & { readonly followsSequence?: true };
 
 /** The wall clock at the beginning and at the end of an execution, in ms since 1970. */
 export interface Span {
@@ -18,8 +20,9 @@ export interface Span {
   readonly untilMs: number;
 }
 
-/** Covers times that are rounded to a minute, and those written while the app started. */
-const slackMs = 61_000;
+/** Covers times that are rounded to a second, and those written while the app started. */
+const usualSlackMs = 10_000;
+const minuteMs = 60_000;
 const isoTime = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d(?:\.\d+)?))? ?(?:Z|[+-]00(?::?00)?)?$/;
 
 /** The time that a value may stand for, in ms since 1970: an ISO text in UTC, or a count of seconds or milliseconds. */
@@ -42,6 +45,7 @@ function areSameTime(found: number, expected: number, spans: readonly [found: Sp
   if (spans === undefined) return true;
   const [own, other] = spans;
   const distance = found - expected;
+  const slackMs = usualSlackMs + (found % minuteMs === 0 && expected % minuteMs === 0 ? minuteMs : 0);
   return (
     Math.abs(distance) <= slackMs ||
     (distance >= own.fromMs - other.untilMs - slackMs && distance <= own.untilMs - other.fromMs + slackMs)

@@ -37,7 +37,7 @@ export function differencesOfTables(
     const other = expected.tables[source];
     const store = (own ?? other)!.kind;
     const isMissing = own === undefined || other === undefined;
-    if (own === other || source in found.omitted || source in expected.omitted) return [];
+    if (own === other || [found, expected].some(({ omitted }) => Object.hasOwn(omitted, source))) return [];
     if (isMissing && (store === "sql" || (store === "command" && (isUnread(found) || isUnread(expected))))) return [];
     const total = { found: own?.rows.length ?? 0, expected: other?.rows.length ?? 0 };
     const [rows, otherRows] =

@@ -56,8 +56,10 @@ export class Bench {
     const { stage, session } = this;
     const { pace = "usual", variation = 0 } = manner;
     const keys = this.canRewind && variation === 0 && manner.random === undefined ? keysOf(moves, manner) : [];
-    for (const [key, { beganUs }] of this.marks) if (stage.nowUs - beganUs > maxMarkAgeUs) this.marks.delete(key);
-    const skipped = manner.repeatsSetUp === true ? 0 : keys.findLastIndex((key) => this.marks.has(key)) + 1;
+    for (const [key, { beganUs }] of manner.keeps === undefined ? this.marks : [])
+      if (stage.nowUs - beganUs > maxMarkAgeUs) this.marks.delete(key);
+    const usable = manner.repeatsSetUp === true ? keys.slice(0, manner.keeps ?? 0) : keys;
+    const skipped = usable.findLastIndex((key) => this.marks.has(key)) + 1;
     const from = this.marks.get(keys[skipped - 1] ?? "") ?? this.start;
     if (this.isUsed) {
       if (from === undefined || stage.instruments?.restore(from.snapshot) !== true) return undefined;
@@ -79,6 +81,11 @@ export class Bench {
       const answers = this.make(move);
       if (pace !== "hasty")
         stage.pause(pace === "patient" || answers.some((one) => one?.status === 202) ? stage.settleUs : pauseUs);
+      // A session in the app's memory may have ended since the state was saved.
+      if (skipped > 0 && !("group" in move) && answers[0]?.status === 401) {
+        this.marks.clear();
+        return this.execute({ moves, last }, manner);
+      }
       const hasFailed = !answers.every(isSuccess);
       if (hasFailed && manner.isTrial === true) break;
       if (hasFailed) keys.length = 0;

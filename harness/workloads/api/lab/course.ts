@@ -37,6 +37,8 @@ export interface Manner extends Pick<Variation, "random"> {
   readonly bootSeed?: number;
   /** The set-up is sent again, even if the state after it was saved. */
   readonly repeatsSetUp?: true;
+  /** With `repeatsSetUp`: this many requests at the beginning are not. */
+  readonly keeps?: number;
   /** It ends with the first request that fails, and neither settles nor reads the databases. */
   readonly isTrial?: true;
 }

@@ -8,7 +8,7 @@ export interface Recipe {
   readonly f: string;
   /** The requests whose responses or values it uses. */
   readonly sources: readonly Recipe[];
-  /** The writes that must come first. */
+  /** The writes that must come first. One that is listed twice in a row is sent twice. */
   after: readonly Recipe[];
   /** Its sources and those writes belong to another user, as with a purchase or an approval. */
   buildsOnOthers?: boolean;
@@ -127,7 +127,7 @@ export class Draft {
   prepare(recipe: Recipe, user: string | undefined): string | undefined {
     this.logIn(user);
     const owner = recipe.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
-    for (const first of recipe.after) this.use(first, owner, 0, true);
+    for (const [i, first] of recipe.after.entries()) this.use(first, owner, i - recipe.after.indexOf(first), true);
     return owner;
   }
 

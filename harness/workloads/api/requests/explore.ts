@@ -73,7 +73,9 @@ export function* explore(
   function* attemptInOtherStates(recipe: Way): Experiment<Trial | undefined> {
     const related = relatedTo(recipe, recipes());
     const together = recipes().filter((one) => related.includes(one) && one.base === undefined && one.f !== recipe.f);
-    const states = [[], ...related.map((one) => [one]), ...(together.length > 1 ? [together] : [])];
+    // The last member of a team cannot leave, so there must be a second.
+    const twice = recipe.sources.filter((one) => !isRead(one) && one.sources.length > 0).map((one) => [one, one]);
+    const states = [[], ...related.map((one) => [one]), ...(together.length > 1 ? [together] : []), ...twice];
     const hasOwner = trials.user !== undefined && recipe.sources.length > 0;
     for (const after of states) {
       for (const buildsOnOthers of hasOwner ? [false, true] : [false]) {

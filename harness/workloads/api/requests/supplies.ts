@@ -39,9 +39,11 @@ export function suppliesOf(recipe: Way): Supply[] {
     if (way[i]!.from !== "word" || firsts.some(({ field }) => field === kind.field)) return [];
     return [{ ...kind, aliases: [], isForeign: false, type: isNumeric(slot) ? "number" : "string", from: "request", recipe }];
   });
+  const sentFields = endpoint.slots.filter((_, i) => way[i]!.from === "word").map((slot) => kindOfSlot(endpoint, slot).field);
   // The second user's name is needed where nobody may name himself, as in following.
-  const others = /user|regist|sign-?up/i.test(recipe.f)
-    ? firsts.filter(({ field }) => /^(?:id|username)$/.test(field)).map((one) => answers(one, 1))
+  const isSignUp = /user|regist|sign-?up/i.test(recipe.f);
+  const others = isSignUp
+    ? firsts.filter(({ field }) => field === "id" || sentFields.includes(field)).map((one) => answers(one, 1))
     : [];
   return [...firsts.map((one) => answers(one)), ...others, ...sent];
 }

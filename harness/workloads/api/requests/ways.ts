@@ -87,6 +87,10 @@ function sourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: Knowledg
     (one) => party.test(one) || (nouns.has(nounOf(one)) && nounOf(one) !== nounOfPath(pathOf(endpoint))),
   );
   const isNew = isOwnField && endpoint.f.startsWith("POST ") && links.every((link) => hasNoun(link, noun));
+  // A client may choose the name under which it stores something.
+  const isChosen =
+    slot.in === "path" && links.length === 0 && /^P/.test(endpoint.f) && endpoint.f.endsWith(`{${slot.name}}`) && field !== "id";
+  if (isChosen) return [word, usual];
   if (slot.in === "path" || field === "version" || /^if-match$/i.test(slot.name)) return [...links, usual];
   if (slot.in === "body" && field === "id" && isOwnField && !slot.isRequired) return [{ from: "nowhere" }];
   if ((isKey && !isNew) || (namesThing && (links.length > 0 || isKey)))

@@ -14,10 +14,12 @@ import { areRelated, conflict, footprintOf } from "./conflicts.ts";
 interface Variant {
   /** The second request comes from another user. */
   readonly isOtherUser?: boolean;
-  /** For the same operation: it has the same values. */
+  /** It has the same names, dates and other generated values. */
   readonly isIdentical?: boolean;
   /** It has its own instance of what this recipe makes, and of all that depends on that. */
   readonly own?: Recipe | undefined;
+  /** The set-up makes two things with this recipe, and it works on the other one. */
+  readonly swaps?: Recipe;
   /** "limit": one request short of the limit. "small": all amounts are as small as they can be. */
   readonly state?: "limit" | "small";
   /** Writes that come first, although the requests do not need them. */
@@ -116,10 +118,12 @@ export class Candidates {
     ];
     const all: Variant[] = [
       { isIdentical: true },
+      ...second.recipe.after.filter((one, i, after) => after[i - 1] === one).map((swaps): Variant => ({ swaps })),
       ...(hasLimit ? [{ state: "limit" } as const] : []),
       ...others.slice(0, 1),
-      ...(isSame ? [{}] : []),
+      {},
       ...siblings.slice(0, 1),
+      ...siblings.map((variant): Variant => ({ ...variant, isIdentical: true })),
       ...[{}, ...others].map((variant): Variant => ({ ...variant, state: "small" })),
       ...others.slice(1),
       ...siblings.slice(1),
@@ -157,6 +161,8 @@ export class Candidates {
     // Each user reads for themselves, since a page holds a token of their own.
     draft.shares = (recipe) => !isRead(recipe);
     if (own !== undefined) draft.forget((recipe) => dependsOn(recipe, own));
+    const taken = draft.current.findIndex(({ recipe }) => recipe === variant.swaps);
+    if (taken >= 0) draft.current.push(...draft.current.splice(taken, 1));
     draft.coming = request.things;
     const look = (): Request | undefined => {
       draft.logIn(otherUser);
@@ -167,7 +173,7 @@ export class Candidates {
       ? look()
       : draft.make(second.recipe, otherUser, {
           ...values,
-          word: variant.isIdentical === true && first.recipe.f === second.recipe.f ? word : draft.word(),
+          word: variant.isIdentical === true ? word : draft.word(),
           fields: variant.split === "fields" ? "others" : undefined,
           isReversed: variant.split === "directions",
         });

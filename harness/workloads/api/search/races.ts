@@ -34,6 +34,8 @@ interface Pair {
   interleavings: number;
   /** It has wrong data or no verdict, so more tries would add nothing. */
   isClosed: boolean;
+  /** One of its requests was refused after a set-up that succeeded. */
+  wasRefused: boolean;
 }
 
 export interface Races {
@@ -66,7 +68,11 @@ function pairsOf({ known }: Survey, lab: Lab): Pair[] {
       return { firsts, seconds, affinity };
     }),
   );
-  return scored
+  // A read that stores something, as one that creates a cart when there is none does, can race with itself.
+  const storing = reads
+    .filter((some) => some.some(({ activity }) => activity.steps.some(({ kind, commits }) => kind === "sql" && commits)))
+    .map((some) => ({ firsts: some, seconds: some, affinity: 1 }));
+  return [...scored, ...storing]
     .filter(({ affinity }) => affinity > 0)
     .sort((a, b) => b.affinity - a.affinity)
     .map(({ firsts, seconds }) => ({
@@ -79,6 +85,7 @@ function pairsOf({ known }: Survey, lab: Lab): Pair[] {
       reason: undefined,
       interleavings: 0,
       isClosed: false,
+      wasRefused: false,
     }));
 }
 
@@ -104,7 +111,7 @@ export function* searchRaces(
   let foundAtCost: number | undefined;
 
   /** Sends the requests one at a time, each of them first once. Undefined unless each succeeds in one of these orderings. */
-  function* activitiesOf(plan: Plan, judge: Judge): Experiment<Activity[] | undefined> {
+  function* activitiesOf(pair: Pair, plan: Plan, judge: Judge): Experiment<Activity[] | undefined> {
     const setUp = plan.filter((one) => callOf(one).group === undefined && callOf(one).last !== true);
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const last = plan.filter((one) => callOf(one).last === true);
@@ -119,6 +126,7 @@ export function* searchRaces(
       }
     }
     if (members.length > 2) activities[2] = activities[0];
+    pair.wasRefused ||= activities.includes(undefined);
     return activities.includes(undefined) ? undefined : (activities as Activity[]);
   }
 
@@ -128,7 +136,7 @@ export function* searchRaces(
       const { value: plan, done } = pair.plans.next();
       if (done === true) pair.plans = undefined;
       const judge = findings.newJudge();
-      const activities = done === true ? undefined : yield* activitiesOf(plan, judge);
+      const activities = done === true ? undefined : yield* activitiesOf(pair, plan, judge);
       if (activities === undefined) continue;
       kept.set(pair, [...(kept.get(pair) ?? []), plan].slice(0, maxKeptPlans));
       const [one, other] = (plan as Plan)
@@ -178,7 +186,7 @@ export function* searchRaces(
   const cutShortBy = yield* visitAll();
   // Two operations that never both succeed from one state cannot race.
   const isImpossible = (pair: Pair): boolean =>
-    maxMembers >= 2 && pair.plans === undefined && !kept.has(pair) && pair.firsts !== pair.seconds;
+    pair.wasRefused && pair.plans === undefined && !kept.has(pair) && pair.firsts !== pair.seconds;
   const possible = pairs.filter((pair) => !isImpossible(pair));
   if (cutShortBy === undefined && !findings.all.some(({ kind }) => kind === "wrong-data")) {
     for (const pair of possible) {

@@ -61,7 +61,9 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
     const afterStart = yield* execute(tour, { bootSeed: 1 });
     isLive = afterStart.state?.hasRealClock === true;
     if (isLive) notes.push(...notesOnRealProcesses(afterStart.state!));
-    const kept = yield* checkRewinding(lab, tour, afterStart);
+    const logIn = survey.trials.newDraft();
+    logIn.logIn(survey.trials.user);
+    const kept = yield* checkRewinding(lab, tour, afterStart, logIn.all.length);
     if (kept !== undefined)
       notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);
     for (const [table, why] of Object.entries(afterStart.stateAfterReads?.omitted ?? {}))
@@ -128,7 +130,9 @@ function notesOf({ warnings, writtenByReads }: Findings): string[] {
     ...warnings,
     ...(writtenByReads.size === 0
       ? []
-      : [`judged only through the final reads, because reads write them too: ${listPlaces(writtenByReads)}`]),
+      : [
+          `not compared in the databases, because reads write them too, so a lost update there may be missed: ${listPlaces(writtenByReads)}`,
+        ]),
   ];
 }
 

@@ -53,7 +53,7 @@ export function writeApp(folder: string, app: SmallApp): string {
     "package.json": '{ "type": "module" }',
     "server.js": router + server,
     "openapi.json": JSON.stringify(openApiOf(operations ?? {})),
-    "shop.app.js": `import { defineApp, postgres, redis } from "seedquake/app";
+    "shop.app.js": `import { defineApp, postgres, redis, smtp } from "seedquake/app";
       export default defineApp({ roles: { api: { entry: "./server.js" }, ${roles} }, ${fields} });`,
     "shop.yaml": `app: ./shop.app.js\nclients: 3\nworkload: { api: { ${[...source, settings].filter(Boolean).join(", ")} } }\n${scenario}\n`,
     ...files,

@@ -29,14 +29,16 @@ export class Activities {
 
   /** The step that a finished statement is; undefined if it touches no data. `to`: the node that executed it. */
   stepOf(statement: Statement, to: NodeId): Omit<Step, "turn"> | undefined {
-    const { language, verb, text, from, connection, error, rowCount, rolledBack } = statement;
+    const verb = statement.verb === "END" ? "COMMIT" : statement.verb;
+    const { language, text, from, connection, error, rowCount, rolledBack } = statement;
     const named = (names: readonly string[] = []): string[] => (language === "sql" ? [...names] : names.map(tableOfKey));
     const reads = named(statement.reads);
     const writes = named(statement.writes);
     const key = `${from} ${to} ${connection}`;
     const written = this.transactions.get(key);
     // A SELECT that only locks rows counts as a write, as other requests must wait for it.
-    const changes = writes.length > 0 && error === undefined && (language !== "sql" || (verb !== "SELECT" && rowCount !== 0));
+    const onlyLocks = verb === "SELECT" && /\bFOR\s+(?:NO\s+)?(?:KEY\s+)?(?:UPDATE|SHARE)\b|…$/i.test(text);
+    const changes = writes.length > 0 && error === undefined && (language !== "sql" || (!onlyLocks && rowCount !== 0));
     let commits = changes && written === undefined;
     if (language === "sql") {
       if (changes) for (const table of writes) written?.add(table);

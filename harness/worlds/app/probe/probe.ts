@@ -290,6 +290,8 @@ export class Probe implements Instruments, Interleaver, ProbeHooks {
     const keys = new Set<string>();
     for (const { verb, endpoint, row, idempotencyKey, succeeded, to } of this.calls) {
       if (isSafeMethod(verb) || succeeded === false || this.databaseUsers.has(to)) continue;
+      // A request for an OAuth token changes nothing, and apps fetch one whenever they have none.
+      if (/\bgrant_type\b/.test(row)) continue;
       const name = `${verb} ${endpoint}`;
       if (idempotencyKey !== undefined && keys.has(`${name} ${idempotencyKey}`)) continue;
       keys.add(`${name} ${idempotencyKey}`);

@@ -19,9 +19,14 @@ export interface Store<State extends Contents = Contents> {
 export const maxRows = 20_000;
 export const tooManyRows = `it has more than ${maxRows} rows`;
 
+/** As "aBcDeFg" has, and "sendMessage" has not. */
+const hasRandomCase = (part: string): boolean =>
+  /[a-z]/.test(part) && /[A-Z](?![a-z]{2}).*[A-Z]|[A-Z].*[A-Z](?![a-z]{2})/.test(part);
+
 /** Splits a Redis key or the path of a URL into a pattern and the values that vary: "cart:7" is "cart:*" with "7". */
 export function splitName(name: string, separator: ":" | "/"): { readonly pattern: string; readonly values: readonly string[] } {
   const parts = name.split(separator);
-  const isValue = (part: string): boolean => !/^v\d+$/.test(part) && (/[\d@]/.test(part) || part.length >= 24);
+  const isValue = (part: string): boolean =>
+    !/^v\d+$/.test(part) && (/[\d@]/.test(part) || part.length >= 24 || hasRandomCase(part));
   return { pattern: parts.map((part) => (isValue(part) ? "*" : part)).join(separator), values: parts.filter(isValue) };
 }

@@ -26,7 +26,7 @@ export function describeRun(
   const [reads, writes] = [own(tables?.reads), own(tables?.writes)];
   return {
     language: "sql",
-    verb: word === "END" ? "COMMIT" : word,
+    verb: word,
     text,
     ...outcome,
     ...(error !== undefined && { error: cut(error, longest, "…") }),
