@@ -24,9 +24,9 @@ function project(before: string): string {
     "package.json": JSON.stringify({ name: "shop", devDependencies: { seedquake: "*" } }),
     "openapi.json": JSON.stringify({ openapi: "3.0.0", info: { title: "", version: "" }, paths }),
     "server.js": `${before}
-      require("node:http").createServer(async ({ method, url }, response) => {
+      require("node:http").createServer(({ method, url }, response) => {
         if (url !== "/count") return response.writeHead(404).end();
-        response.end(JSON.stringify({ count: await (method === "POST" ? add() : read()) }));
+        Promise.resolve(method === "POST" ? add() : read()).then((count) => response.end(JSON.stringify({ count })), () => response.writeHead(500).end());
       }).listen(3000);`,
   });
   return own;
@@ -57,6 +57,12 @@ it("tests no second node where state is in memory, and leads an outside call to 
   expect(init(own, "--no-search")).toContain("two nodes: not tested, because requests that alternate between two get other");
   expect(readFileSync(join(own, "scenarios/shop.yaml"), "utf8")).not.toContain("two-nodes");
   expect(readFileSync(join(own, "scenarios/shop.app.ts"), "utf8")).toContain('httpStub({ hosts: ["hooks.example"] })');
+});
+
+it("names the stub where its invented response makes a request fail", () => {
+  const own = project(`const read = () => 0;
+    const add = async () => (await (await fetch("https://rates.example/eur")).json()).rates.eur;`);
+  expect(init(own, "--no-search")).toMatch(/still needed .*the stub outside answered GET \/eur at rates\.example with \{\}/);
 });
 
 it("continues after an edit of the app file, and keeps the edit", () => {

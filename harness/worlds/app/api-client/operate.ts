@@ -5,6 +5,7 @@ import { type Answer, type Command, type Sent, withCookies } from "../../../work
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
 import { lastNotice } from "../diagnostics/notices.ts";
+import { lastInvented } from "../stubs/invented.ts";
 import type { ClientProcess } from "./client-process.ts";
 import { type Address, dataOf, type Exchange, exchange, withoutRaw } from "./send.ts";
 
@@ -33,11 +34,12 @@ export async function operateApi(op: Operation, { proc, app, signal, portOf }: S
 }
 
 async function ask(proc: ClientProcess, request: Sent, address: Address): Promise<Exchange> {
-  const before = lastNotice();
+  const [before, inventedBefore] = [lastNotice(), lastInvented()];
   const received = await exchange(proc, request, address);
   const answer: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
     ? { ...received, hasErrors: true }
     : received;
+  if (answer.status >= 500 && lastInvented() !== inventedBefore) return { ...answer, lacked: lastInvented()!.sentence };
   return answer.status < 400 || lastNotice() === before ? answer : { ...answer, lacked: lastNotice()!.sentence };
 }
 

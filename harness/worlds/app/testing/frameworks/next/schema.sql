@@ -1,0 +1,2 @@
+create table visits (count integer not null);
+insert into visits values (0);
