@@ -251,3 +251,29 @@ export function httpStub(options: HttpStubOptions = {}): ServiceRole {
 export function smtp(options: Pick<AppRole, "hosts"> = {}): ServiceRole {
   return { service: "smtp", options };
 }
+
+/** The options of a MySQL server. Paths count from the file that defines the app. */
+export interface MysqlOptions extends Pick<PostgresOptions, "hosts" | "setup"> {
+  /** The database that is created, and in which `sql` is applied. Default: "app". */
+  readonly database?: string;
+  /** Files of SQL and folders of migrations, applied in order at the start of each run. */
+  readonly sql?: readonly string[];
+  /** Settings as in my.cnf: `{ "transaction-isolation": "READ-COMMITTED" }`. */
+  readonly settings?: Readonly<Record<string, string | number | boolean>>;
+}
+
+/** A role that is the installed MariaDB on port 3306, for any user and password. It exists only on real processes (`--live`). */
+export function mysql(options: MysqlOptions = {}): ServiceRole {
+  return { service: "mysql", options };
+}
+
+/** The options of a MongoDB server. */
+export type MongodbOptions = Pick<PostgresOptions, "hosts" | "setup">;
+
+/**
+ * A role that is the installed MongoDB on port 27017, for any database name and without a user. It is a standalone server, so it has no
+ * transactions. It exists only on real processes (`--live`).
+ */
+export function mongodb(options: MongodbOptions = {}): ServiceRole {
+  return { service: "mongodb", options };
+}

@@ -178,6 +178,10 @@ function envFilesOf(
 /** @throws BundleError */
 function serviceOf(name: string, role: string, { service }: ServiceRole): Promise<Service> {
   if (Object.hasOwn(services, service)) return services[service]!();
+  if (service === "mysql" || service === "mongodb")
+    throw new BundleError(
+      `${name}: the role ${role} is ${service}(), which is not simulated; run with --live, which starts the installed server`,
+    );
   throw new BundleError(
     `${name}: the role ${role} names no known service; ${didYouMean(String(service), Object.keys(services))}`,
   );

@@ -16,6 +16,7 @@ import { type Bundle, BundleError, rootOf } from "../app/modules/bundle.ts";
 import { withDecoratorMetadata } from "../app/modules/translate.ts";
 import type { PreparedApp } from "../app/prepare.ts";
 import { isEnvFile } from "../app/startup/env-files.ts";
+import { standaloneOnly } from "./databases/mongodb/commands.ts";
 import { helperFile } from "./helpers.ts";
 import type { LiveApp } from "./host.ts";
 import type { Entry } from "./orders.ts";
@@ -84,6 +85,8 @@ function checkRole(whose: string, { entry, command, ports, service, options }: R
     throw new BundleError(
       `${whose} is ${service}(), which only the simulation provides; give it an \`entry\`, or run without --live`,
     );
+  if (service === "mongodb" && (options?.replicas || "replicaSet" in Object(options)))
+    throw new BundleError(`${whose} asks for a replica set, but ${standaloneOnly}`);
   if (service !== undefined && options?.replicas)
     throw new BundleError(`${whose} has a replica, which is available only in the simulation; remove it, or run without --live`);
   if (service === undefined && (entry === undefined) === (command === undefined))

@@ -11,14 +11,14 @@ const servers = [
     port: 3306,
     drivers: ["mysql", "mysql2", "mariadb"],
     instead:
-      "point the app's query builder or ORM at a postgres() role or at an SQLite file, or swap the module that stores its data with `replace`",
+      "add a mysql() role and run with --live, point the app's query builder or ORM at a postgres() role or at an SQLite file, or swap the module that stores its data with `replace`",
   },
   {
     name: "MongoDB",
     port: 27_017,
     drivers: ["mongodb"],
     instead:
-      "swap the module that stores the app's data with `replace`, for one that uses SQLite, a postgres() role or a custom role",
+      "add a mongodb() role and run with --live, or swap the module that stores the app's data with `replace`, for one that uses SQLite, a postgres() role or a custom role",
   },
 ];
 

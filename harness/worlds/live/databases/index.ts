@@ -1,6 +1,8 @@
 /** The databases whose statements can be held and whose contents can be restored, by the name of their service. */
 
 import type { LiveDatabase } from "./database.ts";
+import { liveMongodb } from "./mongodb/database.ts";
+import { liveMysql } from "./mysql/database.ts";
 import { PostgresInspector, type Results } from "./postgres/inspector.ts";
 import { LivePostgresStore } from "./postgres/store.ts";
 import { type Commands, RedisInspector } from "./redis/inspector.ts";
@@ -20,4 +22,6 @@ const redis: LiveDatabase<Commands, Value[]> = {
 export const liveDatabases: Readonly<Record<string, LiveDatabase>> = {
   postgres,
   redis,
+  mysql: liveMysql,
+  mongodb: liveMongodb,
 };

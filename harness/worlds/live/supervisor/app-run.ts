@@ -80,6 +80,8 @@ export class AppRun {
     const { cast, supervisor } = this;
     await this.openPorts();
     for (const { id, role } of cast.servers) this.members.set(id, this.memberOf(id, role, this.app.roles[role]!));
+    for (const { service } of this.members.values())
+      for (const { child } of this.members.values()) service?.checkEnv?.(child.launch.env);
     const { servers, asked, timeoutMs } = cast;
     const clients = cast.clients.map((id) => {
       const folder = supervisor.folderOf(id);
@@ -205,7 +207,7 @@ export class AppRun {
     const moved = (text: string): string =>
       text.replace(/^(file:|sqlite:)?(?=\/(?:data|app|tmp)(?:\/|$))/, (scheme) => scheme + folder);
     const env = Object.entries({ ...more, ...this.envOf(node, fields) }).map(([name, value]) => [name, value && moved(value)]);
-    const args = key === node.role || "PGHOST" in more ? (fields.args ?? []) : [];
+    const args = key === node.role || "DATABASE_URL" in more ? (fields.args ?? []) : [];
     const own = this.underNode(node.id, folder, { NODE_ENV: "production", ...Object.fromEntries(env) });
     return { command: [process.execPath, main, ...args.map(moved)], cwd: join(folder, "app"), env: own };
   }
@@ -316,10 +318,12 @@ export class AppRun {
       await service.after?.();
       if (setup === undefined || isPrepared) return;
       if (isCommand) {
-        await supervisor.run(id, this.setupLaunchOf(node, setup, service.clientEnv?.(real) ?? {}), setupTimeoutS);
+        await supervisor.run(id, this.setupLaunchOf(node, setup, service.clientEnv?.("127.0.0.1", real) ?? {}), setupTimeoutS);
         return service.savePrepared?.();
       }
-      const server = { DATABASE_URL: `postgres://postgres@${id}:${service.port}/postgres`, PGHOST: id, PGUSER: "postgres" };
+      // A program under Node gets what it gets in the simulation.
+      const simulated = { DATABASE_URL: `postgres://postgres@${id}:${service.port}/postgres`, PGHOST: id, PGUSER: "postgres" };
+      const server = name === "postgres" ? simulated : service.clientEnv?.(id, service.port);
       const place = supervisor.folderOf(`${id}.setup`);
       await supervisor.run(id, this.launchOf(node, place, `${role} setup`, typeof setup === "string" ? {} : setup, server));
     };

@@ -17,6 +17,8 @@ const packages: Readonly<Record<string, readonly [debian: string | undefined, co
   mongod: [undefined, "mongodb"],
   mysqld: ["default-mysql-server", "mysql-server"],
   mariadbd: ["mariadb-server", undefined],
+  "mariadb-install-db": ["mariadb-server", undefined],
+  mariadb: ["mariadb-client", undefined],
   java: ["default-jre-headless", "openjdk"],
   python3: ["python3", "python"],
   ruby: ["ruby", "ruby"],

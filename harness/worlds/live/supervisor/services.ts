@@ -4,6 +4,8 @@ import { chownSync, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, re
 import { dirname, join } from "node:path";
 import { readMigrations } from "../../app/databases/postgres/migrations.ts";
 import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
+import { realMongodb } from "../databases/mongodb/server.ts";
+import { realMysql } from "../databases/mysql/server.ts";
 import type { Rewrite } from "./links.ts";
 import { findProgram } from "./programs.ts";
 
@@ -36,8 +38,10 @@ export interface RealService {
   /** Whether it has recovered and takes clients, by what it prints. */
   readonly isReady: RegExp;
   rewriter(): Rewrite;
-  /** The variables by which a setup command finds the server at this port of 127.0.0.1. */
-  clientEnv?(port: number): Readonly<Record<string, string>>;
+  /** The variables by which a setup program finds the server at this address. */
+  clientEnv?(host: string, port: number): Readonly<Record<string, string>>;
+  /** Looks at the variables of each program before it starts. @throws if one asks for something that the server does not offer */
+  checkEnv?(env: Readonly<Record<string, string | undefined>>): void;
   /** Copies its data to `prepared`, after the setup command. Where that folder exists, a run must start from it, and skips the command. */
   savePrepared?(): Promise<void>;
 }
@@ -46,6 +50,8 @@ export interface RealService {
 export const realServices: Readonly<Record<string, (options: never, site: ServiceSite) => RealService>> = {
   postgres: realPostgres,
   redis: realRedis,
+  mysql: realMysql,
+  mongodb: realMongodb,
 };
 
 /** PostgreSQL refuses to run as root. */
@@ -126,9 +132,9 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
     },
     isReady: /ready to accept connections/,
     rewriter: () => firstChunks(asSuperuser),
-    clientEnv: (port) => ({
-      DATABASE_URL: `postgresql://postgres@127.0.0.1:${port}/postgres`,
-      PGHOST: "127.0.0.1",
+    clientEnv: (host, port) => ({
+      DATABASE_URL: `postgresql://postgres@${host}:${port}/postgres`,
+      PGHOST: host,
       PGPORT: String(port),
       PGUSER: "postgres",
     }),

@@ -26,7 +26,7 @@ export interface SqlScript {
 
 /** The comments with which dbmate, goose, sql-migrate, node-pg-migrate, tern, MyBatis and others begin a section. */
 const upMarker = /^[ \t]*--[- \t]*(?:(?:migrate:|\+goose +|\+migrate +|!)ups?\b.*|up(?: +migration\b.*| *[:(].*|[- \t]*))$/gim;
-const downMarker =
+export const downMarker =
   /^--[-\s]*(?:(?:migrate:|\+goose +|\+migrate +|!)downs?\b.*|down(?: +migration)?[-:\s]*|create above \/ drop below[-\s]*|\/\/ *@undo\s*)$/i;
 /** After an up marker, a down marker may carry a description. */
 const describedDownMarker = /^--[-\s]*down(?: +migration\b| *[:(]| +- )/i;

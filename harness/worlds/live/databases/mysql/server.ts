@@ -1,0 +1,99 @@
+/** `mysql()` as the installed MariaDB server. It takes any user and password. */
+
+import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { migrationFiles } from "../../../app/databases/postgres/migration-files.ts";
+import { downMarker } from "../../../app/databases/postgres/sql-script.ts";
+import type { MysqlOptions } from "../../../app/define.ts";
+import { findProgram } from "../../supervisor/programs.ts";
+import type { RealService, ServiceSite } from "../../supervisor/services.ts";
+import { quote } from "./catalog.ts";
+
+/** Under root, a server that asks for no password runs as this user. */
+const nobody = 65_534;
+
+export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOptions, site: ServiceSite): RealService {
+  const { role, folder, from, real, run } = site;
+  const [server, install, client] = ["mariadbd", "mariadb-install-db", "mariadb"].map((name) =>
+    findProgram(`the role ${role}`, name, from),
+  ) as [string, string, string];
+  const owner = process.getuid?.() === 0 ? nobody : undefined;
+  const [data, temporary] = [join(folder, "data"), join(folder, "tmp")];
+  // A kill leaves what the system has cached, so nothing needs to reach the disk.
+  const storage = [
+    "--innodb-log-file-size=8M",
+    "--innodb-buffer-pool-size=32M",
+    "--innodb-flush-method=nosync",
+    "--debug-no-sync",
+  ];
+  const common = ["--no-defaults", `--datadir=${data}`, `--tmpdir=${temporary}`, ...storage];
+  const all = {
+    "character-set-server": "utf8mb4",
+    "max-allowed-packet": "64M",
+    "max-connections": 500,
+    ...settings,
+    port: real,
+    "bind-address": "127.0.0.1",
+    socket: "",
+    "secure-file-priv": temporary,
+    "local-infile": 0,
+  };
+  const source = (file: string, ...args: string[]): Promise<void> =>
+    run([
+      client,
+      "--no-defaults",
+      "--abort-source-on-error",
+      "-h127.0.0.1",
+      `-P${real}`,
+      "-uroot",
+      ...args,
+      "-e",
+      `source ${file}`,
+    ]);
+  const apply = (text: string, ...args: string[]): Promise<void> => {
+    writeFileSync(join(folder, "migration.sql"), text);
+    return source("migration.sql", "--default-character-set=utf8mb4", ...args);
+  };
+  return {
+    port: Number(settings["port"] ?? 3306),
+    command: [
+      server,
+      ...common,
+      ...Object.entries(all).map(([name, value]) => `--${name}=${value}`),
+      "--skip-grant-tables",
+      "--skip-name-resolve",
+      "--skip-ssl",
+    ],
+    owner,
+    async before() {
+      const missing = sql.find((one) => !existsSync(resolve(from, one)));
+      if (missing !== undefined)
+        throw new Error(
+          `the role ${role} lists ${missing} under \`sql\`, and there is no such file or folder; write its path relative to the app's file`,
+        );
+      const schema = sql.find((one) => one.endsWith(".prisma"));
+      if (schema !== undefined)
+        throw new Error(`the role ${role} lists the Prisma schema ${schema} under \`sql\`; list its migrations instead`);
+      for (const path of [folder, data, temporary]) {
+        mkdirSync(path, { recursive: true });
+        if (owner !== undefined) chownSync(path, owner, owner);
+      }
+      await run([install, ...common, "--skip-test-db", "--skip-name-resolve", "--auth-root-authentication-method=normal"], owner);
+    },
+    async after() {
+      await apply(`CREATE DATABASE IF NOT EXISTS ${quote(database)};`);
+      for (const { path: file, skipped } of sql.flatMap((one) => migrationFiles(resolve(from, one)))) {
+        if (skipped !== undefined) continue;
+        const lines = readFileSync(file, "utf8")
+          .replace(/^\uFEFF/, "")
+          .split("\n");
+        const down = lines.findIndex((line) => downMarker.test(line.trim()));
+        const up = (down < 0 ? lines : lines.slice(0, down)).join("\n");
+        await apply(up, `--database=${database}`).catch((error: Error) => Promise.reject(new Error(`${file}: ${error.message}`)));
+      }
+    },
+    clientEnv: (host, port) => ({ DATABASE_URL: `mysql://root@${host}:${port}/${encodeURIComponent(database)}` }),
+    isReady: /ready for connections/,
+    rewriter: () => (chunk) => chunk,
+  };
+}
