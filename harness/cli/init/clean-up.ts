@@ -1,6 +1,6 @@
 /** Makes sure that `init` leaves no temporary files, also after Ctrl-C. */
 
-import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { exit } from "../terminal.ts";
@@ -8,6 +8,8 @@ import { exit } from "../terminal.ts";
 /** Does `work` with a temporary folder of its own. That folder and the trial files in `scenarios` are removed however it ends. */
 export async function withCleanUp<T>(scenarios: string, work: () => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), "seedquake-init-"));
+  // Under root, a real database runs as another user, who must reach its folder.
+  chmodSync(folder, 0o711);
   const variable = process.platform === "win32" ? "TEMP" : "TMPDIR";
   const before = process.env[variable];
   const cleanUp = (): void => {

@@ -30,6 +30,8 @@ export interface Written {
   readonly packages: Readonly<Record<string, string>>;
   /** Whether requests succeeded in the trial run, so that a search makes sense. */
   readonly isRunnable: boolean;
+  /** Whether the scenario runs on real processes. */
+  readonly isLive?: boolean;
 }
 
 /** One call of `initApp`. */

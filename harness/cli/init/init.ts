@@ -22,8 +22,11 @@ import type { Add } from "../command.ts";
 import { ourPackage, packageFolder } from "../package.ts";
 import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
+import type { Server } from "./app-text.ts";
 import { withCleanUp } from "./clean-up.ts";
-import { initApp } from "./init-app.ts";
+import { initApp, type Written } from "./init-app.ts";
+import { unsimulatedServices } from "./live/databases.ts";
+import { initCommand, initLiveNode } from "./live/init-live.ts";
 import { type Folder, planProject, projectName, withAdditions } from "./project.ts";
 import { findServer, namedServer } from "./server.ts";
 import { type Codebase, readCodebase } from "./survey/codebase.ts";
@@ -37,6 +40,8 @@ export const add: Add = (cli, end) => {
     .argument("[folder]", "the folder of the project; created if necessary", ".")
     .option("--package <path>", "the seedquake package to install: a tarball of `npm pack`, or a folder (default: this one)")
     .option("--app <entry>", "add an app and a scenario to the current project, for the server with this entry file")
+    .option("--command <command>", "add an app and a scenario for a server in any language; {port} stands for its port")
+    .option("--no-trial", "with --command: only write the files, and start nothing")
     .option("--no-search", "do not end with a search of up to a minute")
     .addHelpText(
       "after",
@@ -44,13 +49,12 @@ export const add: Add = (cli, end) => {
 Examples:
   seedquake init                        in your project: an app and a scenario that fit its server, a script, and a CI job
   seedquake init --app src/server.ts    only the app and the scenario, for the server that you name
+  seedquake init --command "uvicorn app.main:app --port {port}"
   seedquake init mine                   a new project in mine/
   seedquake init mine --package seedquake-0.2.0.tgz`,
     )
-    .action(async (folder: string, flags: { package?: string; app?: string; search: boolean }) => {
-      const { lines, next, search } = await withCleanUp(join(folder, "scenarios"), () =>
-        flags.app === undefined ? setUp(folder, flags.package, complain) : setUpNamed(flags.app, folder),
-      );
+    .action(async (folder: string, flags: Flags) => {
+      const { lines, next, search } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
       for (const line of lines) out(line);
       if (flags.search && search !== undefined && (await searchBriefly(folder, search)) === exit.interrupted)
         return end(exit.interrupted);
@@ -58,17 +62,47 @@ Examples:
     });
 };
 
+interface Flags {
+  readonly package?: string;
+  readonly app?: string;
+  readonly command?: string;
+  readonly trial: boolean;
+  readonly search: boolean;
+}
+
+/** @throws UsageError */
+async function setUpBy({ app, command, trial, package: from }: Flags, folder: string): Promise<Result> {
+  if (command === undefined ? !trial : (app ?? from) !== undefined)
+    throw new UsageError("--command cannot be combined with --app or --package, and --no-trial needs --command", "init");
+  if (command === undefined) return app === undefined ? setUp(folder, from, complain) : setUpNamed(app, folder);
+  const written = await initCommand(command, folder, trial, complain);
+  const next = written.isRunnable
+    ? `next: npx seedquake run ${argument(join(folder, written.scenario))}`
+    : `next, after what is still needed: npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command ${argument(command)}`;
+  return {
+    lines: [...written.files.map((file) => `wrote ${join(folder, file)}`), ...written.lines],
+    next: [next],
+    search: searchOf(written),
+  };
+}
+
+const needsLive = ({ base }: Server): boolean => unsimulatedServices(base).length > 0;
+const initServer = (server: Server, progress?: (line: string) => void): Promise<Written> =>
+  (needsLive(server) ? initLiveNode : initApp)(server, progress);
+const searchOf = ({ isRunnable, isLive, scenario }: Written): Result["search"] =>
+  isRunnable ? [scenario, ...(isLive === true ? ["--live"] : ["--runs", "200"])] : undefined;
+
 interface Result {
   readonly lines: readonly string[];
   /** What to type next. */
   readonly next: readonly string[];
-  /** The scenario of a server that works, from the project's folder. */
-  readonly search?: string | undefined;
+  /** For a server that works: its scenario, from the project's folder, and the options with which to run it. */
+  readonly search?: readonly string[] | undefined;
 }
 
 /** Runs a scenario until its first failure, for at most a minute. Returns the exit status of `run`. */
-async function searchBriefly(project: string, scenario: string): Promise<number> {
-  const args = ["run", scenario, "--time", "60s", "--runs", "200", "--bail"];
+async function searchBriefly(project: string, [scenario, ...options]: readonly string[]): Promise<number> {
+  const args = ["run", scenario!, "--time", "60s", ...options, "--bail"];
   out(`\nsearching for up to a minute: seedquake ${args.join(" ")}`);
   const [cli, before] = [new Command(), process.cwd()];
   let status: number = exit.asExpected;
@@ -83,17 +117,18 @@ async function searchBriefly(project: string, scenario: string): Promise<number>
 
 /** Adds the files for the server with this entry, and changes nothing else. @throws UsageError */
 async function setUpNamed(entry: string, folder: string): Promise<Result> {
-  const { files, lines, scenario, packages, isRunnable } = await initApp(namedServer(entry, folder), complain);
+  const written = await initServer(namedServer(entry, folder), complain);
+  const { files, lines, scenario, packages, isRunnable, isLive } = written;
   const missing = Object.entries(packages).map(([name, version]) => `${name}@${version}`);
   return {
     lines: [...files.map((file) => `wrote ${file}`), ...lines],
     next: [
       ...(missing.length === 0 ? [] : [`first: npm install --save-dev --save-exact ${missing.join(" ")}`]),
       isRunnable
-        ? `next: npx seedquake run ${scenario}`
+        ? `next: npx seedquake run ${scenario}${isLive === true ? " --live" : ""}`
         : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,
     ],
-    search: isRunnable ? scenario : undefined,
+    search: searchOf(written),
   };
 }
 
@@ -123,6 +158,7 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
       projectName(basename(target)),
       tarball,
       hasServer,
+      server !== undefined && needsLive(server),
     );
     const written = [...texts.keys()].filter((path) => !existsSync(join(target, path)));
     for (const [path, text] of texts) {
@@ -134,7 +170,7 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
       mkdirSync(join(target, "vendor"), { recursive: true });
       copyFileSync(join(staging, packed), join(target, tarball));
     }
-    const app = server && (await initApp(server, progress));
+    const app = server && (await initServer(server, progress));
     written.push(...(app?.files ?? []));
     const packages = Object.keys(app?.packages ?? {});
     if (packages.length > 0) {
@@ -153,12 +189,14 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
       !hasServer || app?.isRunnable === true
         ? texts.has("scenarios/mirror.yaml")
           ? "example"
-          : "run"
+          : app?.isLive === true
+            ? "live"
+            : "run"
         : app
           ? "init"
           : undefined;
     const next = nextSteps(target, { isNew, installs: needsPackage || packages.length > 0, last });
-    return { lines, next, search: app?.isRunnable === true ? app.scenario : undefined };
+    return { lines, next, search: app && searchOf(app) };
   } catch (error) {
     if (error instanceof SyntaxError)
       throw new UsageError(
@@ -251,6 +289,7 @@ function nameOf(file: string): string | undefined {
 const lastSteps = {
   example: "npx seedquake run        # the correct protocol passes, and both mutants are found",
   run: "npx seedquake run        # runs your scenarios",
+  live: "npx seedquake run --live # runs your scenarios on real processes",
   init: "npx seedquake init       # after what is still needed; it keeps your changes",
 };
 

@@ -42,10 +42,11 @@ export interface Project {
 
 /**
  * `tarball`: the path of the seedquake package in the project. A project with a server gets no example protocol.
+ * `isLive`: that server runs on real processes.
  * @throws SyntaxError when package.json is no JSON object
  */
-export function planProject(folder: Folder, name: string, tarball: string, hasServer = false): Project {
-  return folder.has("package.json") ? planAdditions(folder, tarball, hasServer) : planNewProject(folder, name, tarball);
+export function planProject(folder: Folder, name: string, tarball: string, hasServer = false, isLive = false): Project {
+  return folder.has("package.json") ? planAdditions(folder, tarball, hasServer, isLive) : planNewProject(folder, name, tarball);
 }
 
 function textOf(from: string, name = ""): string {
@@ -89,7 +90,7 @@ export function withAdditions(text: string, additions: Additions): string {
 }
 
 /** Neither tests nor tools: the project has its own. */
-function planAdditions(folder: Folder, tarball: string, hasServer: boolean): Project {
+function planAdditions(folder: Folder, tarball: string, hasServer: boolean, isLive: boolean): Project {
   const before = folder.read("package.json");
   const text = before.replace(/^\uFEFF/, "");
   const manifest = JSON.parse(text) as Manifest | null;
@@ -101,7 +102,9 @@ function planAdditions(folder: Folder, tarball: string, hasServer: boolean): Pro
 
   const isInstalled = { ...manifest.dependencies, ...manifest.devDependencies }[ourPackage.name] !== undefined;
   const additions: Additions = {
-    ...(manifest.scripts?.["scenarios"] === undefined ? { scripts: { scenarios: "seedquake run" } } : {}),
+    ...(manifest.scripts?.["scenarios"] === undefined
+      ? { scripts: { scenarios: `seedquake run${isLive ? " --live" : ""}` } }
+      : {}),
     ...(isInstalled ? {} : { devDependencies: { [ourPackage.name]: `file:${tarball}` } }),
   };
   for (const [where, entries] of Object.entries(additions))
@@ -124,7 +127,12 @@ function planAdditions(folder: Folder, tarball: string, hasServer: boolean): Pro
   }
 
   const workflow = template["seedquake.yml"]!;
-  if (folder.isInsideRepository || folder.has(".gitlab-ci.yml") || ["yarn.lock", "pnpm-lock.yaml", "bun.lock"].some(folder.has))
+  if (isLive) notes.push("in CI, install the database server first; see node_modules/seedquake/docs/live.md");
+  else if (
+    folder.isInsideRepository ||
+    folder.has(".gitlab-ci.yml") ||
+    ["yarn.lock", "pnpm-lock.yaml", "bun.lock"].some(folder.has)
+  )
     notes.push("to set up CI, see node_modules/seedquake/docs/ci.md");
   else if (!folder.has(workflow)) texts.set(workflow, textOf("seedquake.yml"));
   return { texts, needsPackage: !isInstalled, added, notes };

@@ -15,9 +15,9 @@ import { isUserError } from "../user-errors.ts";
 export type Tried = { readonly run: TracedRun } | { readonly problem: string };
 
 /** One run of a scenario's file, or of one of its cases. */
-export async function tryScenario(file: string, chosen?: string): Promise<Tried> {
+export async function tryScenario(file: string, chosen?: string, isLive = false): Promise<Tried> {
   try {
-    const { catalogue, scenario } = await loadNamed(file, chosen);
+    const { catalogue, scenario } = await loadNamed(file, chosen, isLive);
     const options = { workers: 1, registry, own: catalogue.own };
     return { run: await withExecutor(options, (executor) => executor.submit({ kind: "trace", scenario, seed: usualSeed })) };
   } catch (error) {

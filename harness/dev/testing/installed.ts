@@ -5,6 +5,8 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { writeFiles } from "../../worlds/app/testing/project.ts";
+import { lacks } from "../../worlds/live/databases/testing/servers.ts";
 import { entries } from "../build/entries.ts";
 import { protocolExample } from "./examples-in-docs.ts";
 
@@ -92,6 +94,24 @@ describe("the package", () => {
       });
     expect(dead).toEqual([]);
   });
+
+  it("installed globally, sets up a Python project without a package.json", (test) => {
+    const [prefix, shop] = [join(folder, "global"), join(folder, "shop")];
+    const flags = ["--global", "--prefix", prefix, "--prefer-offline", "--no-audit", "--no-fund"];
+    const install = type(folder, "npm", "install", ...flags, join(folder, packed!.filename));
+    if (unreachable.test(install.out)) test.skip("npm could not reach its registry");
+    if (lacks("python3") || lacks("redis-server")) test.skip("it needs Python and Redis");
+    writeFiles(shop, {
+      "requirements.txt": "redis",
+      "public/api/v1/openapi.json": '{ "openapi": "3.1.0", "paths": {} }',
+      "serve.py": `import os, runpy\nassert os.environ["REDIS_URL"].startswith("redis://127.0.0.1:")\nrunpy.run_module("http.server", run_name="__main__")`,
+    });
+    const command = "python3 serve.py {port} --bind 127.0.0.1 --directory public";
+    const { status, out } = type(shop, join(prefix, "bin/seedquake"), "init", "--command", command, "--no-search");
+    expect([status, out]).toEqual([0, expect.stringMatching(/the server starts.*outside services.*starting the server/s)]);
+    expect(readFileSync(join(shop, "scenarios/shop.yaml"), "utf8")).toContain("openapi: /api/v1/openapi.json");
+    expect(readdirSync(shop).sort()).toEqual(["public", "requirements.txt", "scenarios", "serve.py"]);
+  }, 600_000);
 
   describe("installed by init in an empty folder", () => {
     let missing: string | undefined;

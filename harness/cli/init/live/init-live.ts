@@ -1,0 +1,173 @@
+/** Writes an app file and a scenario for a server that runs on real processes, tries them, and says what works and what is still needed. */
+
+import { existsSync, mkdirSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { UsageError } from "../../usage.ts";
+import { extendedAppText, type Server } from "../app-text.ts";
+import { isFromInit, usersText, writeGenerated } from "../generated.ts";
+import type { Written } from "../init-app.ts";
+import { projectName } from "../project.ts";
+import { filesOf, folder } from "../server.ts";
+import { section } from "../summary.ts";
+import { type Codebase, matchesIn, readCodebase } from "../survey/codebase.ts";
+import { findSchemaFile, schemaPaths } from "../survey/schema.ts";
+import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
+import { readCommand } from "./command.ts";
+import { type Database, findDatabases, findVariables, kinds } from "./databases.ts";
+import { commandTexts, type LiveTexts, liveScenarioText, nodeTexts } from "./texts.ts";
+
+interface Job {
+  readonly project: string;
+  readonly name: string;
+  readonly base: Codebase;
+  readonly databases: readonly Database[];
+  readonly texts: LiveTexts;
+  /** What was found out about the server. */
+  readonly found: readonly (string | undefined)[];
+  /** Why the server must not be started as the app file describes it, unless the user has changed that. */
+  readonly risks: readonly string[];
+  /** Printed before the first trial. */
+  readonly warning?: string;
+}
+
+type Progress = (line: string) => void;
+
+const outsideCalls =
+  "warning: seedquake starts this command with your rights and repeats its requests many times. Nothing stops the app's calls to real outside services, such as payments or mail, so those are repeated too. Point them at a stand-in under `env` in the app file; --no-trial only writes the files.";
+
+/** Where the usual libraries of other languages serve their document. */
+const otherPaths = [
+  "/v3/api-docs",
+  "/api/schema/",
+  "/api/v1/openapi.json",
+  "/swagger/doc.json",
+  "/swagger/v1/swagger.json",
+  "/q/openapi",
+  "/apispec_1.json",
+  "/api-docs/v1/swagger.yaml",
+];
+
+/** For a server in any language. Without `makesTrial`, nothing is started. @throws UsageError */
+export function initCommand(text: string, project: string, makesTrial: boolean, progress: Progress): Promise<Written> {
+  const command = readCommand(text);
+  const base = readCodebase(project);
+  if (base.kindOf(".") !== "folder")
+    throw new UsageError(`${project}: expected the folder of the server's project, found none`, "init");
+  const name = projectName(basename(resolve(project))).replaceAll(".", "-");
+  const [app, scenario] = filesOf(name);
+  if (!isFromInit(base.text(app)) && [app, scenario].some((file) => base.kindOf(file) !== undefined))
+    throw new UsageError(
+      `--command: expected neither ${app} nor ${scenario}, found one that init did not write; rename it`,
+      "init",
+    );
+  const databases = findDatabases(base);
+  const variables = findVariables(base, databases);
+  const risks = [
+    ...(databases.length > 0
+      ? []
+      : [
+          `no driver for PostgreSQL, MySQL, MongoDB or Redis was found, so the server was not started: requests would change the data that it uses now. Add its database to ${app}. An SQLite file is not set back between tries`,
+        ]),
+    ...variables.unaddressed.map(
+      ({ service, role, port }) =>
+        `no variable for the address of ${kinds[service].title} was found, so the server was not started: it would use your own database. Pass it node.address("${role}", ${port}) under \`env\` in ${app}, or remove the role ${role}`,
+    ),
+    ...(makesTrial ? [] : [`read ${app}; nothing was started, because of --no-trial`]),
+  ];
+  const found = [
+    `server: ${text}${text.includes("{port}") ? "" : ", which must listen on the port in the variable PORT"}`,
+    variables.example && `environment: ${variables.example}`,
+  ];
+  const texts = commandTexts(base, command, databases, variables);
+  return writeAndTry({ project, name, base, databases, texts, found, risks, warning: outsideCalls }, progress, makesTrial);
+}
+
+/** For a Node server whose database is not simulated. It runs under the guard, so it reaches nothing but its roles. */
+export function initLiveNode(server: Server, progress: Progress = () => {}): Promise<Written> {
+  const { base, survey } = server;
+  const databases = findDatabases(base);
+  const variables = findVariables(base, databases);
+  const found = [
+    `server: ${survey.entries[0]!.file}, on real processes (--live)`,
+    variables.example && `environment: ${variables.example}`,
+  ];
+  return writeAndTry({ ...server, databases, texts: nodeTexts(server, databases, variables), found, risks: [] }, progress, true);
+}
+
+async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): Promise<Written> {
+  const { project, name, base, databases, texts } = job;
+  const [app, scenario] = filesOf(name);
+  const own = usersText(join(project, app));
+  const files = new Set<string>();
+  const write = (file: string, text: string): void => void (writeGenerated(join(project, file), text) && files.add(file));
+  mkdirSync(join(project, folder), { recursive: true });
+  write(app, texts.app);
+  if (own === undefined) for (const [file, text] of texts.helpers) write(`${folder}/${file}`, text);
+
+  const needed = own === undefined || !makesTrial ? [...job.risks] : [];
+  const works: string[] = [];
+  const documentFile = findSchemaFile(base);
+  let openapi = documentFile && `../${documentFile}`;
+  if (needed.length === 0) {
+    if (job.warning !== undefined) progress(job.warning);
+    progress("starting the server and its databases");
+    const started = await findServedDocument(job, own ?? texts.app);
+    if ("problem" in started) needed.push(started.problem);
+    else works.push("the server starts");
+    if ("path" in started) openapi = started.path ?? openapi;
+  }
+  // A second `init` that cannot start the server keeps the scenario of the first.
+  if (works.length > 0 || !existsSync(join(project, scenario))) write(scenario, liveScenarioText(name, openapi));
+  const ownScenario = usersText(join(project, scenario));
+  const hasRequests =
+    (ownScenario === undefined ? openapi !== undefined : /\b(?:openapi|har):/.test(ownScenario)) || /\bflows\b/.test(own ?? "");
+  if (works.length > 0 && !hasRequests)
+    needed.push(
+      `no OpenAPI document was found. Name one as \`openapi\` in ${scenario}, or a Postman collection or the result of \`seedquake record\` as \`har\`, or write \`flows\` in ${app}`,
+    );
+  const lines = [
+    ...section("found", [
+      ...(own === undefined
+        ? [
+            ...job.found,
+            databases.length > 0 && `databases: ${databases.map(({ service }) => kinds[service].title).join(", ")}`,
+            texts.tables && `tables: ${texts.tables}`,
+          ]
+        : [`your changes to ${app}, which are kept`]),
+      openapi && `requests: the OpenAPI document ${openapi}`,
+    ]),
+    ...section("works", works),
+    ...section("still needed", needed),
+  ];
+  return { files: [...files], lines, scenario, packages: {}, isRunnable: needed.length === 0, isLive: true };
+}
+
+/** Starts the server once, and sends it only GET requests. */
+async function findServedDocument(
+  { project, name, base }: Job,
+  text: string,
+): Promise<{ readonly path: string | undefined } | { readonly problem: string }> {
+  const sources = base.files.filter((path) => /\.(?:py|go|rb|java|kt|php|rs|cs)$/.test(path));
+  const written = matchesIn(base, sources, /["'}](\/[\w./-]*(?:openapi|swagger|api-?docs|schema)[\w./-]*)["']/gi).slice(0, 20);
+  const paths = [...new Set([...written, ...schemaPaths(base), ...otherPaths])];
+  // Port 80 of server.test leads to whatever port the server listens on.
+  const fields = `
+  roles: Object.fromEntries(Object.entries(app.roles).map(([name, role], i) => [name, i > 0 ? role : { ...role, hosts: [...(role.hosts ?? []), "server.test"] }])),
+  async setup() {
+    for (const path of ${JSON.stringify(paths)}) {
+      const asked = fetch("http://server.test" + path, { redirect: "manual", signal: AbortSignal.timeout(10_000) });
+      const text = await asked.then((response) => (response.ok ? response.text() : "")).catch(() => "");
+      if (/^(?!\\s*<)[^]*\\b(?:openapi|swagger)"?\\s*:\\s*["']?[23]/.test(text) && /\\bpaths"?\\s*:/.test(text)) return { path };
+    }
+    return {};
+  },
+  operate: (_op, { session }) => session,
+`;
+  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
+  const tried = await withTrialFiles(join(project, folder), extendedAppText(text, fields), scenario, (file) =>
+    tryScenario(file, undefined, true),
+  );
+  const answered = "run" in tried ? tried.run.history.find(({ outcome }) => outcome === "ok") : undefined;
+  if (answered !== undefined) return { path: Object(answered.output).path };
+  return { problem: ("run" in tried ? problemOf(tried.run) : tried.problem).replace(/\.trial-[\d-]+/g, name) };
+}

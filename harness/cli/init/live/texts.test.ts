@@ -1,0 +1,112 @@
+/** What `init` reads from projects in other languages and on other databases, and the app files that it writes for them. */
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { writeFiles } from "../../../worlds/app/testing/project.ts";
+import { readCodebase } from "../survey/codebase.ts";
+import { readCommand } from "./command.ts";
+import { unsimulatedServices } from "./databases.ts";
+import { initCommand } from "./init-live.ts";
+
+const root = mkdtempSync(join(tmpdir(), "seedquake-init-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+function projectOf(files: Record<string, string>): string {
+  const project = join(mkdtempSync(join(root, "case-")), "shop");
+  writeFiles(project, files);
+  return project;
+}
+
+/** Evaluates the app file that is written, for a node whose port is 1 and whose databases are at their usual port plus one. */
+async function written(command: string, files: Record<string, string>, makesTrial = false) {
+  const project = projectOf(files);
+  const progress: string[] = [];
+  const { lines, isRunnable } = await initCommand(command, project, makesTrial, (line) => progress.push(line));
+  const body = readFileSync(join(project, "scenarios/shop.app.ts"), "utf8")
+    .replace(/^import .*/, "")
+    .replace("export default defineApp", "return ");
+  const services = ["postgres", "mysql", "mongodb", "redis"];
+  const { api, ...databases } = new Function(...services, body)(
+    ...services.map((service) => (options: object) => ({ service, ...options })),
+  ).roles;
+  const node = { port: () => 1, address: (_role: string, port: number) => `127.0.0.1:${port + 1}` };
+  return {
+    command: api.command(node),
+    env: api.env(node),
+    databases,
+    said: lines.join(" ").replace(/\s+/g, " "),
+    progress,
+    isRunnable,
+  };
+}
+
+it("leads a Python project to its databases, and migrates it from the same virtual environment", async () => {
+  const files = {
+    "pyproject.toml": 'dependencies = ["asyncpg", "redis"]',
+    "alembic.ini": "",
+    ".env.example": "DATABASE_URL=postgresql+asyncpg://me@localhost/shop",
+    "app/config.py": "class Settings(BaseSettings):\n    redis_host: str\n    redis_port: int = 6379\n",
+  };
+  expect(await written(`DEBUG=1 .venv/bin/uvicorn "app:a b" --bind=:{port} '\`\${x}\\{port}'`, files)).toMatchObject({
+    command: ["../.venv/bin/uvicorn", "app:a b", "--bind=:1", `\`\${x}\\1`],
+    env: {
+      DATABASE_URL: "postgresql+asyncpg://postgres:secret@127.0.0.1:5433/app",
+      REDIS_HOST: "127.0.0.1",
+      REDIS_PORT: "6380",
+      DEBUG: "1",
+      PORT: "1",
+    },
+    databases: {
+      db: { service: "postgres", setup: { command: ["../.venv/bin/alembic", "upgrade", "head"] } },
+      cache: { service: "redis" },
+    },
+    progress: [],
+  });
+});
+
+it.each([
+  [
+    { "go.mod": "github.com/go-sql-driver/mysql", "main.go": 'os.Getenv("DB_DSN")' },
+    { DB_DSN: "root@tcp(127.0.0.1:3307)/app?parseTime=true" },
+  ],
+  [
+    { "pom.xml": "postgresql", "application.properties": "spring.datasource.url=x" },
+    { SPRING_DATASOURCE_URL: "jdbc:postgresql://127.0.0.1:5433/app?user=postgres" },
+  ],
+  [{ Gemfile: 'gem "pg"', "bin/rails": "" }, { DATABASE_URL: "postgresql://postgres:secret@127.0.0.1:5433/app" }],
+  [{ "requirements.txt": "pymongo", "app.py": 'os.environ["MONGO_URI"]' }, { MONGO_URI: "mongodb://127.0.0.1:27018/app" }],
+])("writes the address in the form that %j needs", async (files, env) => {
+  expect((await written("./server", files)).env).toEqual({ ...env, PORT: "1" });
+});
+
+it.each([
+  [{ "requirements.txt": "psycopg", "app.py": 'DATABASE_URL = "postgres://localhost/mine"' }, "it would use your own database"],
+  [{ "requirements.txt": "psycopg", "app.py": 'os.getenv("DB_HOST")' }, "it would use your own database"],
+  [{ "requirements.txt": "flask" }, "requests would change the data that it uses now"],
+])("does not start the server of %j", async (files, reason) => {
+  expect(await written("./server", files, true)).toMatchObject({
+    said: expect.stringContaining(reason),
+    progress: [],
+    isRunnable: false,
+  });
+});
+
+it.each([
+  ["a && b", "needs a shell"],
+  ["serve --port $PORT", "write {port}"],
+  ['serve "a', "not closed"],
+  ["A=1 ", "no program"],
+])("refuses the command %s", (command, message) => {
+  expect(() => readCommand(command)).toThrow(message);
+});
+
+it.each([
+  [["mysql2"], ["mysql"]],
+  [["mongoose", "ioredis"], ["mongodb"]],
+  [["mysql2", "pg"], []],
+])("runs a Node project with %j on real processes for %j", (packages, services) => {
+  const dependencies = Object.fromEntries(packages.map((name) => [name, "1"]));
+  expect(unsimulatedServices(readCodebase(projectOf({ "package.json": JSON.stringify({ dependencies }) })))).toEqual(services);
+});
