@@ -40,6 +40,7 @@ const groups: Readonly<Record<string, Commands>> = {
     list: () => import("./cli/commands/list.ts"),
     show: () => import("./cli/commands/show.ts"),
     fmt: () => import("./cli/commands/fmt.ts"),
+    record: () => import("./cli/record/record.ts"),
   },
   "To measure the tests:": {
     mutate: () => import("./cli/studies/mutate.ts"),
