@@ -99,8 +99,8 @@ describe("the package", () => {
     const [prefix, shop] = [join(folder, "global"), join(folder, "shop")];
     const flags = ["--global", "--prefix", prefix, "--prefer-offline", "--no-audit", "--no-fund"];
     const install = type(folder, "npm", "install", ...flags, join(folder, packed!.filename));
-    if (unreachable.test(install.out)) test.skip("npm could not reach its registry");
-    if (lacks("python3") || lacks("redis-server")) test.skip("it needs Python and Redis");
+    if (unreachable.test(install.out)) test.skip("npm could not reach its registry"); // Nothing was installed.
+    if (lacks("python3") || lacks("redis-server")) test.skip(); // `lacks` has said how to install it.
     writeFiles(shop, {
       "requirements.txt": "redis",
       "public/api/v1/openapi.json": '{ "openapi": "3.1.0", "paths": {} }',

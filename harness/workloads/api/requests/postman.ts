@@ -20,7 +20,7 @@ const viaProxy = "run the collection through `seedquake record`, and name that r
 const dynamicValues: readonly (readonly [name: RegExp, value: (n: number) => string])[] = [
   [/guid|uuid/i, (n) => `00000000-0000-4000-8000-${String(n).padStart(12, "0")}`],
   [/^\$timestamp$/, () => "1800000000"],
-  [/isoTimestamp|Date/, () => "2027-01-15T08:00:00.000Z"],
+  [/isoTimestamp|date/i, () => "2027-01-15T08:00:00.000Z"],
   [/Int$|Price$/, String],
   [/Boolean$/, () => "true"],
   [/Email$/, (n) => `user${n}@example.com`],

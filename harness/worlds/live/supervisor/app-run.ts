@@ -21,7 +21,8 @@ import type { Destination } from "./links.ts";
 import { Processes } from "./processes.ts";
 import { findProgram } from "./programs.ts";
 import { claimPorts, Proxies } from "./proxies.ts";
-import { type RealService, realServices } from "./services.ts";
+import { realServices } from "./real-services.ts";
+import type { RealService } from "./services.ts";
 import type { Supervisor } from "./supervisor.ts";
 
 type Environment = Launch["env"];

@@ -4,8 +4,6 @@ import { chownSync, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, re
 import { dirname, join } from "node:path";
 import { readMigrations } from "../../app/databases/postgres/migrations.ts";
 import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
-import { realMongodb } from "../databases/mongodb/server.ts";
-import { realMysql } from "../databases/mysql/server.ts";
 import type { Rewrite } from "./links.ts";
 import { findProgram } from "./programs.ts";
 
@@ -45,14 +43,6 @@ export interface RealService {
   /** Copies its data to `prepared`, after the setup command. Where that folder exists, a run must start from it, and skips the command. */
   savePrepared?(): Promise<void>;
 }
-
-/** By the name of the service. */
-export const realServices: Readonly<Record<string, (options: never, site: ServiceSite) => RealService>> = {
-  postgres: realPostgres,
-  redis: realRedis,
-  mysql: realMysql,
-  mongodb: realMongodb,
-};
 
 /** PostgreSQL refuses to run as root. */
 const nobody = 65_534;
