@@ -1,4 +1,4 @@
-/** The examples of the documentation run and find their bugs, and its pages name what exists. The README's app is in readme.slow.test.ts. */
+/** The examples of the documentation run and find their bugs, and its pages name what exists. The README's app is in tutorial.slow.test.ts. */
 
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,0 +1,96 @@
+/**
+ * Follows docs/tutorial.md in an empty folder: saves its files, applies its diff and runs its commands, which need the npm registry.
+ * The output that it and the README show must be what those commands print. `npm run docs` rewrites that output.
+ */
+
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { environment } from "./dev/testing/command.ts";
+
+const root = join(import.meta.dirname, "..");
+const tutorial = "docs/tutorial.md";
+const folder = mkdtempSync(join(tmpdir(), "seedquake-tutorial-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const read = (page: string): string => readFileSync(join(root, page), "utf8");
+
+interface Block {
+  readonly language: string;
+  readonly code: string;
+}
+
+const blocksOf = (page: string): readonly Block[] =>
+  [...read(page).matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)].map(([, language, code]) => ({ language: language!, code: code! }));
+
+/** Runs one line of the tutorial and returns its output. The exit status must be 0, unless a comment names another. */
+function runCommand(project: string, line: string): string {
+  // Without scripts, npm does not rebuild the checkout that other tests are using.
+  const env = { ...environment, npm_config_ignore_scripts: "true", npm_config_audit: "false", npm_config_prefer_offline: "true" };
+  const { status, stdout, stderr } = spawnSync(line, { cwd: project, shell: true, encoding: "utf8", env });
+  expect(status, `${line}\n${stdout}${stderr}`).toBe(Number(/# exits with (\d)/.exec(line)?.[1] ?? 0));
+  return stdout;
+}
+
+function applyDiff(file: string, diff: string): void {
+  const side = (sign: string): string =>
+    diff
+      .split("\n")
+      .flatMap((line) => (line.startsWith(sign) ? [line.slice(1)] : []))
+      .join("\n");
+  const before = readFileSync(file, "utf8");
+  expect(before).toContain(side("-"));
+  writeFileSync(
+    file,
+    before.replace(side("-"), () => side("+")),
+  );
+}
+
+const withoutTiming = (text: string): string => text.replace(/ +\d+(?:\.\d)? m?s$/gm, "");
+
+/** The page must show `output` between the markers of this name. With SEEDQUAKE_UPDATE it is written there. */
+function expectShown(page: string, name: string, output: string): void {
+  const markers = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[^]*?(?=<!-- ${name}: end -->)`);
+  const block = `\`\`\`console\n${output}\n\`\`\`\n`;
+  if (process.env["SEEDQUAKE_UPDATE"] !== undefined)
+    writeFileSync(
+      join(root, page),
+      read(page).replace(markers, () => block),
+    );
+  expect(withoutTiming(markers.exec(read(page))![0])).toBe(withoutTiming(block));
+}
+
+it("leads from an empty folder to a race, a regression, the fix and a passing CI job", () => {
+  const project = join(folder, "tickets");
+  mkdirSync(project);
+  symlinkSync(root, join(folder, "seedquake"), "junction");
+
+  const outputs = new Map<string, string>();
+  let last = "";
+  for (const { language, code } of blocksOf(tutorial)) {
+    if (language === "sql") writeFileSync(join(project, "schema.sql"), code);
+    if (language === "js") writeFileSync(join(project, "server.js"), code);
+    if (language === "diff") applyDiff(join(project, "server.js"), code);
+    if (language === "text") expect(last).toContain(code);
+    if (language !== "sh") continue;
+    for (const line of code.trim().split("\n")) {
+      // The CI job repeats all cases with 50 runs each. One case shows that it works with the packed package.
+      last = runCommand(project, line === "npx seedquake run" ? `${line} --case races --runs 1` : line);
+      outputs.set(line.replace(/ +#.*/, ""), last);
+    }
+  }
+
+  const story = /^✗ violation[\s\S]*?^ {4}remedy.*(?:\n {5}.*)*/m.exec(outputs.get("npx seedquake run --bail --save")!)?.[0];
+  expect(story).toContain("seats -1, expected 0");
+  for (const page of ["README.md", tutorial]) expectShown(page, "transcript", story!);
+  expect(outputs.get("npx seedquake run --runs 5")).toMatch(/^✓ .*tickets\.races/m);
+}, 1_200_000);
+
+it("has the handler and the fix that the README shows", () => {
+  for (const language of ["js", "diff"]) {
+    const [shown, whole] = ["README.md", tutorial].map((page) => blocksOf(page).find((block) => block.language === language)!);
+    expect(whole!.code).toContain(shown!.code);
+  }
+});
