@@ -70,6 +70,9 @@ export class Findings {
       return { status };
     }
     if (doubt !== undefined) return { status: "unknown", reason: doubt };
+    // On real processes the schedule may have gone differently the second time, so that is no pass.
+    if (execution.state?.hasRealClock === true)
+      return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
     this.warnings.add(`a try of ${found.f} that failed after a rewind passed after a fresh start, and is not reported`);
     return { status: "held" };
   }

@@ -44,6 +44,8 @@ interface Lane {
 const tickMs = 2;
 /** A request has stalled after `base` and twice its longest pause, or after `unmeasured`, and at least this many looks at the processes. */
 const stall = { baseMs: 25, unmeasuredMs: 150, samples: 5 };
+/** Other threads may keep the app busy for ever, so a request without a statement for this long has stalled in any case. */
+const maxBusyMs = 3_000;
 /** How long the app is watched for background jobs after its start, and for late writes after the first response of each kind. */
 const watchMs = { start: 300, write: 150, accepted: 1_500 };
 const maxLagMs = 3_000;
@@ -277,10 +279,12 @@ export class Gate {
     const { pausesMs } = this.site.timings;
     this.isWatching = true;
     let quiet = { progress: -1, sinceMs: 0, samples: 0 };
+    let progressAtMs = 0;
     while (this.requests.length > 0) {
       await sleep(this.isHolding ? tickMs : 3 * tickMs);
       if (this.isHolding) await this.findLockWaits();
       const nowMs = performance.now();
+      if (quiet.progress !== this.progress || this.runningLanes().length > 0) progressAtMs = nowMs;
       if (quiet.progress !== this.progress || this.isBusy()) quiet = { progress: this.progress, sinceMs: nowMs, samples: 0 };
       const pauseMs = nowMs - quiet.sinceMs;
       quiet.samples++;
@@ -289,7 +293,8 @@ export class Gate {
         if (!this.isHolding && this.requests.length === 1)
           pausesMs[request.operation] = Math.min(maxLagMs, Math.max(known ?? 0, pauseMs));
         const limitMs = known === undefined ? stall.unmeasuredMs : stall.baseMs + 2 * known;
-        if (!this.isHolding || request.isStalled || quiet.samples < stall.samples || pauseMs < limitMs) continue;
+        const hasStalled = (quiet.samples >= stall.samples && pauseMs >= limitMs) || nowMs - progressAtMs > maxBusyMs + limitMs;
+        if (!this.isHolding || request.isStalled || !hasStalled) continue;
         if ([...this.held.values()].some((item) => item.request === request)) continue;
         request.isStalled = true;
         this.site.tell({ kind: "stalled", request: request.id });
