@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { project } from "./testing/project.ts";
 
-const { write, start, run, leftOver } = project();
+const { write, start, run, read, leftOver } = project();
 const python = ["python3", "/usr/bin/python3"].find((name) => spawnSync(name, ["-c", "import psycopg"]).status === 0);
 if (python === undefined) console.warn("skipped: Python lacks psycopg; run: sudo apt-get install python3-psycopg postgresql");
 
@@ -31,7 +31,7 @@ describe.skipIf(python === undefined)("the workload api on real processes", { ti
   it("finds a lost update beside a polling job, shows its SQL, and repeats it", async () => {
     const { status, said } = await run(scenario("polling"), "--out", "lost");
     expect(said).toMatch(/as-if-serial is violated/);
-    expect(said).toMatch(/UPDATE wallets SET balance/);
+    expect(read("lost/polling-1/story.txt")).toContain("| runs UPDATE wallets SET balance = 40");
     expect(status).toBe(1);
     expect((await start("replay", "lost", "--runs", "2").ended).said).toContain("the violation occurred in 2 of 2 tries");
     expect(leftOver()).toEqual([]);
