@@ -78,7 +78,9 @@ export class LiveProbe implements Instruments, Interleaver {
     else if (news.kind === "stalled") this.schedule?.blocked(news.request);
     else if (news.kind === "held") this.held.push(news);
     else return;
-    if (this.schedule !== undefined) this.cluster.finish();
+    // A fault comes in an event of its own, so that the trace has its statement first.
+    if (this.schedule?.fault !== undefined) this.cluster.at(this.cluster.nowUs, () => this.cluster.finish());
+    else if (this.schedule !== undefined) this.cluster.finish();
   }
 
   listens(node: NodeId): boolean {

@@ -35,7 +35,6 @@ DOCUMENT = {
 
 pool = queue.LifoQueue()
 mutex = threading.Lock() if "mutex" in VARIANT else contextlib.nullcontext()
-created = []
 
 
 def connect():
@@ -59,12 +58,11 @@ def count_in_redis():
 
 
 def create():
-    created.append(1)
-    if ("memory-quota" in VARIANT and len(created) > 20) or ("redis-quota" in VARIANT and count_in_redis() > 20):
+    if "redis-quota" in VARIANT and count_in_redis() > 20:
         return 403, {"error": "too many wallets"}
     with connection() as db:
         wallet = db.execute("INSERT INTO wallets (balance) VALUES (100) RETURNING id").fetchone()[0]
-    return 200, {"id": wallet, "balance": 100, **({"nth": len(created)} if "memory-quota" in VARIANT else {})}
+    return 200, {"id": wallet, "balance": 100}
 
 
 def read(wallet):
@@ -75,7 +73,7 @@ def read(wallet):
 
 def withdraw(wallet, amount):
     lock = " FOR UPDATE" if "row-lock" in VARIANT else ""
-    with mutex, connection() as db, contextlib.nullcontext() if "no-transaction" in VARIANT else db.transaction():
+    with mutex, connection() as db, db.transaction():
         row = db.execute("SELECT balance FROM wallets WHERE id = %s" + lock, [wallet]).fetchone()
         if row is None or not 0 < amount <= row[0]:
             return (400, {"error": "not enough money"}) if row else (404, {"error": "no such wallet"})
