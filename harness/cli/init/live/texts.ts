@@ -121,7 +121,9 @@ export function nodeTexts(
       const port = databases.find((one) => one.role === role)?.port;
       return port === undefined ? all : part === "host" ? role : part === "port" ? String(port) : `${role}:${port}`;
     });
-  const variables = Object.entries(values).map(([key, value]) => `${keyOf(key)}: ${quoted(addressed(value))},`);
+  // That package loads TypeScript only if it recognizes the runner, or is told to.
+  const loader = usesTsx && base.uses("@fastify/autoload").length > 0 && { FASTIFY_AUTOLOAD_TYPESCRIPT: "1" };
+  const variables = Object.entries({ ...values, ...loader }).map(([key, value]) => `${keyOf(key)}: ${quoted(addressed(value))},`);
   const head = `// The programs' whole environment${example === undefined ? "" : `, from ${example}`}. Nothing else is set, and .env is not read.
 const env = {\n${lines(variables, 2)}};
 // They run in a copy of the files that they import, and of these.
