@@ -83,6 +83,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   scenario: lower,
   "worlds/app": [
     "worlds",
+    "check/checkers/recording.ts",
     "workloads/api/http.ts",
     "workloads/api/graphql.ts",
     "check/checkers/instruments.ts",

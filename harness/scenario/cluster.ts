@@ -70,8 +70,7 @@ function serversOfRole(
 }
 
 /**
- * The number of the first node. Programs had n1, n2, ... in earlier releases. A scenario keeps those names if it mentions the last of them,
- * which does not exist when counting from 0.
+ * The number of the first node. Programs had n1, n2, ... in earlier releases. A scenario keeps those names if it mentions nodes, and not n0.
  */
 export function numberingOf(
   file: ScenarioFile,
@@ -84,15 +83,9 @@ export function numberingOf(
   const mentioned = new Set(JSON.stringify(rest).match(/\bn\d+\b/g));
   if (Array.isArray(size) || mentioned.size === 0 || mentioned.has("n0")) return { first: 0 };
   const count = typeof size === "string" ? endsOf(size)[0] : size;
-  if (mentioned.has(`n${count}`) || file.format !== undefined) {
-    const note = `the nodes are numbered from n1, because the scenario names n${count}; Maelstrom numbers them from n0, so lower each number by one`;
-    return { first: 1, ...(file.format === undefined && { notes: [note] }) };
-  }
   const list = Array.from({ length: Math.min(count, most) }, (_, i) => `n${i}`).join(", ");
-  return {
-    first: 0,
-    notes: [`the nodes are numbered from n0, as in Maelstrom, so n1 is the second; to hide this note, write nodes: [${list}]`],
-  };
+  const note = `the nodes are numbered from n1, because the scenario names nodes and not n0; to number them as Maelstrom does, write nodes: [${list}]`;
+  return { first: 1, ...(file.format === undefined && { notes: [note] }) };
 }
 
 const endsOf = (range: string): [number, number] => range.split("..").map(Number) as [number, number];

@@ -18,6 +18,13 @@ describe("secrets", () => {
     expect(secrets.mask(text)).toBe(masked);
   });
 
+  it("masks a decoded password and most of a key, but no setting that only looks like a secret", () => {
+    const { mask } = new Secrets([
+      { URL: "postgres://u:p%40ssw0rd!x@db/x", KEY: "sk_live_abcdef123456", SHIPPING_DAYS: "1000", AUTH_ENABLED: "true" },
+    ]);
+    expect(mask("p@ssw0rd!x, sk_live_abcdef1234, 1000, true")).toBe("$URL, $KEY, 1000, true");
+  });
+
   it("restores exactly what it has replaced with references", () => {
     const text = [key, encodeURIComponent(key), JSON.stringify(key), "hunter2", "another-value"].join(" ");
     const referring = secrets.refer(text);

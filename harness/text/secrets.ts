@@ -7,7 +7,7 @@ export type Mask = (text: string) => string;
 
 /** Shorter values, such as "true" or "3000", would be found in every text. */
 const shortest = { usual: 8, ofSecret: 4 };
-const namesSecret = /KEY|SECRET|PASS|PW|TOKEN|AUTH|CREDENTIAL|PRIVATE|SALT|PIN/i;
+const namesSecret = /KEY|SECRET|PASS|TOKEN|AUTH|CREDENTIAL|PRIVATE|SALT|PWD?(?![a-z])|(?<![a-z])PIN(?![a-z])/i;
 /** A text may be cut in the middle of a value, so a beginning or end of this length counts as the value. */
 const shortestPart = 12;
 /** An ellipsis is evidence of a cut, so a shorter beginning counts before one. */
@@ -83,14 +83,18 @@ export class Secrets {
 function partsOf(name: string, value: string): (readonly [string, string])[] {
   const password = /^[a-z][\w+.-]*:\/\/[^:/@]*:(.{4,})@/.exec(value)?.[1];
   const lines = value.includes("\n") ? value.split("\n") : [];
+  if (/^(?:true|false|none|null)$/i.test(value)) return [];
+  // Drivers hold the password without its escapes.
+  const decoded = new URLSearchParams(`p=${password?.replace(/[&+]/g, encodeURIComponent)}`).get("p")!;
   return [
+    ...(password === undefined || decoded === password ? [] : [[".decoded-password", decoded] as const]),
     ...(value.length >= (namesSecret.test(name) ? shortest.ofSecret : shortest.usual) ? [["", value] as const] : []),
     ...(password === undefined ? [] : [[".password", password] as const]),
     ...lines.flatMap((line, i) => (line.length >= shortestPart ? [[`.line${i + 1}`, line] as const] : [])),
   ];
 }
 
-/** Replaces a beginning of `secret` before an ellipsis or at the end of the text, and an end of it at the start of the text. */
+/** Replaces a beginning of `secret` before an ellipsis or at the end of the text, most of it anywhere, and an end of it at the start of the text. */
 function withoutParts(text: string, secret: string, name: string): string {
   const head = secret.slice(0, shortestBeforeEllipsis);
   let result = text;
@@ -100,7 +104,7 @@ function withoutParts(text: string, secret: string, name: string): string {
     // The first dot of an ellipsis may have matched a dot in the secret.
     if (result.startsWith("...", at + length - 1)) length--;
     const rest = result.slice(at + length);
-    const isCut = rest === "" ? length >= shortestPart : /^(?:…|\.\.\.)/.test(rest);
+    const isCut = /^(?:…|\.\.\.)/.test(rest) || (length >= shortestPart && (rest === "" || length > secret.length * 0.75));
     if (isCut) result = result.slice(0, at) + name + rest;
   }
   if (secret.length <= shortestPart) return result;

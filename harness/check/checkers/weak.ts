@@ -14,12 +14,23 @@ export function converges(
   lastReads: NonNullable<Checker["lastReads"]> = () => [{ f: "read" }],
 ): Checker {
   const demands = "After the settle time, all replicas return the same value, which includes every acknowledged update.";
-  return anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
+  const checker = anomalyChecker({ name: "converges", demands, lastReads }, describe, (recording) => {
     const result = checkConvergence(recording.history, kind);
     if (recording.history.some(({ input, outcome }) => input["replica"] !== undefined && outcome === "ok")) return result;
     // Earlier reads may lag. A missing answer to the last ones breaks liveness, which is judged next.
     return { ...result, verdict: "valid", reason: "the run ended before its final reads.", anomalies: [] };
   });
+  return {
+    ...checker,
+    judge(recording, ...rest) {
+      const finding = checker.judge(recording, ...rest);
+      const reads = recording.history.filter(({ id, input }) => id.startsWith("probe-") && input["replica"] !== undefined);
+      const unread = new Set(reads.map(({ input }) => input["replica"]));
+      for (const { input, outcome } of reads) if (outcome === "ok") unread.delete(input["replica"]);
+      const notes = [...unread].map((replica) => `converges did not compare ${replica}, because no last read of it succeeded`);
+      return finding.verdict === "valid" && notes.length > 0 ? { ...finding, notes } : finding;
+    },
+  };
 }
 
 const demands: Readonly<Record<SessionGuarantee, string>> = {

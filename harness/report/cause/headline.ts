@@ -1,6 +1,5 @@
 /** What went wrong, in one sentence about the clients and nodes of this run. */
 
-import { responsesCheck } from "../../check/checkers/responses.ts";
 import type { RecordedOperation, TracedRun } from "../../run/run.ts";
 import type { Words } from "../reporter.ts";
 import { type OperationWords, operationWords, type ResultWords } from "../words/operations.ts";
@@ -25,7 +24,7 @@ export function headline(run: TracedRun, words: Words): Headline | undefined {
   if (violation === undefined) return undefined;
   const own = { sentence: visible(violation.sentence), operations: [] };
   if (violation.check === "liveness") return unansweredHeadline(run, words) ?? own;
-  if (violation.check === responsesCheck)
+  if (violation.check === "responses")
     return { ...own, operations: run.history.filter(({ id }) => id === violation.data?.["operation"]) };
   const evidence = run.judgements?.find(({ check }) => check === violation.check)?.evidence;
   if (evidence === undefined) return own;

@@ -51,9 +51,13 @@ export class DefaultClient implements Node<Answer> {
     // The timer carries no data otherwise, as that is part of the digest.
     const earlyMs = isImpatient ? this.ctx.random.integer(1, Math.max(1, Math.floor(tryMs))) : undefined;
     this.ctx.setTimer("give up", earlyMs ?? timeoutMs, earlyMs);
-    // A last read names the server whose state it is meant to show.
-    const named = this.servers.find((server) => server === (request.op as { readonly replica?: unknown } | null)?.replica);
-    this.ask(named ?? this.favourite ?? this.ctx.random.pick(this.servers));
+    this.ask(this.serverNamedBy(request) ?? this.favourite ?? this.ctx.random.pick(this.servers));
+  }
+
+  /** From format 3 on, a last read names the server whose state it is meant to show. */
+  private serverNamedBy({ op }: Request): NodeId | undefined {
+    if (((this.ctx as { readonly format?: number }).format ?? 1) < 3) return undefined;
+    return this.servers.find((server) => server === (op as { readonly replica?: unknown } | null)?.replica);
   }
 
   onMessage(from: NodeId, answer: Answer): void {
@@ -91,7 +95,8 @@ export class DefaultClient implements Node<Answer> {
     }
     this.favourite = undefined;
     this.hops = 0;
-    this.ask(this.pickOtherServer(this.asked));
+    const named = this.serverNamedBy(request);
+    this.ask(named !== undefined && this.open.includes(named) ? named : this.pickOtherServer(this.asked));
   }
 
   /** The fault `resubmit` sends these orders. */

@@ -89,8 +89,8 @@ describe("as in Maelstrom", () => {
 
   it.each([
     ["from-zero", "faults: [{ pause: n0, at: 0s, for: 1s }]", "n0,n1,n2", undefined],
-    ["from-one", "faults: [{ pause: n3, at: 0s, for: 1s }]", "n1,n2,n3", "numbered from n1, because the scenario names n3"],
-    ["either", "faults: [{ pause: n1, at: 0s, for: 1s }]", "n0,n1,n2", "so n1 is the second"],
+    ["from-one", "faults: [{ pause: n3, at: 0s, for: 1s }]", "n1,n2,n3", "numbered from n1, because the scenario names nodes"],
+    ["either", "faults: [{ pause: n1, at: 0s, for: 1s }]", "n1,n2,n3", "numbered from n1"],
     ["listed", "nodes: [n1, n2]", "n1,n2", undefined],
   ])("nodes are numbered from n0 unless the scenario counts from n1: %s", async (name, line, ids, note) => {
     const file = relay(name, echo, line);

@@ -98,8 +98,9 @@ function onAccess(object: object, touch: () => void): void {
 
 function isLongPoll(response: ServerResponse, { request, url }: OpenRequest): boolean {
   const { accept = "", prefer = "" } = request.headers;
-  const isAnnounced = accept.includes("text/event-stream") || /\bwait=/.test(String(prefer)) || longPollUrl.test(url);
-  return isAnnounced || awaitingClose.has(response) || awaitingClose.has(request);
+  if (accept.includes("text/event-stream") || /\bwait=/.test(String(prefer))) return true;
+  // Weaker evidence counts only for a GET: `POST /subscribe` is an ordinary request, and a logger may listen to every response.
+  return request.method === "GET" && (longPollUrl.test(url) || awaitingClose.has(response) || awaitingClose.has(request));
 }
 
 /** The requests for which an operation timed out, and which the same process still holds. Reading a closed one would count as an access. */

@@ -61,8 +61,8 @@ function isUndo(path: string, siblings: readonly string[]): boolean {
     const [before, after] = [stem.slice(0, index), stem.slice(index + found.length)];
     const forward = [found.replace(/[a-z]+/, "up"), found.replace(/[a-z]+/, "do"), ""];
     if (forward.some((one) => others.includes((before + one + after).replace(/^[._-]+/, "")))) return true;
-    const sharesVersion = versionOf(stem) !== undefined && others.some((one) => versionOf(one) === versionOf(stem));
-    return sharesVersion && after === "" && /\bdrop\b/i.test(readFileSync(path, "utf8"));
+    const isForward = (one: string): boolean => versionOf(one) === versionOf(stem) && /[._-](?:up|do)$/.test(one);
+    return after === "" && versionOf(stem) !== undefined && others.some(isForward);
   });
 }
 

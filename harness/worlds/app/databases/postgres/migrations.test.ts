@@ -23,6 +23,8 @@ describe("the files of a folder", () => {
   it.each([
     ["numbers", "1_a 1.1_b 2_c 10_d", "", {}],
     ["down as an ordinary word", "1_lock 2_lock_down 3-count-down 4_undo_log", "", {}],
+    ["down as an ordinary word on one day", "20240101_a 20240101_b_lock_down", "", {}],
+    ["an undo migration with a name of its own", "1_create_up", "1_remove_down", {}],
     ["golang-migrate", "1_a.up 2_lock_down.up", "1_a.down 2_lock_down.down", {}],
     ["db-migrate", "1-a-up 2_b", "1-a-down 2_b_down 2_b_rollback", {}],
     ["postgrator", "9.do 10.do.b", "9.undo 10.undo.other", {}],
@@ -50,6 +52,8 @@ describe("the files of a folder", () => {
 describe("a file", () => {
   it.each([
     ["-- Up\nselect 1;\n-- Down\nselect 2;"],
+    ["-- Up\nselect 1;\n-- Down script\nselect 2;"],
+    ["select 1;\n-- Down Migration: remove it\nselect 2;"],
     ["-- Up\nselect 1;\n-- Down: removes it\nselect 2;"],
     ["-- Down Migration\nselect 2;\n-- Up Migration\nselect 1;"],
     ["-- migrate:up\nselect 1\n-- migrate:down transaction:false\nselect 2;"],

@@ -27,9 +27,9 @@ export interface SqlScript {
 /** The comments with which dbmate, goose, sql-migrate, node-pg-migrate, tern, MyBatis and others begin a section. */
 const upMarker = /^[ \t]*--[- \t]*(?:(?:migrate:|\+goose +|\+migrate +|!)ups?\b.*|up(?: +migration\b.*| *[:(].*|[- \t]*))$/gim;
 export const downMarker =
-  /^--[-\s]*(?:(?:migrate:|\+goose +|\+migrate +|!)downs?\b.*|down(?: +migration)?[-:\s]*|create above \/ drop below[-\s]*|\/\/ *@undo\s*)$/i;
+  /^--[-\s]*(?:(?:migrate:|\+goose +|\+migrate +|!)downs?\b.*|down(?: +migrations?\b.*|[-:\s]*)|create above \/ drop below[-\s]*|\/\/ *@undo\s*)$/i;
 /** After an up marker, a down marker may carry a description. */
-const describedDownMarker = /^--[-\s]*down(?: +migration\b| *[:(]| +- )/i;
+const describedDownMarker = /^--[-\s]*down(?: +(?:script|section|sql)\b| *[:(]| +- )/i;
 
 const token =
   /--.*|\/\*|\\.*|[eE]'(?:[^'\\]|\\[\s\S]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\w]*)?\$)[\s\S]*?\1|::|:(?:\w+|'\w+'|"\w+")|[\p{L}\w][\p{L}\w$]*|\S/gu;
