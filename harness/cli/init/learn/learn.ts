@@ -150,7 +150,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
       one.documented !== undefined &&
       before === undefined &&
       signatureOf(one) === fieldsBefore.get(one) &&
-      (inLogin.includes(one) || !addsToDocument(one));
+      (inLogin.includes(one) ? one.documented.body !== undefined : !addsToDocument(one));
     return (
       (isAsDocumented ? originalEntry(api!.document, one.f) : undefined) ??
       entryOf(inLogin.includes(one) ? asLogIn(one, login!) : one)
