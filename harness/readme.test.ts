@@ -46,7 +46,7 @@ describe("docs/reference/library.md", () => {
   });
 });
 
-describe("docs/writing-a-protocol.md", () => {
+describe("docs/guides/protocols.md", () => {
   const { code, scenario } = protocolExample();
   const run = (text: string) => {
     save({ "scenarios/tickets.ts": text, "scenarios/tickets.yaml": scenario });

@@ -1,4 +1,4 @@
-/** docs/reference/command-line.md and docs/ci.md name only commands and options that exist, and every command. */
+/** docs/reference/command-line.md and docs/guides/ci.md name only commands and options that exist, and every command. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,9 @@ it("documents every command, with options that exist", async () => {
   expect([...text.matchAll(/^### `(\w+)`/gm)].map(([, name]) => name!).sort()).toEqual(commands.sort());
 
   const wrong: string[] = [];
-  for (const [line, command, rest] of [...text, "\n", ...page("ci.md")].join("").matchAll(/npx seedquake (\w+)([^\n`]*)/g)) {
+  for (const [line, command, rest] of [...text, "\n", ...page("guides/ci.md")]
+    .join("")
+    .matchAll(/npx seedquake (\w+)([^\n`]*)/g)) {
     const known = await optionsOf(command!);
     for (const [option] of rest!.replace(/ #.*/, "").matchAll(/(?<= )--[\w-]+/g)) if (!known.has(option)) wrong.push(line);
   }

@@ -98,7 +98,7 @@ Examples:
   seedquake check calls.csv --model fifo-queue --columns f=action,process=host
   seedquake check - --model ./bank.ts < history.jsonl
 
-The forms of a history, the models and what is judged: docs/checking-histories.md`,
+The forms of a history, the models and what is judged: docs/reference/histories.md`,
     )
     .action(async (files: string[], flags: TypedFlags) => end(await check(files, flags)));
 };

@@ -181,7 +181,7 @@ describe("seedquake init in a project that exists", () => {
     project("mono", { ".git/HEAD": "", "packages/app/package.json": "{}" });
     const said = await init(at("mono/packages/app"), tarball);
     expect(existsSync(at("mono/packages/app/.github"))).toBe(false);
-    expect(said.join("\n")).toContain("docs/ci.md");
+    expect(said.join("\n")).toContain("docs/guides/ci.md");
     expect(JSON.parse(text("mono/packages/app/package.json"))).toEqual({
       scripts: { scenarios: "seedquake run" },
       devDependencies: { seedquake: "file:vendor/seedquake-9.9.9.tgz" },

@@ -127,13 +127,13 @@ function planAdditions(folder: Folder, tarball: string, hasServer: boolean, isLi
   }
 
   const workflow = template["seedquake.yml"]!;
-  if (isLive) notes.push("in CI, install the database server first; see node_modules/seedquake/docs/live.md");
+  if (isLive) notes.push("in CI, install the database server first; see node_modules/seedquake/docs/guides/live.md");
   else if (
     folder.isInsideRepository ||
     folder.has(".gitlab-ci.yml") ||
     ["yarn.lock", "pnpm-lock.yaml", "bun.lock"].some(folder.has)
   )
-    notes.push("to set up CI, see node_modules/seedquake/docs/ci.md");
+    notes.push("to set up CI, see node_modules/seedquake/docs/guides/ci.md");
   else if (!folder.has(workflow)) texts.set(workflow, textOf("seedquake.yml"));
   return { texts, needsPackage: !isInstalled, added, notes };
 }

@@ -11,9 +11,9 @@ function codeBlocks(page: string, language: string): readonly string[] {
   return [...text.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\``, "gm"))].map(([, code]) => code!);
 }
 
-/** docs/writing-a-protocol.md: a protocol and its scenario. */
+/** docs/guides/protocols.md: a protocol and its scenario. */
 export function protocolExample(): { readonly code: string; readonly scenario: string } {
-  const [code] = codeBlocks("docs/writing-a-protocol.md", "ts");
-  const [scenario] = codeBlocks("docs/writing-a-protocol.md", "yaml");
+  const [code] = codeBlocks("docs/guides/protocols.md", "ts");
+  const [scenario] = codeBlocks("docs/guides/protocols.md", "yaml");
   return { code: code!, scenario: scenario! };
 }

@@ -201,7 +201,7 @@ describe("the package", () => {
       expect(JSON.parse(readFileSync(join(dirname(scenario), path!), "utf8"))).toMatchObject({ title: "seedquake scenario" });
     });
 
-    promise("takes the protocol of docs/writing-a-protocol.md, types and all, and finds its bug", () => {
+    promise("takes the protocol of docs/guides/protocols.md, types and all, and finds its bug", () => {
       const { code, scenario } = protocolExample();
       writeFileSync(join(project, "scenarios", "tickets.ts"), code);
       writeFileSync(join(project, "scenarios", "tickets.yaml"), scenario);

@@ -167,7 +167,7 @@ faults:
   - { crash: coordinator, before: { send: commit, nth: 2 } }
 \`\`\`
 
-For a protocol, the item \`tolerated\` stands for [every fault that it states it tolerates](../writing-a-protocol.md#ask-for-every-tolerated-fault): \`faults: [tolerated]\`.
+For a protocol, the item \`tolerated\` stands for [every fault that it states it tolerates](../guides/protocols.md#ask-for-every-tolerated-fault): \`faults: [tolerated]\`.
 
 | target | meaning |
 |---|---|

@@ -17,7 +17,7 @@ import { type Settings, settingsSchema, withinUs } from "./settings.ts";
 
 export const api: Workload<Settings> = {
   name: "api",
-  doc: "For apps: clients send the HTTP requests of an OpenAPI document, of the app's flows or of a HAR file, some of them at the same time. It needs no model and no `operate`: see api.md.",
+  doc: "For apps: clients send the HTTP requests of an OpenAPI document, of the app's flows or of a HAR file, some of them at the same time. It needs no model and no `operate`: see docs/guides/api-races.md.",
   schema: settingsSchema,
   withinUs,
   check({ openapi, har, base, within = "3s" }) {

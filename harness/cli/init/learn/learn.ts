@@ -103,7 +103,7 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     ).filter(({ f, documented }) => documented !== undefined || !document.isEdited(f));
   });
   if (operations.length === 0) {
-    const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/api.md)`;
+    const advice = `no routes were found${stop === undefined ? ", as the server uses no router that seedquake knows" : ` (${stop})`}; name an OpenAPI document as \`openapi\` in ${folder}/${name}.yaml, or write \`flows\` in ${folder}/${name}.app.ts (docs/guides/api-races.md#flows-and-log-in)`;
     return { openapi: source, skip: [], files: [], fields: "", found: [], needed: [advice] };
   }
   for (const operation of operations) {
