@@ -26,7 +26,8 @@ it("documents every command, with options that exist", async () => {
     .join("")
     .matchAll(/npx seedquake (\w+)([^\n`]*)/g)) {
     const known = await optionsOf(command!);
-    for (const [option] of rest!.replace(/ #.*/, "").matchAll(/(?<= )--[\w-]+/g)) if (!known.has(option)) wrong.push(line);
+    for (const [option] of rest!.replace(/"[^"]*"| #.*/g, "").matchAll(/(?<= )--[\w-]+/g))
+      if (!known.has(option)) wrong.push(line);
   }
   for (const section of text.split(/^### /m).slice(1)) {
     const known = await optionsOf(/^`(\w+)`/.exec(section)![1]!);
