@@ -78,7 +78,7 @@ export class Schedule {
     for (const runner of this.order) {
       if (runner.state === "ended") continue;
       const held = this.stateOf(runner.id);
-      if (runner.hasResponded && held === "none" && (runner.preemptions.length === 0 || runner.busyUntilUs <= nowUs)) {
+      if (runner.hasResponded && held === "none" && (!this.mayGoOn(runner) || runner.busyUntilUs <= nowUs)) {
         runner.state = "ended";
         continue;
       }
@@ -143,7 +143,13 @@ export class Schedule {
     const runner = this.find(id);
     if (runner === undefined) return;
     runner.hasResponded = true;
-    if (runner.preemptions.length === 0 && this.stateOf(id) === "none") runner.state = "ended";
+    if (!this.mayGoOn(runner) && this.stateOf(id) === "none") runner.state = "ended";
+  }
+
+  /** Whether its work after the response matters: it has a preemption left, or another request is held in such work. */
+  private mayGoOn(runner: Runner): boolean {
+    const isHeldLate = (other: Runner): boolean => other !== runner && other.hasResponded && this.stateOf(other.id) !== "none";
+    return runner.preemptions.length > 0 || this.order.some(isHeldLate);
   }
 
   private find(id: string): Runner | undefined {

@@ -231,7 +231,7 @@ it.each<[string, SmallApp, RegExp]>([
         return [202, {}];
       });`,
     ),
-    /totals has n 1/,
+    /both requests POST \/visits got 202, and then the table totals has n 1;/,
   ],
 ])("finds %s", async (_name, app, sentence) => {
   expect(await findings(app)).toContainEqual(expect.stringMatching(sentence));

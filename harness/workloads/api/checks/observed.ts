@@ -59,8 +59,11 @@ function fateOf(call: Call, answer: Answer | undefined, isAfterFault: boolean, h
 
 const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
 
+/** The requests of a schedule always do, since one may be held in work that follows its response. */
 export function overlaps(a: Asked, b: Asked): boolean {
-  return a !== b && a.operation.invokedAtUs <= endOf(b.operation) && b.operation.invokedAtUs <= endOf(a.operation);
+  if (a === b) return false;
+  if (a.call.preempt !== undefined && b.call.preempt !== undefined) return true;
+  return a.operation.invokedAtUs <= endOf(b.operation) && b.operation.invokedAtUs <= endOf(a.operation);
 }
 
 export function observe(operations: readonly PlannedOperation[], execution: Execution): Observed {
@@ -79,7 +82,8 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
       activities.get(one.id)?.steps.some(({ commits }) => commits) === true,
     );
     // After a 202, no request but those of its group is sent before the app has settled.
-    const awaited = operations.filter((other) => other === one || (status === 202 && callOf(other).group === (call.group ?? -1)));
+    const mayGoOn = status === 202 || call.preempt !== undefined;
+    const awaited = operations.filter((other) => other === one || (mayGoOn && callOf(other).group === (call.group ?? -1)));
     const untilUs =
       fate === "lost" && status >= 500
         ? Number.POSITIVE_INFINITY
