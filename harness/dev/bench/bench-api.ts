@@ -17,8 +17,11 @@ const isAsked = (kind: string, name: string): boolean => (only ?? kind) === kind
 const root = mkdtempSync(join(tmpdir(), "seedquake-bench-"));
 process.on("exit", () => rmSync(root, { recursive: true, force: true }));
 installPackages(root);
+process.env["SEEDQUAKE_CACHE"] = join(root, "cache");
 
 async function report(name: string, scenario: string, isWrong: boolean): Promise<void> {
+  // The trial run of `init` has made the search already, and its time must count.
+  rmSync(join(root, "cache", "results"), { recursive: true, force: true });
   const { runs, cpuSeconds, failed } = await tryProject(scenario, isWrong ? { cpuSeconds: 60 } : { seeds: 50 });
   const verdict = failed === undefined ? (isWrong ? "MISSED" : "holds") : isWrong ? "found" : "FAILS";
   console.log(

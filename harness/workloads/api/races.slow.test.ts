@@ -236,3 +236,15 @@ it.each<[string, SmallApp, RegExp]>([
 ])("finds %s", async (_name, app, sentence) => {
   expect(await findings(app)).toContainEqual(expect.stringMatching(sentence));
 });
+
+it("gives no verdict if every write succeeds without changing anything", async () => {
+  const { verdict, notes } = await run(
+    table(
+      "CREATE TABLE users (name TEXT NOT NULL)",
+      ["POST /users"],
+      `route("POST /users", () => run("INSERT INTO users VALUES (NULL)").catch(() => {}).then(() => [200, {}]));`,
+    ),
+  );
+  expect(verdict).toBe("inconclusive");
+  expect(notes).toContain("these succeeded without changing a database or a file: POST /users");
+});

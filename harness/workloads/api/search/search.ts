@@ -81,7 +81,16 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
   );
   const races = isLive ? yield* withoutEmptyPasses(searched, lab, survey, candidates) : searched;
   for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution);
-  const operations = operationsOf(survey, races.pairs, settings);
+  const idle = lab.rewinds && !isLive ? idleWritesOf(survey) : [];
+  if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
+  // Some POST requests only read. If all do, the app has probably rejected them with a status of success.
+  const isNothingWritten = writes.every(({ recipe }) => idle.includes(recipe.f) || survey.authentication.has(recipe.f));
+  const operations = operationsOf(survey, races.pairs, settings).map(
+    (one): OperationCoverage =>
+      isNothingWritten && one.status === "exercised" && idle.includes(one.name)
+        ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
+        : one,
+  );
   const unreached = [...survey.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
   return {
     findings: bySeriousness(findings.all),
@@ -103,6 +112,14 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
     rules: [...evidence.rules],
     rewinds: lab.rewinds,
   };
+}
+
+/** The write operations, other than those of the log-in, of which no request stored anything. */
+function idleWritesOf({ known, authentication }: Survey): string[] {
+  const names = new Set(known.map(({ recipe }) => recipe.f).filter((f) => !isRead({ f }) && !authentication.has(f)));
+  for (const { recipe, activity } of known)
+    if (activity.steps.some(({ commits }) => commits) || activity.files.writes.length > 0) names.delete(recipe.f);
+  return [...names];
 }
 
 function withFaults(races: SearchResult, reruns: Reruns): SearchResult {
