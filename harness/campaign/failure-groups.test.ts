@@ -17,7 +17,13 @@ const violation = (sentence: string, check = "election safety"): Violation => ({
 
 describe("bugs", () => {
   const failure = (seed: number, signature: string, otherSeeds: number[], moreSeeds?: number): Failure =>
-    ({ seed, signature, otherSeeds, ...(moreSeeds === undefined ? {} : { moreSeeds }) }) as unknown as Failure;
+    ({
+      seed,
+      signature,
+      violation: violation(signature),
+      otherSeeds,
+      ...(moreSeeds === undefined ? {} : { moreSeeds }),
+    }) as unknown as Failure;
 
   it("are reported once, under the lowest seed, with all seeds that show them", () => {
     const bugs = distinctBugs([failure(1, "a", [4]), failure(2, "b", []), failure(3, "a", [5, 6], 10)]);

@@ -85,7 +85,14 @@ describe("the models", () => {
 describe("jobs", () => {
   const judge = (submitted: RecordedOperation["outcome"], done: unknown, isLast = true): string | undefined => {
     const one = (input: Op, outcome: string, output?: unknown) =>
-      ({ input, outcome, output, client: "c1", returnedAtUs: 1 }) as RecordedOperation;
+      ({
+        id: input["replica"] === undefined ? "o1" : "probe-1",
+        input,
+        outcome,
+        output,
+        client: "c1",
+        returnedAtUs: 1,
+      }) as RecordedOperation;
     const history = [one({ f: "submit", job: 1 }, submitted), one({ f: "done", ...(isLast && { replica: "api" }) }, "ok", done)];
     const finding = jobs.checkers![0]!.judge({
       history,

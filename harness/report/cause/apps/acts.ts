@@ -44,7 +44,7 @@ export function actsOf({ trace, history, goals }: TracedRun): Act[] {
     if (record.kind === "statement") {
       const { verb, writes, reads, rowCount, blocked, error, waitsFor, from } = record;
       const isEmpty = rowCount === 0 || blocked === true || error !== undefined;
-      const changes = (writes !== undefined && !isEmpty) || verb === "COMMIT";
+      const changes = (writes !== undefined && !isEmpty) || verb === "COMMIT" || verb === "END";
       const isOdd = waitsFor !== undefined || error !== undefined || (changes && isLost(record));
       const isGreeting =
         greetings.has(verb) || ((verb === "SELECT" || verb === "SET") && (reads ?? writes) === undefined && !isOdd);

@@ -81,7 +81,7 @@ describe("SQLite in a simulated process", () => {
       { verb: "INSERT", error: "SQLITE_CONSTRAINT_UNIQUE: UNIQUE constraint failed: t.x" },
       { verb: "BEGIN" },
       { verb: "DELETE", rowCount: 0 },
-      { verb: "COMMIT", text: "end" },
+      { verb: "END", text: "end" },
     ]);
   });
 
