@@ -143,7 +143,8 @@ export class Schedule {
     const runner = this.find(id);
     if (runner === undefined) return;
     runner.hasResponded = true;
-    if (!this.mayGoOn(runner) && this.stateOf(id) === "none") runner.state = "ended";
+    // A world that sees no timers reports stalls only before the response, so the others would wait for this one until they time out.
+    if (!this.seesTimers || (!this.mayGoOn(runner) && this.stateOf(id) === "none")) runner.state = "ended";
   }
 
   /** Whether its work after the response matters: it has a preemption left, or another request is held in such work. */
