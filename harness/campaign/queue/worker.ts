@@ -79,7 +79,7 @@ export async function serveQueue(options: WorkerOptions): Promise<void> {
       if (connection.trouble === undefined && [...campaigns.values()].some((one) => one.isWelcome)) busyMs = performance.now();
     }
     if (!interrupted() && !connection.wasReady)
-      throw new QueueError(`${address.shown} could not be reached (${connection.trouble ?? "no response"}); check the URL`);
+      throw new QueueError(`${address.shown} was never reached (${connection.trouble ?? "no response"}); check the URL`);
   } finally {
     isOver = true;
     await Promise.all([...campaigns.values()].map((one) => one.finish()));

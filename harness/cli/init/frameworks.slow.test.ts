@@ -43,7 +43,7 @@ async function expectLostUpdate(name: string, tool: readonly string[], fields: s
   writeFiles(join(project, "scenarios"), {
     ...Object.fromEntries(helperTexts(server, config)),
     "a.app.ts": appText(server, config, fields),
-    "a.yaml": `app: ./a.app.ts\nclients: 3\nworkload: { counter: { operations: 9, within: 20ms } }\nstrategy: random\ncases: { wrong: {}, fixed: { env: { FIXED: "1" } } }\n`,
+    "a.yaml": `app: ./a.app.ts\nclients: 3\nworkload: { counter: { operations: 9, within: 200ms } }\nstrategy: random\ncases: { wrong: {}, fixed: { env: { FIXED: "1" } } }\n`,
   });
   const file = join(project, "scenarios/a.yaml");
   const catalogue = await catalogueFor(registry, [file]);

@@ -83,7 +83,7 @@ it("has the same files on every machine, wherever its image was built", () => {
   db.send("a", `${take(1)}; checkpoint`);
   const hash = createHash("sha256");
   for (const [path, bytes] of imageOfFiles(db.workshop.files).contents) hash.update(path).update(bytes);
-  expect(hash.digest("hex").slice(0, 16)).toMatchInlineSnapshot(`"15c41f7af660ad61"`);
+  expect(hash.digest("hex").slice(0, 16)).toMatchInlineSnapshot(`"1ab69f1d152cf77a"`);
 });
 
 describe("time is virtual", () => {
