@@ -14,9 +14,11 @@ export interface Server {
   readonly survey: Survey;
 }
 
-const quoted = (text: string): string => JSON.stringify(text);
+/** A string literal of JavaScript. */
+export const quoted = (text: string): string => JSON.stringify(text);
 const pathOf = (file: string): string => quoted(file.startsWith("/") ? file : `../${file}`);
-const list = (items: readonly string[]): string => `[${items.join(", ")}]`;
+/** An array literal of these expressions. */
+export const list = (items: readonly string[]): string => `[${items.join(", ")}]`;
 const listed = (field: string, items: readonly string[]): string | false => items.length > 0 && `${field}: ${list(items)}`;
 const object = (fields: readonly (string | false)[]): string =>
   fields.some(Boolean) ? `{ ${fields.filter((one) => one !== false).join(", ")} }` : "";

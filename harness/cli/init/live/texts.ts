@@ -1,6 +1,6 @@
 /** The texts of the files that `init` writes for a server that runs on real processes. */
 
-import type { Server } from "../app-text.ts";
+import { list, quoted, type Server } from "../app-text.ts";
 import type { Codebase } from "../survey/codebase.ts";
 import { findMigrations, type Migrations } from "../survey/migrations.ts";
 import { type Command, migrationCommand } from "./command.ts";
@@ -14,8 +14,6 @@ export interface LiveTexts {
   readonly tables: string | undefined;
 }
 
-const quoted = (text: string): string => JSON.stringify(text);
-const list = (items: readonly string[]): string => `[${items.join(", ")}]`;
 const paths = (files: readonly string[]): string => list(files.map((file) => quoted(`../${file}`)));
 const lines = (items: readonly (string | false | undefined)[], indent: number): string =>
   items.map((line) => (line ? `${" ".repeat(indent)}${line}\n` : "")).join("");

@@ -44,8 +44,10 @@ export interface RealService {
   savePrepared?(): Promise<void>;
 }
 
-/** PostgreSQL refuses to run as root. */
 const nobody = 65_534;
+
+/** The user id for a database server; undefined unless this process is root. PostgreSQL refuses root, and MariaDB asks for no password here. */
+export const serverOwner = (): number | undefined => (process.getuid?.() === 0 ? nobody : undefined);
 
 export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site: ServiceSite): RealService {
   const { role, folder, from, kept, real, run, prepared } = site;
@@ -54,7 +56,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
   const server = realpathSync(find("postgres"));
   const beside = (name: string): string => (existsSync(join(dirname(server), name)) ? join(dirname(server), name) : find(name));
   const [initdb, psql, data] = [beside("initdb"), beside("psql"), join(folder, "data")];
-  const owner = process.getuid?.() === 0 ? nobody : undefined;
+  const owner = serverOwner();
   const handOver = (): void => {
     if (owner === undefined) return;
     for (const name of ["", ...readdirSync(folder, { recursive: true, encoding: "utf8" })])

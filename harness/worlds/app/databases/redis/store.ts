@@ -1,8 +1,8 @@
 /** Reads the keys of a Redis server as tables, and restores them by applying its log of writes again. */
 
-import type { Table } from "../../../../check/checkers/instruments.ts";
-import { type Contents, type Store, splitName } from "../../probe/store.ts";
+import type { Contents, Store } from "../../probe/store.ts";
 import type { LogEntry, RedisServer } from "./server.ts";
+import { KeyTables, parseText, textOf } from "./tables.ts";
 import type { Typed } from "./values.ts";
 
 interface State extends Contents {
@@ -19,22 +19,10 @@ export class RedisStore implements Store<State> {
   }
 
   read(): State {
-    const tables: Record<string, Table & { rows: string[] }> = {};
-    const omitted: Record<string, string> = {};
-    for (const database of this.server.databases) {
-      for (const key of database.keys()) {
-        const { pattern, values } = splitName(textOf(key), ":");
-        const name = `redis ${pattern}`;
-        if (database.expiries.has(key)) omitted[name] = "its keys expire, so they are judged through the final reads";
-        else {
-          tables[name] ??= { kind: "command", rows: [] };
-          tables[name].rows.push(
-            JSON.stringify({ ...(values.length > 0 && { key: values.map(dataOf) }), value: contentsOf(database.find(key)!) }),
-          );
-        }
-      }
-    }
-    return { tables, omitted, log: [...this.log] };
+    const keys = new KeyTables();
+    for (const database of this.server.databases)
+      for (const key of database.keys()) keys.add(key, database.expiries.has(key), () => contentsOf(database.find(key)!));
+    return { ...keys, log: [...this.log] };
   }
 
   restore({ log }: State): boolean {
@@ -46,19 +34,8 @@ export class RedisStore implements Store<State> {
   }
 }
 
-const textOf = (bytes: string): string => Buffer.from(bytes, "latin1").toString();
-
-/** Most values are numbers or JSON, whose fields can then be compared one by one. */
-function dataOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
-
 function contentsOf(typed: Typed): unknown {
-  const parse = (bytes: string): unknown => dataOf(textOf(bytes));
+  const parse = (bytes: string): unknown => parseText(textOf(bytes));
   switch (typed.type) {
     case "string":
       return parse(typed.value);

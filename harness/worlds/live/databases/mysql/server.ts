@@ -6,18 +6,15 @@ import { migrationFiles } from "../../../app/databases/postgres/migration-files.
 import { downMarker } from "../../../app/databases/postgres/sql-script.ts";
 import type { MysqlOptions } from "../../../app/define.ts";
 import { findProgram } from "../../supervisor/programs.ts";
-import type { RealService, ServiceSite } from "../../supervisor/services.ts";
+import { type RealService, type ServiceSite, serverOwner } from "../../supervisor/services.ts";
 import { quote } from "./catalog.ts";
-
-/** Under root, a server that asks for no password runs as this user. */
-const nobody = 65_534;
 
 export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOptions, site: ServiceSite): RealService {
   const { role, folder, from, real, run } = site;
   const [server, install, client] = ["mariadbd", "mariadb-install-db", "mariadb"].map((name) =>
     findProgram(`the role ${role}`, name, from),
   ) as [string, string, string];
-  const owner = process.getuid?.() === 0 ? nobody : undefined;
+  const owner = serverOwner();
   const [data, temporary] = [join(folder, "data"), join(folder, "tmp")];
   // A kill leaves what the system has cached, so nothing needs to reach the disk.
   const storage = [

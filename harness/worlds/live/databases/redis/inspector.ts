@@ -2,9 +2,10 @@
 
 import { cut } from "../../../app/databases/cut.ts";
 import { encode, RequestReader } from "../../../app/databases/redis/resp.ts";
+import { textOf } from "../../../app/databases/redis/tables.ts";
 import { OwnConnection } from "../connection.ts";
 import type { ClientPiece, Conversation, Inspector, Outcome, ServerPiece } from "../database.ts";
-import { replyAt, textOf, type Value } from "./replies.ts";
+import { replyAt, type Value } from "./replies.ts";
 
 export type Commands = readonly (readonly string[])[];
 

@@ -31,5 +31,3 @@ export function replyAt(text: string, at: number): Reply | undefined {
   }
   return { type, value, end };
 }
-
-export const textOf = (bytes: string): string => Buffer.from(bytes, "latin1").toString();

@@ -1,9 +1,9 @@
 /** Reads the keys of a real Redis server as tables, and restores them from their dumps. */
 
-import type { Table } from "../../../../check/checkers/instruments.ts";
-import { type Contents, type Store, splitName } from "../../../app/probe/store.ts";
+import { KeyTables, parseText, textOf } from "../../../app/databases/redis/tables.ts";
+import type { Contents, Store } from "../../../app/probe/store.ts";
 import type { Commands } from "./inspector.ts";
-import { textOf, type Value } from "./replies.ts";
+import type { Value } from "./replies.ts";
 
 /** `ttlMs` is negative for a key that does not expire. */
 type Entry = readonly [database: string, key: string, type: string, ttlMs: string, dump: string, contents: Value];
@@ -37,20 +37,9 @@ export class LiveRedisStore implements Store<State> {
   read(): State | undefined {
     const entries = this.ask([["EVAL", readScript, "0"]])?.[0] as readonly Entry[] | undefined;
     if (entries === undefined) return undefined;
-    const tables: Record<string, Table & { rows: string[] }> = {};
-    const omitted: Record<string, string> = {};
-    for (const [, key, type, ttlMs, , contents] of entries) {
-      const { pattern, values } = splitName(textOf(key), ":");
-      const name = `redis ${pattern}`;
-      if (Number(ttlMs) >= 0) omitted[name] = "its keys expire, so they are judged through the final reads";
-      else {
-        tables[name] ??= { kind: "command", rows: [] };
-        tables[name].rows.push(
-          JSON.stringify({ ...(values.length > 0 && { key: dataOf(values) }), value: contentsOf(type, contents) }),
-        );
-      }
-    }
-    return { tables, omitted, entries };
+    const keys = new KeyTables();
+    for (const [, key, type, ttlMs, , contents] of entries) keys.add(key, Number(ttlMs) >= 0, () => contentsOf(type, contents));
+    return { ...keys, entries };
   }
 
   restore({ entries }: State): boolean {
@@ -62,14 +51,8 @@ export class LiveRedisStore implements Store<State> {
   }
 }
 
-/** Most values are numbers or JSON, whose fields can then be compared one by one. */
 function dataOf(value: Value): unknown {
-  if (typeof value !== "string") return value?.map(dataOf);
-  try {
-    return JSON.parse(textOf(value));
-  } catch {
-    return textOf(value);
-  }
+  return typeof value === "string" ? parseText(textOf(value)) : value?.map(dataOf);
 }
 
 function contentsOf(type: string, contents: Value): unknown {
