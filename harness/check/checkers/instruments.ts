@@ -63,8 +63,16 @@ export interface Snapshot {
   readonly hasDatabase: boolean;
   /** The clock cannot be set ahead, so no variation shows which values follow it. */
   readonly hasRealClock?: true;
-  /** Statements that the app repeats while it is idle. They are never held, and are no steps. */
-  readonly backgroundStatements?: readonly string[];
+  readonly background?: BackgroundJobs;
+}
+
+/** What an app on real processes repeats while it is idle. Such statements are never held, and are no steps. */
+export interface BackgroundJobs {
+  readonly statements: readonly string[];
+  /** The tables that they have changed. */
+  readonly writes: readonly string[];
+  /** The tables of those that run on the connections of requests, where the same statement of a request would be taken for the job's. */
+  readonly ambiguous: readonly string[];
 }
 
 /** How requests are executed from now on. Repeating requests under a variation shows which values are generated. */

@@ -1,6 +1,6 @@
 /** Writes an app file and a scenario for a server that runs on real processes, tries them, and says what works and what is still needed. */
 
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { UsageError } from "../../usage.ts";
 import { extendedAppText, type Server } from "../app-text.ts";
@@ -55,7 +55,8 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
     throw new UsageError(`${project}: expected the folder of the server's project, found none`, "init");
   const name = projectName(basename(resolve(project))).replaceAll(".", "-");
   const [app, scenario] = filesOf(name);
-  if (!isFromInit(base.text(app)) && [app, scenario].some((file) => base.kindOf(file) !== undefined))
+  const isOurs = base.kindOf(app) === "file" && isFromInit(readFileSync(join(project, app), "utf8"));
+  if (!isOurs && [app, scenario].some((file) => base.kindOf(file) !== undefined))
     throw new UsageError(
       `--command: expected neither ${app} nor ${scenario}, found one that init did not write; rename it`,
       "init",

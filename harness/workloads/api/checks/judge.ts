@@ -8,6 +8,7 @@ import { type Difference, type Evidence, placeOf, rawDifferences } from "../comp
 import { type Course, type Execution, type Manner, type Pace, responseTo } from "../lab/course.ts";
 import { type Experiment, execute, type Lab } from "../lab/lab.ts";
 import { staleForUs } from "../settings.ts";
+import { interferenceIn } from "./background-jobs.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
 import { isAsked, type Observed, overlaps, type Step, serialCourse } from "./observed.ts";
 import { ordersOf } from "./orders.ts";
@@ -24,6 +25,7 @@ export type Verdict =
   /** `attempts`: the closest first. */
   | { readonly kind: "violated"; readonly attempts: readonly Attempt[] }
   | { readonly kind: "too-many-orderings" }
+  | { readonly kind: "background-job"; readonly reason: string }
   | { readonly kind: "unsteady"; readonly difference: Difference }
   | { readonly kind: "fails-serially"; readonly attempt: Attempt };
 
@@ -89,6 +91,15 @@ export class Judge {
 
   /** `patiently`: makes the observed execution again, with a long wait before the final requests. */
   *judge(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
+    const { settings } = this.lab;
+    const early = interferenceIn(observed.execution, false, settings);
+    if (early !== undefined) return { kind: "background-job", reason: early };
+    const verdict = yield* this.compare(observed, patiently);
+    const reason = interferenceIn(observed.execution, verdict.kind === "explained", settings);
+    return reason === undefined ? verdict : { kind: "background-job", reason };
+  }
+
+  private *compare(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
     this.left = { ...budget };
     let usual = yield* this.search(observed, "usual");
     if (usual.explanation === undefined && !usual.isOpen) {

@@ -29,6 +29,8 @@ export function describeVerdict(verdict: Exclude<Verdict, { kind: "explained" }>
   switch (verdict.kind) {
     case "too-many-orderings":
       return `none of ${budget.executions} orderings of the requests explains the run, and there are more; with fewer \`groups\` or fewer faults all can be tried`;
+    case "background-job":
+      return verdict.reason;
     case "unsteady":
       return describeUnsteady(verdict.difference);
     case "violated":

@@ -12,7 +12,7 @@ import { type Knowledge, kindOfSlot, recipeOf, type Source, type Way, waysOf } f
 type Named = Pick<Endpoint, "f">;
 
 export const isLogin = ({ f }: Named): boolean =>
-  /^POST [^{]*[/.](?:log[-_]?in|sign[-_]?in|sessions?|tokens?|auth|authenticate|authentication)(?:\/(?:email|local|password))?\/?$/i.test(
+  /^POST [^{]*[/.](?:log[-_]?in|sign[-_]?in|sessions?|(?:(?:access|auth)[-_]?)?tokens?|auth|authenticate|authentication|jwt)(?:\/(?:email|local|password|create|obtain|pair))?\/?$/i.test(
     f,
   );
 const isSignUp = ({ f }: Named): boolean =>

@@ -1,53 +1,64 @@
-/** An inspector's own connection to its server. It is opened when it is needed, and takes one exchange at a time. */
+/** A connection of seedquake's own to a database server, on which one request is made at a time. */
 
 import type { Socket } from "node:net";
 import { dial } from "../inside/guard.ts";
+import { type MessageLength, Messages } from "./messages.ts";
 
-/** Takes the next bytes of the server, and returns the response once it is complete. */
-export type ResponseReader<Response> = (bytes: Buffer) => Response | undefined;
+export interface Line {
+  send(bytes: Buffer): void;
+  /** The server's next message. @throws if the connection has ended */
+  receive(): Promise<Buffer>;
+}
 
+/** A connection that is silent for this long is closed, whether it is idle or waits for a response. */
 const timeoutMs = 20_000;
 
 export class OwnConnection {
   private readonly port: number;
-  private readonly greeting: (() => readonly [Buffer, ResponseReader<unknown>]) | undefined;
-  private socket: Socket | undefined;
-  private turn: Promise<unknown> = Promise.resolve();
+  private readonly lengthOf: MessageLength;
+  private readonly logIn: (line: Line) => Promise<void>;
+  private open: { readonly socket: Socket; readonly line: Line } | undefined;
+  private last: Promise<unknown> = Promise.resolve();
 
-  /** `greeting`: the first exchange on each new connection. */
-  constructor(port: number, greeting?: () => readonly [Buffer, ResponseReader<unknown>]) {
+  constructor(port: number, lengthOf: MessageLength, logIn: (line: Line) => Promise<void> = async () => {}) {
     this.port = port;
-    this.greeting = greeting;
+    this.lengthOf = lengthOf;
+    this.logIn = logIn;
   }
 
-  /** Rejects if the connection breaks, or the server is silent for 20 s. */
-  exchange<Response>(request: Buffer, read: ResponseReader<Response>): Promise<Response> {
-    const result = this.turn.then(async () => {
-      if (this.socket?.writable !== true) {
-        this.socket = dial(this.port).on("error", () => {});
-        if (this.greeting !== undefined) await send(this.socket, ...this.greeting());
-      }
-      return send(this.socket, request, read);
+  /** Calls `exchange` when the earlier ones have ended. After a failure the connection is closed, which rolls back what it had begun. */
+  inTurn<Result>(exchange: (line: Line) => Promise<Result>): Promise<Result> {
+    const result = this.last.then(async () => {
+      if (this.open?.socket.destroyed !== false) await this.logIn(this.connect());
+      return exchange(this.open!.line);
     });
-    this.turn = result.catch(() => {});
+    this.last = result.catch(() => this.close());
     return result;
   }
-}
 
-function send<Response>(socket: Socket, request: Buffer, read: ResponseReader<Response>): Promise<Response> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => socket.destroy(), timeoutMs);
-    const onClose = (): void => {
-      clearTimeout(timer);
-      reject(new Error("the connection to the database has ended"));
+  close(): void {
+    this.open?.socket.destroy();
+  }
+
+  private connect(): Line {
+    const socket = dial(this.port);
+    const messages = new Messages(this.lengthOf);
+    let wake = (): void => {};
+    socket.on("data", (chunk: Buffer) => {
+      messages.add(chunk);
+      wake();
+    });
+    socket.setTimeout(timeoutMs, () => socket.destroy());
+    socket.on("error", () => {}).on("close", () => wake());
+    const receive = async (): Promise<Buffer> => {
+      for (;;) {
+        const message = messages.next();
+        if (message !== undefined) return message;
+        if (socket.destroyed) throw new Error("the connection to the database has ended");
+        await new Promise<void>((done) => (wake = done));
+      }
     };
-    const onData = (bytes: Buffer): void => {
-      const response = read(bytes);
-      if (response === undefined) return;
-      clearTimeout(timer);
-      socket.off("data", onData).off("close", onClose);
-      resolve(response);
-    };
-    socket.on("data", onData).on("close", onClose).write(request);
-  });
+    this.open = { socket, line: { send: (bytes) => void socket.write(bytes), receive } };
+    return this.open.line;
+  }
 }

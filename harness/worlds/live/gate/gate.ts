@@ -7,6 +7,7 @@
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeId } from "../../../protocol.ts";
+import { tableOfKey } from "../../app/probe/activities.ts";
 import type { Conversation, Inspector, Outcome } from "../databases/database.ts";
 import { dial } from "../inside/guard.ts";
 import { Background } from "./background.ts";
@@ -194,11 +195,14 @@ export class Gate {
   }
 
   private onResponse(lane: Lane, { inTransaction, ...outcome }: Outcome, pass: () => void): void {
-    const { writes = [], rowCount, error } = outcome;
-    const hasChanged =
-      writes.length > 0 && rowCount !== 0 && error === undefined && lane.current!.statement.description.verb !== "SELECT";
+    const { reads = [], writes = [], rowCount, error } = outcome;
+    const { description, shape } = lane.current!.statement;
+    const hasChanged = writes.length > 0 && rowCount !== 0 && error === undefined && description.verb !== "SELECT";
+    const named = (names: readonly string[]): readonly string[] =>
+      description.language === "sql" ? names : names.map(tableOfKey);
+    if (typeof lane.owner === "object") this.background.seenInRequest(lane.number);
     if (lane.owner !== "background") this.report(lane, outcome);
-    else if (hasChanged) this.background.wrote(writes);
+    else this.background.executed(shape, named([...reads, ...writes]), hasChanged ? named(writes) : []);
     const ended = this.latest?.ended;
     if (hasChanged && lane.owner !== "background" && this.isIdle === true && ended !== undefined) {
       const { lagsMs } = this.site.timings;

@@ -1,5 +1,6 @@
 /** What the probe in the thread of a run and the gate in its supervisor tell each other. A request is named by its id in the history. */
 
+import type { BackgroundJobs } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
 
@@ -23,8 +24,7 @@ export type GateOrder =
 
 export interface Quiet {
   readonly timings: Timings;
-  /** The statements of background jobs, and the tables that they have changed. */
-  readonly background: { readonly statements: readonly string[]; readonly writes: readonly string[] };
+  readonly background: BackgroundJobs;
 }
 
 export type GateNews =

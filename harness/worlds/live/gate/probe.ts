@@ -3,7 +3,7 @@
 import type { Activity, Instruments, Observations, Snapshot, Table, Variation } from "../../../check/checkers/instruments.ts";
 import type { NodeId } from "../../../protocol.ts";
 import type { Statement } from "../../../sim/model/trace.ts";
-import { Activities, tableOfKey } from "../../app/probe/activities.ts";
+import { Activities } from "../../app/probe/activities.ts";
 import type { Contents, Store } from "../../app/probe/store.ts";
 import type { HoldState, Schedule } from "../../schedule.ts";
 import type { Interleaver } from "../../stage.ts";
@@ -31,7 +31,7 @@ export class LiveProbe implements Instruments, Interleaver {
   private readonly snapshots: Snapshot[] = [];
   private readonly activities = new Activities();
   private readonly listening = new Set<NodeId>();
-  private background: Quiet["background"] = { statements: [], writes: [] };
+  private background: Quiet["background"] = { statements: [], writes: [], ambiguous: [] };
   private schedule: Schedule | undefined;
   private held: Held[] = [];
   private firstInterruptionUs: number | undefined;
@@ -98,14 +98,14 @@ export class LiveProbe implements Instruments, Interleaver {
       Object.assign(omitted, state?.omitted);
       for (const [name, table] of Object.entries(state?.tables ?? {})) tables[name in tables ? `${node} ${name}` : name] = table;
     }
-    for (const name of this.background.writes) omitted[name in tables ? name : tableOfKey(name)] = "a background job changes it";
+    for (const name of this.background.writes) omitted[name] = "a background job changes it";
     const snapshot: Snapshot = {
       clockMs: Date.now(),
       tables,
       omitted,
       hasDatabase: this.stores.size > 0,
       hasRealClock: true,
-      backgroundStatements: this.background.statements,
+      background: this.background,
       ...([...states.values()].includes(undefined) && { isPartial: true }),
     };
     this.saved.set(snapshot, states);

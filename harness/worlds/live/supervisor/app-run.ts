@@ -379,7 +379,7 @@ export class AppRun {
     const { pid } = child;
     void this.supervisor.inTurn(async () => {
       if (pid === undefined || child.pid !== pid) return;
-      await this.proxies.open(child.id, port, member.gated ?? real, service?.rewriter);
+      await this.proxies.open(child.id, port, member.gated ?? real, service);
       if (this.gate !== undefined) this.supervisor.tell({ kind: "listens", server: child.id });
       member.isReady = true;
       member.hasListened = true;

@@ -175,7 +175,7 @@ export class Links {
 
 function abort(socket: Duplex | undefined): void {
   if (socket === undefined || socket.destroyed) return;
-  // A reset fails while a socket connects or shuts down.
-  if (!(socket instanceof Socket) || socket.connecting || socket.writableEnded) socket.destroy();
+  // A reset fails while a socket connects or shuts down, and on TLS.
+  if (!(socket instanceof Socket) || "encrypted" in socket || socket.connecting || socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();
 }

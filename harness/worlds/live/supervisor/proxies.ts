@@ -7,7 +7,8 @@ import { renameSync, writeFileSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { serve } from "../inside/guard.ts";
 import type { Routes } from "../inside/routes.ts";
-import type { Destination, Links, Rewrite } from "./links.ts";
+import type { Destination, Links } from "./links.ts";
+import type { RealService } from "./services.ts";
 
 /** Below the ports that systems hand out to outgoing connections, so that none is taken while its server is down. */
 const range = { from: 20_000, blocks: 190, size: 64 };
@@ -66,15 +67,19 @@ export class Proxies {
     return proxy;
   }
 
-  /** From now on `port` of the node leads to the `real` one. `rewriter` is called for each connection. */
-  async open(node: string, port: number, real: Destination, rewriter?: () => Rewrite): Promise<void> {
+  /** From now on `port` of the node leads to the `real` one. */
+  async open(node: string, port: number, real: Destination, service?: RealService): Promise<void> {
     const { links, guarded, diallerOf } = this.setting;
     this.close(node, port);
     const own: OpenPort = { node, port, servers: [], proxies: new Map() };
     const listen = (at: number, dialler: (socket: Socket) => string): Promise<number> => {
-      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
-        links.carry(socket, dialler(socket), node, real, rewriter?.()),
-      );
+      const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+        const from = dialler(socket);
+        const carry = (plain: Socket): void => links.carry(plain, from, node, real, service?.rewriter());
+        // Drivers under Node verify certificates, so the guard pretends TLS for them.
+        if (service?.acceptTls === undefined || guarded.has(from)) carry(socket);
+        else service.acceptTls(socket, carry);
+      });
       own.servers.push(server);
       return serve(server, at);
     };

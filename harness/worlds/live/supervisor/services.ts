@@ -1,10 +1,12 @@
 /** `postgres()` and `redis()` as the installed servers. Like the simulated ones, they take any user, password and name of a database. */
 
 import { chownSync, cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { readMigrations } from "../../app/databases/postgres/migrations.ts";
 import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
 import type { Rewrite } from "./links.ts";
+import { acceptPostgresTls } from "./postgres-tls.ts";
 import { findProgram } from "./programs.ts";
 
 export interface ServiceSite {
@@ -36,6 +38,8 @@ export interface RealService {
   /** Whether it has recovered and takes clients, by what it prints. */
   readonly isReady: RegExp;
   rewriter(): Rewrite;
+  /** Given if its clients may ask for TLS. Calls `use` with the connection as plain text. */
+  acceptTls?(socket: Socket, use: (plain: Socket) => void): void;
   /** The variables by which a setup program finds the server at this address. */
   clientEnv?(host: string, port: number): Readonly<Record<string, string>>;
   /** Looks at the variables of each program before it starts. @throws if one asks for something that the server does not offer */
@@ -124,6 +128,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
     },
     isReady: /ready to accept connections/,
     rewriter: () => firstChunks(asSuperuser),
+    acceptTls: acceptPostgresTls,
     clientEnv: (host, port) => ({
       DATABASE_URL: `postgresql://postgres@${host}:${port}/postgres`,
       PGHOST: host,

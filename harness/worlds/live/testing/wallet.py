@@ -72,8 +72,17 @@ def read(wallet):
 
 
 def withdraw(wallet, amount):
-    lock = " FOR UPDATE" if "row-lock" in VARIANT else ""
-    with mutex, connection() as db, db.transaction():
+    while True:
+        try:
+            return try_to_withdraw(wallet, amount)
+        except (psycopg.errors.DeadlockDetected, psycopg.errors.SerializationFailure):
+            pass
+
+
+def try_to_withdraw(wallet, amount):
+    # Two requests that hold a shared lock and then update the row end in a deadlock.
+    lock = " FOR UPDATE" if "row-lock" in VARIANT else " FOR SHARE" if "deadlock" in VARIANT else ""
+    with mutex, connection() as db, contextlib.nullcontext() if "no-transaction" in VARIANT else db.transaction():
         row = db.execute("SELECT balance FROM wallets WHERE id = %s" + lock, [wallet]).fetchone()
         if row is None or not 0 < amount <= row[0]:
             return (400, {"error": "not enough money"}) if row else (404, {"error": "no such wallet"})
@@ -85,7 +94,13 @@ def withdraw(wallet, amount):
 def poll():
     db = connect()
     while True:
-        db.execute("SELECT id FROM jobs")
+        if "interest" in VARIANT:
+            db.execute("UPDATE wallets SET balance = balance + 1")
+        elif "same-statement" in VARIANT:
+            with connection() as shared:
+                shared.execute("SELECT balance FROM wallets WHERE id = %s", [1])
+        else:
+            db.execute("SELECT id FROM jobs")
         time.sleep(0.02)
 
 

@@ -1,6 +1,6 @@
 /** seedquake's own connection to a MongoDB server that it has started, which asks for no password. */
 
-import { Requests } from "../requests.ts";
+import { OwnConnection } from "../connection.ts";
 import { type Document, decode, elementsOf, fieldOf } from "./bson.ts";
 import { errorOf, messageLength, sectionsOf, toMessage } from "./wire.ts";
 
@@ -14,9 +14,9 @@ export interface MongoClient {
 
 /** Connects with the first command, and again after the server was restarted. */
 export function mongoClient(port: number): MongoClient {
-  const requests = new Requests(port, messageLength);
+  const connection = new OwnConnection(port, messageLength);
   const run: MongoClient["run"] = async (command, documents) => {
-    const reply = await requests.inTurn(({ send, receive }) => {
+    const reply = await connection.inTurn(({ send, receive }) => {
       send(toMessage(command, documents));
       return receive();
     });
@@ -36,5 +36,5 @@ export function mongoClient(port: number): MongoClient {
       next = { getMore: id, collection: namespace.slice(namespace.indexOf(".") + 1), $db: command["$db"] };
     }
   };
-  return { run, all, close: () => requests.close() };
+  return { run, all, close: () => connection.close() };
 }

@@ -1,6 +1,6 @@
 /** seedquake's own connection to a MariaDB server that it has started, which asks for no password. */
 
-import { Requests } from "../requests.ts";
+import { OwnConnection } from "../connection.ts";
 import {
   commands,
   errorOf,
@@ -28,7 +28,7 @@ const session = `SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', tim
 
 /** Connects with the first query, and again after the server was restarted. */
 export function mysqlClient(port: number): { readonly query: Query; close(): void } {
-  const requests = new Requests(port, messageLength, async ({ send, receive }) => {
+  const connection = new OwnConnection(port, messageLength, async ({ send, receive }) => {
     await receive();
     const header = Buffer.alloc(32);
     header.writeUInt32LE(capabilities, 0);
@@ -40,11 +40,11 @@ export function mysqlClient(port: number): { readonly query: Query; close(): voi
     await readResults(receive);
   });
   const query: Query = (sql) =>
-    requests.inTurn(({ send, receive }) => {
+    connection.inTurn(({ send, receive }) => {
       send(toQuery(sql));
       return readResults(receive);
     });
-  return { query, close: () => requests.close() };
+  return { query, close: () => connection.close() };
 }
 
 const toQuery = (sql: string): Buffer => toMessage(Buffer.concat([Buffer.from([commands.query]), Buffer.from(sql)]));

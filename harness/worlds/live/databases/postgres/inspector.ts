@@ -1,7 +1,7 @@
 /** The supervisor's view of a PostgreSQL server: the names of its tables, its lock waits, and the queries of the store. */
 
-import { letterOf, problemOf, query, split, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
-import { OwnConnection, type ResponseReader } from "../connection.ts";
+import { letterOf, problemOf, query, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
+import { type Line, OwnConnection } from "../connection.ts";
 import type { Conversation, Inspector } from "../database.ts";
 import { PostgresConversation } from "./conversation.ts";
 import { type Catalog, tablesOf, withoutLiterals } from "./tables.ts";
@@ -15,16 +15,15 @@ const catalogQuery = `SELECT proname, prosrc FROM pg_proc WHERE oid >= 16384 AND
 const blockedQuery = "SELECT pid FROM pg_locks WHERE NOT granted AND cardinality(pg_blocking_pids(pid)) > 0";
 const settings = { user: "postgres", application_name: "seedquake", lock_timeout: "1s", statement_timeout: "0", jit: "off" };
 
-/** Collects messages up to ReadyForQuery. */
-function untilReady(): ResponseReader<Buffer[]> {
+const messageLength = (bytes: Buffer): number | undefined =>
+  bytes.length >= 5 && bytes.length > bytes.readInt32BE(1) ? 1 + bytes.readInt32BE(1) : undefined;
+
+/** Returns the server's messages up to ReadyForQuery. */
+async function exchange({ send, receive }: Line, request: Buffer): Promise<Buffer[]> {
   const messages: Buffer[] = [];
-  let rest: Buffer = Buffer.alloc(0);
-  return (bytes) => {
-    const [whole, left] = split(Buffer.concat([rest, bytes]));
-    rest = left;
-    for (const one of whole) messages.push(one);
-    return whole.some((one) => letterOf(one) === "Z") ? messages : undefined;
-  };
+  send(request);
+  for (let one = await receive(); letterOf(one) !== "Z"; one = await receive()) messages.push(one);
+  return messages;
 }
 
 export class PostgresInspector implements Inspector<string, Results> {
@@ -33,7 +32,7 @@ export class PostgresInspector implements Inspector<string, Results> {
   private isCatalogStale = true;
 
   constructor(port: number) {
-    this.connection = new OwnConnection(port, () => [startup(settings), untilReady()]);
+    this.connection = new OwnConnection(port, messageLength, async (line) => void (await exchange(line, startup(settings))));
   }
 
   converse(): Conversation {
@@ -56,7 +55,7 @@ export class PostgresInspector implements Inspector<string, Results> {
 
   async query(sql: string): Promise<Results> {
     const results: Results = [[]];
-    for (const one of await this.connection.exchange(query(sql), untilReady())) {
+    for (const one of await this.connection.inTurn((line) => exchange(line, query(sql)))) {
       if (letterOf(one) === "E") throw new Error(problemOf(one).text);
       if (letterOf(one) === "C") results.push([]);
       if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));

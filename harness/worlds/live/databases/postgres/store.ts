@@ -3,6 +3,8 @@
 import { type Ask, PostgresStore } from "../../../app/databases/postgres/store.ts";
 import type { Results } from "./inspector.ts";
 
+type State = NonNullable<ReturnType<PostgresStore["read"]>>;
+
 /** Every insert and update gives a row a new xmin, and every delete changes the count. */
 const version = "count(*) || ' ' || coalesce(sum(xmin::text::bigint), 0)";
 const userTables = "pg_class WHERE relkind = 'r' AND oid >= 16384 AND relpersistence <> 't'";
@@ -10,6 +12,7 @@ const schemaQuery = `SELECT ${version} FROM pg_attribute WHERE attrelid = ANY (A
 
 export class LivePostgresStore extends PostgresStore {
   private readonly query: Ask;
+  private latest: State | undefined;
   private schema: string | undefined;
   private tables: readonly { readonly quoted: string; readonly name: string; version?: string | undefined }[] = [];
 
@@ -19,8 +22,17 @@ export class LivePostgresStore extends PostgresStore {
     this.query = query;
   }
 
-  override read(): ReturnType<PostgresStore["read"]> {
-    return this.findChanges() || (this.readSchema() && this.findChanges()) ? super.read() : undefined;
+  override read(): State | undefined {
+    this.latest = this.findChanges() || (this.readSchema() && this.findChanges()) ? super.read() : undefined;
+    return this.latest;
+  }
+
+  /** Deleting the same rows again gives a table the version that it had before, so that of a restored table is forgotten. */
+  override restore(target: State): boolean {
+    const isRestored = super.restore(target);
+    for (const table of this.tables)
+      if (this.latest?.rows.get(table.quoted) !== target.rows.get(table.quoted)) table.version = undefined;
+    return isRestored;
   }
 
   /** False if the schema has changed, or the server cannot be read. */

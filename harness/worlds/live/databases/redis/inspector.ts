@@ -5,7 +5,7 @@ import { encode, RequestReader } from "../../../app/databases/redis/resp.ts";
 import { textOf } from "../../../app/databases/redis/tables.ts";
 import { OwnConnection } from "../connection.ts";
 import type { ClientPiece, Conversation, Inspector, Outcome, ServerPiece } from "../database.ts";
-import { replyAt, type Value } from "./replies.ts";
+import { replyAt, replyLength, type Value } from "./replies.ts";
 
 export type Commands = readonly (readonly string[])[];
 
@@ -76,27 +76,23 @@ export class RedisInspector implements Inspector<Commands, Value[]> {
   private readonly connection: OwnConnection;
 
   constructor(port: number) {
-    this.connection = new OwnConnection(port);
+    this.connection = new OwnConnection(port, replyLength);
   }
 
   converse(): Conversation {
     return new RedisConversation();
   }
 
-  async query(commands: Commands): Promise<Value[]> {
-    const values: Value[] = [];
-    let [text, error] = ["", ""];
-    const request = Buffer.from(commands.map((words) => encode([...words])).join(""), "latin1");
-    await this.connection.exchange(request, (bytes) => {
-      text += bytes.toString("latin1");
-      for (let reply = replyAt(text, 0); reply !== undefined; reply = replyAt(text, 0)) {
-        if (reply.type === "-") error = String(reply.value);
-        values.push(reply.value);
-        text = text.slice(reply.end);
+  query(commands: Commands): Promise<Value[]> {
+    return this.connection.inTurn(async ({ send, receive }) => {
+      send(Buffer.from(commands.map((words) => encode([...words])).join(""), "latin1"));
+      const values: Value[] = [];
+      while (values.length < commands.length) {
+        const { type, value } = replyAt((await receive()).toString("latin1"), 0)!;
+        if (type === "-") throw new Error(String(value));
+        values.push(value);
       }
-      return values.length < commands.length ? undefined : values;
+      return values;
     });
-    if (error !== "") throw new Error(error);
-    return values;
   }
 }

@@ -31,3 +31,11 @@ export function replyAt(text: string, at: number): Reply | undefined {
   }
   return { type, value, end };
 }
+
+/** The length of the first reply, if it is complete. Many short replies may follow it, so only as many bytes are decoded as it needs. */
+export function replyLength(bytes: Buffer): number | undefined {
+  for (let length = 256; ; length *= 4) {
+    const end = replyAt(bytes.toString("latin1", 0, length), 0)?.end;
+    if (end !== undefined || length >= bytes.length) return end;
+  }
+}

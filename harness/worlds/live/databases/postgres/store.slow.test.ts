@@ -1,0 +1,79 @@
+/** Rewinding a real PostgreSQL server. */
+
+import { once } from "node:events";
+import { readSync, writeSync } from "node:fs";
+import * as fc from "fast-check";
+import { expect, it, onTestFinished } from "vitest";
+import { letterOf, problemOf, query, split, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
+import { dial } from "../../inside/guard.ts";
+import { realPostgres } from "../../supervisor/services.ts";
+import { lacks, startServer } from "../testing/servers.ts";
+import type { Results } from "./inspector.ts";
+import { LivePostgresStore } from "./store.ts";
+
+/** A store asks synchronously, so this uses the socket's descriptor. */
+async function connect(port: number): Promise<(sql: string) => Results> {
+  const socket = dial(port).on("error", () => {});
+  await once(socket, "connect");
+  const handle = Reflect.get(socket, "_handle") as { readonly fd: number; setBlocking(isOn: boolean): void };
+  handle.setBlocking(true);
+  const buffer = Buffer.alloc(1 << 16);
+  const exchange = (request: Buffer): Results => {
+    writeSync(handle.fd, request);
+    const results: Results = [[]];
+    for (let rest: Buffer = Buffer.alloc(0); ; ) {
+      const [messages, left] = split(Buffer.concat([rest, buffer.subarray(0, readSync(handle.fd, buffer))]));
+      rest = left;
+      for (const one of messages) {
+        if (letterOf(one) === "E") throw new Error(problemOf(one).text);
+        if (letterOf(one) === "C") results.push([]);
+        if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));
+        if (letterOf(one) === "Z") return results;
+      }
+    }
+  };
+  exchange(startup({ user: "postgres" }));
+  return (sql) => exchange(query(sql));
+}
+
+const schema = `
+  CREATE TABLE owners (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n int, twice int GENERATED ALWAYS AS (2 * n) STORED);
+  CREATE TABLE notes (owner int REFERENCES owners ON DELETE CASCADE, body jsonb, data bytea, ratio float8);
+  CREATE TABLE audit (id serial, what text);
+  CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO audit (what) VALUES (TG_OP); RETURN NULL; END $$;
+  CREATE TRIGGER log AFTER INSERT OR DELETE ON owners FOR EACH ROW EXECUTE FUNCTION log();
+  INSERT INTO owners (n) SELECT generate_series(1, 5);
+  INSERT INTO notes SELECT 1 + i % 5, '{"it''s": "\\\\"}', '\\x00ff', 1 / 3.0 FROM generate_series(1, 210) i`;
+const checksum = ["owners", "notes", "audit"]
+  .map((table) => `SELECT md5(string_agg(t::text, ' ' ORDER BY t::text)) FROM ${table} t`)
+  .concat("SELECT last_value FROM pg_sequences ORDER BY sequencename")
+  .join(";");
+const writes = [
+  (n: number) => `INSERT INTO owners (n) VALUES (${n})`,
+  (n: number) => `UPDATE owners SET n = n + 1 WHERE id = ${n}`,
+  (n: number) => `DELETE FROM owners WHERE id = ${n}`,
+  (n: number) => `INSERT INTO notes SELECT * FROM notes WHERE owner = ${n} LIMIT 1`,
+  (n: number) => `UPDATE notes SET ratio = NULL WHERE owner = ${n}`,
+  (n: number) => `INSERT INTO audit (what) VALUES ('${n}')`,
+  () => "TRUNCATE audit",
+];
+
+it.skipIf(lacks("postgres"))(
+  "restores the same rows 1,000 times, with cascades, triggers, generated columns and a table without a key",
+  async () => {
+    const server = await startServer((site) => realPostgres({}, site));
+    onTestFinished(server.stop);
+    const [app, own] = [await connect(server.port), await connect(server.port)];
+    app(schema);
+    const before = app(checksum);
+    const store = new LivePostgresStore(own);
+    const start = store.read()!;
+    const write = fc.tuple(fc.constantFrom(...writes), fc.integer({ min: 1, max: 5 })).map(([make, n]) => make(n));
+    for (const statements of fc.sample(fc.array(write, { minLength: 1, maxLength: 3 }), { seed: 1, numRuns: 1_000 })) {
+      app(statements.join(";"));
+      expect(app(checksum)).not.toEqual(before);
+      expect(store.restore(start)).toBe(true);
+      expect(app(checksum), statements.join("; ")).toEqual(before);
+    }
+  },
+);
