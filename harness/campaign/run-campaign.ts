@@ -1,8 +1,10 @@
 /** Runs a campaign on an executor: the asynchronous driver of the campaign loop. */
 
 import { prepare } from "../run/prepare.ts";
+import { strategyOf } from "../run/seeds.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import type { System } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending } from "./dispatch.ts";
 import type { Executor } from "./executors/executor.ts";
@@ -50,7 +52,10 @@ export async function runCampaign(
     options.onProgress?.({ phase: "shrink", runs: failures - running.size, of: failures, smaller: executor.shrinking?.() ?? [] });
   }, pollMs);
   try {
-    const loop = campaignLoop(dispatch, prepare(scenario, catalogue), options);
+    const prepared = prepare(scenario, catalogue);
+    // To say how much of its space was covered, this thread makes the base run too.
+    if (strategyOf(scenario) === "exhaustive") await (prepared.protocol as System).load?.();
+    const loop = campaignLoop(dispatch, prepared, options);
     let step = loop.next();
     while (!step.done) step = loop.next(await step.value());
     if (options.interrupted?.() !== true) return step.value;

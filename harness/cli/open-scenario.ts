@@ -42,14 +42,15 @@ export function openScenario(what: string): OpenedScenario {
   throw new LoadError(`${what}: expected a scenario file, found nothing; ${suggestFile(what)}`, "no-such-file");
 }
 
-/** A single scenario, with all that it names. `chosen`: the value of --case. */
+/** A single scenario, with all that it names. `chosen`: the value of --case. The other arguments are those of `catalogueFor`. */
 export async function loadNamed(
   what: string,
   chosen?: string,
   isLive = false,
+  makesRuns = true,
 ): Promise<{ file: string; catalogue: Catalogue; scenario: Scenario }> {
   const { file, case: own = chosen } = openScenario(what);
-  const catalogue = await catalogueFor(registry, [file], isLive);
+  const catalogue = await catalogueFor(registry, [file], isLive, makesRuns);
   return { file, catalogue, scenario: readScenario(file, catalogue, own) };
 }
 

@@ -92,6 +92,8 @@ export interface System extends Protocol {
   readonly world?: World;
   /** Remarks on how it was set up, such as the migrations that were applied. Reports show them. */
   readonly notes?: readonly string[];
+  /** Loads what only its runs need, such as a database engine. A thread must await this once before it makes a run. */
+  load?(): Promise<void>;
 }
 
 /** A system whose nodes are programs. Its world starts them, so it states none of what only protocols have. */

@@ -13,6 +13,8 @@ import type { WorkerJob, WorkerMessage, WorkerSetting } from "./worker.ts";
 
 export interface PoolOptions {
   readonly workers: number;
+  /** At most this many workers start at once, and the others when a task has to wait. */
+  readonly expectedTasks?: number | undefined;
   /** URL of the module that exports `protocols`. */
   readonly registry: string;
   /** The user's own files, which scenarios name by path. */
@@ -91,7 +93,7 @@ export class Pool implements Executor {
     const { watchdogMs = 30_000, hurriedMs = 2_000 } = options;
     this.options = { ...options, watchdogMs, hurriedMs };
     this.workers = Math.max(1, options.workers);
-    for (let i = 0; i < this.workers; i++) this.slots.push(this.startWorker());
+    for (let i = 0; i < Math.min(this.workers, options.expectedTasks ?? this.workers); i++) this.slots.push(this.startWorker());
     this.watch = setInterval(() => this.checkWatchdog(), Math.min(hurriedMs / 8, watchdogMs / 4));
     this.watch.unref();
   }
@@ -172,7 +174,8 @@ export class Pool implements Executor {
   }
 
   private assignJobs(): void {
-    while (this.queue.length > 0 && this.slots.length < this.workers) this.slots.push(this.startWorker());
+    const idle = (): number => this.slots.filter(({ job }) => job === undefined).length;
+    while (this.queue.length > idle() && this.slots.length < this.workers) this.slots.push(this.startWorker());
     for (const slot of this.slots) {
       if (slot.job !== undefined) continue;
       const job = this.queue.shift();

@@ -25,10 +25,10 @@ import { importModule } from "./import-module.ts";
 import { bundleUserModules, importUserModules } from "./user-modules.ts";
 
 /** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
-export async function catalogueFrom(registry: string, own?: OwnFiles): Promise<Catalogue> {
+export async function catalogueFrom(registry: string, own?: OwnFiles, makesRuns = true): Promise<Catalogue> {
   const { protocols } = (await importModule(registry)) as { readonly protocols: readonly Protocol[] };
   const ours = { protocols, faults, workloads, readBeside };
-  return own === undefined ? ours : importUserModules(ours, own);
+  return own === undefined ? ours : importUserModules(ours, own, makesRuns);
 }
 
 /** A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory. */
@@ -55,12 +55,18 @@ function isSupportingFile(file: string): boolean {
   }
 }
 
-/** The catalogue for these scenario files. `isLive`: apps run on real processes. @throws UserModuleError */
-export async function catalogueFor(registry: string, files: readonly string[], isLive = false): Promise<Catalogue> {
-  return catalogueFrom(
-    registry,
-    await bundleUserModules([...files, ...files.flatMap(namedBy).filter((file) => !files.includes(file))], isLive),
-  );
+/**
+ * The catalogue for these scenario files. `isLive`: apps run on real processes. `makesRuns`: false if only workers will run them, so that
+ * this thread need not load their databases. @throws UserModuleError
+ */
+export async function catalogueFor(
+  registry: string,
+  files: readonly string[],
+  isLive = false,
+  makesRuns = true,
+): Promise<Catalogue> {
+  const own = await bundleUserModules([...files, ...files.flatMap(namedBy).filter((file) => !files.includes(file))], isLive);
+  return catalogueFrom(registry, own, makesRuns);
 }
 
 /** Something on the command line that leads to no scenario; the message is a whole sentence. */

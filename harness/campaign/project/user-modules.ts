@@ -8,13 +8,14 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Plugin } from "esbuild";
 import { CodedError } from "../../codes.ts";
 import type { Fault } from "../../faults/fault.ts";
-import type { Invariant, Protocol, Selector } from "../../protocol.ts";
+import type { Invariant, Selector } from "../../protocol.ts";
 import { type Catalogue, type OwnFiles, ownPath, textsOf, withOwn } from "../../scenario/index.ts";
 import { programPaths } from "../../scenario/user-files.ts";
 import { importing } from "../../sim/index.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { App } from "../../worlds/app/define.ts";
 import type { PreparedApp } from "../../worlds/app/prepare.ts";
+import type { System } from "../../worlds/world.ts";
 import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { finishedImport } from "./foreign-code.ts";
@@ -27,7 +28,7 @@ export class UserModuleError extends CodedError {}
 
 /** What a file may export, by the names of its exports. */
 interface OwnModule {
-  readonly protocol?: Protocol;
+  readonly protocol?: System;
   readonly workload?: Workload;
   readonly fault?: Fault;
   readonly selector?: Selector;
@@ -283,13 +284,17 @@ const ourselves: Plugin = {
   },
 };
 
-/** The catalogue with what the bundle exports, imported into this thread. @throws UserModuleError */
-export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Promise<Catalogue> {
+/**
+ * The catalogue with what the bundle exports, imported into this thread. `makesRuns`: false if only workers will run its systems.
+ * @throws UserModuleError
+ */
+export async function importUserModules(catalogue: Catalogue, own: OwnFiles, makesRuns = true): Promise<Catalogue> {
   process.setSourceMapsEnabled(true);
   writeStacks();
   let modules: Readonly<Record<string, OwnModule>>;
   try {
     modules = await importBundle(own.url);
+    if (makesRuns) await loadSystems(Object.values(modules));
   } catch (error) {
     if (error instanceof UserModuleError) throw error;
     throw new UserModuleError(`a file that a scenario names could not be imported: ${formatErrorWithPlace(error)}`, "own-file");
@@ -319,6 +324,15 @@ export async function importUserModules(catalogue: Catalogue, own: OwnFiles): Pr
     );
   }
   return whole;
+}
+
+async function loadSystems(modules: readonly OwnModule[]): Promise<void> {
+  importing(true);
+  try {
+    for (const { protocol } of modules) if (protocol?.world !== undefined) await protocol.load?.();
+  } finally {
+    importing(false);
+  }
 }
 
 /** What to do so that a protocol serves the workload of this file. */

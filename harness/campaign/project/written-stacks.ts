@@ -12,22 +12,26 @@ const ourBundle = /[\\/]dist[\\/]bundle[\\/]seedquake\.js$/;
 const read = readFileSync;
 
 /**
- * For each line of the bundle the source that it comes from; 0 for lines of libraries. Three numbers follow for each stretch of the line: the
+ * For a line of the bundle the source that it comes from; 0 for lines of libraries. Three numbers follow for each stretch of the line: the
  * column at which it begins, and how many lines further down and columns further right it begins in the source. So lines
  * are exact, and columns are off by the types that stand before them.
  */
-interface Lines {
-  readonly sources: readonly string[];
-  readonly lines: readonly (readonly [source: number, ...stretches: number[]] | 0)[];
+type Line = readonly [source: number, ...stretches: number[]] | 0;
+
+/** The file has the list of sources, and then a `Line` for each line of the bundle. Few of them are ever parsed. */
+let ours: { readonly sources: readonly string[]; readonly lines: readonly string[] } | undefined;
+
+function readLines(bundle: string): NonNullable<typeof ours> {
+  const lines = read(bundle.replace(/js$/, "lines.jsonl"), "utf8").split("\n");
+  return { sources: JSON.parse(lines[0]!) as string[], lines };
 }
-let ours: Lines | undefined;
 
 /** Where the code at this place of a bundle was written. Lines and columns count from 0. */
 function entryAt(file: string, line: number, column: number): Partial<SourceMapping> | undefined {
   if (file.endsWith("/own.mjs")) return findSourceMap(file)?.findEntry(line, column);
   if (!ourBundle.test(file)) return undefined;
-  ours ??= JSON.parse(read(file.replace(/js$/, "lines.json"), "utf8")) as Lines;
-  const own = ours.lines[line] ?? 0;
+  ours ??= readLines(file);
+  const own = (line < 0 ? 0 : JSON.parse(ours.lines[line + 1] ?? "0")) as Line;
   if (own === 0) return undefined;
   const [source, ...stretches] = own;
   let at = stretches.length - 3;

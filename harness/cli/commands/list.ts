@@ -24,7 +24,7 @@ type Row = readonly string[];
 
 async function list(paths: string[], all: boolean): Promise<number> {
   const { files, includes } = openScenarios(paths);
-  const catalogue = await catalogueFor(registry, files);
+  const catalogue = await catalogueFor(registry, files, false, false);
   const { scenarios, errors } = readScenarios(files, catalogue);
   const width = process.stdout.isTTY ? process.stdout.columns : Number.POSITIVE_INFINITY;
   const print = (head: Row, rows: readonly Row[]): void => {

@@ -146,7 +146,13 @@ function withMutation(scenario: Scenario, mutation: string | undefined): Scenari
 }
 
 async function replay(what: string, flags: ReplayFlags): Promise<number> {
-  const { file, catalogue, scenario: written } = await (flags.live === true ? loadLive : loadNamed)(what, flags.case);
+  const {
+    file,
+    catalogue,
+    scenario: written,
+  } = flags.live === true
+    ? await loadLive(what, flags.case)
+    : await loadNamed(what, flags.case, false, flags.until !== undefined);
   const scenario = withStrategy(withMutation(written, flags.mutation), flags.strategy);
   // A missing secret is reported here, as a worker would report it as an internal error.
   withSecrets(scenario, catalogue);

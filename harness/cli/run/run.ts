@@ -187,7 +187,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   const shard = flags.shard === undefined ? undefined : readShard(flags.shard, process.env);
   const address = queueOf(flags);
   const { files, includes, names } = openScenarios(paths);
-  const catalogue = await catalogueFor(registry, files, flags.live);
+  const catalogue = await catalogueFor(registry, files, flags.live, flags.suggest === true);
   const { scenarios: all, errors } = readScenarios(files, catalogue);
   for (const error of errors) complainAbout(error);
   if (errors.length > 0) return exit.usage;
@@ -216,7 +216,8 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
   // Each worker would make a search of its own, and on real processes their findings may differ.
   if (scenarios.some(({ live, workload }) => live === true && workload.name === "api")) flags = { ...flags, workers: 1 };
   const listeners = terminal.live === undefined ? {} : announcer(say, flags.shrink !== "none");
-  const threads = { workers: flags.workers, registry, own: catalogue.own, ...listeners };
+  const expectedTasks = flags.time === undefined ? scenarios.reduce((sum, { runs }) => sum + (flags.runs ?? runs), 0) : undefined;
+  const threads = { workers: flags.workers, expectedTasks, registry, own: catalogue.own, ...listeners };
   const queue = address && (await joinQueue(address, { files, scenarios, catalogue, flags, threads, say }));
   const journals = openJournals(flags.out, asked, scenarios, { shard, resume: flags.resume === true, merged: flags.merged });
 

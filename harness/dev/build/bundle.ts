@@ -132,5 +132,5 @@ function writeLineTable(): void {
     const changes = shifts.filter(([, down], i) => down !== shifts[i - 1]?.[1]);
     return [source, ...changes.flat()];
   });
-  writeFileSync("dist/bundle/seedquake.lines.json", JSON.stringify({ sources, lines }));
+  writeFileSync("dist/bundle/seedquake.lines.jsonl", [sources, ...lines].map((one) => JSON.stringify(one)).join("\n"));
 }

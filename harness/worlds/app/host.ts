@@ -19,7 +19,7 @@ import { canDrain } from "./drain.ts";
 import { selectorOf } from "./facts.ts";
 import { learnUsualHeaders } from "./fetch/plain-request.ts";
 import { leadGlobals } from "./globals.ts";
-import { makeImage, type StartFiles } from "./image.ts";
+import { decodeFiles, type Image, makeImage } from "./image.ts";
 import type { Segment } from "./kernel/tcp.ts";
 import { home, Machine, type MachineOptions, usualFolders } from "./machine.ts";
 import { type BundledProgram, loadProgram } from "./program.ts";
@@ -68,17 +68,16 @@ export interface HostedService {
   readonly service: string;
   /** What the service's build gave. */
   readonly built: unknown;
+  /** Whether it has a replica that can take over. */
+  readonly hasReplica: boolean;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** `folder`: the URL of the bundle of the user's own files, whose folder contains the bundled programs. */
-export async function hostApp(hosted: HostedApp, folder: string): Promise<System> {
+export function hostApp(hosted: HostedApp, folder: string): System {
   const own = hosted.roles.filter((role) => "program" in role);
   const servers = new Map<string, Server>();
-  for (const role of hosted.roles) {
-    if ("service" in role) servers.set(role.name, await (await services[role.service]!()).load(role.built, new URL(".", folder)));
-  }
   const [root, from] = [resolve(hosted.root), resolve(dirname(hosted.name))];
   const variables = new Map(
     own.map(({ name, envFile }) => [name, envFile === undefined ? {} : readEnvFile(resolve(root, envFile))]),
@@ -99,7 +98,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     },
   });
   const refuses = (fault: string, role: string): string | undefined =>
-    fault === "fail-over" && servers.get(role)?.canFailOver !== true
+    fault === "fail-over" && !hosted.roles.some((one) => one.name === role && "hasReplica" in one && one.hasReplica)
       ? `only a database with a replica can fail over, and ${role} is none; name a role such as postgres({ replicas: 1 })`
       : world.refuses(fault, role);
   const programs = new Map<string, BundledProgram>();
@@ -115,15 +114,18 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
     cache ??= [cacheOfApp({ ownBundle: folder, description: JSON.stringify(hosted), programs, programOf })];
     return cache[0];
   };
-  const images = new Map(
-    own.map(({ name, files, secretFiles }) => [
-      name,
-      makeImage(usualFolders, [
-        ...(JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles),
-        ...secretFiles.map((file) => [posix.join(home, file), readFileSync(resolve(root, file), "base64")] as const),
-      ]),
-    ]),
-  );
+  const images = new Map<string, Image>();
+  const loadRoles = async (): Promise<void> => {
+    for (const role of hosted.roles) {
+      if ("service" in role)
+        servers.set(role.name, await (await services[role.service]!()).load(role.built, new URL(".", folder)));
+      else {
+        const hidden = role.secretFiles.map((file) => [posix.join(home, file), readFileSync(resolve(root, file))] as const);
+        images.set(role.name, makeImage(usualFolders, [...decodeFiles(readFileSync(new URL(role.files, folder))), ...hidden]));
+      }
+    }
+  };
+  let loaded: Promise<void> | undefined;
   const afterSetup = makeSetups();
   const empty = makeImage(usualFolders);
   const shared = { discovery, hosts: hosted.hosts, mask };
@@ -159,7 +161,10 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
         ...("nodes" in role ? { default: role.nodes } : { default: 1, max: 1 }),
       })),
       client: { target: "any", tryMs: hosted.timeoutMs, timeoutMs: hosted.timeoutMs, retry: false },
+      load: () => (loaded ??= loadRoles()),
       surround() {
+        if (loaded === undefined)
+          throw new Error(`${hosted.name} was imported only to be described, and cannot run in this thread`);
         if (!canDrain()) throw new Error(misplaced);
         definition ??= readDefinition(programOf(hosted.client));
         learnUsualHeaders();
@@ -210,7 +215,7 @@ export async function hostApp(hosted: HostedApp, folder: string): Promise<System
       goals: hosted.facts,
       // A fact named like a role gets no selector, so that the name still targets the role.
       selectors: Object.fromEntries(
-        hosted.facts.filter((fact) => !images.has(fact) && !servers.has(fact)).map((fact) => [fact, selectorOf(fact)]),
+        hosted.facts.filter((fact) => !hosted.roles.some(({ name }) => name === fact)).map((fact) => [fact, selectorOf(fact)]),
       ),
     },
   );

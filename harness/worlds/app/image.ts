@@ -12,8 +12,23 @@ export interface Entry {
   readonly to?: string;
 }
 
-/** Paths and contents in base64. A path that ends in a slash is a folder. */
-export type StartFiles = readonly (readonly [path: string, contents: string])[];
+/** A path that ends in a slash is a folder. */
+export type StartFiles = readonly (readonly [path: string, contents: Buffer])[];
+
+/** One line of JSON with the paths and sizes, followed by the contents. */
+export function encodeFiles(files: StartFiles): Buffer {
+  const index = JSON.stringify(files.map(([path, bytes]) => [path, bytes.length]));
+  return Buffer.concat([Buffer.from(`${index}\n`), ...files.map(([, bytes]) => bytes)]);
+}
+
+/** The contents share their memory with `bytes`. */
+export function decodeFiles(bytes: Buffer): StartFiles {
+  let end = bytes.indexOf("\n") + 1;
+  return (JSON.parse(bytes.toString("utf8", 0, end)) as [path: string, size: number][]).map(([path, size]) => {
+    end += size;
+    return [path, bytes.subarray(end - size, end)];
+  });
+}
 
 export interface Image {
   /** The names in a directory, by its path. */
@@ -24,7 +39,7 @@ export interface Image {
 export function makeImage(folders: readonly string[], files: StartFiles = []): Image {
   return imageOf(
     [...folders, ...files.flatMap(([path]) => (path.endsWith("/") ? [path.slice(0, -1)] : []))],
-    files.filter(([path]) => !path.endsWith("/")).map(([path, text]) => [path, Buffer.from(text, "base64")]),
+    files.filter(([path]) => !path.endsWith("/")),
   );
 }
 

@@ -12,7 +12,7 @@ import type { App, AppRole, ServiceRole } from "./define.ts";
 import { readDefinition } from "./describe.ts";
 import { inMacrotask } from "./drain.ts";
 import { defaultClientMs, type HostedApp, type HostedRole } from "./host.ts";
-import type { StartFiles } from "./image.ts";
+import { encodeFiles, type StartFiles } from "./image.ts";
 import {
   type Bundle,
   BundleError,
@@ -31,7 +31,7 @@ export interface PreparedApp {
   /** The text of a module that exports `protocol`. It imports "seedquake:app", which is host.ts. */
   readonly module: string;
   /** The files to write into the same folder as that module's bundle. */
-  readonly programs: readonly Bundle[];
+  readonly programs: readonly Bundle<string | Buffer>[];
 }
 
 /** Whether a file defines an app. */
@@ -50,7 +50,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
   const hosts = hostsOf(name, definition);
   const hasCommand = (role: object): boolean => "command" in role || "command" in Object(Object(role).options?.setup);
   if (live !== undefined && Object.values(definition.roles).some(hasCommand)) return live(definition);
-  const programs = new Map<string, Bundle>([[client.name, client]]);
+  const programs = new Map<string, Bundle<string | Buffer>>([[client.name, client]]);
   const roles: HostedApp["roles"][number][] = [];
   const notes: string[] = [];
   for (const [role, fields] of Object.entries(definition.roles as Record<string, AppRole | ServiceRole>)) {
@@ -63,10 +63,11 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
         built,
         files = [],
         notes: more = [],
+        hasReplica = false,
       } = await service.build(fields.options, { app: name, role, from, root, bundle });
       for (const file of files) programs.set(file.name, file);
       notes.push(...more);
-      roles.push({ name: role, service: fields.service, built });
+      roles.push({ name: role, service: fields.service, built, hasReplica });
       continue;
     }
     warnOfOthers(name, `the role ${role}`, fields, roleFields);
@@ -100,7 +101,7 @@ export async function prepareApp(name: string, path: string, live?: (app: App) =
     hosts,
     root: relative(process.cwd(), root),
   };
-  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(await hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
+  const module = `import { hostApp } from "seedquake:app";\nexport const protocol = Object.assign(hostApp(${JSON.stringify(hosted)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
   return { module, programs: [...programs.values()] };
 }
 
@@ -142,7 +143,7 @@ export async function bundleRole(
     root,
     empty.map((one) => [
       one.startsWith("/") ? one : `${toSimulatedPath(resolve(from, one), root)}${one.endsWith("/") ? "/" : ""}`,
-      "",
+      Buffer.alloc(0),
     ]),
   );
   return { program, disk, first, entry: toSimulatedPath(program.entry, root) };
@@ -278,13 +279,10 @@ function noEntry(role: string, entry: string, path: string, root: string): strin
 }
 
 /** Packs the initial disk contents into a separate file, because WebAssembly can make them too large for a module. */
-function packFiles(paths: readonly string[], root: string, empty: StartFiles): Bundle {
-  const files: StartFiles = [
-    ...empty,
-    ...paths.map((path) => [toSimulatedPath(path, root), readFileSync(path, "base64")] as const),
-  ];
-  const text = JSON.stringify(files);
-  return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.json`, text };
+function packFiles(paths: readonly string[], root: string, empty: StartFiles): Bundle<Buffer> {
+  const files: StartFiles = [...empty, ...paths.map((path) => [toSimulatedPath(path, root), readFileSync(path)] as const)];
+  const text = encodeFiles(files);
+  return { name: `${createHash("sha256").update(text).digest("hex").slice(0, 16)}.files`, text };
 }
 
 /** Large parts of a Next.js build that its server does not read. */

@@ -9,7 +9,7 @@ import type { Protocol } from "../../protocol.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { dropNotices, printNotices } from "../app/diagnostics/notices.ts";
 import { leadGlobals } from "../app/globals.ts";
-import { makeImage, type StartFiles } from "../app/image.ts";
+import { decodeFiles, makeImage } from "../app/image.ts";
 import { usualFolders } from "../app/machine.ts";
 import { loadProgram } from "../app/program.ts";
 import { LiveCluster } from "../live/cluster.ts";
@@ -120,7 +120,7 @@ function simulatedWorld(
   folder: string,
 ): Omit<World, "runs"> {
   const program = loadProgram(fileURLToPath(new URL(file, folder)));
-  const image = makeImage(usualFolders, JSON.parse(readFileSync(new URL(files, folder), "utf8")) as StartFiles);
+  const image = makeImage(usualFolders, decodeFiles(readFileSync(new URL(files, folder))));
   const surround = (): (() => void) => {
     dropNotices();
     const release = leadGlobals();

@@ -42,6 +42,12 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
   ...driverRewrites,
 ];
 
+/** Whether `withStandIns` may change the file. */
+export function hasStandIn(file: string): boolean {
+  const path = file.replaceAll("\\", "/");
+  return rewrites.some(([pattern]) => pattern.test(path));
+}
+
 /** The text of a file as a hosted program loads it. `file`: its real path. */
 export function withStandIns(file: string, text: string): string {
   const path = file.replaceAll("\\", "/");

@@ -16,8 +16,14 @@ export interface Service<Options extends object = object, Built = unknown> {
   build(
     options: Options,
     site: Site,
-  ): Promise<{ readonly built: Built; readonly files?: readonly Bundle[]; readonly notes?: readonly string[] }>;
-  /** Called once in each thread. `folder` holds the `files` of the build. */
+  ): Promise<{
+    readonly built: Built;
+    readonly files?: readonly Bundle[];
+    readonly notes?: readonly string[];
+    /** Whether it has a replica that can take over. */
+    readonly hasReplica?: boolean;
+  }>;
+  /** Called once in each thread that makes runs. `folder` holds the `files` of the build. */
   load(built: Built, folder: URL): Server | Promise<Server>;
 }
 
@@ -36,13 +42,11 @@ export interface Site {
 export interface BundledRole {
   readonly program: Bundle;
   /** The initial contents of its disk, and the path of its entry there. */
-  readonly disk: Bundle;
+  readonly disk: Bundle<Buffer>;
   readonly entry: string;
 }
 
 export interface Server {
-  /** Whether it has a replica that can take over. */
-  readonly canFailOver: boolean;
   /** The initial contents of its disk. Default: empty folders. */
   readonly image?: Image;
   /**

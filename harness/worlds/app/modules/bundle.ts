@@ -1,22 +1,23 @@
 /**
- * Bundles a program for hosting: every file that its text names, each by itself. Nothing is joined, so loader.ts can load them as Node does.
+ * Bundles a program for hosting: every file that its text names, each by itself, and those of packages by their paths. Nothing is joined, so loader.ts can load them as Node does.
  * A file that cannot be found or parsed is an error here only if the program is sure to load it.
  */
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
-import { isInPackage, splitName, type Way } from "./resolve.ts";
+import { type Outline, OutlineCache, type Trait, wayOf } from "./outline.ts";
+import { isInPackage, splitName } from "./resolve.ts";
 import { codeOfProject, filesOfPackages } from "./shown.ts";
-import { isProvided, type Packed, type Source, Sources } from "./sources.ts";
+import { isProvided, type Packed, Sources } from "./sources.ts";
 import { statelessPackages } from "./stateless.ts";
 
 export { toSimulatedPath } from "./sources.ts";
 
 /** A file for the folder that all threads read, named by a hash of its contents. */
-export interface Bundle {
+export interface Bundle<Contents = string> {
   readonly name: string;
-  readonly text: string;
+  readonly text: Contents;
 }
 
 export interface ProgramBundle extends Bundle {
@@ -58,12 +59,15 @@ export class MissingEntry extends BundleError {}
 export async function bundleProgram(entry: string, options: BundleOptions): Promise<ProgramBundle> {
   const { from, modules = [], replace = {} } = options;
   const root = realpathSync(options.root);
-  const sources = new Sources({ root, replace, sources: {}, links: {} });
+  const sources = new Sources({ root, replace, sources: {}, packageFiles: {}, links: {} });
   const find = (name: string): string | undefined => sources.resolver.find(name, join(resolve(from), "app.ts"), "import");
   const file = find(entry);
   if (file === undefined) throw new MissingEntry(`${entry}: there is no such file or package`);
   const main = sources.pathOf(file);
-  checkImports(sources, main);
+  const cache = new OutlineCache(file);
+  const outlines = new Map<string, Outline>();
+  const add = (path: string): Outline => outlines.get(path) ?? outlines.set(path, sources.add(path, cache)).get(path)!;
+  checkImports(sources, main, add);
 
   const listed = modules.map((name): [string, string] => {
     const found = find(name);
@@ -73,10 +77,11 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
     );
   });
   const seen = new Set<string>();
-  follow(sources, [main, ...listed.map(([, path]) => path)], seen);
-  const all = (): Source[] => Object.values(sources.packed.sources);
-  const own = all().some(({ code }) => computesName.test(code)) && all().some(({ code }) => looksAround.test(code));
-  const readsSql = !own && all().some(({ code }) => readsFile.test(code) && namesSql.test(code));
+  follow(sources, [main, ...listed.map(([, path]) => path)], seen, add);
+  const all = (): Outline[] => [...outlines.values()];
+  const anyFile = (trait: Trait): boolean => all().some(({ traits }) => traits.includes(trait));
+  const own = anyFile("computes a name") && anyFile("looks for files");
+  const readsSql = !own && anyFile("reads SQL");
   const ofProject = (own || readsSql ? codeOfProject(root, [file, resolve(from)]) : []).filter(
     (one) => own || !/[jt]sx?$/.test(one),
   );
@@ -84,17 +89,18 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
   const { dependencies = {}, devDependencies = {} } = sources.resolver.manifestAbove(root) ?? {};
   const isTool = (name: string): boolean => Object.hasOwn(devDependencies, name) && !Object.hasOwn(dependencies, name);
   const mayLoad = ofProject.filter((one) => /\.[cm]?[jt]s$/.test(one)).map((one) => sources.pathOf(one));
-  if (mayLoad.length <= mostAhead) follow(sources, mayLoad, seen, isTool);
+  if (mayLoad.length <= mostAhead) follow(sources, mayLoad, seen, add, isTool);
+  cache.save();
 
   // Frameworks only read the tables of the stateless packages, but an app may add to them.
-  const ownCodeShares = all().some((one) => !isInPackage(one.file) && namesIn(one).some(([name]) => statelessPackages.has(name)));
+  const ownCodeShares = all().some((one) => !isInPackage(one.file) && one.names.some(([name]) => statelessPackages.has(name)));
   const shares = options.shares !== false && !ownCodeShares;
   const packed: PackedProgram = { ...sources.packed, entry: main, shares, listed: Object.fromEntries(listed) };
   // The hash leaves out real paths, so that it is the same on every machine.
   const hash = createHash("sha256").update(JSON.stringify([main, shares, listed, packed.links]));
-  for (const [path, { code }] of Object.entries(packed.sources)) hash.update(`${path}\0`).update(code);
+  for (const [path, outline] of outlines) hash.update(`${path}\0${outline.hash}`);
   // A module that is imported by a computed name may be missing from the bundle. So the hash then covers all code of the project.
-  if (!own && all().some((one) => !isInPackage(one.file) && computesName.test(one.code)))
+  if (!own && all().some((one) => !isInPackage(one.file) && one.traits.includes("computes a name")))
     for (const one of codeOfProject(root, [file, resolve(from)]))
       hash.update(`${sources.pathOf(one)}\0`).update(readFileSync(one));
   const shown = [...ofProject, ...filesOfPackages(all())];
@@ -104,48 +110,30 @@ export async function bundleProgram(entry: string, options: BundleOptions): Prom
 /** In a project with more files, those that no text names are translated when they are asked for. Most of them never are. */
 const mostAhead = 200;
 
-const computesName = /\b(?:require|__import)\(\s*(?!["'][^"'\n]*["']\s*\))/;
-const readsFile = /\breadFile(?:Sync)?\b/;
-const namesSql = /\.sql["'`$]|["'`/]migrations["'`/]/;
-const looksAround = /\b(?:readdir|opendir|exists|stat|access)(?:Sync)?\b/;
+type Add = (path: string) => Outline;
 
-/** The way in which a module's import statements are resolved. A compiler would turn those of a CommonJS project into `require`. */
-export const wayOf = ({ isNative }: Source): Way => (isNative === true ? "import" : "require");
-
-/** The modules that a file names. One too many costs a little time, and one too few is found later. */
-function namesIn(source: Source): (readonly [name: string, way: Way])[] {
-  if (source.kind === "json") return [];
-  const calls = source.code.matchAll(/\b(?:require\d?(?:\.resolve)?|(__import))\(\s*(["'`])([^"'`\n$]+)\2\s*[,)]/g);
-  return [
-    ...(source.imports ?? []).map((name) => [name, wayOf(source)] as const),
-    ...[...calls].map(([, imports, , name]) => [name!, imports === undefined ? "require" : laterWayOf(source)] as const),
-  ].filter(([name]) => !isProvided(name));
-}
-
-/** The way in which a file's import() is resolved. */
-export const laterWayOf = (source: Source): Way => (source.kind === "script" ? "import" : wayOf(source));
-
-/** Reads these files and all that they name. */
-function follow(sources: Sources, paths: readonly string[], seen: Set<string>, skips = (_pack: string) => false): void {
+/** Adds these files and all that they name. */
+function follow(sources: Sources, paths: readonly string[], seen: Set<string>, add: Add, skips = (_pack: string) => false): void {
   const waiting = [...paths];
   for (const path of waiting) {
     if (seen.has(path)) continue;
     seen.add(path);
-    const source = sources.read(path);
-    for (const [name, way] of namesIn(source)) {
-      const found = !isInPackage(source.file) && skips(splitName(name)[0]) ? undefined : sources.find(name, path, way);
+    const { file, names } = add(path);
+    for (const [name, way] of names) {
+      if (isProvided(name) || (!isInPackage(file) && skips(splitName(name)[0]))) continue;
+      const found = sources.find(name, path, way);
       if (found !== undefined) waiting.push(found);
     }
   }
 }
 
 /** Checks the files that are loaded whatever the program does: those that import statements lead to. @throws BundleError */
-function checkImports(sources: Sources, entry: string): void {
+function checkImports(sources: Sources, entry: string, add: Add): void {
   const certain = new Set([entry]);
   for (const path of certain) {
-    const source = sources.read(path);
+    const source = add(path);
     const place = relative(process.cwd(), source.file).replaceAll("\\", "/");
-    if (source.kind === "broken") throw new BundleError(place + source.code);
+    if (source.kind === "broken") throw new BundleError(place + sources.read(path).code);
     for (const name of source.imports ?? []) {
       if (isProvided(name)) continue;
       const found = sources.find(name, path, wayOf(source));

@@ -1,10 +1,13 @@
-/** The cache of translations saves work, and never changes a result. */
+/** The caches of bundling save work, and never change a result. */
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
+import { writeFiles } from "../testing/project.ts";
+import { bundleProgram } from "./bundle.ts";
 import { cached, cacheFolder } from "./cache.ts";
+import { Sources } from "./sources.ts";
 import { translate } from "./translate.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "cache-"));
@@ -61,5 +64,46 @@ describe("the cache of translations", () => {
     vi.stubEnv("SEEDQUAKE_CACHE", scratch);
     expect([all(), all()]).toEqual([uncached, uncached]);
     expect(readdirSync(join(scratch, "translations")).length).toBeGreaterThan(5);
+  });
+});
+
+describe("the cache of what bundling knows of packages", () => {
+  const project = join(scratch, "project");
+  const packageFile = join(project, "node_modules/a/index.js");
+  const bundle = async () => {
+    // Files that were changed in the last seconds are not cached at all.
+    const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 60_000);
+    const { name, text } = await bundleProgram(join(project, "main.js"), { root: project, from: project });
+    later.mockRestore();
+    return { name, packages: Object.keys(JSON.parse(text).packageFiles) };
+  };
+
+  it("notices an edit that keeps a file's size and modification time, and reads no unchanged file again", async () => {
+    vi.stubEnv("SEEDQUAKE_CACHE", join(scratch, "outlines"));
+    writeFiles(project, {
+      "package.json": "{}",
+      "main.js": 'require("a");',
+      "node_modules/a/index.js": 'require("./b");',
+      "node_modules/a/b.js": "",
+      "node_modules/a/c.js": "",
+    });
+    utimesSync(packageFile, 1, 1);
+    const first = await bundle();
+    expect(first.packages).toEqual(["/app/node_modules/a/index.js", "/app/node_modules/a/b.js"]);
+    const translations = vi.spyOn(Sources.prototype, "translate");
+    expect(await bundle()).toEqual(first);
+    expect(translations.mock.calls.map(([file]) => basename(file))).toEqual(["main.js"]);
+    translations.mockRestore();
+
+    const { ctimeMs } = statSync(packageFile);
+    while (statSync(packageFile).ctimeMs === ctimeMs) {
+      writeFileSync(packageFile, 'require("./c");');
+      utimesSync(packageFile, 1, 1);
+    }
+    const edited = await bundle();
+    expect(edited.packages.at(-1)).toBe("/app/node_modules/a/c.js");
+    expect(edited.name).not.toBe(first.name);
+    vi.stubEnv("SEEDQUAKE_CACHE", join(scratch, "empty"));
+    expect(await bundle()).toEqual(edited);
   });
 });

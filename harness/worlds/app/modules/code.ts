@@ -62,7 +62,12 @@ export class Code {
   }
 
   read(path: string): Source {
-    return this.packed.sources[path] ?? outsideProcess(() => this.noted(["read", path], this.sources.read(path)));
+    const read = (): Source => this.sources.read(path);
+    // The name of the bundle covers the contents of its package files.
+    return (
+      this.packed.sources[path] ??
+      outsideProcess(path in this.packed.packageFiles ? read : () => this.noted(["read", path], read()))
+    );
   }
 
   /** Code that the program has made itself. */

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import type { Source } from "./sources.ts";
+import type { Outline } from "./outline.ts";
 
 /** A larger file is left out, and so is the rest of a project with more files. The role can list them. */
 const mostBytes = 200_000;
@@ -14,15 +14,19 @@ const isWithCode =
   /\.(?:sql|ejs|pug|hbs|handlebars|mustache|njk|liquid|eta|edge|graphql|gql|proto|lua)$|[\\/]meta[\\/]_journal\.json$/;
 const isAside = /^(?:\..*|node_modules|tests?|__tests__|e2e|docs?|examples?|coverage)$/i;
 
+const isSmall = (file: string): boolean =>
+  file.endsWith(".wasm") || (statSync(file, { throwIfNoEntry: false })?.size ?? 0) <= mostBytes;
+
 /** The files below a folder, the upper ones first. */
 function* filesBelow(top: string, enters: (folder: string, name: string) => boolean): Generator<string> {
   const folders = [top];
   for (const folder of folders) {
-    for (const name of readdirSync(folder).sort()) {
+    for (const entry of readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const { name } = entry;
       const path = join(folder, name);
-      const stats = statSync(path, { throwIfNoEntry: false });
-      if (stats?.isFile() === true && (stats.size <= mostBytes || name.endsWith(".wasm"))) yield path;
-      else if (stats?.isDirectory() === true && path.length < 1_000 && enters(path, name)) folders.push(path);
+      const kind = entry.isSymbolicLink() ? statSync(path, { throwIfNoEntry: false }) : entry;
+      if (kind?.isFile() === true) yield path;
+      else if (kind?.isDirectory() === true && path.length < 1_000 && enters(path, name)) folders.push(path);
     }
   }
 }
@@ -37,32 +41,31 @@ export function codeOfProject(root: string, [entry, from]: readonly [entry: stri
   const found: string[] = [];
   let visited = 0;
   for (const file of existsSync(join(root, "package.json")) ? filesBelow(root, enters) : []) {
-    if (isCode.test(file) || isWithCode.test(file)) found.push(file);
+    if ((isCode.test(file) || isWithCode.test(file)) && isSmall(file)) found.push(file);
     if (found.length === mostFiles || ++visited === 10 * mostFiles) break;
   }
   return found;
 }
 
-const knowsItsPlace = /\b__dirname\b|\b__filename\b|\b__importMeta\b/;
-
 /**
  * What packages may read at run time. Each has its package.json. One that knows its own place has its templates, tables and WebAssembly too,
  * and the code beside a file that lists a folder.
  */
-export function filesOfPackages(sources: readonly Source[]): string[] {
+export function filesOfPackages(outlines: readonly Outline[]): string[] {
   const found = new Set<string>();
   const searching = new Set<string>();
   const enters = (_folder: string, name: string): boolean => !isAside.test(name);
-  for (const { file, code } of sources) {
+  for (const { file, traits } of outlines) {
     const [folder] = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+(?=[\\/])/.exec(file) ?? [];
     if (folder === undefined) continue;
     found.add(join(folder, "package.json"));
-    if (!knowsItsPlace.test(code)) continue;
+    if (!traits.includes("knows its place")) continue;
     searching.add(folder);
-    if (!/\breaddir(?:Sync)?\(.*\b__(?:dirname|importMeta)\b/.test(code)) continue;
-    for (const one of filesBelow(dirname(file), enters)) if (isCode.test(one)) found.add(one);
+    if (!traits.includes("lists its folder")) continue;
+    for (const one of filesBelow(dirname(file), enters)) if (isCode.test(one) && isSmall(one)) found.add(one);
   }
   for (const folder of [...searching].sort())
-    for (const one of filesBelow(folder, enters)) if (!/\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$/i.test(one)) found.add(one);
-  return [...found].filter((one) => existsSync(one));
+    for (const one of filesBelow(folder, enters))
+      if (!/\.(?:[cm]?[jt]sx?|map|md|markdown|node|flow)$/i.test(one) && isSmall(one)) found.add(one);
+  return [...found].filter((one) => !one.endsWith("package.json") || existsSync(one));
 }

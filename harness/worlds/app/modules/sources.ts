@@ -1,14 +1,16 @@
 /**
- * The code of one program, by the paths that it sees. Bundling fills it with all that the program names in its text. A file whose name is
- * computed is added when it is first asked for. Either way it is the same for every run, as it depends on the project's files alone.
+ * The code of one program, by the paths that it sees. Bundling fills it with the project's own files that the program names in its text. A
+ * file of a package, or one whose name is computed, is added when it is first asked for. Either way it is the same for every run, as it
+ * depends on the project's files alone.
  */
 
 import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { withStandIns } from "../add-ons/rewrites.ts";
+import { hasStandIn, withStandIns } from "../add-ons/rewrites.ts";
 import { withoutAlias } from "./aliases.ts";
+import { type Outline, type OutlineCache, outlineOf } from "./outline.ts";
 import { isInPackage, isPath, Resolver, type Way } from "./resolve.ts";
 import { type Translation, translate } from "./translate.ts";
 
@@ -24,6 +26,8 @@ export interface Packed {
   /** Names of packages and real paths of files, with the real paths of the files that are loaded in their place. */
   readonly replace: Readonly<Record<string, string>>;
   readonly sources: Record<string, Source>;
+  /** The real paths of the package files that the program names. Their code is not in `sources` until it is read. */
+  readonly packageFiles: Record<string, string>;
   /** For each file, what the names in it lead to: `{ "require ./a": "/app/a.js" }`. Null if there is no such module. */
   readonly links: Record<string, Record<string, string | null>>;
 }
@@ -42,6 +46,7 @@ export class Sources {
   constructor(packed: Packed) {
     this.packed = packed;
     for (const [path, { file }] of Object.entries(packed.sources)) this.files.set(path, file);
+    for (const [path, file] of Object.entries(packed.packageFiles)) this.files.set(path, file);
   }
 
   /** The path of the module that `name` means in the file at `from`; undefined if the project has none. */
@@ -77,11 +82,22 @@ export class Sources {
 
   /** `path` comes from `find` or `pathOf`. */
   read(path: string): Source {
-    const file = this.files.get(path)!;
-    this.packed.sources[path] ??= file.endsWith(".node")
-      ? { file, kind: "add-on", code: "" }
-      : this.translate(file, readWithStandIns(file));
+    this.packed.sources[path] ??= this.load(this.files.get(path)!);
     return this.packed.sources[path];
+  }
+
+  /** Adds the file to the program, and returns its outline. A package's file is read only if `cache` does not know it. */
+  add(path: string, cache: OutlineCache): Outline {
+    const file = this.files.get(path)!;
+    // What a stand-in makes of a file may depend on other files.
+    if (!isInPackage(file) || hasStandIn(file) || hasStandIn(withoutAlias(file.replaceAll("\\", "/"))))
+      return outlineOf(this.read(path));
+    this.packed.packageFiles[path] = file;
+    return cache.get(file, this.resolver.manifestAbove(dirname(file))?.type, () => outlineOf(this.load(file)));
+  }
+
+  private load(file: string): Source {
+    return file.endsWith(".node") ? { file, kind: "add-on", code: "" } : this.translate(file, readWithStandIns(file));
   }
 
   translate(file: string, text: string): Source {

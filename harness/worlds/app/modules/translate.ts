@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Esbuild from "esbuild";
-import { cached, cacheFolder } from "./cache.ts";
+import { cached, ourCacheFolder } from "./cache.ts";
 import { isInPackage, isTypeScript } from "./resolve.ts";
 
 export interface Translation {
@@ -51,7 +51,7 @@ export function translate(file: string, written: string, { type, compilerOptions
   const inline =
     given === undefined ? "" : `//# sourceMappingURL=data:application/json;base64,${Buffer.from(given).toString("base64")}`;
   try {
-    const source = withDecoratorMetadata(text, file, isNative) ?? text.replace(mapComment, () => inline);
+    const source = withDecoratorMetadataCached(text, file, isNative, compilerOptions) ?? text.replace(mapComment, () => inline);
     return transform(file, source, isNative, compilerOptions);
   } catch (error) {
     const [first] = (error as Partial<Esbuild.TransformFailure>).errors ?? [];
@@ -63,18 +63,13 @@ export function translate(file: string, written: string, { type, compilerOptions
 }
 
 const nodeRequire = createRequire(import.meta.url);
-let installed: { readonly version: string; readonly nodeModules: string } | undefined;
 
 type Transformed = Pick<Esbuild.TransformResult, "code" | "map"> | Pick<Esbuild.TransformFailure, "errors">;
 
 /** esbuild's `transformSync`, with a cache. Each call is a round trip to another process, and a framework has hundreds of files. */
 function transformCached(text: string, options: Esbuild.TransformOptions): Pick<Esbuild.TransformResult, "code" | "map"> {
-  installed ??= {
-    version: (nodeRequire("esbuild/package.json") as { readonly version: string }).version,
-    nodeModules: join(nodeRequire.resolve("esbuild/package.json"), "../.."),
-  };
-  const folder = join(cacheFolder(installed.nodeModules), "translations");
-  const result = cached(folder, [installed.version, options, text], (): Transformed => {
+  const { version } = nodeRequire("esbuild/package.json") as { readonly version: string };
+  const result = cached(join(ourCacheFolder(), "translations"), [version, options, text], (): Transformed => {
     try {
       const { code, map } = (nodeRequire("esbuild") as typeof Esbuild).transformSync(text, options);
       return { code, map };
@@ -204,12 +199,36 @@ interface Compiler {
 /** Values of TypeScript's option `module`. "node16" and its successors lie between the last two. */
 const [commonJs, firstOfNode, preserve] = [1, 100, 200];
 
+const isDecorated = (text: string, path: string): boolean => /\.[cm]?ts$/.test(path) && /^\s*(?:export\s+)?@\w/m.test(text);
+
+/** Loading TypeScript alone takes longer than all other translations of a project. `compilerOptions`: those of the file's tsconfig.json. */
+function withDecoratorMetadataCached(
+  text: string,
+  path: string,
+  isNative: boolean,
+  compilerOptions?: object,
+): string | undefined {
+  const version = isDecorated(text, path) && compilerOptions !== undefined ? typeScriptVersionAt(path) : undefined;
+  const compile = (): string | undefined => withDecoratorMetadata(text, path, isNative);
+  if (version === undefined) return compile();
+  const inputs = ["typescript", version, compilerOptions, path, isNative, text];
+  return cached(join(ourCacheFolder(), "translations"), inputs, () => compile() ?? null) ?? undefined;
+}
+
+function typeScriptVersionAt(path: string): string | undefined {
+  try {
+    return (createRequire(path)("typescript/package.json") as { readonly version?: string }).version;
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * NestJS and TypeORM need the types of decorated members at run time (`emitDecoratorMetadata`), which esbuild does not write. The project's own
  * TypeScript compiles such a file. Returns undefined for all others, and where the project has no TypeScript with an API.
  */
 export function withDecoratorMetadata(text: string, path: string, isNative: boolean): string | undefined {
-  if (!/\.[cm]?ts$/.test(path) || !/^\s*(?:export\s+)?@\w/m.test(text)) return undefined;
+  if (!isDecorated(text, path)) return undefined;
   let ts: Compiler;
   try {
     ts = createRequire(path)("typescript") as Compiler;

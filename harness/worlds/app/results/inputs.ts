@@ -2,10 +2,9 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { ResultCache } from "../../world.ts";
-import { cacheFolder } from "../modules/cache.ts";
+import { ourCacheFolder } from "../modules/cache.ts";
 import type { LateLoad } from "../modules/late-loads.ts";
 import type { BundledProgram } from "../program.ts";
 import { resultCache } from "./store.ts";
@@ -35,8 +34,7 @@ export function cacheOfApp({ ownBundle, description, programs, programOf }: Cach
   const hash = createHash("sha256").update(JSON.stringify([process.versions, process.platform, process.arch, description, own]));
   const files = readdirSync(new URL(".", ownBundle)).filter((name) => description.includes(name));
   for (const file of [build, ...files.sort().map((name) => new URL(name, ownBundle))]) hash.update(readFileSync(file));
-  const nodeModules = join(createRequire(import.meta.url).resolve("esbuild/package.json"), "../..");
-  return resultCache<Late>(join(cacheFolder(nodeModules), "results"), {
+  return resultCache<Late>(join(ourCacheFolder(), "results"), {
     hash: hash.digest("hex"),
     late: () => [...programs].map(([file, program]) => [file, program.code().lateLoads]),
     isUnchanged: (late) => late.every(([file, loads]) => loads.length === 0 || programOf(file).code().adopt(loads)),

@@ -21,7 +21,7 @@ export const httpStubService: Service<HttpStubOptions, Responses> = {
     );
   },
 
-  load: (responses) => ({ canFailOver: false, start: (proc) => void startHttpStub(proc, responses) }),
+  load: (responses) => ({ start: (proc) => void startHttpStub(proc, responses) }),
 };
 
 function startHttpStub(proc: AppProcess, responses: Responses): void {

@@ -15,7 +15,7 @@ interface Mail extends MailText {
 export const smtpService: Service<object, null> = {
   fields: [],
   build: async () => ({ built: null }),
-  load: () => ({ canFailOver: false, start: (proc) => void startSmtp(proc) }),
+  load: () => ({ start: (proc) => void startSmtp(proc) }),
 };
 
 function startSmtp(proc: AppProcess): void {

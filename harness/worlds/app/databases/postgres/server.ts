@@ -25,7 +25,6 @@ export function serverOf(engine: Engine, { started, image, walEnd }: Frozen, por
   /** By machine, so that the memory of a killed server is freed at the next start. */
   const running = new WeakMap<Files, Database>();
   return {
-    canFailOver: replication !== "none",
     image,
     start(proc, isPromoted) {
       const { host } = proc;

@@ -92,6 +92,7 @@ export const postgresService: Service<PostgresOptions, Built> = {
       built: { folder: relative(process.cwd(), folder), image: name, extensions, settings, replication },
       files: [{ name, text: image }],
       notes,
+      hasReplica: replication !== "none",
     };
   },
 

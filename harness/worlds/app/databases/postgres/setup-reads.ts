@@ -1,7 +1,7 @@
 /** Records what a `setup` program reads of its code and its disk, so that its result stays cached while all of that is unchanged. */
 
 import { createHash } from "node:crypto";
-import { type Image, makeImage, type StartFiles } from "../../image.ts";
+import { decodeFiles, type Image, makeImage } from "../../image.ts";
 import { usualFolders } from "../../machine.ts";
 import type { PackedProgram } from "../../modules/bundle.ts";
 import { Code } from "../../modules/code.ts";
@@ -19,7 +19,7 @@ export type Reads = readonly (readonly [question: string, digest: string])[];
 
 function inputsOf({ program, disk }: BundledRole) {
   const packed = JSON.parse(program.text) as PackedProgram;
-  const [code, image] = [new Code(packed, ownGlobals), makeImage(usualFolders, JSON.parse(disk.text) as StartFiles)];
+  const [code, image] = [new Code(packed, ownGlobals), makeImage(usualFolders, decodeFiles(disk.text))];
   const answerTo = (question: Question): string | Buffer | undefined => {
     switch (question[0]) {
       case "resolve":

@@ -21,14 +21,13 @@ export const redisService: Service<RedisOptions, RedisOptions> = {
     if (appendfsync !== undefined && !Object.keys(syncAfterMs).includes(appendfsync))
       refuse("appendfsync", '"always", "everysec" or "no"');
     if (replicas !== 0 && replicas !== 1) refuse("replicas", "0 or 1");
-    return { built: options };
+    return { built: options, hasReplica: replicas === 1 };
   },
 
   load({ appendfsync, replicas }) {
     /** By machine, as a replica outlives the primary's process. */
     const replicaOf = new WeakMap<Files, Replica>();
     return {
-      canFailOver: replicas === 1,
       start(proc, isPromoted) {
         const { files } = proc.host;
         if (replicas === 1 && !replicaOf.has(files)) replicaOf.set(files, new Replica());
