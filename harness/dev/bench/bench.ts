@@ -1,6 +1,7 @@
 /**
  * npm run bench: events and runs a second, each as a ratio to a baseline measured in the same run; where the time goes; start-up; workers; the queue.
- * `-- simulation`, `-- start-up`, `-- workers` or `-- queue` measures only that section.
+ * `-- simulation`, `-- start-up`, `-- commands`, `-- workers` or `-- queue` measures only that section. `--against <checkout>` compares
+ * the commands with those of another version.
  */
 
 import { execFileSync } from "node:child_process";
@@ -15,6 +16,7 @@ import { runOnce, runTraced } from "../../run/simulate.ts";
 import { loadScenario } from "../../scenario/index.ts";
 import { EventQueue } from "../../sim/core/queue.ts";
 import { Cluster, roots, setGuards } from "../../sim/index.ts";
+import { commands } from "./commands.ts";
 import { judged, registry, row } from "./common.ts";
 import { Pinger } from "./ping.ts";
 import { queue } from "./queue.ts";
@@ -167,9 +169,15 @@ function share(part: number, whole: number): string {
   return `${((part * 100) / whole).toFixed(0)} %`;
 }
 
-const sections: Readonly<Record<string, () => void | Promise<void>>> = { simulation, "start-up": startUp, workers, queue };
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { part: { type: "string" }, against: { type: "string" } } });
+const sections: Readonly<Record<string, () => void | Promise<void>>> = {
+  simulation,
+  "start-up": startUp,
+  commands: () => commands(values.against),
+  workers,
+  queue,
+};
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { part: { type: "string" } } });
 if (values.part !== undefined) console.log(await parts[values.part as keyof typeof parts]());
 else {
   const unknown = positionals.find((name) => !Object.hasOwn(sections, name));
