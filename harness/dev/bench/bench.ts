@@ -169,7 +169,10 @@ function share(part: number, whole: number): string {
   return `${((part * 100) / whole).toFixed(0)} %`;
 }
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { part: { type: "string" }, against: { type: "string" } } });
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { part: { type: "string" }, against: { type: "string" } },
+});
 const sections: Readonly<Record<string, () => void | Promise<void>>> = {
   simulation,
   "start-up": startUp,

@@ -43,7 +43,11 @@ export function commands(other?: string): void {
     // The first turn fills the caches.
     const times = Array.from({ length: turns + 1 }, turn).slice(1);
     const [ours = 0, theirs] = checkouts.map((_, i) => median(times.map((one) => one[i]!)));
-    row(`  ${name}`, `${ours.toFixed(2)} s`, theirs === undefined ? "" : `${(ours / theirs).toFixed(2)} of the other's ${theirs.toFixed(2)} s`);
+    row(
+      `  ${name}`,
+      `${ours.toFixed(2)} s`,
+      theirs === undefined ? "" : `${(ours / theirs).toFixed(2)} of the other's ${theirs.toFixed(2)} s`,
+    );
   }
   rmSync(folder, { recursive: true });
 }
