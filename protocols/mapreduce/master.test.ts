@@ -35,6 +35,16 @@ describe("the master", () => {
     expect(master.after(200).receives("worker1", "1.3").takeActions()).toEqual(["worker1 <- 1.5: map 1"]);
   });
 
+  it.each([
+    ["a restart", (master: MasterFixture) => master.restarts()],
+    ["the end of its lease", (master: MasterFixture) => master.after(10_001)],
+  ])("does not take an epoch again after %s, which would reuse the names of attempts", (_, loseRole) => {
+    const master = ready().asks("a");
+    expect(master.takeActions()).toEqual(["worker1 <- 1.1: map 0"]);
+    expect(loseRole(master).isElected(1).receives("worker1", null).asks("b").takeActions()).toEqual([]);
+    expect(master.isElected(2).receives("worker1", null).asks("b").takeActions()).toEqual(["worker1 <- 2.1: map 0"]);
+  });
+
   it("gives the tasks of a silent worker to others", () => {
     const master = ready().asks("a", "b").receives("worker2", "1.2");
     master.takeActions();

@@ -101,9 +101,15 @@ export class Master implements Node<Message, CountWords> {
   // Fail-over
 
   private onElected({ epoch, checkpoint }: Elected): void {
-    if (epoch < this.epoch) return;
+    if (epoch === this.epoch) {
+      this.electedMs = this.ctx.elapsed();
+      return;
+    }
+    // A late message may name an epoch that this node held before it restarted or its lease ended. Taking it again would reuse names of attempts.
+    if (epoch <= (this.ctx.disk.read<number>("epoch") ?? 0)) return;
+    this.ctx.disk.write("epoch", epoch);
+    this.ctx.disk.sync();
     this.electedMs = this.ctx.elapsed();
-    if (epoch === this.epoch) return;
     this.epoch = epoch;
     this.attempts = 0;
     this.pings = 0;

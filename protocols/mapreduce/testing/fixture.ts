@@ -38,14 +38,26 @@ export class Fixture {
 }
 
 export class MasterFixture extends Fixture {
-  private readonly master: Master;
+  private master: Master;
   private pings = 0;
 
   constructor() {
     super("master1");
     this.master = new Master(this.given, settings);
     this.master.onStart();
-    this.master.onMessage("storage", { type: "elected", epoch: 1, checkpoint: [] });
+    this.isElected(1);
+  }
+
+  isElected(epoch: number): this {
+    this.master.onMessage("storage", { type: "elected", epoch, checkpoint: [] });
+    return this;
+  }
+
+  /** Only the disk is kept. */
+  restarts(): this {
+    this.master = new Master(this.given, settings);
+    this.master.onStart();
+    return this;
   }
 
   asks(...documents: string[]): this {
