@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { MigrationError } from "./sql-script.ts";
+import { MigrationError, type SqlScript } from "./sql-script.ts";
 
 /** A file of SQL. It is applied unless it has a reason to be skipped. */
 export interface MigrationFile {
@@ -101,6 +101,20 @@ function tagsOf(journal: string): string[] {
 
 const flywayName = /^(?:([VUB])(\d+(?:[._]\d+)*)(?:__.*)?|R__.*)\.sql$/;
 const flywayCallback = /^((?:before|after)[A-Z][A-Za-z]*)(?:__.*)?\.sql$/;
+
+/** Flyway takes the values of placeholders from its command line and environment. Left in a string, one would be stored as it is. */
+export function refusePlaceholders(path: string, { statements }: SqlScript): void {
+  if (!flywayName.test(basename(path)) && !flywayCallback.test(basename(path))) return;
+  const config = existsSync(`${path}.conf`) ? readFileSync(`${path}.conf`, "utf8") : "";
+  if (/^\s*placeholderReplacement\s*=\s*false\s*$/m.test(config)) return;
+  for (const { text, file, line } of statements) {
+    const found = /\$\{[\w.:-]+\}/.exec(text);
+    if (found === null) continue;
+    throw new MigrationError(
+      `${file}:${line + text.slice(0, found.index).split("\n").length - 1}: Flyway's placeholder ${found[0]} is not supported; list a copy of the migrations that has the values, or the output of pg_dump. If it is plain text, write placeholderReplacement=false in ${basename(path)}.conf`,
+    );
+  }
+}
 
 /** Flyway orders by version across subfolders, starts from the latest baseline, and then applies repeatable migrations by description. */
 function flywayFiles(folder: string, entries: readonly string[]): MigrationFile[] | undefined {

@@ -72,6 +72,16 @@ describe("a file", () => {
     expect(read({ "1.sql": `\\set n 1\n${sql.join(";\n")}` }).texts).toEqual(sql.map((text) => text.replace(/\s+/g, " ")));
   });
 
+  it("of Flyway is refused for a placeholder, unless that is in a comment or replacement is turned off", () => {
+    const placeholder = (name: string): string => `$\{${name}}`;
+    const sql = `-- ${placeholder("flyway:timestamp")}\nselect\n'${placeholder("owner")}'`;
+    expect(() => read({ "V1__a.sql": sql })).toThrow(
+      `V1__a.sql:3: Flyway's placeholder ${placeholder("owner")} is not supported`,
+    );
+    for (const files of [{ "V1__a.sql": sql, "V1__a.sql.conf": "placeholderReplacement=false\n" }, { "1_a.sql": sql }])
+      expect(read(files).texts).toEqual([`select '${placeholder("owner")}'`]);
+  });
+
   it("includes others once, and reads the data of \\copy", () => {
     const { texts, statements } = read({
       "main.sql": "\\set who 'o''x'\n\\ir a/part.sql\n\\copy t from 'db/t.csv' csv\n",
@@ -84,6 +94,9 @@ describe("a file", () => {
 
   it.each([
     ["select 1;\n\\! ls", /1\.sql:2: psql's meta-command `\\! ls` is not supported/],
+    ["select 1;\n\\if :a\nselect 2;\n\\endif", /1\.sql:2: psql's meta-command `\\if :a` is not supported/],
+    ["select 1 as n \\gset\nselect :n;", /1\.sql:1: psql's meta-command `\\gset` is not supported/],
+    ["\\set n 1 \\\\ select :n;", /1\.sql:1: expected one meta-command of psql on this line/],
     ["\\i 1.sql", /nested at most 20 deep/],
     ["\\i none.sql", /1\.sql:1: there is no file "none.sql"/],
     ["\n/* /* */ select 1;", /1\.sql:2: this comment is never closed/],

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { countOf } from "../../../../text/count.ts";
 import { implicitRoleSuffix } from "./engine/roles.ts";
-import { type MigrationFile, migrationFiles } from "./migration-files.ts";
+import { type MigrationFile, migrationFiles, refusePlaceholders } from "./migration-files.ts";
 import { MigrationError, quoteLiteral, readSqlScript, type SqlScript, type SqlStatement } from "./sql-script.ts";
 
 export interface Migrations {
@@ -47,6 +47,7 @@ export function readMigrations(
         continue;
       }
       const script = read.get(file.path)!;
+      refusePlaceholders(file.path, script);
       applied.push(nameOf(file));
       if (script.hasDownSection) skip(`the down section of ${nameOf(file)}`, "undo migration");
       for (const { text, line } of script.statements)

@@ -178,7 +178,12 @@ class ScriptReader {
       one.startsWith("'") ? one.slice(1, -1).replaceAll("''", "'") : one.startsWith(":") ? this.interpolate(one) : one,
     );
     const copy = name === "copy" ? /^(.*?\bfrom\s+)(?!program\b)('[^']*'|[^\s(]+)(.*)$/i.exec(rest) : null;
-    if (name === "g") this.endStatement(offset);
+    if (name !== "copy" && rest.replace(/'(?:[^'\\]|\\.)*'/g, "").includes("\\"))
+      this.refuse(
+        offset,
+        `expected one meta-command of psql on this line, found \`${text.slice(0, 60)}\`; put each on its own line`,
+      );
+    else if (name === "g") this.endStatement(offset);
     else if (name === "gexec") this.endStatement(offset, executeResults);
     else if (name === "c" || name === "connect") this.add("RESET ALL", this.lineAt(offset), offset);
     else if (name === "q" || name === "quit") {
