@@ -104,6 +104,42 @@ invariants: [{ before: shipped, always: paid, per: [node, order] }]`;
     expect(runInProcess(loadScenario(text, "till.yaml", own), own, { runs: 5 }).reason).toBe("5 runs without a violation");
   });
 
+  it.each([
+    ["before its reply", "as expected"],
+    ["after its reply", "violation"],
+  ])("let a crash undo a choice only if nobody has heard of it: synced %s", (when, verdict) => {
+    const chooser: Protocol = {
+      ...protocols.find(({ name }) => name === "abd-register")!,
+      name: "chooser",
+      workloads: ["requests"],
+      invariants: [],
+      mutants: [],
+      create(ctx) {
+        let state = { round: 0, choice: 0 };
+        return {
+          onMessage() {},
+          onStart() {
+            state = ctx.disk.read<typeof state>("state") ?? state;
+          },
+          onRequest(request) {
+            state = { round: state.round + 1, choice: ctx.random.integer(1, 1_000_000) };
+            if (when === "after its reply") ctx.reply(request, "done");
+            ctx.disk.write("state", state);
+            ctx.disk.sync();
+            if (when === "before its reply") ctx.reply(request, "done");
+          },
+          inspect: () => state,
+        };
+      },
+    };
+    const own = { ...catalogue, protocols: [chooser] };
+    const text = `protocol: chooser
+workload: { requests: { operations: 30, within: 3s } }
+faults: [{ crash: any, between: persists, every: 50ms..100ms, back-after: 1ms..5ms }]
+invariants: [{ agree: choice, per: [node, round] }]`;
+    expect(runInProcess(loadScenario(text, "chooser.yaml", own), own, { runs: 5, shrinkBudget: 0 }).verdict).toBe(verdict);
+  });
+
   it("are named when nothing exercised them", () => {
     const { verdict, reason } = runInProcess(raft("{ at-most-one: leader, per: trem }"), catalogue, { runs: 2 });
     expect(verdict).toBe("inconclusive");

@@ -62,14 +62,27 @@ function atMostOne(shape: AtMostOne, { broken, kept }: Verdicts): Monitor {
 function agree(shape: Agree, { broken, kept }: Verdicts): Monitor {
   const { fact, field } = splitValue(shape.agree);
   const first = new Map<string, Sighting>();
+  /** Of a state, by node and key: the values since the node's last message. Nobody can know of them, so a crash may undo them. */
+  const untold = new Map<NodeId, Map<string, Sighting>>();
   const reader = new Reader(fact, field, perOf(shape), (now) => {
     if (isUnset(now)) return;
-    const before = first.get(now.key);
-    if (before === undefined) first.set(now.key, now);
-    else if (before.value !== now.value) broken("different", before, now);
-    else kept();
+    let before = first.get(now.key);
+    for (const own of untold.values()) before ??= own.get(now.key);
+    if (before !== undefined && before.value !== now.value) return broken("different", before, now);
+    if (before !== undefined) kept();
+    if (first.has(now.key)) return;
+    const values = fact === undefined ? (untold.get(now.node) ?? untold.set(now.node, new Map()).get(now.node)!) : first;
+    if (!values.has(now.key)) values.set(now.key, now);
   });
-  return { ...following(reader), onRestart: (node) => reader.forget(node) };
+  const tell = (_: unknown, { from }: { readonly from: NodeId }): void => {
+    for (const [key, sighting] of untold.get(from) ?? []) if (!first.has(key)) first.set(key, sighting);
+    untold.delete(from);
+  };
+  return {
+    ...following(reader),
+    ...(fact === undefined && { onSend: tell, onReply: tell, onCrash: (node: NodeId) => void untold.delete(node) }),
+    onRestart: (node) => reader.forget(node),
+  };
 }
 
 /** Below 0 if the first is less. Lists compare like words in a dictionary, so that [round, node] is a ballot. */

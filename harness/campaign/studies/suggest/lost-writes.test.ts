@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { promiseName } from "../../../check/invariants/promise.ts";
 import { faults } from "../../../faults/index.ts";
-import type { Protocol } from "../../../protocol.ts";
+import type { Context, Protocol } from "../../../protocol.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { loadScenario } from "../../../scenario/index.ts";
 import { workloads } from "../../../workloads/index.ts";
@@ -47,6 +47,46 @@ it("suggests that a number grows across restarts only if it is synced", () => {
   const grows = (syncs: boolean) => suggested(counting(syncs), "").filter((name) => name.startsWith("only-grows"));
   expect(grows(true)).toEqual(["only-grows counted.number within cluster strictly"]);
   expect(grows(false)).toEqual(["only-grows counted.number within incarnation strictly"]);
+});
+
+/** Counts requests on its disk. The 15th is handled by `storeOnce`, which a crash rarely interrupts. */
+const storing =
+  (storeOnce: (ctx: Context, count: number, reply: () => void) => void): Protocol["create"] =>
+  (ctx) => {
+    let count = 0;
+    return {
+      onStart() {
+        count = ctx.disk.read<number>("count") ?? 0;
+      },
+      onMessage() {},
+      onRequest(request) {
+        const reply = (): void => ctx.reply(request, null);
+        if (++count === 15) return storeOnce(ctx, count, reply);
+        ctx.disk.write("count", count);
+        ctx.disk.sync();
+        reply();
+      },
+      inspect: () => ({ count }),
+    };
+  };
+
+it.each([
+  ["write sync reply", true],
+  ["write reply sync", false],
+  ["reply write sync", false],
+  ["write write sync reply", false],
+  ["write-elsewhere sync reply", false],
+])("after a handler that does %s, suggests that the state grows across restarts: %s", (steps, isSuggested) => {
+  const create = storing((ctx, count, reply) => {
+    for (const step of steps.split(" ")) {
+      if (step === "reply") reply();
+      else if (step === "sync") ctx.disk.sync();
+      else ctx.disk.write(step === "write" ? "count" : "elsewhere", count);
+    }
+  });
+  expect(suggested(create, "").filter((name) => name.startsWith("only-grows"))).toEqual([
+    isSuggested ? "only-grows count" : "only-grows count within incarnation",
+  ]);
 });
 
 it("does not suggest that something happens eventually if only the probes bring it about", () => {

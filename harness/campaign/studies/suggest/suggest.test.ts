@@ -23,6 +23,8 @@ it("suggests Raft's election safety, nothing that a restart breaks, and only wha
   const shapes = step.value.suggestions.map(({ shape }) => shape);
   expect(shapes.map(promiseName)).toContain("at-most-one leader per term once");
   expect(shapes.map(promiseName)).not.toContain("only-grows commitIndex");
+  // The log takes several writes between two syncs, of which a crash may keep any.
+  expect(shapes.map(promiseName).filter((name) => /^survives-restart.*lastLog/.test(name))).toEqual([]);
   expect(shapes.length).toBeLessThanOrEqual(20);
   expect(loadScenario(`${text}invariants: ${flow(shapes)}`, "raft.yaml", catalogue).promises).toEqual(shapes);
 }, 60_000);

@@ -7,6 +7,7 @@ import type { Prepared } from "../../../run/prepared.ts";
 import type { Run } from "../../../run/run.ts";
 import { runOnce } from "../../../run/simulate.ts";
 import { best, implies, type Suggestion } from "./choose.ts";
+import { Durability } from "./durability.ts";
 import { firstLossUs, withLostWrites } from "./lost-writes.ts";
 import { Vocabulary } from "./vocabulary.ts";
 
@@ -24,7 +25,7 @@ const listeningRuns = 10;
 /** More candidates than are printed go on to the fresh seeds, as some fail there. */
 const mostConfirmed = 40;
 
-/** One seed in so many is run a second time, with crashes that lose unsynced writes. */
+/** One seed in so many is run a second time, with crashes that lose unsynced writes. That tests what `Durability` cannot decide. */
 const lostWritesEvery = 4;
 
 /** Confirming ends after this many times its usual seeds, also if candidates still fall. */
@@ -37,7 +38,13 @@ const longestConfirming = 3;
 export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh: number): Generator<void, Suggested> {
   // As in a scenario with an `eventually`, so that none is suggested which only the probes fulfil.
   const prepared: Prepared = { ...given, format: given.scenario.format ?? 3 };
-  const runWith = (seed: number, more: readonly Invariant[]): Run => runOnce(withInvariants(prepared, more), seed);
+  const durability = new Durability();
+  const runWith = (seed: number, more: readonly Invariant[]): Run => {
+    if (prepared.world.runs !== "protocol") return runOnce(withInvariants(prepared, more), seed);
+    const { listener, observer } = durability.watch();
+    return runOnce(withInvariants(prepared, [...more, listener]), seed, { observer });
+  };
+  const durable = (all: readonly Suggestion[]): readonly Suggestion[] => all.filter(({ shape }) => !durability.isAtRisk(shape));
   const vocabulary = new Vocabulary();
   for (let i = 0; i < Math.min(tried, listeningRuns); i++) {
     runWith(baseSeed + i, [vocabulary.listener(!prepared.world.hasProcesses)]);
@@ -50,7 +57,7 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
     .map((shape) => ({ shape, times: 0, runs: 0 }));
   let [i, end] = [0, tried + fresh];
   for (; i < end && alive.length > 0; i++) {
-    if (i === tried) alive = best(alive, i, mostConfirmed);
+    if (i === tried) alive = best(durable(alive), i, mostConfirmed);
     const broken = new Set<Suggestion>();
     const run = runWith(
       baseSeed + i,
@@ -67,7 +74,7 @@ export function* suggest(given: Prepared, baseSeed: number, tried: number, fresh
     alive = alive.filter((candidate) => !broken.has(candidate));
     yield;
   }
-  return { suggestions: best(alive, i, mostSuggestions), tried, fresh: Math.max(0, i - tried) };
+  return { suggestions: best(durable(alive), i, mostSuggestions), tried, fresh: Math.max(0, i - tried) };
 }
 
 const withInvariants = (prepared: Prepared, more: readonly Invariant[]): Prepared => ({
