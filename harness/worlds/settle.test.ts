@@ -86,8 +86,7 @@ function catalogueOf(habits: Habits): Catalogue {
     mutants: [],
     create: (ctx) => replica(ctx as never, habits) as Node,
   };
-  const own = { url: "", sha256: "", names: { "other.yaml": { "./store.ts": "store.ts" } } };
-  return { protocols: [protocol], workloads, faults, own };
+  return { protocols: [protocol], workloads, faults };
 }
 
 function load(lines: string, habits: Habits = {}) {
