@@ -45,6 +45,12 @@ describe("the master", () => {
     expect(master.isElected(2).receives("worker1", null).asks("b").takeActions()).toEqual(["worker1 <- 2.1: map 0"]);
   });
 
+  it("still listens to a worker after its late answer to an earlier master", () => {
+    const master = new MasterFixture().receivesLate("worker1", 200).asks("a");
+    expect(master.takeActions()).toEqual(["worker1 <- 1.1: map 0"]);
+    expect(master.receives("worker1", null, ["1.1"]).takeActions()).toEqual(["worker1 <- 1.2: reduce 0 from worker1"]);
+  });
+
   it("gives the tasks of a silent worker to others", () => {
     const master = ready().asks("a", "b").receives("worker2", "1.2");
     master.takeActions();

@@ -150,7 +150,8 @@ export class Master implements Node<Message, CountWords> {
       worker.boot = boot;
       this.handleLostWorker(from, boot);
     }
-    worker.answered = number;
+    // A late answer to the ping of an earlier master may have a higher number, which must not make all further answers look old.
+    worker.answered = Math.min(number, this.pings);
     worker.heardMs = this.ctx.elapsed();
     worker.alive = true;
     for (const attempt of done) this.complete(attempt, from);

@@ -72,6 +72,12 @@ export class MasterFixture extends Fixture {
     return this;
   }
 
+  /** An answer to a ping that an earlier master sent. */
+  receivesLate(worker: NodeId, number: number): this {
+    this.master.onMessage(worker, { type: "pong", boot: 1, number, running: null, done: [] });
+    return this;
+  }
+
   reads(file: string, counts: Readonly<Record<string, number>>): this {
     this.master.onMessage("storage", { type: "file-read", file, counts });
     return this;
