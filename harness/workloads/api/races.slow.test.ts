@@ -248,3 +248,94 @@ it("gives no verdict if every write succeeds without changing anything", async (
   expect(verdict).toBe("inconclusive");
   expect(notes).toContain("these succeeded without changing a database or a file: POST /users");
 });
+
+/** Lists with items. `routes` come after those that create and show them. */
+const lists = (operations: SmallApp["operations"], routes: string): SmallApp => ({
+  operations: { "POST /lists": null, "POST /lists/{listId}/items": null, "GET /lists/{listId}": null, ...operations },
+  server: `${sqlite("CREATE TABLE lists (id INTEGER PRIMARY KEY, state TEXT DEFAULT 'open', size INT DEFAULT 0); CREATE TABLE items (id INTEGER PRIMARY KEY, list INT, place INT, done INT DEFAULT 0)")}
+    route("POST /lists", async () => [201, await get("INSERT INTO lists DEFAULT VALUES RETURNING id")]);
+    route("POST /lists/{listId}/items", ({ listId }) => atomically((sql) => {
+      const list = sql("UPDATE lists SET size = size + 1 WHERE id = ? AND state = 'open' RETURNING size", listId);
+      return list ? [201, sql("INSERT INTO items (list, place) VALUES (?, ?) RETURNING id", listId, list.size)] : [400, {}];
+    }));
+    route("GET /lists/{listId}", async ({ listId }) => {
+      const list = await get("SELECT state, size FROM lists WHERE id = ?", listId);
+      return list ? [200, { ...list, items: await all("SELECT place, done FROM items WHERE list = ?", listId) }] : [404, {}];
+    });
+    ${routes}`,
+});
+
+it("finds a race of two items that must both exist before their parent changes its state", async () => {
+  const app = lists(
+    { "POST /lists/{listId}/close": null, "POST /items/{itemId}/finish": null },
+    `route("POST /lists/{listId}/close", async ({ listId }) =>
+      [(await run("UPDATE lists SET state = 'closed' WHERE id = ? AND state = 'open' AND size > 0", listId)).changes ? 200 : 400, {}]);
+    route("POST /items/{itemId}/finish", async ({ itemId }) => {
+      const item = await get("SELECT list, (SELECT count(*) FROM items o WHERE o.list = i.list AND o.id <> i.id AND NOT done) AS open FROM items i JOIN lists l ON l.id = list WHERE i.id = ? AND state <> 'open'", itemId);
+      if (!item) return [400, {}];
+      await atomically((sql) => [sql("UPDATE items SET done = 1 WHERE id = ?", itemId), item.open || sql("UPDATE lists SET state = 'done' WHERE id = ?", item.list)]);
+      return [200, {}];
+    });`,
+  );
+  expect(await findings(app)).toEqual([expect.stringMatching(/finish.* state closed; .* done$/)]);
+});
+
+it("finds a race that shows only in the items beside those that are worked on", async () => {
+  const app = lists(
+    { "DELETE /items/{itemId}": null },
+    `route("DELETE /items/{itemId}", async ({ itemId }) => {
+      const item = await get("SELECT * FROM items WHERE id = ?", itemId);
+      return atomically((sql) => {
+        if (!item || !sql("DELETE FROM items WHERE id = ? RETURNING id", itemId)) return [404, {}];
+        sql("UPDATE items SET place = place - 1 WHERE list = ? AND place > ?", item.list, item.place);
+        sql("UPDATE lists SET size = size - 1 WHERE id = ?", item.list);
+        return [200, {}];
+      });
+    });`,
+  );
+  expect(await findings(app)).toEqual([expect.stringMatching(/DELETE \/items.*place 2; .* 1$/)]);
+});
+
+it("warns of a read that mixes the states before and after a write, and not of one that reads atomically", async () => {
+  const app = lists(
+    { "GET /lists/{listId}/summary": null },
+    `route("GET /lists/{listId}/summary", async ({ listId }) => {
+      await get("SELECT 1 FROM lists WHERE id = ?", listId);
+      return [200, { at: Date.now(), ...(await get("SELECT size, (SELECT count(*) FROM items WHERE list = l.id) AS n FROM lists l WHERE id = ?", listId)) }];
+    });`,
+  );
+  const { verdict, notes = [] } = await run(app);
+  expect(verdict).toBe("as expected");
+  expect(notes.filter((note) => note.startsWith("read skew"))).toEqual([
+    expect.stringContaining(": GET /lists/{listId} during POST /lists/{listId}/items. "),
+  ]);
+});
+
+it("finds that a thing is created again while it is deleted", async () => {
+  const app: SmallApp = {
+    operations: { "POST /files": { content: "text" }, "DELETE /files/{id}": null },
+    server: `${sqlite("CREATE TABLE files (id INTEGER PRIMARY KEY AUTOINCREMENT, content TEXT); CREATE TABLE blobs (content TEXT PRIMARY KEY)")}
+      route("POST /files", async ({ body: { content } }) => {
+        await run("INSERT OR IGNORE INTO blobs VALUES (?)", content);
+        return [201, await get("INSERT INTO files (content) VALUES (?) RETURNING id", content)];
+      });
+      route("DELETE /files/{id}", ({ id }) => atomically((sql) => {
+        const file = sql("DELETE FROM files WHERE id = ? RETURNING content", id);
+        sql("DELETE FROM blobs WHERE content = ? AND content NOT IN (SELECT content FROM files)", file?.content ?? "");
+        return [file ? 200 : 404, {}];
+      }));`,
+  };
+  expect(await findings(app)).toEqual([expect.stringMatching(/POST \/files.*DELETE \/files.*blobs/)]);
+});
+
+it("finds two copies that end up with different values, although the schema has only one example", async () => {
+  const app: SmallApp = {
+    operations: { "PUT /theme": { colour: "red" } },
+    server: `${sqlite("CREATE TABLE copies (place TEXT, colour TEXT); INSERT INTO copies VALUES ('a', ''), ('b', '')")}
+      route("PUT /theme", async ({ body }) => {
+        for (const place of ["a", "b"]) await run("UPDATE copies SET colour = ? WHERE place = ?", body.colour, place);
+        return [200, {}];
+      });`,
+  };
+  expect(await findings(app)).toEqual([expect.stringMatching(/PUT \/theme.*copies/)]);
+});

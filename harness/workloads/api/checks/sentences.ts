@@ -24,7 +24,9 @@ export interface Explanation {
 const maxValues = 3;
 const maxRows = 5;
 
-const said = ({ operation }: Asked): string => describeCall(operation.input as Call, 60);
+/** A sentence names several requests, so their UUIDs are shortened. The story has them whole. */
+const said = ({ operation }: Asked): string =>
+  describeCall(operation.input as Call, 60).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi, "$1~$2");
 const got = ({ answer }: Asked): string =>
   answer === undefined ? "no response" : answer.hasErrors === true ? "errors" : String(answer.status);
 const shown = (value: unknown, width = 60): string => (value === undefined ? "nothing" : cut(formatData(value), width));

@@ -44,6 +44,8 @@ export interface Style {
   readonly amount?: number | undefined;
   /** Only the first of its optional fields is sent, or only the others. */
   readonly fields?: "first" | "others" | undefined;
+  /** Texts and amounts differ from their examples, and from what earlier responses showed, unless they are keys. */
+  readonly hasOwnValues?: boolean | undefined;
   /** Two fields with one source, such as "from" and "to", exchange their values. */
   readonly isReversed?: boolean | undefined;
 }
@@ -87,6 +89,11 @@ export class Draft {
   style: Omit<Style, "word"> = {};
   /** Whether a user builds on what another user has made with this recipe. */
   shares: (recipe: Recipe) => boolean = () => false;
+  /**
+   * When a request needs one thing of this recipe, this many are made at once, before later writes can make that impossible. Of three,
+   * the middle one is used first.
+   */
+  several: { readonly recipe: Recipe; readonly count: 2 | 3 } | undefined;
   private readonly logIns = new Set<Added>();
   private readonly known = new Set<string>();
   private readonly addLogIn: LogIn | undefined;
@@ -168,8 +175,14 @@ export class Draft {
       if (found !== undefined) return found;
       // Where a request names other users, they are those of the draft.
       const next = own.some((one) => this.logIns.has(one)) ? users.find((one) => !this.known.has(one)) : undefined;
-      if (next === undefined) this.send(recipe, user);
-      else this.logIn(next);
+      if (next !== undefined) this.logIn(next);
+      else if (recipe === this.several?.recipe && own.length === 0) this.sendSeveral(recipe, user, this.several.count);
+      else this.send(recipe, user);
     }
+  }
+
+  private sendSeveral(recipe: Recipe, user: string | undefined, count: number): void {
+    const [first, second] = Array.from({ length: count }, () => this.send(recipe, user)) as [Added, Added];
+    if (count > 2) this.current = this.current.map((one) => (one === first ? second : one === second ? first : one));
   }
 }

@@ -37,6 +37,7 @@ const mostLooks = 6;
 
 const prose =
   /^(?:name|username|title|email|mail|login|handle|nickname|text|description|body|note|content|message|comment|label|subject|url|bio|value)$/;
+const usualKeys = /^(?:id|uuid|slug|code|sku|key|name|username|number)$/;
 const party =
   /^(?:from|to|source|target|sender|recipient|receiver|destination|payer|payee|owner|author|assignee|buyer|seller|parent)$/;
 
@@ -49,7 +50,7 @@ export function kindOfSlot({ f }: Endpoint, { in: place, name }: Slot): Kind {
 function scoreOf(endpoint: Endpoint, slot: Slot, supply: Supply, nouns: ReadonlySet<string>): number {
   const { noun, field } = kindOfSlot(endpoint, slot);
   const words = wordsOf(slot.name);
-  const isKey = /^(?:id|uuid|slug|code|sku|key|name|username|number)$/.test(supply.field);
+  const isKey = usualKeys.test(supply.field);
   if (isNumeric(slot) && supply.type !== "number") return 0;
   if (supply.type === "boolean" || supply.recipe?.f === endpoint.f) return 0;
   if (/^if-match$/i.test(slot.name)) return supply.field === "etag" && hasNoun(supply, noun) ? 9 : 0;
@@ -204,6 +205,9 @@ function valuesOf(endpoint: Endpoint, way: readonly Source[], making: Making, kn
     if (source.from === "nowhere" || left.includes(slot)) return undefined;
     if (source.from === "list") return source.value;
     if (!isSupply(source)) return ownValue(slot, source.from, making, knowledge);
+    const mayBeContent =
+      slot.in === "body" && source.type === "string" && !usualKeys.test(source.field) && !isIdName(source.field);
+    if (making.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", making, knowledge);
     // Two slots with one source, such as "from" and "to", get different things.
     const nth = way.filter(
       (other, j) => (isReversed === true ? j > i : j < i) && other === source && endpoint.slots[j]!.name !== slot.name,
@@ -227,14 +231,16 @@ export const isAmount = (slot: Slot): boolean =>
 function ownValue(
   slot: Slot,
   from: Source["from"],
-  { word, amount }: Pick<Making, "word" | "amount">,
+  { word, amount, hasOwnValues }: Pick<Making, "word" | "amount" | "hasOwnValues">,
   { amounts }: Knowledge,
 ): unknown {
   const listed = listedValues(slot);
   if (listed !== undefined) return listed[0];
   if (slotType(slot) === "object") return slot.example ?? {};
-  if (!isNumeric(slot)) return textFor(slot, from === "word" ? word : undefined);
+  const isVaried = hasOwnValues === true && slot.in === "body" && !isPassword(slot);
+  if (!isNumeric(slot)) return textFor(slot, from === "word" || isVaried ? word : undefined);
   const numbers = numbersFor(slot, amounts);
+  if (isVaried && isAmount(slot)) return nearestAllowed(slot, numbers[0]! + 1);
   if (from === "word") return numbers[0]! + word;
   return isAmount(slot) && amount !== undefined ? nearestAllowed(slot, amount) : numbers[0];
 }

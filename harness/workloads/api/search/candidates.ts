@@ -16,10 +16,16 @@ interface Variant {
   readonly isOtherUser?: boolean;
   /** It has the same names, dates and other generated values. */
   readonly isIdentical?: boolean;
+  /** It differs also in the values that are taken from examples or from earlier responses. */
+  readonly hasOwnValues?: boolean;
   /** It has its own instance of what this recipe makes, and of all that depends on that. */
   readonly own?: Recipe | undefined;
   /** The set-up makes two things with this recipe, and it works on the other one. */
   readonly swaps?: Recipe;
+  /** The set-up makes three things with this recipe, so that there are bystanders before and after the one that is worked on. */
+  readonly crowds?: Recipe;
+  /** The request with this recipe has the values of the one in the set-up, so it creates again what the other works on. */
+  readonly repeats?: Recipe;
   /** "limit": one request short of the limit. "small": all amounts are as small as they can be. */
   readonly state?: "limit" | "small";
   /** Writes that come first, although the requests do not need them. */
@@ -122,9 +128,25 @@ export class Candidates {
       ...(hasLimit ? [{ state: "limit" } as const] : []),
       ...others.slice(0, 1),
       {},
+      { hasOwnValues: true },
       ...siblings.slice(0, 1),
+      ...[first.recipe, second.recipe]
+        .filter((one, i) => (i === 0 ? second : first).recipe.sources.includes(one) && !authentication.has(one.f))
+        .map((repeats): Variant => ({ repeats })),
+      // A write that must come first, such as sending an order, may forbid a further item afterwards.
+      ...common
+        .filter(
+          (one) =>
+            second.recipe.sources.includes(one) &&
+            [...second.recipe.sources, ...second.recipe.after].some((later) => later !== one && dependsOn(later, one)),
+        )
+        .map((swaps): Variant => ({ swaps })),
       ...siblings.map((variant): Variant => ({ ...variant, isIdentical: true })),
       ...[{}, ...others].map((variant): Variant => ({ ...variant, state: "small" })),
+      ...common
+        .filter((one) => first.recipe.sources.includes(one) && second.recipe.sources.includes(one))
+        .slice(-1)
+        .flatMap((crowds): Variant[] => [{ crowds, swaps: crowds }, { crowds }]),
       ...others.slice(1),
       ...siblings.slice(1),
       ...(hasLimit ? [...others, ...siblings].map((variant): Variant => ({ ...variant, state: "limit" })) : []),
@@ -146,6 +168,8 @@ export class Candidates {
     const limit = variant.state === "limit" ? first.limit : undefined;
     if (variant.state === "small") draft.style = { amount: 1 };
     draft.pick = limit?.pick ?? 0;
+    if (variant.crowds !== undefined) draft.several = { recipe: variant.crowds, count: 3 };
+    else if (variant.swaps !== undefined) draft.several = { recipe: variant.swaps, count: 2 };
     const values: Omit<Style, "word"> = { amount: limit?.amount ?? draft.style.amount };
     for (const recipe of variant.prior ?? []) draft.send(recipe, user);
     for (let i = 1; i < (limit?.times ?? 0); i++) draft.send(first.recipe, user, values);
@@ -176,6 +200,7 @@ export class Candidates {
           word: variant.isIdentical === true ? word : draft.word(),
           fields: variant.split === "fields" ? "others" : undefined,
           isReversed: variant.split === "directions",
+          hasOwnValues: variant.hasOwnValues,
         });
     draft.coming = [];
     if (other === undefined) return undefined;
@@ -184,7 +209,11 @@ export class Candidates {
       { known: second, user: otherUser, request: other },
       ...(third === undefined ? [] : [{ known: first, user, request: third }]),
     ];
-    return this.finish(draft, members);
+    const repeated = draft.current.find(({ recipe }) => recipe === variant.repeats);
+    return this.finish(
+      draft,
+      members.map((one) => (one.known.recipe === repeated?.recipe ? { ...one, request: repeated } : one)),
+    );
   }
 
   /** Adds the overlapping requests, each for a node of its own, and the final reads. */

@@ -16,6 +16,7 @@ import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
 import { type Races, searchRaces } from "./races.ts";
 import { notesOnRealProcesses, withoutEmptyPasses } from "./real-processes.ts";
+import { searchTornReads } from "./torn-reads.ts";
 
 /** Plain data. */
 export interface SearchResult {
@@ -81,6 +82,8 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
   );
   const races = isLive ? yield* withoutEmptyPasses(searched, lab, survey, candidates) : searched;
   for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution);
+  if (reruns.clients.length > 1 && findings.all.length === 0)
+    notes.push(...(yield* searchTornReads(lab, survey, candidates, budgetOf(settings, writes.length) / 5)));
   const idle = lab.rewinds && !isLive ? idleWritesOf(survey) : [];
   if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
   // Some POST requests only read. If all do, the app has probably rejected them with a status of success.
