@@ -28,8 +28,10 @@ export interface Activity {
   readonly waits: number;
   /** The files that it read or wrote, apart from those of a database. */
   readonly files: { readonly reads: readonly string[]; readonly writes: readonly string[] };
-  /** On real processes: it sent a statement while another request was held in the same database. */
-  readonly hasOverlapped?: boolean;
+  /** On real processes: the databases to which another request sent a statement between two of its own, or during one. */
+  readonly overlappedIn?: readonly NodeId[];
+  /** On real processes: the app or its database gave up on a statement or a transaction of this request while it was held. */
+  readonly hasTimedOut?: boolean;
 }
 
 /**
@@ -86,6 +88,8 @@ export interface Variation {
 export interface Instruments {
   /** What one start of the system costs, counted in tries of a small app. */
   readonly startCost: number;
+  /** On real processes: how long the programs have computed or slept, in ms. Unlike real time, it does not grow with the machine's load. */
+  readonly workMs?: number;
   /** How often the programs have called `Math.random`. */
   readonly randomCalls: number;
   /** The snapshot is also added to the recording. */

@@ -82,5 +82,6 @@ function save(file: string, recording: Recording): number {
     return exit.usage;
   }
   out(`wrote ${file} with ${exchanges.length} requests; name it as \`har\` of the workload api, by its path from the scenario`);
+  out("it contains the passwords, tokens and cookies of the session, so commit it only if they belong to a test account");
   return exit.asExpected;
 }

@@ -4,12 +4,12 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { project } from "./testing/project.ts";
 
-const { write, start, run, read, leftOver } = project();
+const { folder, write, start, run, read, leftOver } = project();
 const python = ["python3", "/usr/bin/python3"].find((name) => spawnSync(name, ["-c", "import psycopg"]).status === 0);
 if (python === undefined) console.warn("skipped: Python lacks psycopg; run: sudo apt-get install python3-psycopg postgresql");
 
-/** `variant`: the words that wallet.py takes. */
-function scenario(variant: string, ...lines: string[]): string {
+/** `variant`: the words that wallet.py takes. `settings`: more of those of the workload. */
+function scenario(variant: string, settings = "", ...lines: string[]): string {
   const name = variant.replaceAll(" ", "-");
   const hasRedis = variant.includes("redis");
   write(
@@ -18,13 +18,14 @@ function scenario(variant: string, ...lines: string[]): string {
     "export default defineApp({ roles: {",
     `  api: { ports: { http: 8000 }, cwd: ${JSON.stringify(`${import.meta.dirname}/testing`)},`,
     `    command: (node) => ["${python}", "wallet.py", node.port()],`,
-    `    env: (node) => ({ VARIANT: "${variant}", DATABASE_URL: "postgres://app@" + node.address("db", 5432) + "/app",`,
+    `    env: (node) => ({ VARIANT: "${variant}", DATABASE_URL: "postgres://app@" + node.address("db", 5432) + "/app?sslmode=require",`,
+    `      OTHER_DATABASE: ${JSON.stringify(`${folder}/other.txt`)},`,
     `      REDIS: ${hasRedis ? 'node.address("cache", 6379)' : '""'} }) },`,
     `  db: postgres({ setup: { command: ["${python}", "wallet.py", "migrate"] } }),`,
     hasRedis ? "  cache: redis()," : "",
     "} });",
   );
-  return write(`${name}.yaml`, `app: ./${name}.app.ts`, "workload: { api: { openapi: /openapi.json } }", ...lines);
+  return write(`${name}.yaml`, `app: ./${name}.app.ts`, `workload: { api: { openapi: /openapi.json, ${settings} } }`, ...lines);
 }
 
 describe.skipIf(python === undefined)("the workload api on real processes", { timeout: 300_000 }, () => {
@@ -37,15 +38,38 @@ describe.skipIf(python === undefined)("the workload api on real processes", { ti
     expect(leftOver()).toEqual([]);
   });
 
-  it.each(["row-lock redis-quota", "mutex"])("passes the twin with %s", async (variant) => {
+  it.each(["deadlock redis-quota", "mutex"])("passes the twin with %s", async (variant) => {
     const { status, said } = await run(scenario(variant));
     expect(said).toContain("outgoing calls are not compared");
     expect(said).not.toContain("started again for each try");
     expect({ status, said }).toMatchObject({ status: 0 });
   });
 
-  it("does not pass an app with a pool of one", async () => {
-    const { status, said } = await run(scenario("pool-of-one"));
+  it("holds the statements that follow a response", async () => {
+    const { status, said } = await run(scenario("row-lock after-response"), "--bail");
+    expect(said).toMatch(/as-if-serial is violated.*withdrawals 1; one after the other, it has 2/);
+    expect(status).toBe(1);
+  });
+
+  it("finds a partial write by a kill between two statements", async () => {
+    const { said } = await run(scenario("mutex no-transaction", "", "clients: 1", "faults: [{ kill: api, at: 1s, for: 100ms }]"));
+    expect(said).toMatch(/as-if-serial is violated.*partial write/);
+  });
+
+  it("gives no verdict while a background job changes the table of the requests", async () => {
+    const { status, said } = await run(scenario("polling interest", "budget: 5"));
+    expect(said).toContain("a background job changes wallets");
+    expect(status).toBe(3);
+  });
+
+  it("stops at once if the app writes to another database", async () => {
+    const { status, said } = await run(scenario("other-database"));
+    expect(said).toContain("the app may be changing a database of your own");
+    expect([status, read("other.txt").trim().split("\n").length <= 4]).toEqual([3, true]);
+  });
+
+  it("does not pass an app with a pool of one, although its requests overlap in Redis", async () => {
+    const { status, said } = await run(scenario("pool-of-one redis-count"));
     expect(said).toMatch(/requests never overlapped.*a pool of at least two connections/);
     expect([0, 1]).not.toContain(status);
   });

@@ -69,6 +69,11 @@ export function findDatabases(base: Codebase): Database[] {
     }));
 }
 
+/** Python needs no dependency for it, so the source is searched. */
+export function usesSqlite(base: Codebase): boolean {
+  return base.files.some((path) => sourceFiles.test(path) && !foreignFiles.test(path) && /sqlite/i.test(base.text(path)));
+}
+
 export interface Variables {
   /** The example file that was read. */
   readonly example: string | undefined;
@@ -81,7 +86,9 @@ export interface Variables {
 /** The variables of the project's example file, and those in its source that describe a database. `.env` is not read. */
 export function findVariables(base: Codebase, databases: readonly Database[]): Variables {
   const { example, values: given } = readEnvironment(base, { postgres: false, sqlite: false, redis: false, smtp: false });
-  const values = { ...given };
+  const values = Object.fromEntries(
+    Object.entries(given).map(([name, value]) => [name, value.replace(/^0\.0\.0\.0\b/, "127.0.0.1")]),
+  );
   const sources = base.files.filter((path) => sourceFiles.test(path) && !foreignFiles.test(path));
   const text = sources.map(base.text).join("\n");
   const settings = sources.filter((path) => base.text(path).includes("BaseSettings"));

@@ -13,7 +13,7 @@ import { type Codebase, matchesIn, readCodebase } from "../survey/codebase.ts";
 import { findSchemaFile, schemaPaths } from "../survey/schema.ts";
 import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
 import { readCommand } from "./command.ts";
-import { type Database, findDatabases, findVariables, kinds } from "./databases.ts";
+import { type Database, findDatabases, findVariables, kinds, usesSqlite } from "./databases.ts";
 import { commandTexts, type LiveTexts, liveScenarioText, nodeTexts } from "./texts.ts";
 
 interface Job {
@@ -33,7 +33,7 @@ interface Job {
 type Progress = (line: string) => void;
 
 const outsideCalls =
-  "warning: seedquake starts this command with your rights and repeats its requests many times. Nothing stops the app's calls to real outside services, such as payments or mail, so those are repeated too. Point them at a stand-in under `env` in the app file; --no-trial only writes the files.";
+  "warning: seedquake starts this command with your rights and repeats its requests many times. Nothing stops the app's calls to real outside services, such as payments or mail, so those are repeated too. Point them at a stand-in under `env` in the app file; --no-trial only writes the files. Make the server listen on 127.0.0.1 only.";
 
 /** Where the usual libraries of other languages serve their document. */
 const otherPaths = [
@@ -63,11 +63,17 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
     );
   const databases = findDatabases(base);
   const variables = findVariables(base, databases);
+  const overridden = Object.keys(command.env).find((key) => /\{(?:db|documents|cache)\b/.test(variables.values[key] ?? ""));
+  if (overridden !== undefined)
+    throw new UsageError(
+      `--command: expected no value for ${overridden}, which must lead to the database that seedquake starts, found one; leave it out`,
+      "init",
+    );
   const risks = [
-    ...(databases.length > 0
+    ...(databases.some(({ service }) => service !== "redis") || (databases.length > 0 && !usesSqlite(base))
       ? []
       : [
-          `no driver for PostgreSQL, MySQL, MongoDB or Redis was found, so the server was not started: requests would change the data that it uses now. Add its database to ${app}. An SQLite file is not set back between tries`,
+          `no driver for PostgreSQL, MySQL or MongoDB was found, so the server was not started: requests would change the data that it uses now. Add its database to ${app}. An SQLite file is not set back between tries`,
         ]),
     ...variables.unaddressed.map(
       ({ service, role, port }) =>

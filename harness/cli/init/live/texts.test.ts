@@ -1,6 +1,6 @@
 /** What `init` reads from projects in other languages and on other databases, and the app files that it writes for them. */
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -85,12 +85,33 @@ it.each([
   [{ "requirements.txt": "psycopg", "app.py": 'DATABASE_URL = "postgres://localhost/mine"' }, "it would use your own database"],
   [{ "requirements.txt": "psycopg", "app.py": 'os.getenv("DB_HOST")' }, "it would use your own database"],
   [{ "requirements.txt": "flask" }, "requests would change the data that it uses now"],
+  [
+    { "requirements.txt": "redis", "app.py": 'import sqlite3; os.getenv("REDIS_URL")' },
+    "requests would change the data that it uses now",
+  ],
 ])("does not start the server of %j", async (files, reason) => {
   expect(await written("./server", files, true)).toMatchObject({
     said: expect.stringContaining(reason),
     progress: [],
     isRunnable: false,
   });
+});
+
+const python = { "requirements.txt": "psycopg", ".env.example": "HOST=0.0.0.0\nDATABASE_URL=postgres://localhost/mine" };
+
+it("refuses a command that sets the address of a database", async () => {
+  await expect(written("DATABASE_URL=postgres://localhost/dev ./server", python)).rejects.toThrow("no value for DATABASE_URL");
+});
+
+it("moves a listener of the example file to loopback", async () => {
+  expect((await written("./server", python)).env.HOST).toBe("127.0.0.1");
+});
+
+it("can be run again, and keeps the user's changes", async () => {
+  const project = projectOf(python);
+  await initCommand("./server", project, false, () => {});
+  appendFileSync(join(project, "scenarios/shop.app.ts"), "export const mine = 1;\n");
+  expect((await initCommand("./server", project, false, () => {})).lines.join()).toContain("which are kept");
 });
 
 it.each([

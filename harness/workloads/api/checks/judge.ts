@@ -8,10 +8,10 @@ import { type Difference, type Evidence, placeOf, rawDifferences } from "../comp
 import { type Course, type Execution, type Manner, type Pace, responseTo } from "../lab/course.ts";
 import { type Experiment, execute, type Lab } from "../lab/lab.ts";
 import { staleForUs } from "../settings.ts";
-import { interferenceIn } from "./background-jobs.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
 import { isAsked, type Observed, overlaps, type Step, serialCourse } from "./observed.ts";
 import { ordersOf } from "./orders.ts";
+import { whyNoVerdict } from "./real-processes.ts";
 import { checkRewinding } from "./rewinding.ts";
 
 /** An ordering, with what came of it. */
@@ -25,7 +25,7 @@ export type Verdict =
   /** `attempts`: the closest first. */
   | { readonly kind: "violated"; readonly attempts: readonly Attempt[] }
   | { readonly kind: "too-many-orderings" }
-  | { readonly kind: "background-job"; readonly reason: string }
+  | { readonly kind: "disturbed"; readonly reason: string }
   | { readonly kind: "unsteady"; readonly difference: Difference }
   | { readonly kind: "fails-serially"; readonly attempt: Attempt };
 
@@ -92,11 +92,14 @@ export class Judge {
   /** `patiently`: makes the observed execution again, with a long wait before the final requests. */
   *judge(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
     const { settings } = this.lab;
-    const early = interferenceIn(observed.execution, false, settings);
-    if (early !== undefined) return { kind: "background-job", reason: early };
+    const early = whyNoVerdict(observed.execution, false, settings);
+    if (early !== undefined) return { kind: "disturbed", reason: early };
     const verdict = yield* this.compare(observed, patiently);
-    const reason = interferenceIn(observed.execution, verdict.kind === "explained", settings);
-    return reason === undefined ? verdict : { kind: "background-job", reason };
+    const serial = verdict.kind === "explained" ? [verdict.by] : verdict.kind === "violated" ? verdict.attempts : [];
+    const reason = [observed.execution, ...serial.map((attempt) => attempt.serial)]
+      .map((execution) => whyNoVerdict(execution, verdict.kind === "explained", settings))
+      .find((one) => one !== undefined);
+    return reason === undefined ? verdict : { kind: "disturbed", reason };
   }
 
   private *compare(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {

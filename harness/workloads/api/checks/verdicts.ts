@@ -20,7 +20,9 @@ export function violationOf(
     sentence,
     code,
     data: { ...(pattern && { pattern }), ...(rows.length > 0 && { rows: rows.join("\n") }), ...(remedy && { remedy }) },
-    atUs: Math.max(...(involved.length > 0 ? involved : requests).map(({ guessUs }) => guessUs)),
+    atUs: Math.max(
+      ...(involved.length > 0 ? involved : requests).map(({ operation }) => operation.infoAtUs ?? operation.returnedAtUs),
+    ),
   };
 }
 
@@ -29,7 +31,7 @@ export function describeVerdict(verdict: Exclude<Verdict, { kind: "explained" }>
   switch (verdict.kind) {
     case "too-many-orderings":
       return `none of ${budget.executions} orderings of the requests explains the run, and there are more; with fewer \`groups\` or fewer faults all can be tried`;
-    case "background-job":
+    case "disturbed":
       return verdict.reason;
     case "unsteady":
       return describeUnsteady(verdict.difference);

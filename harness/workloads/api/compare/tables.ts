@@ -23,8 +23,8 @@ function rowsOnlyIn(table: Table | undefined, other: Table | undefined): unknown
 const smallTable = 50;
 
 /**
- * An SQL table that only one snapshot has is left out, as the app may open its database only when it needs it. `equalityOf` says how the
- * values of a table are compared.
+ * In the simulation, an SQL table that only one snapshot has is left out, as the app may open its database only when it needs it. On real
+ * processes it counts as empty, since MongoDB creates a collection at its first insert. `equalityOf` says how the values of a table are compared.
  */
 export function differencesOfTables(
   found: Snapshot,
@@ -38,7 +38,8 @@ export function differencesOfTables(
     const store = (own ?? other)!.kind;
     const isMissing = own === undefined || other === undefined;
     if (own === other || [found, expected].some(({ omitted }) => Object.hasOwn(omitted, source))) return [];
-    if (isMissing && (store === "sql" || (store === "command" && (isUnread(found) || isUnread(expected))))) return [];
+    const isUnopened = store === "sql" && found.hasRealClock !== true;
+    if (isMissing && (isUnopened || (store !== "call" && (isUnread(found) || isUnread(expected))))) return [];
     const total = { found: own?.rows.length ?? 0, expected: other?.rows.length ?? 0 };
     const [rows, otherRows] =
       total.found <= smallTable ? [rowsOf(own), rowsOf(other)] : [rowsOnlyIn(own, other), rowsOnlyIn(other, own)];

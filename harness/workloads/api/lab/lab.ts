@@ -21,8 +21,8 @@ export function* execute(course: Course, manner: Manner = {}): Experiment<Execut
 const maxEventsPerStart = 300_000;
 /** A try of a small app has about this many events. */
 const eventsPerTry = 150;
-/** On real processes this much time counts as one try, and a start counts as this many. */
-const realTime = { usPerTry: 50_000, startCost: 50 } as const;
+/** On real processes this much work of the app counts as one try, and a start counts as this many. */
+const realTime = { workMsPerTry: 50, startCost: 50 } as const;
 
 export class Lab {
   /** False once it is known that the app keeps state which a rewind does not reach. */
@@ -30,8 +30,8 @@ export class Lab {
   /** The work so far, counted in tries of a small app. */
   cost = 0;
   starts = 0;
-  /** On real processes: whether two requests have ever been inside a database at the same time. */
-  hasOverlapped = false;
+  /** On real processes: each operation and database in which another request has overlapped it, as in "POST /orders db". */
+  readonly overlaps = new Set<string>();
   readonly settings: Settings;
   private readonly reruns: Reruns;
   /** Operations that got 429 after a start too, so that a rate limiter in memory is not the reason. */
@@ -58,14 +58,16 @@ export class Lab {
           const bench = new Bench(stage, this.settings, this.rewinds);
           this.cost += stage.isRealTime ? realTime.startCost : (stage.instruments?.startCost ?? 1);
           for (let job = first; ; ) {
-            const { events, nowUs } = stage;
+            const { events, instruments } = stage;
+            const workMs = instruments?.workMs ?? 0;
             isExecuting = true;
             const execution = bench.execute(job.course, job.manner);
             isExecuting = false;
             this.cost += stage.isRealTime
-              ? Math.max(1, (stage.nowUs - nowUs) / realTime.usPerTry)
+              ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
               : 0.5 + (stage.events - events) / (2 * eventsPerTry);
-            this.hasOverlapped ||= [...(execution?.activities.values() ?? [])].some((one) => one.hasOverlapped === true);
+            for (const [id, { overlappedIn = [] }] of execution?.activities ?? [])
+              for (const database of overlappedIn) this.overlaps.add(`${execution!.attempts.get(id)!.input.f} ${database}`);
             if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
             next = experiment.next(execution);
             if (next.done === true || typeof next.value === "function") return [];

@@ -100,6 +100,7 @@ it.each([
     "longer JSON string",
   ],
   [[item("POST", "{{host}}/a", { auth: { type: "oauth2" } })], 'the authorization "oauth2"'],
+  [[item("POST.", "{{host}}/a")], 'has the method "POST."'],
   [[item("POST", "{{host}}/a", { body: { mode: "file" } })], "uploads a file"],
   [[item("POST", undefined)], "has no valid URL"],
   [[{ variable: [{ key: "a", value: "{{a}}" }], ...item("POST", "x/{{a}}") }], "contains itself"],

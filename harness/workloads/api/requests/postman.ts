@@ -129,6 +129,9 @@ function entryOf(parents: readonly Data[], variables: Variables): object {
   variables.assign(scripts("prerequest"));
   const given = parents.at(-1)!["request"];
   const request = typeof given === "string" ? { url: given } : recordOf(given);
+  const method = String(request["method"] ?? "GET");
+  if (!/^(?:GET|HEAD|OPTIONS|POST|PUT|PATCH|DELETE)$/i.test(method.trim()))
+    throw new Unsupported(`has the method ${JSON.stringify(method)}; expected GET, POST, PUT, PATCH or DELETE`);
   const url = urlOf(request["url"], variables);
   const auth = [...parents, request]
     .map((one) => recordOf(one["auth"]))
@@ -139,7 +142,7 @@ function entryOf(parents: readonly Data[], variables: Variables): object {
   // A collection does not say which response sets a cookie.
   const cookies = /log-?in|sign-?in|session/i.test(url.pathname) ? [{ name: "set-cookie", value: "" }] : [];
   return {
-    request: { method: request["method"] ?? "GET", url: url.href, headers, postData },
+    request: { method, url: url.href, headers, postData },
     response: { status: 200, headers: cookies, content: { text } },
   };
 }

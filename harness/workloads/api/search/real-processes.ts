@@ -2,14 +2,16 @@
 
 import type { Snapshot } from "../../../check/checkers/instruments.ts";
 import type { PairCoverage } from "../../../check/coverage.ts";
+import type { NodeId } from "../../../protocol.ts";
 import { isRead } from "../call.ts";
 import { courseOf, preemptionsOf } from "../lab/course.ts";
 import { type Experiment, execute, type Lab } from "../lab/lab.ts";
-import type { Survey } from "../requests/survey.ts";
+import type { Known, Survey } from "../requests/survey.ts";
 import type { Candidates } from "./candidates.ts";
+import { conflict, footprintOf } from "./conflicts.ts";
 import type { Races } from "./races.ts";
 
-const maxOtherOperations = 6;
+const maxOtherOperations = 4;
 const reasons = {
   noStatement: "neither sends a statement at which it could be held; the app must reach its database at node.address()",
   neverOverlapped:
@@ -27,23 +29,48 @@ export function notesOnRealProcesses({ background }: Snapshot): string[] {
 
 /** Takes back the pass of each pair whose requests were in fact executed one after the other. */
 export function* withoutEmptyPasses(races: Races, lab: Lab, { known }: Survey, candidates: Candidates): Experiment<Races> {
-  const withSteps = known.filter(({ activity }) => activity.steps.length > 0);
-  const write = withSteps.find(({ recipe }) => !isRead(recipe));
-  // A lock in the app keeps the requests of a pair apart too, but it lets other operations through.
-  const others = withSteps.filter(({ recipe }) => recipe.f !== write?.recipe.f).slice(-maxOtherOperations);
-  for (const other of others) {
-    if (write === undefined || lab.hasOverlapped) break;
-    const plan = candidates.ofPair([write], [other], false).next();
-    if (plan.done === true) continue;
-    const first = plan.value.find((one) => preemptionsOf(one) !== undefined);
-    yield* execute(
-      courseOf(plan.value.map((one) => (one === first ? { ...one, op: { ...one.op, preempt: [{ after: 1 }] } } : one))),
-    );
+  const probed = new Set<string>();
+
+  /** A lock in the app keeps the requests of a pair apart too, but it lets other operations through. */
+  function* canBeOverlapped(own: Known, database: NodeId): Experiment<boolean> {
+    const key = `${own.recipe.f} ${database}`;
+    const others = known
+      .filter(({ recipe, activity }) => recipe.f !== own.recipe.f && activity.steps.some(({ to }) => to === database))
+      .sort((a, b) => Number(isRead(b.recipe)) - Number(isRead(a.recipe)));
+    const preempt = [{ after: 1 + own.activity.steps.findIndex(({ to }) => to === database) }];
+    for (const other of probed.has(key) ? [] : others.slice(0, maxOtherOperations)) {
+      if (lab.overlaps.has(key)) break;
+      const plan = candidates.ofPair([own], [other], false).next();
+      if (plan.done === true) continue;
+      const first = plan.value.find((one) => preemptionsOf(one) !== undefined);
+      yield* execute(courseOf(plan.value.map((one) => (one === first ? { ...one, op: { ...one.op, preempt } } : one))));
+    }
+    probed.add(key);
+    return lab.overlaps.has(key);
   }
-  const pairs = races.pairs.map((pair): PairCoverage => {
-    const hasSteps = withSteps.some(({ recipe }) => recipe.f === pair.first || recipe.f === pair.second);
-    if (pair.status !== "held" || (hasSteps && lab.hasOverlapped)) return pair;
-    return { ...pair, status: "not-tried", interleavings: 0, reason: hasSteps ? reasons.neverOverlapped : reasons.noStatement };
-  });
+
+  function* checked(pair: PairCoverage): Experiment<PairCoverage> {
+    const [first, second] = [pair.first, pair.second].map((f) => known.find(({ recipe }) => recipe.f === f)!) as [Known, Known];
+    if (first.activity.steps.length + second.activity.steps.length === 0)
+      return { ...pair, status: "not-tried", interleavings: 0, reason: reasons.noStatement };
+    for (const [own, other] of [
+      [first, second],
+      [second, first],
+    ] as const)
+      for (const database of databasesOfRaces(own, other))
+        if (!(yield* canBeOverlapped(own, database)))
+          return { ...pair, status: "unknown", interleavings: 0, reason: reasons.neverOverlapped };
+    return pair;
+  }
+
+  const pairs: PairCoverage[] = [];
+  for (const pair of races.pairs) pairs.push(pair.status === "held" ? yield* checked(pair) : pair);
   return { ...races, pairs };
+}
+
+/** The databases in which two steps of `own` conflict with `other`, so that it matters whether a request can come between them. */
+function databasesOfRaces(own: Known, other: Known): Set<NodeId> {
+  const footprint = footprintOf(other.activity);
+  const databases = own.activity.steps.filter((step) => conflict(step, footprint)).map(({ to }) => to);
+  return new Set(databases.filter((database, i) => databases.indexOf(database) < i));
 }

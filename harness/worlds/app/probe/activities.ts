@@ -10,7 +10,8 @@ interface Recorded extends Activity {
   waits: number;
   readonly files: { readonly reads: string[]; readonly writes: string[] };
   turn: number;
-  hasOverlapped?: boolean;
+  overlappedIn?: readonly NodeId[];
+  hasTimedOut?: boolean;
 }
 
 export class Activities {

@@ -12,6 +12,8 @@ export interface ConnectionEvents {
   arrived(): void;
   statement(statement: SentStatement, pass: () => void): void;
   response(outcome: Outcome, pass: () => void): void;
+  /** One side has ended the connection, although pieces may still be held. */
+  ended(): void;
   closed(): void;
 }
 
@@ -31,7 +33,10 @@ export class GatedConnection extends Duplex {
     this.conversation = conversation;
     this.events = events;
     server.on("data", (bytes: Buffer) => this.received(conversation.fromServer(bytes)));
-    server.on("end", () => this.received([null]));
+    server.on("end", () => {
+      events.ended();
+      this.received([null]);
+    });
     server.on("error", (error) => this.destroy(error));
   }
 
@@ -46,12 +51,14 @@ export class GatedConnection extends Duplex {
 
   override _final(done: () => void): void {
     this.hasClientEnded = true;
+    this.events.ended();
     this.advance();
     done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.server.destroy();
+    this.events.ended();
     this.events.closed();
     done(error);
   }

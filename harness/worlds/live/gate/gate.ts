@@ -13,19 +13,24 @@ import { dial } from "../inside/guard.ts";
 import { Background } from "./background.ts";
 import { GatedConnection, type SentStatement } from "./connection.ts";
 import type { GateNews, GateOrder, Quiet, StatementNews, Timings } from "./messages.ts";
+import { Overlaps } from "./overlaps.ts";
 
 export interface GateSite {
   readonly timings: Timings;
   tell(news: GateNews | StatementNews): void;
-  /** Whether a thread of the app or of a client is running or ready to run. */
-  isRunnable(): boolean;
+  readonly processes: {
+    /** Whether a thread of the app or of a client is running or ready to run. */
+    isRunnable(): boolean;
+    cpuMs(): number;
+  };
 }
 
 interface Request {
   readonly id: string;
   readonly client: NodeId;
   readonly operation: string;
-  /** Set when the client has its response. `key` is that of `Timings.lagsMs`. */
+  hasResponded?: true;
+  /** Set when the run is told of its response. `key` is that of `Timings.lagsMs`. */
   ended?: { readonly atMs: number; readonly key: string };
   isStalled: boolean;
 }
@@ -54,10 +59,15 @@ const maxLagMs = 3_000;
 const maxSwitchMs = 500;
 
 export class Gate {
+  /** The databases to which a request has sent a statement. */
+  readonly reached = new Set<NodeId>();
+  /** How many requests other than GET have succeeded. */
+  writeCount = 0;
   private readonly site: GateSite;
   private readonly inspectors = new Map<NodeId, Inspector>();
   private readonly lanes = new Set<Lane>();
   private readonly background = new Background();
+  private readonly overlaps = new Overlaps();
   private readonly held = new Map<number, { readonly request: Request; readonly pass: () => void }>();
   /** The requests in progress. The one that was started or released last comes last. */
   private requests: Request[] = [];
@@ -71,6 +81,8 @@ export class Gate {
   private isWatching = false;
   /** Counts whatever shows that a request makes progress. */
   private progress = 0;
+  /** For how long requests have slept, or the gate has waited for late writes. */
+  private sleptMs = 0;
 
   constructor(site: GateSite) {
     this.site = site;
@@ -88,6 +100,10 @@ export class Gate {
         },
         statement: (statement, pass) => this.onStatement(lane, statement, pass),
         response: (outcome, pass) => this.onResponse(lane, outcome, pass),
+        ended: () => {
+          const isHeld = [...this.held.values()].some(({ request }) => request === lane.owner);
+          if (isHeld) this.site.tell({ kind: "timed-out", request: (lane.owner as Request).id });
+        },
         closed: () => this.lanes.delete(lane),
       });
     };
@@ -100,6 +116,7 @@ export class Gate {
         return this.begin({ id: order.request, client: order.client, operation: order.operation, isStalled: false });
       case "holding":
         this.isHolding = order.isOn;
+        this.overlaps.clear();
         for (const item of [...this.held.keys()]) await this.release(item);
         return;
       case "release":
@@ -117,20 +134,42 @@ export class Gate {
     }
   }
 
-  /** The request of this client has ended. `status` is 0 without a response. */
-  responded(client: NodeId, status: number): void {
+  /**
+   * This client has its response, or none if `status` is 0. Calls `pass` when the run may know. In a schedule, that is after the work which
+   * the app does after the response, so that its statements are held like the others.
+   */
+  responded(client: NodeId, status: number, pass: () => void): void {
     const request = this.requests.find((one) => one.client === client);
-    if (request === undefined) return;
+    const end = (): void => {
+      if (request !== undefined) this.end(request, status);
+      pass();
+    };
+    if (request === undefined || !this.isHolding || status === 0) end();
+    else void this.awaitLateWork(request, this.site.timings.lagsMs[`${request.operation} ${status}`] ?? 0).then(end);
+  }
+
+  private end(request: Request, status: number): void {
+    if (request.ended !== undefined) return;
     const key = `${request.operation} ${status}`;
     request.ended = { atMs: performance.now(), key };
     this.requests = this.requests.filter((one) => one !== request);
     this.ended.push(request);
     this.progress++;
     if (status < 200 || status >= 400 || request.operation.startsWith("GET ")) this.site.timings.lagsMs[key] ??= 0;
+    else this.writeCount++;
+  }
+
+  private async awaitLateWork(request: Request, lagMs: number): Promise<void> {
+    request.hasResponded = true;
+    for (let sinceMs = performance.now(); this.isHolding; await sleep(tickMs)) {
+      if (!this.isInDatabase(request)) await this.awaitQuiet(maxSwitchMs);
+      if (this.isInDatabase(request)) sinceMs = performance.now();
+      else if (performance.now() - sinceMs >= lagMs) return;
+    }
   }
 
   private async begin(request: Request): Promise<void> {
-    this.responded(request.client, 0);
+    this.responded(request.client, 0, () => {});
     await this.refresh();
     if (this.isHolding && this.requests.length > 0) await this.awaitQuiet(maxSwitchMs);
     this.isIdle = false;
@@ -179,13 +218,15 @@ export class Gate {
       lane.owner = this.background.has(shape, lane.number) ? "background" : (lane.nextOwner ?? this.running());
     lane.nextOwner = undefined;
     const { owner } = lane;
-    const isInside = (other: Lane): boolean =>
-      other.database === lane.database &&
-      other.current !== undefined &&
-      other.owner !== owner &&
-      this.requests.includes(other.owner as Request);
-    if (this.isHolding && typeof owner === "object" && [...this.lanes].some(isInside))
-      this.site.tell({ kind: "overlapped", request: owner.id });
+    if (typeof owner === "object") this.reached.add(lane.database);
+    if (this.isHolding && typeof owner === "object") {
+      const { database } = lane;
+      const inside = [...this.lanes].flatMap((other) =>
+        other.database === database && other.current !== undefined && typeof other.owner === "object" ? [other.owner.id] : [],
+      );
+      for (const request of this.overlaps.sent(owner.id, database, inside))
+        this.site.tell({ kind: "overlapped", request, database });
+    }
     const current: Lane["current"] = { statement, state: "held", sinceMs: 0 };
     lane.current = current;
     this.hold(lane, "send", () => {
@@ -245,7 +286,7 @@ export class Gate {
   }
 
   private isBusy(): boolean {
-    return this.runningLanes().length > 0 || this.site.isRunnable();
+    return this.runningLanes().length > 0 || this.site.processes.isRunnable();
   }
 
   /** Waits until nothing has happened between two looks. */
@@ -262,20 +303,25 @@ export class Gate {
   private async settle(maxMs: number): Promise<Quiet> {
     const { timings } = this.site;
     const isStart = this.isIdle === undefined;
+    const ended = this.ended.splice(0).map((request) => request.ended!);
+    const watch = async (forMs: number): Promise<void> => {
+      if (forMs <= 0) return;
+      this.sleptMs += forMs;
+      await sleep(forMs);
+      await this.awaitQuiet(maxMs);
+    };
     await this.awaitQuiet(maxMs);
+    // Work that is known to follow a response belongs to its request.
+    await watch(Math.max(...ended.map(({ key, atMs }) => atMs + (timings.lagsMs[key] ?? 0))) - performance.now());
     if (isStart) await this.refresh();
     this.isIdle = this.requests.length === 0;
-    const watchedUntilMs = this.ended.splice(0).map(({ ended }) => {
-      const lagMs = timings.lagsMs[ended!.key] ?? (ended!.key.endsWith(" 202") ? watchMs.accepted : watchMs.write);
-      timings.lagsMs[ended!.key] ??= 0;
-      return ended!.atMs + lagMs;
-    });
-    const leftMs = isStart ? watchMs.start : Math.max(...watchedUntilMs) - performance.now();
-    if (leftMs > 0) {
-      await sleep(leftMs);
-      await this.awaitQuiet(maxMs);
-    }
-    return { timings, background: this.background.summary };
+    const unmeasured = ended.filter(({ key }) => timings.lagsMs[key] === undefined);
+    for (const { key } of unmeasured) timings.lagsMs[key] = 0;
+    const untilMs = Math.max(
+      ...unmeasured.map(({ key, atMs }) => atMs + (key.endsWith(" 202") ? watchMs.accepted : watchMs.write)),
+    );
+    await watch(isStart ? watchMs.start : untilMs - performance.now());
+    return { timings, background: this.background.summary, workMs: this.site.processes.cpuMs() + this.sleptMs };
   }
 
   /** While requests are in progress: finds lock waits and stalls, and measures the pauses of requests that run alone. */
@@ -285,20 +331,21 @@ export class Gate {
     let quiet = { progress: -1, sinceMs: 0, samples: 0 };
     let progressAtMs = 0;
     while (this.requests.length > 0) {
-      await sleep(this.isHolding ? tickMs : 3 * tickMs);
+      const sleepMs = this.isHolding ? tickMs : 3 * tickMs;
+      await sleep(sleepMs);
       if (this.isHolding) await this.findLockWaits();
       const nowMs = performance.now();
       if (quiet.progress !== this.progress || this.runningLanes().length > 0) progressAtMs = nowMs;
       if (quiet.progress !== this.progress || this.isBusy()) quiet = { progress: this.progress, sinceMs: nowMs, samples: 0 };
       const pauseMs = nowMs - quiet.sinceMs;
-      quiet.samples++;
+      if (quiet.samples++ > 0) this.sleptMs += sleepMs;
       for (const request of this.requests) {
         const known = pausesMs[request.operation];
         if (!this.isHolding && this.requests.length === 1)
           pausesMs[request.operation] = Math.min(maxLagMs, Math.max(known ?? 0, pauseMs));
         const limitMs = known === undefined ? stall.unmeasuredMs : stall.baseMs + 2 * known;
         const hasStalled = (quiet.samples >= stall.samples && pauseMs >= limitMs) || nowMs - progressAtMs > maxBusyMs + limitMs;
-        if (!this.isHolding || request.isStalled || !hasStalled) continue;
+        if (!this.isHolding || request.isStalled || request.hasResponded || !hasStalled) continue;
         if ([...this.held.values()].some((item) => item.request === request)) continue;
         request.isStalled = true;
         this.site.tell({ kind: "stalled", request: request.id });

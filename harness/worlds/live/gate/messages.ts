@@ -25,14 +25,17 @@ export type GateOrder =
 export interface Quiet {
   readonly timings: Timings;
   readonly background: BackgroundJobs;
+  /** As in `Instruments`. */
+  readonly workMs: number;
 }
 
 export type GateNews =
   | { readonly kind: "held"; readonly request: string; readonly item: number; readonly at: "send" | "receive" }
   /** The request makes no progress, although nothing of it is held. */
   | { readonly kind: "stalled"; readonly request: string }
-  /** The request has sent a statement while another was inside the same database. */
-  | { readonly kind: "overlapped"; readonly request: string }
+  /** These two are described at `Activity`. */
+  | { readonly kind: "overlapped"; readonly request: string; readonly database: NodeId }
+  | { readonly kind: "timed-out"; readonly request: string }
   | { readonly kind: "listens"; readonly server: NodeId }
   /** Without `value`, the query has failed. */
   | { readonly kind: "answer"; readonly value?: unknown };

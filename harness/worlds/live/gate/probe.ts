@@ -22,6 +22,7 @@ export class LiveProbe implements Instruments, Interleaver {
   /** The lab measures the time that a start takes. */
   readonly startCost = 0;
   readonly randomCalls = 0;
+  workMs = 0;
   readonly restarts: { readonly node: NodeId; readonly atUs: number }[] = [];
   private readonly cluster: LiveCluster;
   private readonly remote: Remote;
@@ -74,7 +75,10 @@ export class LiveProbe implements Instruments, Interleaver {
   hear(news: News): void {
     if (news.kind === "listens") this.listening.add(news.server);
     else if (news.kind === "statement") this.executed(news.node, news.statement);
-    else if (news.kind === "overlapped") this.activities.of(news.request).hasOverlapped = true;
+    else if (news.kind === "overlapped") {
+      const activity = this.activities.of(news.request);
+      activity.overlappedIn = [...(activity.overlappedIn ?? []), news.database];
+    } else if (news.kind === "timed-out") this.activities.of(news.request).hasTimedOut = true;
     else if (news.kind === "stalled") this.schedule?.blocked(news.request);
     else if (news.kind === "held") this.held.push(news);
     else return;
@@ -143,6 +147,7 @@ export class LiveProbe implements Instruments, Interleaver {
     if (quiet === undefined) return;
     Object.assign(this.timings, quiet.timings);
     this.background = quiet.background;
+    this.workMs = quiet.workMs;
   }
 
   follow(schedule: Schedule | undefined): void {

@@ -55,8 +55,8 @@ async function awaitReady(app: App): Promise<void> {
 
 async function prepare(isFirst: boolean, first: unknown): Promise<unknown> {
   const app = await loaded;
-  // Node loads `fetch` at its first call, which would hold up the first operation.
-  await (await fetch("data:,")).text();
+  // Node loads `fetch` at its first call, which would hold up the first operation. The workload `api` does not call it.
+  if (!isApi) await (await fetch("data:,")).text();
   if (isFirst && app.ready !== undefined) await awaitReady(app);
   return app.setup?.({ ...common, first, signal: AbortSignal.timeout(readyMs) });
 }

@@ -15,6 +15,7 @@ import { dial, serve } from "../inside/guard.ts";
 import type { Whereabouts } from "../inside/routes.ts";
 import type { Answer, AppFiles, Cast, NodeNews, Question } from "../orders.ts";
 import type { Child, Launch } from "./child.ts";
+import { DatabaseUse } from "./database-use.ts";
 import { diallerAmong } from "./family.ts";
 import { copyProgram } from "./folders.ts";
 import type { Destination } from "./links.ts";
@@ -58,6 +59,7 @@ export class AppRun {
   private readonly members = new Map<string, Member>();
   private readonly guarded = new Map<string, string>();
   private readonly sessions = new Map<string, Answer>();
+  private readonly databaseUse: DatabaseUse;
   private proxies!: Proxies;
   private ports: number[] = [];
   private control = 0;
@@ -67,18 +69,18 @@ export class AppRun {
     this.app = app;
     this.files = files;
     this.cast = cast;
+    this.databaseUse = new DatabaseUse(app, cast, files);
     const processes = new Processes(
       () => [...this.members.values()].filter(({ service }) => service === undefined).map(({ child }) => child),
       () => cast.clients.map((id) => supervisor.child(id)),
     );
-    this.gate =
-      cast.timings &&
-      new Gate({ timings: cast.timings, tell: (news) => supervisor.tell(news), isRunnable: () => processes.isRunnable() });
+    this.gate = cast.timings && new Gate({ timings: cast.timings, tell: (news) => supervisor.tell(news), processes });
   }
 
   /** Settles when clients can begin. @throws a sentence for the user */
   async begin(): Promise<void> {
     const { cast, supervisor } = this;
+    this.databaseUse.refuseAgain();
     await this.openPorts();
     for (const { id, role } of cast.servers) this.members.set(id, this.memberOf(id, role, this.app.roles[role]!));
     for (const { service } of this.members.values())
@@ -119,18 +121,20 @@ export class AppRun {
   }
 
   /** Looks at news of a node before the run gets it. */
-  filter(news: NodeNews): NodeNews {
+  filter(news: NodeNews, pass: (news: NodeNews) => void): void {
     const member = this.members.get(news.node);
-    if (news.kind === "exit") {
-      this.stopped(news.node);
-      return { ...news, isDone: news.code === 0 && member !== undefined && member.hasListened !== true };
-    }
     if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
       this.sessions.set(news.node, JSON.parse(news.text) as Answer);
-    if (news.kind === "line" && news.text.startsWith('{"id"'))
-      this.gate?.responded(news.node, Number(/^[^{]*\{[^{]*\{"status":(\d+)/.exec(news.text)?.[1] ?? 0));
     if (news.kind === "log" && member?.service?.isReady.test(news.text)) this.open(member, ...member.ports![0]!);
-    return news;
+    if (news.kind === "exit") {
+      this.stopped(news.node);
+      pass({ ...news, isDone: news.code === 0 && member !== undefined && member.hasListened !== true });
+    } else if (this.gate !== undefined && news.kind === "line" && news.text.startsWith('{"id"'))
+      this.gate.responded(news.node, Number(/^[^{]*\{[^{]*\{"status":(\d+)/.exec(news.text)?.[1] ?? 0), () => {
+        this.databaseUse.check(this.gate!, (sentence) => this.supervisor.fail(sentence));
+        pass(news);
+      });
+    else pass(news);
   }
 
   private async openPorts(): Promise<void> {

@@ -25,6 +25,15 @@ export function isRunnable(pid: number, threads: readonly (string | number)[] = 
   return threads.some((thread) => /\) [RD] [^)]*$/.test(text(`/proc/${pid}/task/${thread}/stat`)));
 }
 
+/** The CPU time of the process and of its children that have ended, in ms. */
+export function cpuMsOf(pid: number): number {
+  const ticks = text(`/proc/${pid}/stat`)
+    .replace(/^.*\) /s, "")
+    .split(" ")
+    .slice(11, 15);
+  return 10 * ticks.reduce((sum, count) => sum + Number(count), 0);
+}
+
 export function signal(pid: number, name: NodeJS.Signals): void {
   orElse(() => process.kill(pid, name), false);
 }

@@ -1,10 +1,12 @@
-/** Tells whether the processes of an app and its clients have anything to do. */
+/** Tells whether the processes of an app and its clients have anything to do, and how much they have done. */
 
 import type { Child } from "./child.ts";
-import { familyOf, isRunnable } from "./family.ts";
+import { cpuMsOf, familyOf, isRunnable } from "./family.ts";
 
 /** Finding the descendants of a process costs more than looking at them, so they are remembered for this long. */
 const maxAgeMs = 50;
+
+const pidsOf = (children: readonly Child[]): number[] => children.flatMap(({ pid }) => pid ?? []);
 
 export class Processes {
   private readonly programs: () => readonly Child[];
@@ -16,11 +18,19 @@ export class Processes {
     this.clients = clients;
   }
 
+  /** The CPU time of the app's programs, in ms. It drops when one is restarted. */
+  cpuMs(): number {
+    return this.programPids().reduce((sum, pid) => sum + cpuMsOf(pid), 0);
+  }
+
   isRunnable(): boolean {
-    const pidsOf = (children: readonly Child[]): number[] => children.flatMap(({ pid }) => pid ?? []);
+    // A client does all its work in its main thread.
+    return this.programPids().some((pid) => isRunnable(pid)) || pidsOf(this.clients()).some((pid) => isRunnable(pid, [pid]));
+  }
+
+  private programPids(): readonly number[] {
     if (performance.now() - this.family.foundAtMs > maxAgeMs)
       this.family = { pids: pidsOf(this.programs()).flatMap(familyOf), foundAtMs: performance.now() };
-    // A client does all its work in its main thread.
-    return this.family.pids.some((pid) => isRunnable(pid)) || pidsOf(this.clients()).some((pid) => isRunnable(pid, [pid]));
+    return this.family.pids;
   }
 }

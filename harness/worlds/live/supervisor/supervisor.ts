@@ -15,7 +15,8 @@ export interface Hooks {
   readonly gate: Gate | undefined;
   start(id: string): Promise<void>;
   stopped(id: string): void;
-  filter(news: NodeNews): NodeNews;
+  /** Calls `pass` with the news for the run, at once or later. */
+  filter(news: NodeNews, pass: (news: NodeNews) => void): void;
 }
 
 const marker = "SEEDQUAKE_RUN";
@@ -45,11 +46,13 @@ export class Supervisor {
   }
 
   add(id: string, launch: Launch): Child {
-    const child = new Child(id, this.marked(launch), (given) => {
-      const news = this.hooks?.filter(given) ?? given;
+    const pass = (news: NodeNews): void => {
       // The code that starts an app reports a failed start.
       if (news.kind !== "exit" || news.isDone || this.hasStarted || this.hooks === undefined) this.tell(news);
-    });
+    };
+    const child = new Child(id, this.marked(launch), (news) =>
+      this.hooks === undefined ? pass(news) : this.hooks.filter(news, pass),
+    );
     this.children.set(id, child);
     return child;
   }

@@ -18,6 +18,7 @@ SCHEMA = """
 CREATE TABLE wallets (id serial PRIMARY KEY, balance int NOT NULL, is_empty boolean GENERATED ALWAYS AS (balance = 0) STORED);
 CREATE TABLE entries (wallet int REFERENCES wallets ON DELETE CASCADE, amount int NOT NULL, made_at timestamptz DEFAULT now());
 CREATE TABLE jobs (id serial PRIMARY KEY);
+CREATE TABLE totals AS SELECT 0 AS withdrawals;
 """
 AMOUNT = {"type": "object", "required": ["amount"], "properties": {"amount": {"type": "integer", "minimum": 1, "example": 60}}}
 ID = [{"name": "id", "in": "path", "required": True, "schema": {"type": "integer"}}]
@@ -58,6 +59,10 @@ def count_in_redis():
 
 
 def create():
+    if "other-database" in VARIANT:
+        with open(os.environ["OTHER_DATABASE"], "a") as file:
+            file.write("wallet\n")
+        return 200, {"id": 1, "balance": 100}
     if "redis-quota" in VARIANT and count_in_redis() > 20:
         return 403, {"error": "too many wallets"}
     with connection() as db:
@@ -66,12 +71,18 @@ def create():
 
 
 def read(wallet):
+    if "other-database" in VARIANT:
+        return 200, {"id": wallet}
     with connection() as db:
         row = db.execute("SELECT balance FROM wallets WHERE id = %s", [wallet]).fetchone()
     return (200, {"id": wallet, "balance": row[0]}) if row else (404, {"error": "no such wallet"})
 
 
 def withdraw(wallet, amount):
+    if "other-database" in VARIANT:
+        return create()
+    if "redis-count" in VARIANT:
+        count_in_redis()
     while True:
         try:
             return try_to_withdraw(wallet, amount)
@@ -91,14 +102,17 @@ def try_to_withdraw(wallet, amount):
     return 200, {"balance": row[0] - amount}
 
 
+def count_withdrawal():
+    with connection() as db:
+        (count,) = db.execute("SELECT withdrawals FROM totals").fetchone()
+        db.execute("UPDATE totals SET withdrawals = %s", [count + 1])
+
+
 def poll():
     db = connect()
     while True:
         if "interest" in VARIANT:
             db.execute("UPDATE wallets SET balance = balance + 1")
-        elif "same-statement" in VARIANT:
-            with connection() as shared:
-                shared.execute("SELECT balance FROM wallets WHERE id = %s", [1])
         else:
             db.execute("SELECT id FROM jobs")
         time.sleep(0.02)
@@ -118,10 +132,15 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_GET(self):
         status, body = self.route()
+        text = json.dumps(body).encode()
         self.send_response(status)
+        self.send_header("content-length", len(text))
         self.send_header("content-type", "application/json")
         self.end_headers()
-        self.wfile.write(json.dumps(body).encode())
+        self.wfile.write(text)
+        if "after-response" in VARIANT and self.path.endswith("/withdraw") and status == 200:
+            time.sleep(0.02)
+            count_withdrawal()
 
     do_POST = do_GET
 

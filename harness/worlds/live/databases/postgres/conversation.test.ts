@@ -11,6 +11,10 @@ const catalog = new Map([
   ["Entries", ""],
   ["rich", "SELECT * FROM wallets"],
   ["pay", 'INSERT INTO "Entries" SELECT id FROM rich'],
+  ["deposits", ""],
+  ["on write deposits", "pay()"],
+  ["owners", ""],
+  ["on delete owners", "DELETE FROM owners; DELETE FROM wallets"],
 ]);
 const ready = message("Z", "I");
 const execute = (sql: string): Buffer[] => [
@@ -34,6 +38,10 @@ it.each([
   [`UPDATE "Entries" SET note = 'DELETE FROM wallets'`, [], ["Entries"]],
   ["SELECT pay(1)", ["wallets"], ["Entries"]],
   ["SELECT pg_advisory_xact_lock(1)", [], ["advisory locks"]],
+  ["INSERT INTO deposits VALUES (1)", ["wallets"], ["deposits", "Entries"]],
+  ["DELETE FROM owners", [], ["owners", "wallets"]],
+  ["INSERT INTO owners VALUES (1)", [], ["owners"]],
+  ["SELECT pg_advisory_unlock_all(); RESET ALL", [], []],
   ["SELECT oid FROM pg_type", [], []],
 ])("finds the tables of %s", (sql, reads, writes) => {
   expect(tablesOf(withoutLiterals(sql), catalog)).toEqual({ reads, writes });

@@ -10,7 +10,11 @@ import { type Catalog, tablesOf, withoutLiterals } from "./tables.ts";
 export type Results = (string | null)[][][];
 
 /** Tables come last, so that their names win. */
-const catalogQuery = `SELECT proname, prosrc FROM pg_proc WHERE oid >= 16384 AND prosrc <> '';
+const catalogQuery = `SELECT proname, CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END FROM pg_proc WHERE oid >= 16384;
+  SELECT 'on write ' || relname, string_agg(quote_ident(proname) || '()', ' ') FROM pg_trigger
+    JOIN pg_class c ON c.oid = tgrelid JOIN pg_proc p ON p.oid = tgfoid WHERE NOT tgisinternal GROUP BY relname;
+  SELECT 'on delete ' || relname, string_agg('DELETE FROM ' || conrelid::regclass, '; ') FROM pg_constraint
+    JOIN pg_class c ON c.oid = confrelid WHERE confdeltype IN ('c', 'n', 'd') GROUP BY relname;
   SELECT relname, coalesce(pg_get_viewdef(oid), '') FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm')`;
 const blockedQuery = "SELECT pid FROM pg_locks WHERE NOT granted AND cardinality(pg_blocking_pids(pid)) > 0";
 const settings = { user: "postgres", application_name: "seedquake", lock_timeout: "1s", statement_timeout: "0", jit: "off" };
