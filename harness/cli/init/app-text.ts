@@ -27,6 +27,7 @@ const object = (fields: readonly (string | false)[]): string =>
 export function helperTexts({ name, base, survey: { launcher } }: Server, config: Config): Map<string, string> {
   const texts = {
     [`${name}.migrate.mjs`]: migrationsOf(base, config)?.text,
+    [`${name}.tables.sql`]: migrationsOf(base, config)?.script,
     [`${name}.start.mjs`]: launcher && (launcher === "next" ? nextStart : pluginStart(config.entry.file)),
     [`${name}.add-on.cjs`]: config.addOns.length > 0 ? addOnStandIn : undefined,
   };
@@ -59,7 +60,8 @@ await startServer({ dir: process.cwd(), isDev: false, config, hostname: "0.0.0.0
 const addOnStandIn = `// Takes the place of packages with a native add-on, which cannot run in the simulation. They can be imported, and throw when they are used.
 
 function unavailable() {
-  throw new Error("a package with a native add-on was used; write a stand-in for it, and name that under \`replace\` in the app file");
+  // A request that fails for this is not reported as the app's fault.
+  require("seedquake:add-on-used")();
 }
 
 module.exports = new Proxy(unavailable, {
@@ -95,12 +97,13 @@ export function appText({ name, base, survey }: Server, config: Config, fields =
     setup !== undefined &&
     (args.length === 0 ? setup : object([`entry: ${setup}`, listed("args", args.map(quoted))]));
   const server = survey.launcher === undefined ? pathOf(entry.file) : quoted(`./${name}.start.mjs`);
+  const sql = migrations?.script === undefined ? (migrations?.sql ?? []).map(pathOf) : [quoted(`./${name}.tables.sql`)];
   const hasStub = hosts.httpStub.length > 0;
   const roles = [
     `api: ${role(server, entry.args, onDisk !== false && `setup: ${onDisk}`)},`,
     worker !== undefined && (stores.postgres || stores.redis) && `worker: ${role(pathOf(worker.file), worker.args)},`,
     stores.postgres &&
-      `${service("postgres", listed("sql", (migrations?.sql ?? []).map(pathOf)), setup !== undefined && `setup: ${role(setup, args)}`, "replicas: 1")},`,
+      `${service("postgres", listed("sql", sql), setup !== undefined && `setup: ${role(setup, args)}`, "replicas: 1")},`,
     stores.redis && `${service("redis", 'appendfsync: "always"', "replicas: 1")},`,
     stores.smtp && `${service("smtp")},`,
     hasStub &&

@@ -19,11 +19,11 @@ export async function withCleanUp<T>(scenarios: string, work: () => Promise<T>):
   };
   const interrupt = (): never => process.exit(exit.interrupted);
   process.env[variable] = folder;
-  process.on("SIGINT", interrupt).on("SIGTERM", interrupt).on("exit", cleanUp);
+  process.on("SIGINT", interrupt).on("SIGTERM", interrupt).on("SIGHUP", interrupt).on("exit", cleanUp);
   try {
     return await work();
   } finally {
-    process.off("SIGINT", interrupt).off("SIGTERM", interrupt).off("exit", cleanUp);
+    process.off("SIGINT", interrupt).off("SIGTERM", interrupt).off("SIGHUP", interrupt).off("exit", cleanUp);
     if (before === undefined) delete process.env[variable];
     else process.env[variable] = before;
     cleanUp();

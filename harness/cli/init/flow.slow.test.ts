@@ -1,8 +1,8 @@
 /** The whole command on small servers: its repairs, a second `init`, Ctrl-C, and the search at its end. */
 
 import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { on, once } from "node:events";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -32,9 +32,11 @@ function project(before: string): string {
   return own;
 }
 
-function init(cwd: string, ...args: string[]): string {
+const init = (cwd: string, ...args: string[]): string => initWithStatus(0, cwd, ...args);
+
+function initWithStatus(expected: number, cwd: string, ...args: string[]): string {
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", ...args], { cwd, encoding: "utf8" });
-  expect(status, stderr).toBe(0);
+  expect(status, stderr).toBe(expected);
   return `${stdout} ${stderr}`.replace(/\s+/g, " ");
 }
 
@@ -69,7 +71,7 @@ it("continues after an edit of the app file, and keeps the edit", () => {
   const own = project(
     'if (process.env.mode !== "x") throw new Error("wrong mode"); let n = 0; const read = () => n, add = () => ++n;',
   );
-  expect(init(own)).toMatch(/still needed api threw .*wrong mode .* npx seedquake init /);
+  expect(initWithStatus(3, own)).toMatch(/still needed api threw .*wrong mode .* npx seedquake init /);
   const app = join(own, "scenarios/shop.app.ts");
   const edited = readFileSync(app, "utf8").replace("const env = {", 'const env = { mode: "x",');
   writeFileSync(app, edited);
@@ -78,12 +80,36 @@ it("continues after an edit of the app file, and keeps the edit", () => {
   expect(readFileSync(join(own, "scenarios/shop.yaml"), "utf8")).toContain("openapi: ");
 });
 
-it("leaves no temporary files after Ctrl-C", async () => {
-  const [own, temporary] = [project("for (;;);"), join(folder, "tmp")];
-  mkdirSync(temporary);
+it("starts a server that queries its tables before it has made them, and keeps its files when a later init fails", () => {
+  const own = project(`const db = new (require("node:sqlite").DatabaseSync)("app.db");
+    const read = () => db.prepare("SELECT count(*) AS n FROM visits").get().n;
+    const add = () => db.exec("INSERT INTO visits VALUES (1)");
+    setTimeout(read, 1);
+    setTimeout(() => db.exec("CREATE TABLE IF NOT EXISTS visits (n INTEGER)"), 5);`);
+  expect(init(own, "--no-search")).toMatch(/tables: a first start of the server .* 1 of 1 write changed a store/);
+  const texts = (): string[] =>
+    readdirSync(join(own, "scenarios")).map((name) => readFileSync(join(own, "scenarios", name), "utf8"));
+  const before = texts();
+  writeFileSync(join(own, "server.js"), 'require("missing-package").listen(3000);');
+  expect(initWithStatus(3, own)).toContain("the files of an earlier init, which are kept");
+  expect(texts()).toEqual(before);
+});
+
+it("writes nothing into a folder whose server is elsewhere, or in another language", () => {
+  const own = mkdtempSync(join(folder, "project-"));
+  writeFiles(own, { "go.mod": "", "backend/package.json": '{ "scripts": {} }', "backend/server.js": "app.listen(3000);" });
+  expect(initWithStatus(3, own)).toMatch(/npx seedquake init backend .* npx seedquake init --command/);
+  expect(readdirSync(own).sort()).toEqual(["backend", "go.mod"]);
+});
+
+it.each([
+  ["the start", "for (;;);", "starting", 2],
+  ["learning", "const read = () => 0, add = () => { for (;;); };", "learning", 0],
+])("leaves no temporary files after Ctrl-C during %s", async (_, code, progress, trialFiles) => {
+  const [own, temporary] = [project(code), mkdtempSync(join(folder, "tmp-"))];
   const child = spawn(process.execPath, [cli, "init"], { cwd: own, env: { ...process.env, TMPDIR: temporary } });
-  await once(child.stderr, "data");
-  await expect.poll(() => readdirSync(join(own, "scenarios")), { timeout: 60_000 }).toHaveLength(2);
+  for await (const [data] of on(child.stderr, "data")) if (String(data).includes(progress)) break;
+  await expect.poll(() => readdirSync(join(own, "scenarios")), { timeout: 60_000 }).toHaveLength(trialFiles);
   child.kill("SIGINT");
   expect((await once(child, "exit"))[0]).toBe(130);
   expect([readdirSync(join(own, "scenarios")), readdirSync(temporary)]).toEqual([[], []]);

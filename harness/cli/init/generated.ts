@@ -1,10 +1,11 @@
 /** Writes the files of `init` with a checksum, so that a later `init` can replace them unless the user has changed them. */
 
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 
 const mark =
-  /^(?:\/\/|#) Written by `seedquake init`, which replaces this file only while it is unchanged \(([\da-f]{8})\)\.\r?\n/m;
+  /^(?:\/\/|#|--) Written by `seedquake init`, which replaces this file only while it is unchanged \(([\da-f]{8})\)\.\r?\n/m;
 
 /** Git may convert the line ends. */
 const checksumOf = (text: string): string => createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 8);
@@ -21,9 +22,25 @@ export function usersText(path: string): string | undefined {
 
 /** Returns whether the file has changed. One that the user wrote or changed is left alone. */
 export function writeGenerated(path: string, text: string): boolean {
-  const comment = path.endsWith(".yaml") ? "#" : "//";
+  const comment = path.endsWith(".yaml") ? "#" : path.endsWith(".sql") ? "--" : "//";
   const whole = `${text}\n${comment} Written by \`seedquake init\`, which replaces this file only while it is unchanged (${checksumOf(`${text}\n`)}).\n`;
   if (usersText(path) !== undefined || (existsSync(path) && readFileSync(path, "utf8") === whole)) return false;
   writeFileSync(path, whole);
   return true;
+}
+
+/** If an earlier `init` got as far as finding requests, returns a function that puts its files back as they are now. */
+export function keepWorkingFiles(project: string, name: string): (() => void) | undefined {
+  const folder = join(project, "scenarios");
+  const paths = (): string[] =>
+    readdirSync(folder, { withFileTypes: true }).flatMap((one) =>
+      one.isFile() && one.name.startsWith(`${name}.`) ? [join(folder, one.name)] : [],
+    );
+  const texts = new Map(paths().map((path) => [path, readFileSync(path)]));
+  if (!texts.has(join(folder, `${name}.app.ts`)) || !/\bopenapi:/.test(String(texts.get(join(folder, `${name}.yaml`)))))
+    return undefined;
+  return () => {
+    for (const path of paths()) if (!texts.has(path)) rmSync(path);
+    for (const [path, text] of texts) if (!existsSync(path) || !text.equals(readFileSync(path))) writeFileSync(path, text);
+  };
 }

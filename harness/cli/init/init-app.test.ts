@@ -22,11 +22,11 @@ const server = (more: string): string => `import { createServer } from "node:htt
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   }).listen(8080);`;
 
-function initApp(text: string): string {
+function initApp(text: string, expectedStatus = 0): string {
   writeFiles(project, { "package.json": "{}", "src/server.ts": text });
   const options = { cwd: project, encoding: "utf8", env: { ...process.env, NO_COLOR: "1" } } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, "init", "--app", "src/server.ts", "--no-search"], options);
-  expect(status, stderr).toBe(0);
+  expect(status, stderr).toBe(expectedStatus);
   return stdout.replace(/\s+/g, " ");
 }
 
@@ -60,7 +60,7 @@ describe("seedquake init --app", () => {
   });
 
   it("says why a server does not start", () => {
-    expect(initApp('throw new Error("no licence");')).toMatch(/still needed api threw .*no licence \(src\/server\.ts:1\)/);
+    expect(initApp('throw new Error("no licence");', 3)).toMatch(/still needed api threw .*no licence \(src\/server\.ts:1\)/);
   });
 
   it("overwrites nothing", () => {

@@ -2,11 +2,13 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parseDocument } from "yaml";
 import { CodedError } from "../../codes.ts";
+import { isListed } from "../../workloads/api/settings.ts";
 import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
 import { isUserError } from "../user-errors.ts";
 import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";
-import { usersText, writeGenerated } from "./generated.ts";
+import { keepWorkingFiles, usersText, writeGenerated } from "./generated.ts";
 import { type Learned, learnRequests } from "./learn/learn.ts";
 import { filesOf, folder } from "./server.ts";
 import { type Config, environmentOf, firstConfig, isSame, roleNames } from "./start/config.ts";
@@ -15,8 +17,9 @@ import { missingPackages, missingPrerequisite } from "./start/prerequisites.ts";
 import { observing, probeStart, type Started } from "./start/probe.ts";
 import { observed, repair, serviceOf } from "./start/repairs.ts";
 import { compareNodes, deploymentOfSeveral } from "./start/two-nodes.ts";
-import { advice, findings, judgeTrial, section } from "./summary.ts";
-import { type Tried, tryScenario, withTrialFiles } from "./trial.ts";
+import { withLackingVariables } from "./start/variables.ts";
+import { advice, findings, judgeTrial, section, untested, warnings } from "./summary.ts";
+import { type Tried, tryScenario, withOneClient } from "./trial.ts";
 
 export { findServer, namedServer } from "./server.ts";
 
@@ -30,6 +33,8 @@ export interface Written {
   readonly packages: Readonly<Record<string, string>>;
   /** Whether requests succeeded in the trial run, so that a search makes sense. */
   readonly isRunnable: boolean;
+  /** Whether the server was meant to be started, and did not start. */
+  readonly hasFailed?: boolean;
   /** Whether the scenario runs on real processes. */
   readonly isLive?: boolean;
 }
@@ -54,8 +59,16 @@ export async function initApp(server: Server, progress: (line: string) => void =
   const job: Job = { ...server, progress, own: usersText(join(project, app)), written: new Set() };
   mkdirSync(join(project, folder), { recursive: true });
 
+  const restore = keepWorkingFiles(project, name);
   const explored = await explore(job);
   const { requests } = explored;
+  if (restore !== undefined && (requests === undefined || requests.hasFailed === true)) {
+    restore();
+    const { outcome } = explored.start;
+    const problems = typeof outcome === "string" ? [outcome, ...advice(server, explored.start)] : (requests?.needed ?? []);
+    const lines = [...section("found", ["the files of an earlier init, which are kept"]), ...section("still needed", problems)];
+    return { files: [], lines, scenario, packages: {}, isRunnable: false, hasFailed: true };
+  }
   const { config: first, outcome } = explored.start;
   const hasStarted = typeof outcome !== "string";
   const usesRedis = observed(explored.start, "connection").some((one) => serviceOf(one) === "redis");
@@ -64,15 +77,19 @@ export async function initApp(server: Server, progress: (line: string) => void =
     links: [...(stores.postgres ? [roleNames.postgres] : []), ...(stores.redis && usesRedis ? [roleNames.redis] : [])].filter(
       (role) => job.own?.includes(`${role}:`) !== false,
     ),
-    hasReplicas: [...(job.own ?? "").matchAll(/\b(?:postgres|redis)\((?!.*\breplicas: 1)/g)].length === 0,
+    hasReplicas: (job.own ?? "")
+      .split(/\b(?:postgres|redis)\(/)
+      .slice(1)
+      .every((options) => /\breplicas: 1/.test(options)),
     hasTwoNodes: false,
   });
   const writeAndTry = async (config: Config): Promise<[Tried, readonly Observation[]]> => {
     writeApp(job, config, requests);
-    // A second `init` that cannot start the server keeps the scenario of the first.
-    if (hasStarted || !existsSync(join(project, scenario))) write(job, scenario, scenarioText(name, requests, casesOf(config)));
+    write(job, scenario, scenarioText(name, requests, casesOf(config)));
     if (!hasStarted) return [{ problem: outcome }, explored.start.observations];
-    return requests?.openapi === undefined && job.own === undefined ? [{ problem: "" }, []] : makeTrialRun(job);
+    return requests?.openapi === undefined && job.own === undefined && ownSettings(job)?.["har"] === undefined
+      ? [{ problem: "" }, []]
+      : makeTrialRun(job);
   };
   let [tried, observations] = await writeAndTry(first);
   const config = hasStarted && job.own === undefined ? repair(base, first, { ...explored.start, observations }) : first;
@@ -89,16 +106,23 @@ export async function initApp(server: Server, progress: (line: string) => void =
       nodes,
     ]),
     ...section("works", [hasStarted && "the server starts", ...trial.works]),
-    // The list of stuck writes says the same in more detail.
-    ...section("not tested yet", "run" in tried && !requests?.needed.length ? (tried.run.notes ?? []) : []),
+    ...section("not tested yet", "run" in tried ? untested(tried.run, requests?.needed ?? []) : []),
+    ...section("warnings", warnings(start)),
     ...section("still needed", [
       ...trial.needed,
       ...advice(server, start),
       ...(requests?.needed ?? []),
-      lacksDocument(job, requests?.openapi) && `add \`openapi: ${requests!.openapi}\` to the workload in ${scenario}`,
+      ...missingSettings(job, requests),
     ]),
   ];
-  return { files: [...job.written], lines, scenario, packages: missingPackages(project, base, config), isRunnable };
+  return {
+    files: [...job.written],
+    lines,
+    scenario,
+    packages: missingPackages(project, base, config),
+    isRunnable,
+    hasFailed: !hasStarted,
+  };
 }
 
 function write({ project, written }: Job, file: string, text: string): void {
@@ -109,17 +133,35 @@ function makeTrialRun({ project, name, progress }: Job): Promise<[Tried, Observa
   const file = join(project, filesOf(name)[1]);
   progress("making a trial run");
   const firstCase = /^cases:\s+([\w-]+):/m.exec(readFileSync(file, "utf8"))?.[1];
-  return observing(() => tryScenario(file, firstCase));
+  return observing(() => tryScenario(file, firstCase, false, withOneClient));
 }
 
-const lacksDocument = ({ project, name }: Job, openapi: string | undefined): boolean =>
-  openapi !== undefined && /\b(?:openapi|har):/.test(usersText(join(project, filesOf(name)[1])) ?? "openapi:") === false;
+/** The settings of the workload in a scenario that the user has changed. */
+function ownSettings({ project, name }: Job): Readonly<Record<string, unknown>> | undefined {
+  const text = usersText(join(project, filesOf(name)[1]));
+  const document = text === undefined ? undefined : parseDocument(text);
+  return document === undefined || document.errors.length > 0 ? undefined : Object(document.toJS()?.workload?.api);
+}
+
+/** What was learned and cannot be written, because the user has changed the scenario. */
+function missingSettings(job: Job, requests: Learned | undefined): string[] {
+  const own = ownSettings(job);
+  if (own === undefined || requests === undefined) return [];
+  const { openapi, skip } = requests;
+  const lacksDocument = openapi !== undefined && own["openapi"] !== openapi && own["har"] === undefined;
+  const unskipped = skip.filter((f) => !isListed([own["skip"] ?? []].flat().map(String), f));
+  const where = `of the workload in ${filesOf(job.name)[1]}`;
+  return [
+    ...(lacksDocument ? [`set \`openapi\` ${where} to ${openapi}`] : []),
+    ...(unskipped.length > 0 ? [`add ${unskipped.join(", ")} to \`skip\` ${where}`] : []),
+  ];
+}
 
 /** Writes the programs that this configuration needs, and removes those that only an earlier trial needed. */
 function writeHelpers(job: Job, config: Config): void {
   const texts = helperTexts(job, config);
   for (const file of job.written) {
-    if (!/\.[cm]js$/.test(file) || texts.has(file.slice(folder.length + 1))) continue;
+    if (!/\.(?:[cm]js|sql)$/.test(file) || texts.has(file.slice(folder.length + 1))) continue;
     rmSync(join(job.project, file));
     job.written.delete(file);
   }
@@ -135,10 +177,12 @@ function writeApp(job: Job, config: Config, requests: Learned | undefined): void
     write(job, app, appText(job, config, requests?.fields));
     return;
   }
-  const end = own.search(/^\}\);?\s*(?:\/\/.*\s*)*(?![\s\S])/m);
-  if (!requests?.fields || /^\s*(?:async )?login\b/m.test(own) || end < 0) return;
-  const head = own.slice(0, end);
-  writeFileSync(join(project, app), `${head.replace(/(?<=[}\]\w"])(?=\s*$)/, ",")}\n${requests.fields}${own.slice(end)}`);
+  const start = /^export default defineApp\(\{[ \t]*\r?\n/m;
+  if (!requests?.fields || /^\s*(?:async )?login\b/m.test(own) || !start.test(own)) return;
+  writeFileSync(
+    join(project, app),
+    own.replace(start, (line) => `${line}${requests.fields}\n`),
+  );
   written.add(app);
 }
 
@@ -161,9 +205,12 @@ async function explore(job: Job): Promise<{ readonly start: Start; readonly requ
     );
     const others = seen.observations.filter(({ kind }) => kind !== "connection");
     const hasLacked = !isSame(repair(base, config, { ...seen, observations: [...others, ...unanswered] }), config);
-    if (!hasLacked || requests.needed.length === 0 || round === maxRounds)
+    // A server error may come from a variable that only a handler needs, such as the lifetime of a token.
+    const filled =
+      !hasLacked && requests.hasServerErrors === true ? withLackingVariables(base, repaired, seen, "read") : repaired;
+    if ((!hasLacked && isSame(filled, repaired)) || requests.needed.length === 0 || round === maxRounds)
       return { start: { ...seen, config: repaired }, requests };
-    const next = await getRunning(job, repaired);
+    const next = await getRunning(job, filled);
     if (typeof next.outcome === "string") return { start: seen, requests };
     if (!hadDocument && job.written.delete(document)) rmSync(join(project, document));
     start = { ...next, seedProblem: start.seedProblem };
@@ -193,7 +240,9 @@ async function getRunning(job: Job, first: Config): Promise<Start> {
 
 async function learn(job: Job, { config, outcome }: Start): Promise<Learned> {
   const { project, name, base, survey, own, progress } = job;
-  const document = survey.schemaFile === undefined ? (outcome as Started).schema : `../${survey.schemaFile}`;
+  const found = survey.schemaFile === undefined ? (outcome as Started).schema : `../${survey.schemaFile}`;
+  const named = ownSettings(job)?.["openapi"];
+  const document = typeof named === "string" && named !== `./${name}.openapi.yaml` ? named : found;
   const withStub = { ...config, hosts: { ...config.hosts, httpStub: [...config.hosts.httpStub, ...anyHost] } };
   const text = (fields: string): string => (own === undefined ? appText(job, withStub, fields) : extendedAppText(own, fields));
   if (own === undefined) writeHelpers(job, config);
@@ -205,32 +254,30 @@ async function learn(job: Job, { config, outcome }: Start): Promise<Learned> {
     // The user's edit of the learned document may be what is wrong, and the scenario must go on naming it.
     const learned = `./${name}.openapi.yaml`;
     const openapi = existsSync(join(project, folder, learned)) ? learned : document;
-    return { openapi, skip: [], files: [], fields: "", found: [], needed: [problem] };
+    return { openapi, skip: [], files: [], fields: "", found: [], needed: [problem], hasFailed: true };
   }
 }
 
 /** Adds the case `two-nodes` to the scenario if it is meaningful. Returns the line that says so, or why not. */
 async function addTwoNodes(job: Job, config: Config, requests: Learned | undefined, cases: Cases): Promise<string | undefined> {
   const { project, name, base, progress } = job;
-  const [app, scenario] = filesOf(name);
+  const [, scenario] = filesOf(name);
   // Each node has a disk of its own.
   if (config.stores.sqlite || cases.links.length === 0 || usersText(join(project, scenario)) !== undefined) return undefined;
   progress("comparing one node with two");
   const text = scenarioText(name, requests, { ...cases, hasTwoNodes: true });
   const [result] = await observing(() =>
-    withTrialFiles(join(project, folder), readFileSync(join(project, app), "utf8"), text, compareNodes).catch(
-      (error: unknown) => {
-        if (error instanceof CodedError) return "fails" as const;
-        throw error;
-      },
-    ),
+    compareNodes(join(project, scenario)).catch((error: unknown) => {
+      if (error instanceof CodedError) return "fails" as const;
+      throw error;
+    }),
   );
   const deployment = deploymentOfSeveral(base);
   if (result === "fails") return "two nodes: not tested, because two do not start together";
-  if (deployment === undefined && result !== "same")
-    return result === "unknown"
-      ? undefined
-      : "two nodes: not tested, because requests that alternate between two get other responses than on one";
+  if (result === "differs")
+    return `two nodes: not tested, because requests that alternate between two get other responses than on one; if you run several, add the case \`two-nodes: { nodes: { api: 2 } }\` to ${scenario}`;
+  if (result === "unknown" && deployment === undefined)
+    return "two nodes: not tested, because no write succeeded in the comparison";
   write(job, scenario, text);
   return `two nodes: tested, because ${deployment === undefined ? "requests that alternate between two behave as on one" : `${deployment} runs several`}`;
 }

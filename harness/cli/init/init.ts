@@ -54,11 +54,12 @@ Examples:
   seedquake init mine --package seedquake-0.2.0.tgz`,
     )
     .action(async (folder: string, flags: Flags) => {
-      const { lines, next, search } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
+      const { lines, next, search, hasFailed } = await withCleanUp(join(folder, "scenarios"), () => setUpBy(flags, folder));
       for (const line of lines) out(line);
       if (flags.search && search !== undefined && (await searchBriefly(folder, search)) === exit.interrupted)
         return end(exit.interrupted);
       for (const line of ["", ...next]) out(line);
+      if (hasFailed === true) end(exit.undecided);
     });
 };
 
@@ -83,6 +84,7 @@ async function setUpBy({ app, command, trial, package: from }: Flags, folder: st
     lines: [...written.files.map((file) => `wrote ${join(folder, file)}`), ...written.lines],
     next: [next],
     search: searchOf(written),
+    hasFailed: written.hasFailed,
   };
 }
 
@@ -96,6 +98,7 @@ interface Result {
   readonly lines: readonly string[];
   /** What to type next. */
   readonly next: readonly string[];
+  readonly hasFailed?: boolean | undefined;
   /** For a server that works: its scenario, from the project's folder, and the options with which to run it. */
   readonly search?: readonly string[] | undefined;
 }
@@ -129,6 +132,7 @@ async function setUpNamed(entry: string, folder: string): Promise<Result> {
         : `next, after what is still needed: npx seedquake init --app ${argument(entry)}`,
     ],
     search: searchOf(written),
+    hasFailed: written.hasFailed,
   };
 }
 
@@ -142,6 +146,9 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
   const target = resolve(folder);
   if (statSync(target, { throwIfNoEntry: false })?.isDirectory() === false)
     throw new UsageError(`${folder}: expected a folder, found a file; choose another name`, "init");
+  const others = existsSync(target) && !existsSync(join(target, "package.json")) ? serversWithoutPackage(folder) : [];
+  if (others.length > 0)
+    return { lines: ["nothing was written", ...others.map((note) => `note: ${note}`)], next: [], hasFailed: true };
   const staging = mkdtempSync(join(tmpdir(), "seedquake-init-"));
   try {
     const isNew = !existsSync(join(target, "package.json"));
@@ -196,7 +203,7 @@ async function setUp(folder: string, from: string | undefined, progress?: (line:
           ? "init"
           : undefined;
     const next = nextSteps(target, { isNew, installs: needsPackage || packages.length > 0, last });
-    return { lines, next, search: app && searchOf(app) };
+    return { lines, next, search: app && searchOf(app), hasFailed: app?.hasFailed };
   } catch (error) {
     if (error instanceof SyntaxError)
       throw new UsageError(
@@ -224,6 +231,24 @@ function serversNotHosted(folder: string, base: Codebase): string[] {
         ]),
   ];
 }
+
+/** The same for a folder without a package.json. */
+function serversWithoutPackage(folder: string): string[] {
+  const base = readCodebase(folder);
+  const manifest = base.files.find((path) => foreignManifest.test(path));
+  const command = `npx seedquake init ${folder === "." ? "" : `${argument(folder)} `}--command "COMMAND {port}"`;
+  return [
+    ...serversNotHosted(folder, base),
+    ...(manifest === undefined
+      ? []
+      : [
+          `${manifest} belongs to a project in another language; to test its server: ${command}. For an example project, name a new folder`,
+        ]),
+  ];
+}
+
+const foreignManifest =
+  /^(?:requirements\.txt|pyproject\.toml|manage\.py|go\.mod|Gemfile|pom\.xml|build\.gradle(?:\.kts)?|composer\.json|Cargo\.toml|mix\.exs|[^/]+\.csproj)$/;
 
 function folderAt(target: string): Folder {
   return {

@@ -1,5 +1,7 @@
 /** The lines in which `init` says what it found, what works, and what is still needed. */
 
+import { stripVTControlCharacters } from "node:util";
+import { argument } from "../../report/words/names.ts";
 import { visible } from "../../report/words/text.ts";
 import { wrapped } from "../../report/words/wrap.ts";
 import type { TracedRun } from "../../run/run.ts";
@@ -8,7 +10,9 @@ import { filesOf } from "./server.ts";
 import { availableMigrations, environmentOf, migrationsOf } from "./start/config.ts";
 import type { Start } from "./start/find-start.ts";
 import { newerThanBuild } from "./start/prerequisites.ts";
-import { observed } from "./start/repairs.ts";
+import { missingTable, observed } from "./start/repairs.ts";
+import { lackingVariables } from "./start/variables.ts";
+import { isSecret } from "./survey/codebase.ts";
 import { adviceOnTables } from "./survey/migrations.ts";
 import { problemOf } from "./trial.ts";
 
@@ -16,7 +20,11 @@ const width = 120;
 
 export function section(title: string, items: readonly (string | false | undefined)[]): string[] {
   const linesOf = (item: string): string[] =>
-    item.split("\n").flatMap((line, i) => wrapped(visible(line), i === 0 ? "  " : "    ", "    ", width));
+    item
+      .split("\n")
+      .flatMap((line, i) =>
+        wrapped(visible(stripVTControlCharacters(line).replace(/\\u001b\[[\d;]*m/g, "")), i === 0 ? "  " : "    ", "    ", width),
+      );
   const lines = [...new Set(items)].flatMap((item) => (typeof item === "string" ? linesOf(item) : []));
   return lines.length === 0 ? [] : ["", title, ...lines];
 }
@@ -49,13 +57,18 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
     const own = run.history.filter(({ output }) => Object(output).status >= least && Object(output).status <= most);
     return [...new Set(own.map(({ input }) => input.f))].sort();
   };
-  const good = answered(200, 299);
+  const hasFailed = (f: string): boolean =>
+    [run.unknown, ...(run.notes ?? [])].some((note) => note?.includes(`${f} never succeeded`));
+  const explored = run.coverage?.operations.filter(({ name, status }) => status !== "skipped" && !hasFailed(name)) ?? [];
+  const good = [...new Set([...answered(200, 299), ...explored.map(({ name }) => name)])]
+    .filter((f) => !f.includes(" /.seedquake/"))
+    .sort();
   const redirected = answered(300, 399).filter((f) => !good.includes(f));
   const isFinding = run.violation?.family === "checker" && good.length > 0;
   return {
     works: [
-      ...(good.length === 0 ? [] : [`in one trial run these were answered with success: ${good.join(", ")}`]),
-      ...(isFinding ? [`that run has found something already: ${run.violation!.sentence}`] : []),
+      ...(good.length === 0 ? [] : [`in a trial run these were answered with success: ${good.join(", ")}`]),
+      ...(isFinding ? [`that run has found something: ${run.violation!.sentence}`] : []),
     ],
     needed: [
       ...(isFinding || (run.verdict === "valid" && good.length + redirected.length > 0) ? [] : [problemOf(run)]),
@@ -68,26 +81,53 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
   };
 }
 
+/** The operations that the workload could not make succeed, apart from those about which `needed` says more. */
+export function untested({ notes = [] }: TracedRun, needed: readonly string[]): string[] {
+  const listed = new Set(needed.flatMap((item) => item.split(/: |\n/)[0]!.split(", ")));
+  return notes.filter((note) => {
+    const f = /^(.+?) never succeeded/.exec(note)?.[1];
+    return f !== undefined && !listed.has(f) && (needed.length === 0 || !f.startsWith("GET "));
+  });
+}
+
 /** `start.observations`: those of the last runs, so only what no repair has removed. */
 export function advice({ project, name, base, survey }: Server, start: Start): (string | false | undefined)[] {
   const { config, outcome, seedProblem } = start;
   const [app] = filesOf(name);
   const where = config.stores.postgres ? "under `sql` or `setup` of postgres()" : "as the `setup` of the role api";
-  const noTable = observed(start, "sql-error").find(({ text }) => /no such table|relation \S+ does not exist/.test(text));
+  const noTable = missingTable(start);
   const lacksTables =
-    noTable !== undefined && availableMigrations(base, config) === undefined && Object(outcome).createsTables !== true;
+    noTable !== undefined &&
+    (migrationsOf(base, config) ?? availableMigrations(base, config)) === undefined &&
+    Object(outcome).createsTables !== true;
   const lacksAssets = base.uses("@adonisjs/vite").length > 0 && base.kindOf("public/assets/.vite/manifest.json") === undefined;
   const newer = survey.launcher === "next" ? newerThanBuild(project, base) : undefined;
+  const hasFailed = typeof outcome === "string" && start.observations.length > 0;
+  const unset = hasFailed ? lackingVariables(base, config, start).slice(0, 10) : [];
+  const envFile = observed(start, "missing-file")
+    .map(({ path }) => path.replace(/^\/app\//, ""))
+    .find((path) => hasFailed && isSecret(path) && base.kindOf(path) === "file");
   return [
+    unset.length > 0 &&
+      `the code reads variables that are not set: ${unset.join(", ")}; if it needs one, add it to \`env\` in ${app}`,
+    envFile &&
+      `${envFile} is not given to the server, because it may hold secrets; if the server needs it, add envFile: ${JSON.stringify(`../${envFile}`)} to the role api in ${app}`,
     /did not initialize yet|\.prisma\/client|generated\/(?:prisma|client)/.test(String(outcome)) && "run `npx prisma generate`",
     newer && `${newer} is newer than the build, which is what is tested; run \`npx next build\``,
     seedProblem && `the seeds are not loaded, because they failed: ${seedProblem}`,
     lacksTables &&
-      `no migrations were found, and a statement failed with "${noTable.text}": ${adviceOnTables(base)} ${where} in ${app}`,
+      `no migrations were found, and a statement failed with "${noTable}": ${adviceOnTables(base)} ${where} in ${app}`,
     lacksAssets && `pages need the manifest of Vite: run \`npx vite build\`, and list ../public/assets under \`files\` in ${app}`,
-    ...observed(start, "warning")
-      .map(({ text }) => text)
-      .filter((text) => !String(outcome).includes(text))
-      .slice(0, 5),
+    hasFailed &&
+      `if the server starts outside the simulation and cannot be made to start inside, test it on real processes: npx seedquake init --command ${argument(startCommand(base, config))}`,
   ];
+}
+
+const startCommand = ({ manifest }: Server["base"], { entry }: Start["config"]): string =>
+  manifest.scripts?.["start"] === undefined ? `node ${entry.file}` : "npm start";
+
+/** What the simulation could not give to the programs, which they may not need. */
+export function warnings(start: Start): string[] {
+  const texts = observed(start, "warning").map(({ text }) => text);
+  return texts.filter((text) => !String(start.outcome).includes(text)).slice(0, 5);
 }

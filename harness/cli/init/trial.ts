@@ -6,6 +6,7 @@ import { withExecutor } from "../../campaign/executors/open.ts";
 import { CodedError } from "../../codes.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import type { TracedRun } from "../../run/run.ts";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { registry } from "../command.ts";
 import { loadNamed } from "../open-scenario.ts";
 import { usualSeed } from "../options.ts";
@@ -14,12 +15,31 @@ import { isUserError } from "../user-errors.ts";
 /** A run, or the sentence that says why there was none. */
 export type Tried = { readonly run: TracedRun } | { readonly problem: string };
 
+/**
+ * With one client nothing overlaps, so the workload only finds out which requests succeed, and does not search for races.
+ * Other strategies would begin with dry runs.
+ */
+export const withOneClient = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  clients: scenario.clients.slice(0, 1),
+  strategy: "random",
+});
+
 /** One run of a scenario's file, or of one of its cases. */
-export async function tryScenario(file: string, chosen?: string, isLive = false): Promise<Tried> {
+export async function tryScenario(
+  file: string,
+  chosen?: string,
+  isLive = false,
+  adapt = (scenario: Scenario): Scenario => scenario,
+): Promise<Tried> {
   try {
     const { catalogue, scenario } = await loadNamed(file, chosen, isLive);
     const options = { workers: 1, registry, own: catalogue.own };
-    return { run: await withExecutor(options, (executor) => executor.submit({ kind: "trace", scenario, seed: usualSeed })) };
+    return {
+      run: await withExecutor(options, (executor) =>
+        executor.submit({ kind: "trace", scenario: adapt(scenario), seed: usualSeed }),
+      ),
+    };
   } catch (error) {
     if (isUserError(error) || error instanceof CodedError) return { problem: error.message };
     throw error;

@@ -288,7 +288,9 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     await queue?.open(interrupts.came);
     return runSuite(executor, scenarios, catalogue, options);
   };
+  const stopLogging = queue === undefined ? status.logWhileSilent() : undefined;
   const suite = await work().finally(async () => {
+    stopLogging?.();
     await executor.close();
     status.clear();
     interrupts.release();

@@ -1,9 +1,22 @@
-import { expect, it } from "vitest";
-import { shrinkingText } from "./status.ts";
+import { expect, it, vi } from "vitest";
+import { Status, shrinkingText } from "./status.ts";
 
 it("shows the progress of shrinking", () => {
   expect(shrinkingText(0, 3)).toBe("shrinking failures: 0 of 3 done");
   expect(shrinkingText(1, 3, [{ runs: 640, operations: 5, faults: 1 }])).toBe(
     "shrinking failures: 1 of 3 done; 640 runs so far, 5 operations and 1 fault left",
   );
+});
+
+it("logs a line every 30 s while nothing else shows progress", () => {
+  vi.useFakeTimers();
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const stop = new Status().logWhileSilent();
+  vi.advanceTimersByTime(31_000);
+  stop();
+  vi.advanceTimersByTime(60_000);
+  const lines = write.mock.calls.flat();
+  write.mockRestore();
+  vi.useRealTimers();
+  expect(lines).toEqual(["after 30 s: waiting for a scenario's first run\n"]);
 });

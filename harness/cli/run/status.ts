@@ -1,4 +1,4 @@
-/** The progress bar: runs per second, violations, time left. Only on a terminal, except for a queue. */
+/** The progress bar: runs per second, violations, time left. Without a terminal, a long campaign logs a line now and then. */
 
 import { SingleBar } from "cli-progress";
 import type { Progress } from "../../campaign/loop.ts";
@@ -14,6 +14,7 @@ export class Status {
       : undefined;
   private shown = false;
   private loggedMs = Number.NEGATIVE_INFINITY;
+  private latest: string | undefined;
 
   /** `sinceMs`: the start of the campaign, from `performance.now()`. `workers`: who makes the runs, where that changes. */
   campaign(name: string, sinceMs: number, progress: Progress, workers = ""): void {
@@ -25,6 +26,7 @@ export class Status {
       this.loggedMs = performance.now();
       complain(`${name}: ${runs} ${rate}`);
     }
+    this.latest = `${name}: ${phase === "shrink" ? shrinkingText(runs, of, smaller) : `${count(runs, "run")}, ${count(violations ?? 0, "violation")}`}`;
     if (phase === "shrink") this.show(`${name} `, runs, of, undefined, () => shrinkingText(runs, of, smaller));
     else if (time === undefined)
       this.show(`${name} `, runs, of, ((of - runs) * 1000) / Math.max(1, speed), () => `${runs}/${of} ${rate}`);
@@ -39,6 +41,19 @@ export class Status {
       );
   }
 
+  /**
+   * Logs a line every 30 s while no bar is shown, until the returned function is called. It needs a timer, because the first run of a
+   * scenario may wait minutes for the search for races.
+   */
+  logWhileSilent(): () => void {
+    const sinceMs = performance.now();
+    const timer = setInterval(() => {
+      if (!this.shown)
+        complain(`after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? "waiting for a scenario's first run"}`);
+    }, logEveryMs).unref();
+    return () => clearInterval(timer);
+  }
+
   show(title: string, value: number, total: number, leftMs: number | undefined, text: () => string): void {
     if (this.bar === undefined) return;
     const payload = { title, what: leftMs === undefined ? text() : `${text()}, ${roughly(leftMs)} left` };
@@ -49,6 +64,7 @@ export class Status {
   }
 
   clear(): void {
+    this.latest = undefined;
     if (this.shown) this.bar?.stop();
     this.shown = false;
   }

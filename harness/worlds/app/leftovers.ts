@@ -66,5 +66,6 @@ function reportState(holder: string, key: string | symbol, value: unknown): void
   if (reported.has(sentence)) return;
   reported.add(sentence);
   const line = lineOfAssignment(key);
-  notice(sentence, line);
+  // What a package keeps there is a polyfill or its own bookkeeping, and the user could not move it anyway.
+  if (line?.isPackage !== true) notice(sentence, line?.text);
 }

@@ -218,7 +218,7 @@ function sourceOf(file: string, line: number, column: number): Place | undefined
  * Finds a line of the programs that assigns `key`. It searches the text, because a plain assignment triggers no
  * hook.
  */
-export function lineOfAssignment(key: string | symbol): string | undefined {
+export function lineOfAssignment(key: string | symbol): { readonly text: string; readonly isPackage: boolean } | undefined {
   const name = (typeof key === "string" ? key : (key.description ?? "")).replace(/\W/g, "\\$&");
   const pattern = new RegExp(
     typeof key === "string"
@@ -231,7 +231,7 @@ export function lineOfAssignment(key: string | symbol): string | undefined {
       return column < 0 ? [] : (sourceOf(file, i + 1, column + 1) ?? []);
     }),
   );
-  return (places.find(({ isPackage }) => !isPackage) ?? places[0])?.text;
+  return places.find(({ isPackage }) => !isPackage) ?? places[0];
 }
 
 /** The first of the user's own lines in an error's stack. */

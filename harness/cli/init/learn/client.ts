@@ -1,5 +1,7 @@
 /** Sends requests to the hosted app one at a time, and reports the response, what the app read, and which stores it changed. */
 
+import { stripVTControlCharacters } from "node:util";
+import { runInNewContext } from "node:vm";
 import type { Stage } from "../../../check/checkers/reruns.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
@@ -9,6 +11,7 @@ import { isRecord } from "../../../workloads/api/call.ts";
 import { type Answer, type Command, type Sent, withCookies } from "../../../workloads/api/http.ts";
 import { wordOf } from "../../../workloads/api/requests/values.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
+import { tableOfKey } from "../../../worlds/app/probe/activities.ts";
 import type { RawRoute } from "./observe/adapter.ts";
 import { Observer } from "./observe/observer.ts";
 import { emptyObservation, type Observation } from "./observe/tracking.ts";
@@ -52,10 +55,13 @@ export class Host {
   /** Whether the app has sent a statement to a database. */
   hasDatabase = false;
   requests = 0;
+  /** Without it, the app's SQL database is SQLite, if it has one. */
+  readonly postgresRole: string | undefined;
   private readonly prepared: Prepared;
 
   constructor(prepared: Prepared) {
     this.prepared = prepared;
+    this.postgresRole = prepared.protocol.roles?.find(({ name }) => name === "db")?.name;
   }
 
   /** Starts the app anew without faults, and lets `work` use it. Returns why the run ended early, if it did. */
@@ -73,7 +79,18 @@ export class Host {
       work(new Client(this, stage, () => trace));
       return [];
     };
-    return inMacrotask(() => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence));
+    const run = () => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence);
+    return inMacrotask(() => interruptibly(run));
+  }
+}
+
+/** Lets the listeners for Ctrl-C run during synchronous work, which may be a handler's endless loop. */
+function interruptibly<T>(work: () => T): T {
+  try {
+    return runInNewContext("work()", { work }, { breakOnSigint: true, displayErrors: false }) as T;
+  } catch (error) {
+    if (Object(error).code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") process.emit("SIGINT");
+    throw error;
   }
 }
 
@@ -147,7 +164,7 @@ export class Client {
     while (stage.nowUs < untilUs && stage.events < lastEvent) stage.wait(Math.min(1e6, untilUs - stage.nowUs));
   }
 
-  /** Marks what a read changed as no sign of a write's effect. */
+  /** Marks what a read, or a request for no route, changed as no sign of a write's effect. */
   ignoreChanges({ statements }: Exchange): void {
     for (const statement of committedWrites(statements)) this.host.incidental.add(shapeOf(statement));
   }
@@ -166,11 +183,11 @@ export class Client {
     const records = this.newRecords();
     const statements = statementsIn(records);
     const status = request.f.includes("#") ? graphqlStatus(response) : (response?.status ?? 0);
-    const logged =
-      status >= 500 ? records.flatMap((one) => (one.kind === "log" && /error/i.test(one.message) ? [one.message] : [])) : [];
-    const errors = [...statements.flatMap(({ error }) => error ?? []), ...observation.errors, ...logged.slice(0, 5)];
     const writes = committedWrites(statements).filter((statement) => !host.incidental.has(shapeOf(statement)));
     const changed = [...new Set(writes.flatMap(storesOf))].sort();
+    // A handler may log an error and respond as if nothing had happened.
+    const logged = status >= 500 || changed.length === 0 ? loggedErrors(records) : [];
+    const errors = [...statements.flatMap(({ error }) => error ?? []), ...observation.errors, ...logged];
     return { request, response, status, observation, statements, changed, errors };
   }
 
@@ -190,11 +207,18 @@ function keepCookies(session: Session, response: Answer | undefined): void {
   }
 }
 
+function loggedErrors(records: readonly TraceRecord[]): string[] {
+  const lines = records.flatMap((one) => (one.kind === "log" ? stripVTControlCharacters(one.message).split("\n") : []));
+  const isError = (line: string): boolean =>
+    /error|exception|cannot be null|is missing/i.test(line) && !/^\s*at |^\s*[\w:]+\W*$|^(?:Executing|query)\b/.test(line);
+  return lines.filter(isError).slice(0, 8);
+}
+
 const statementsIn = (records: readonly TraceRecord[]): Statement[] => records.filter((one) => one.kind === "statement");
 
-/** Tables by their names, and keys of Redis by their first word. */
+/** Tables by their names, and keys of Redis by their patterns. */
 const storesOf = ({ language, writes = [] }: Statement): readonly string[] =>
-  language === "sql" ? writes : writes.map((key) => /^[a-z]*/i.exec(key)![0]);
+  language === "sql" ? writes : writes.map(tableOfKey);
 
 /** A statement without its values. */
 const shapeOf = (statement: Statement): string =>

@@ -22,7 +22,7 @@ import {
 const most = { rounds: 3, restarts: 12, seconds: 180 };
 
 const shapeOf = ({ f }: Operation): string => f.replace(/\{[^}]*\}/g, "{}").replace(/(?<=\/.+)\/$/, "");
-const isLogOut = ({ path }: Operation): boolean => /[/.](?:log-?_?out|sign-?_?out)/i.test(path);
+const isLogOut = (one: Operation): boolean => !hasParameters(one) && /[/.](?:log-?_?out|sign-?_?out)/i.test(one.path);
 
 /** The operations of a document, then those that only the router or GraphQL's introspection has. `isStuck`: an entry that is learned anew. */
 export function listOperations(
@@ -33,6 +33,11 @@ export function listOperations(
 ): Operation[] {
   // Adapters recognise the outermost router by a request.
   client.send({ f: "GET /", url: "/seedquake-probe" });
+  // Rate limiters and logs write for any request. The second time they update what they have inserted.
+  for (const _ of [1, 2]) {
+    const exchange = client.send({ f: "POST /", url: "/seedquake-probe", body: {} });
+    if (exchange.status === 404) client.ignoreChanges(exchange);
+  }
   const routed = operationsOfRoutes([...client.routes(), ...moreRoutes]);
   const graphql = introspect(
     client,
@@ -101,7 +106,9 @@ export class Explorer {
         if (working() < count) before = -1;
       }
       const writes = this.open().filter((one) => !isRead(one));
-      this.progress(`${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`);
+      this.progress(
+        `round ${round + 1}: ${writes.filter(({ outcome }) => outcome === "works").length} of ${writes.length} writes work`,
+      );
       if (this.open().every(({ outcome }) => outcome === "works")) break;
     }
     await this.round(false, ownLogin);

@@ -29,6 +29,8 @@ export interface Field {
   /** What a validator or a document says about it. Its type is then never changed. */
   stated?: Schema;
   isRequired: boolean;
+  /** The app listed its keys when it was sent as an empty object, so it may hold fields that are not read by name. */
+  isListed?: boolean;
 }
 
 export const omit: Choice = { kind: "omit" };
@@ -73,7 +75,7 @@ export const isAmount = ({ name }: Field): boolean =>
     phrase(name),
   );
 /** Fields that a schema often lists although the server fills them in. */
-export const isServerOwned = ({ name }: Field): boolean =>
+export const isServerOwned = ({ name }: Pick<Field, "name">): boolean =>
   /^(?:id|uuid|slug|(?:created|updated|deleted) (?:at|on|by)|.+ count)$/.test(phrase(name));
 /** Middleware looks for these in every request, and refuses a made-up one. */
 export const isCredential = ({ name }: Field): boolean =>

@@ -61,6 +61,56 @@ describe("bodies", () => {
     expect(lesson.bodyOf("POST /items")).toMatchObject({ properties: { size: { example: "large" }, label: { type: "string" } } });
   });
 
+  it("follows an error that the handler only logs", async () => {
+    const handler = `const { code } = { ...body };
+      if (code === undefined) return console.log("\\x1b[31mValidationError: Item.code cannot be null\\x1b[39m") ?? [200, null];
+      ${insert("code")}`;
+    const lesson = await learnFrom(serverFiles({ "POST /things": handler }, tables));
+    expect([lesson.needed, lesson.bodyOf("POST /things")]).toMatchObject([[], { required: ["code"] }]);
+  });
+
+  it("takes fields and their types from the table where the handler says nothing", async () => {
+    const handler = `const { unitPrice, kind } = { ...body };
+      if (typeof unitPrice !== "number" || !kind) return [400, {}];
+      return [201, await query("INSERT INTO products (unit_price, kind) VALUES ($1, $2)", unitPrice, kind)];`;
+    const table = "CREATE TABLE products (id INTEGER PRIMARY KEY, unit_price REAL, kind TEXT CHECK (kind IN ('book', 'toy')))";
+    const lesson = await learnFrom(serverFiles({ "POST /products": handler }, table));
+    expect(lesson.bodyOf("POST /products")).toEqual({
+      type: "object",
+      required: ["unitPrice", "kind"],
+      properties: { unitPrice: expect.objectContaining({ type: "integer" }), kind: { type: "string", example: "book" } },
+    });
+  });
+
+  it("writes down a value that the project's document lacks", async () => {
+    const handler = `if (body.currency !== "EUR") return [400, { error: "currency must be one of EUR, USD" }]; ${insert("'a'")}`;
+    const schema = { type: "object", required: ["currency"], properties: { currency: { type: "string" } } };
+    const post = { requestBody: { content: { "application/json": { schema } } }, responses: {} };
+    const document = JSON.stringify({ openapi: "3.1.0", info: { title: "", version: "" }, paths: { "/items": { post } } });
+    const lesson = await learnFrom({ ...serverFiles({ "POST /items": handler }, tables), "openapi.json": document });
+    expect(lesson.bodyOf("POST /items")).toMatchObject({ properties: { currency: { example: "EUR" } } });
+  });
+
+  it("does not count a rejected form for the message in its session, and lists writes with one cause once", async () => {
+    const broken = 'console.error("Error: no key"); return [500, {}];';
+    const handlers = {
+      "POST /form": 'await query("INSERT INTO sessions VALUES (1)"); return [302, {}];',
+      "POST /a": broken,
+      "POST /b": broken,
+      "POST /items": insert("'a'"),
+    };
+    const lesson = await learnFrom(serverFiles(handlers, `${tables}; CREATE TABLE sessions (n INTEGER)`));
+    expect(lesson.needed).toEqual([
+      expect.stringMatching(/^POST \/a, POST \/b: fail with the same error\n[\s\S]*cause: Error: no key/),
+      expect.stringMatching(/^POST \/form\n/),
+    ]);
+    const { coverage, notes } = await lesson.run(2);
+    expect([coverage?.findings, notes]).toEqual([
+      1,
+      expect.arrayContaining([expect.stringMatching(/^reported with POST \/a, .*: POST \/b$/)]),
+    ]);
+  });
+
   it("does not count a 2xx that changes nothing, or whose change is rolled back", async () => {
     const undone = `await query("BEGIN"); await query("INSERT INTO items (label) VALUES ('a')"); await query("ROLLBACK"); return [200, {}];`;
     const handlers = {
@@ -224,6 +274,24 @@ describe("accounts", () => {
       "// Each user is marked as verified in the table users.\n  // ann is made an administrator in the table users.",
     );
     await expectToSend(lesson, "POST /purge");
+  });
+
+  it("gives ann a role in a table that joins users and roles", async () => {
+    const tables = `${accountTables()}; CREATE TABLE roles (id INTEGER, name TEXT); INSERT INTO roles VALUES (1, 'user'), (7, 'admin');
+      CREATE TABLE user_roles (userId INTEGER, roleId INTEGER, createdAt TEXT NOT NULL)`;
+    const purge = `if (!user) return [401, {}];
+      if ((await query("SELECT 1 FROM user_roles WHERE userId = $1 AND roleId = 7", user.id)).length === 0) return [403, {}];
+      return [200, await query("INSERT INTO notes (text) VALUES ('purged')")];`;
+    const lesson = await learnFrom(serverFiles({ ...accounts, "POST /purge": purge }, tables));
+    expect(lesson.fields).toContain("// ann is made an administrator in the table user_roles.");
+    await expectToSend(lesson, "POST /purge");
+  });
+
+  it("lets all users share an account that can be created only once", async () => {
+    const once = `if ((await query("SELECT 1 FROM users")).length > 0) return [400, {}]; ${accounts["POST /register"]}`;
+    const lesson = await learnFrom(serverFiles({ ...accounts, "POST /register": once }, accountTables()));
+    expect(lesson.fields).toContain("succeeds only once");
+    await expectToSend(lesson, "POST /notes");
   });
 
   it("asks for a login where none can be had, and then uses the user's", async () => {

@@ -15,7 +15,7 @@ import { seededAccounts } from "./account/seeded.ts";
 import { type Client, Host, isDenied } from "./client.ts";
 import { entryOf, LearnedDocument, lineOf, originalEntry } from "./document.ts";
 import { Explorer, listOperations } from "./explore.ts";
-import { generated, isIdentity, isLeaf, isPassword, omit } from "./fields.ts";
+import { generated, isIdentity, isLeaf, isPassword, omit, unlinked } from "./fields.ts";
 import { nextRoutes } from "./observe/routers/next.ts";
 import { fieldsOf, isRead, type Operation, sentFieldsOf } from "./operation.ts";
 import { stuckWrites } from "./stuck.ts";
@@ -44,6 +44,10 @@ export interface Learned {
   /** What was learned, and what is still needed, the most blocking first. An item may have several lines. */
   readonly found: readonly string[];
   readonly needed: readonly string[];
+  /** Nothing was learned, because the app or its document could not be loaded. */
+  readonly hasFailed?: boolean;
+  /** Whether a write that does not work got a 5xx or no response. */
+  readonly hasServerErrors?: boolean;
 }
 
 const folder = "scenarios";
@@ -108,23 +112,36 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   }
   for (const operation of operations) {
     operation.isEdited = before !== undefined && document.isEdited(operation.f);
+    // The user's example is what runs will send, so no other value may take its place here.
+    for (const field of operation.isEdited ? fieldsOf(operation) : [])
+      if (field.stated?.example !== undefined && field.choice.kind === "constant") field.choices = [field.choice];
     const body = operation.documented?.body;
     if (typeof body === "object" || body === "text") operation.skipped = unsupportedBody;
   }
   progress(`learning ${count(operations.length, "operation")}`);
   const fieldsBefore = new Map(operations.map((one) => [one, signatureOf(one)]));
+  const valuesBefore = new Map(operations.flatMap(fieldsOf).map((field) => [field, JSON.stringify(unlinked(field))]));
+  /** Whether the request that works differs from the one that the document describes. */
+  const isCorrected = (one: Operation): boolean =>
+    signatureOf(one) !== fieldsBefore.get(one) ||
+    (one.outcome === "works" &&
+      sentFieldsOf(one).some(
+        (field) =>
+          field.place[0] !== "path" && field.choice.kind !== "link" && JSON.stringify(field.choice) !== valuesBefore.get(field),
+      ));
   const roles = prepared.protocol.roles?.map((role) => role.name) ?? [];
   const resources = {
     operations,
     seeded: seededAccounts(readCodebase(project), env),
     mailRoles: ["mail", "outside"].filter((role) => roles.includes(role)),
-    postgresRole: roles.find((role) => role === "db"),
   };
   const explorer = new Explorer(host, resources, progress);
   await explorer.explore(hasLogin ? (client, nth) => client.runOwnLogin(nth) : undefined);
 
   const { login } = explorer;
-  const needsLogin = login !== undefined && !isUsual(login);
+  // The workload can find a log-in only among the operations of its document.
+  const isUndocumented = api !== undefined && login?.steps.some(({ operation }) => operation?.documented === undefined) === true;
+  const needsLogin = login !== undefined && (!isUsual(login) || isUndocumented);
   const inLogin =
     login?.steps.flatMap(({ purpose, operation, comment }) =>
       purpose === "sign-up" && comment === undefined ? [] : (operation ?? []),
@@ -137,13 +154,11 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
     one.skipped === undefined &&
     one.last !== undefined &&
     (one.outcome === "works"
-      ? one.documented === undefined || signatureOf(one) !== fieldsBefore.get(one)
+      ? one.documented === undefined || isCorrected(one)
       : !isDenied(one.last) && (one.outcome === "refused" || one.documented === undefined));
   const writesFile = before !== undefined || api === undefined || tested.some(addsToDocument);
   const listed = existing.filter((one) =>
-    inLogin.includes(one)
-      ? !needsLogin
-      : one.skipped !== unsupportedBody && (!isRead(one) || one.documented !== undefined || isUsefulRead(one, existing)),
+    inLogin.includes(one) ? !needsLogin : !isRead(one) || one.documented !== undefined || isUsefulRead(one, existing),
   );
   const entryFor = (one: Operation): object => {
     const isAsDocumented =
@@ -159,7 +174,13 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   if (writesFile) {
     if (before === undefined) document.setComponents(Object(api?.document).components);
     for (const one of listed)
-      if (before === undefined || one.documented === undefined || document.wasStuck(one.f)) document.set(one.f, entryFor(one));
+      if (
+        before === undefined ||
+        one.documented === undefined ||
+        document.wasStuck(one.f) ||
+        (one.outcome === "works" && addsToDocument(one))
+      )
+        document.set(one.f, entryFor(one));
   }
   const text = writesFile ? String(document) : undefined;
   if (text !== undefined && text !== before) writeFileSync(join(project, file), text);
@@ -174,21 +195,30 @@ export async function learnRequests(options: LearnOptions): Promise<Learned> {
   return {
     openapi: writesFile ? own : source,
     skip: tested.flatMap(({ f, skipped: why }) =>
-      why === undefined || why === unsupportedBody || !listed.some((one) => one.f === f) ? [] : [f],
+      why === undefined || why === unsupportedBody || isCrash(why) || !listed.some((one) => one.f === f) ? [] : [f],
     ),
     files: text !== undefined && text !== before ? [file] : [],
     fields: needsLogin ? loginText(login) : "",
     found: [
       summaryOf(tested, host.hasDatabase),
       ...(login === undefined ? [] : [accountOf(login)]),
-      ...skipped.map(({ f, skipped: why }) => `${f} is left out, as ${why}`),
+      ...skipped.map(({ f, skipped: why }) =>
+        isCrash(why!) ? `${f} was not learned, as ${why}` : `${f} is left out, as ${why}`,
+      ),
     ],
+    hasServerErrors: tested.some(
+      (one) =>
+        !isRead(one) && one.outcome !== "works" && one.last !== undefined && (one.last.status >= 500 || one.last.status === 0),
+    ),
     needed: [
       ...(explorer.cutShort === undefined ? [] : [`learning ended early: ${explorer.cutShort}`]),
       ...stuckWrites(tested, hasLogin || login !== undefined, { appFile: `${folder}/${name}.app.ts`, inDocument }),
     ],
   };
 }
+
+/** A request that makes the server exit stays in the scenario, whose runs then report it. */
+const isCrash = (why: string): boolean => /^it ended the run: \S+ exited with code/.test(why);
 
 const unsupportedBody = "its body is neither JSON nor a form";
 

@@ -1,9 +1,11 @@
 /** Learns one operation at a time in a run: finds a request that works, and then the smallest one. */
 
-import { withoutVolatile } from "../../../workloads/api/names.ts";
+import { withoutVolatile, wordsOf } from "../../../workloads/api/names.ts";
 import { type Client, type Exchange, isDenied, isOk, newSession, type Session } from "./client.ts";
+import { applyColumns } from "./columns.ts";
+import { Database } from "./database.ts";
 import { type Field, isAmount, isIdentity, isLeaf, isPassword, isReference, isServerOwned, omit, unlinked } from "./fields.ts";
-import { messagesOf } from "./messages.ts";
+import { fieldsNamedIn, messagesOf } from "./messages.ts";
 import {
   type Attempt,
   build,
@@ -85,7 +87,11 @@ export class Learner {
     // A GraphQL mutation may return null, and a form is answered with a redirect.
     const mayHaveWorked =
       isOk(exchange) || (status >= 300 && status < 400) || (status === 404 && exchange.response?.status === 200);
-    if (mayHaveWorked && changed.length > 0) return "works";
+    const { ok, success } = Object(exchange.response?.body) as Readonly<Record<string, unknown>>;
+    // A form that is rejected leaves its message in the session.
+    const isOnlyFlash = status >= 300 && changed.every((store) => /\bsess/i.test(store)) && !fieldsOf(operation).some(isPassword);
+    if (ok === false || success === false) return isOk(exchange) ? "accepted" : "refused";
+    if (mayHaveWorked && changed.length > 0 && !isOnlyFlash) return "works";
     return !isOk(exchange) ? "refused" : this.client.host.hasDatabase ? "accepted" : "works";
   }
 
@@ -134,6 +140,7 @@ export class Learner {
       again(() => !isDenied(best.attempt) && this.tryForm(operation, best.attempt));
       if (best.attempt.request.form === undefined && operation.documented === undefined) operation.encoding = "body";
       again(() => this.borrowFields(operation));
+      again(() => mayLackFields(operation, best.attempt) && applyColumns(operation, best.attempt, new Database(this.client)));
       again(
         () => best.attempt.status >= 400 && !isDenied(best.attempt) && best.attempt.status !== 404 && omitOptional(operation),
       );
@@ -173,7 +180,9 @@ export class Learner {
       if (messagesOf(attempt).some((message) => message.includes("could not be cloned"))) operation.isUntracked = true;
 
       const outcome = this.outcomeOf(operation, attempt);
-      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6, refused: progressOf(attempt) }[outcome];
+      // A request about a thing that does not exist is accepted by many handlers, and can never work.
+      const links = [...attempt.linked.keys()].filter(({ place }) => place[0] === "path").length;
+      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6 + links, refused: progressOf(attempt) }[outcome];
       const isNews = !signatures.has(signatureOf(attempt));
       signatures.add(signatureOf(attempt));
       if (best === undefined || score > best.score || (score === best.score && (isNews || outcome !== "refused")))
@@ -199,7 +208,8 @@ export class Learner {
         ({ attempt } = base);
       } else {
         base = undefined;
-        if (outcome === "refused" && ![401, 403, 404].includes(attempt.status) && repair.followMessages(attempt)) continue;
+        const hasComplaint = outcome === "refused" || messagesOf(attempt).some((message) => fieldsNamedIn(message).length > 0);
+        if (hasComplaint && ![401, 403, 404].includes(attempt.status) && repair.followMessages(attempt)) continue;
       }
       const [move] = attempt.status === 401 ? [] : repair.guesses(attempt);
       if (move === undefined) break;
@@ -251,9 +261,15 @@ export class Learner {
 
   /** Leaves out each field without which the request changes the same stores, unless the field is likely to matter in a race. */
   minimize(operation: Operation): void {
-    if (isRead(operation) || operation.documented !== undefined) return;
+    if (isRead(operation) || operation.isEdited === true) return;
     const full = operation.last!;
-    const optional = sentFieldsOf(operation).filter((field) => !field.isRequired && isLeaf(field));
+    const spellings = sentFieldsOf(operation).map(({ place }) => wordsOf(place.join(" ")).join());
+    const isSpelledTwice = ({ place, stated }: Field): boolean =>
+      stated === undefined && spellings.filter((one) => one === wordsOf(place.join(" ")).join()).length > 1;
+    // A documented request is kept as it is, except where a column was added in two spellings.
+    const optional = sentFieldsOf(operation).filter(
+      (field) => !field.isRequired && isLeaf(field) && (operation.documented === undefined || isSpelledTwice(field)),
+    );
     const isUpdate = operation.method !== "POST" || /#mutation\.(?:update|edit|set)/.test(operation.f);
     const plain = optional.filter(
       (field) =>
@@ -264,7 +280,7 @@ export class Learner {
       (isUpdate
         ? plain.slice(0, 2).includes(field)
         : isIdentity(field) || isPassword(field) || (full.linked.has(field) && field.stated === undefined));
-    const kept = optional.filter(isUseful);
+    const kept = optional.filter((field) => isUseful(field) && !isSpelledTwice(field));
     const isEmptyWithout = sentFieldsOf(operation)
       .filter((field) => isLeaf(field) && field.place[0] === "body")
       .every((field) => optional.includes(field));
@@ -284,6 +300,10 @@ export class Learner {
     for (const field of candidates) if (candidates.length === 1 || !worksWithout([field])) field.isRequired = true;
   }
 }
+
+/** Whether a request may have failed for a field that is missing or has the wrong type. */
+const mayLackFields = (operation: Operation, { status }: Exchange): boolean =>
+  operation.isEdited !== true && !isGraphql(operation) && !isDeletion(operation) && ![403, 404].includes(status);
 
 /** Starts over with the fields that must be sent, so that messages add the others one by one. */
 function omitOptional(operation: Operation): boolean {

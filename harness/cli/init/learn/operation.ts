@@ -77,6 +77,7 @@ export function newOperation(method: string, path: string): Operation {
   return { f: `${method} ${path}`, method, path, roots, encoding: "body" };
 }
 
+const lastWildcard = /(?<=\w)\/+(?:\*\w*|:\w+[*+]|\(\.\*\))$/;
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 
 /** The OpenAPI paths that a router's pattern stands for: with and without its optional parts, and none if it has a wildcard. */
@@ -98,7 +99,13 @@ export function operationsOfRoutes(routes: readonly RawRoute[]): Operation[] {
   return routes.flatMap(({ method, path: pattern, body }) =>
     methods
       .filter((one) => method === "ALL" || one === method.toUpperCase())
-      .flatMap((one) => pathsOf(pattern).map((path) => ({ ...newOperation(one, path), isGuessed: method === "ALL" })))
+      // A wildcard stands for an id in a write, and otherwise mostly for pages or a 404.
+      .flatMap((one) =>
+        pathsOf(one === "GET" || method === "ALL" ? pattern : pattern.replace(lastWildcard, "/:path")).map((path) => ({
+          ...newOperation(one, path),
+          isGuessed: method === "ALL",
+        })),
+      )
       .map((operation) => {
         if (body !== undefined) state(operation.roots.body, body, true);
         return operation;

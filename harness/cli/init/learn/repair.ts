@@ -8,7 +8,7 @@ import { fieldAt, fieldsOf, isGraphql, type Operation, sentFieldsOf } from "./op
 const mostFields = 60;
 const deepest = 5;
 
-function choose(field: Field, choice: Choice): void {
+export function choose(field: Field, choice: Choice): void {
   if (!field.choices.includes(choice)) field.choices.unshift(choice);
   field.choice = choice;
 }
@@ -17,7 +17,7 @@ function choose(field: Field, choice: Choice): void {
 export function applyObservation(operation: Operation, exchange: Exchange): boolean {
   if (operation.isEdited === true) return false;
   if (isGraphql(operation)) return operation.narrow?.(exchange) ?? false;
-  const { schemas, reads, types } = exchange.observation;
+  const { schemas, reads, types, listed } = exchange.observation;
   const probes = fieldsOf(operation).filter(({ choice }) => choice.kind === "probe");
   let isChanged = probes.length > 0;
   for (const { place, schema } of schemas) {
@@ -41,6 +41,7 @@ export function applyObservation(operation: Operation, exchange: Exchange): bool
   }
   for (const field of probes.filter(({ choice }) => choice.kind === "probe")) {
     const type = types.find(({ place }) => fieldAt(operation, place) === field)?.type;
+    field.isListed = listed.some((place) => fieldAt(operation, place) === field);
     const hasType = (choice: Choice): boolean =>
       choice.kind === "generated" && choice.schema.type === (type === "number" ? "integer" : type);
     field.choices = field.choices.filter((choice) => choice !== field.choice);

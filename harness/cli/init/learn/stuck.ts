@@ -46,7 +46,12 @@ function needs(one: Operation, create: Operation): boolean {
   return one.path.startsWith(`${create.path}/{`) || sentFieldsOf(one).some(({ name }) => wordsOf(name).join("") === `${noun}id`);
 }
 
-/** One item for each write, or for all that lack the same right. `isSignedIn`: whether the requests had a session. */
+/** The error behind a 5xx, without the time stamps of a log. */
+function causeOf({ last }: Operation): string | undefined {
+  return last!.status < 500 ? undefined : (last!.response?.lacked ?? last!.errors[0]?.replace(/\d+/g, ""));
+}
+
+/** One item for each write, or for all that lack the same right or meet the same error. `isSignedIn`: whether the requests had a session. */
 export function stuckWrites(operations: readonly Operation[], isSignedIn: boolean, places: Places): string[] {
   const stuck = operations.filter(
     (one) => !isRead(one) && one.outcome !== "works" && one.skipped === undefined && one.last !== undefined,
@@ -57,7 +62,15 @@ export function stuckWrites(operations: readonly Operation[], isSignedIn: boolea
       (hasPassword(one) && sentFieldsOf(one).some(isIdentity) && !soundsLikeLogIn(one) && !isDenied(one.last!)));
   const denied = stuck.filter((one) => isDenied(one.last!) && !isWayIn(one) && !checksPassword(one));
   const others = stuck.filter((one) => !denied.includes(one));
-  const items = others.map((operation) => {
+  const byCause = new Map<unknown, Operation[]>();
+  for (const one of others) byCause.set(causeOf(one) ?? one, [...(byCause.get(causeOf(one) ?? one) ?? []), one]);
+  const items = [...byCause.values()].map((alike) => {
+    const operation = alike[0]!;
+    if (alike.length > 1) {
+      const head = `${alike.map(({ f }) => f).join(", ")}: fail with the same error`;
+      const advice = `correct the app, or what ${places.appFile} gives it`;
+      return { weight: alike.length, lines: [head, ...exchangeLines(operation.last!), advice] };
+    }
     const blocked = stuck.filter((one) => needs(one, operation) || (isWayIn(operation) && denied.includes(one))).length;
     const messages = operation.outcome === "accepted" ? [] : messagesOf(operation.last!);
     const field = sentFieldsOf(operation).findLast(({ name }) => messages.some((message) => mentions(message, name)));

@@ -3,6 +3,7 @@
 import type { Codebase } from "../survey/codebase.ts";
 import { type Environment, readEnvironment, sqliteFile } from "../survey/environment.ts";
 import { findMigrations, type Migrations } from "../survey/migrations.ts";
+import { definitionsIn, firstStart } from "../survey/models.ts";
 import type { Program } from "../survey/programs.ts";
 import { possibleStores, type Stores } from "../survey/stores.ts";
 import type { Survey } from "../survey/survey.ts";
@@ -18,8 +19,11 @@ export interface Config {
   readonly stores: Stores;
   /** Where the server was seen to open its SQLite database, on the simulated disk. */
   readonly sqliteFile?: string;
-  /** Whether the project's migrations are applied before the start, and its seeds after them. */
-  readonly tables: "seeded" | "migrated" | "none";
+  /**
+   * What is applied before the start: the project's migrations and seeds, only its migrations, only the CREATE statements of its file of SQL,
+   * a first start of the server, or nothing.
+   */
+  readonly tables: "seeded" | "migrated" | "extracted" | "first-start" | "none";
   /** For each variable that a repair has set, all values that were tried. The last one counts. */
   readonly variables: Readonly<Record<string, readonly string[]>>;
   readonly hosts: Readonly<Record<Service, readonly string[]>>;
@@ -33,6 +37,15 @@ export interface Config {
 
 /** Requests read these, and the first requests are sent only after the server has started. */
 const usualFolders = ["views", "public", "templates", "resources/views", "locales", "config"];
+
+/** Listing these at once saves a start for each. */
+function assetFolders(base: Codebase): string[] {
+  const inSources = base.files.flatMap(
+    (path) => /^(.*\/(?:i18n|locales))\/.*\.json$|^(.*)\/[^/]*\.(?:hbs|handlebars|ejs|pug|njk|mjml)$/.exec(path)?.slice(1) ?? [],
+  );
+  const all = [...new Set([...usualFolders, ...inSources])].filter((folder) => folder !== undefined && base.isCopyable(folder));
+  return all.filter((folder) => !all.some((other) => folder.startsWith(`${other}/`)));
+}
 
 export function firstConfig(base: Codebase, { entries, worker, launcher }: Survey): Config {
   const possible = possibleStores(base);
@@ -50,7 +63,7 @@ export function firstConfig(base: Codebase, { entries, worker, launcher }: Surve
     tables: "seeded",
     variables: needsProduction ? { NODE_ENV: ["production"] } : {},
     hosts: { postgres: local("postgres", 5432), redis: local("redis", 6379), smtp: [], httpStub: [] },
-    files: launcher === "next" ? [".next"] : usualFolders.filter((folder) => base.isCopyable(folder)),
+    files: launcher === "next" ? [".next"] : assetFolders(base),
     empty: [],
     addOns: [],
   };
@@ -69,7 +82,9 @@ export function availableMigrations(base: Codebase, { stores, sqliteFile: seen =
 }
 
 export function migrationsOf(base: Codebase, config: Config): Migrations | undefined {
+  if (config.tables === "first-start") return firstStart(base, config.entry);
   const found = config.tables === "none" ? undefined : availableMigrations(base, config);
+  if (config.tables === "extracted") return found?.sql?.[0]?.endsWith(".sql") ? definitionsIn(base, found.sql[0]) : undefined;
   return found && config.tables === "seeded" ? { ...found, ...found.seeded } : found;
 }
 

@@ -1,10 +1,11 @@
 /** Gets a server running by trial and repair: starts it, reads why it failed, changes the configuration, and tries again. */
 
-import type { Codebase } from "../survey/codebase.ts";
+import { type Codebase, isDatabaseFile } from "../survey/codebase.ts";
+import { ormOf } from "../survey/models.ts";
 import type { Survey } from "../survey/survey.ts";
-import { availableMigrations, type Config, isSame } from "./config.ts";
+import { availableMigrations, type Config, isSame, migrationsOf } from "./config.ts";
 import type { Evidence } from "./probe.ts";
-import { alternatives, isAboutTables, repair } from "./repairs.ts";
+import { alternatives, isAboutTables, missingTable, repair } from "./repairs.ts";
 
 export interface Start extends Evidence {
   readonly config: Config;
@@ -22,7 +23,7 @@ const hopeless =
 /** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
 export async function findStart(
   base: Codebase,
-  { entries }: Survey,
+  { entries, launcher }: Survey,
   first: Config,
   probe: (config: Config, trial: number) => Promise<Evidence>,
 ): Promise<Start> {
@@ -36,13 +37,22 @@ export async function findStart(
     const start = { config, ...(await probe(config, tried.length + 1)) };
     const { outcome } = start;
     tried.push(start);
+    if (config.tables === "first-start" && typeof outcome === "string" && started !== undefined) break;
+    const repaired = repair(base, config, start);
+    const next: Config[] = !isSame(repaired, config)
+      ? [repaired]
+      : launcher === undefined && needsFirstStart(base, start)
+        ? [{ ...config, tables: "first-start" }]
+        : [];
     if (typeof outcome !== "string") {
       // Without its migrations a server may well start, and then fail in every request.
-      if (config.tables === "none" && !outcome.createsTables && availableMigrations(base, config) !== undefined) continue;
+      if (config.tables === "none" && !outcome.createsTables && availableMigrations(base, config) !== undefined) {
+        waiting.unshift(...next);
+        continue;
+      }
       started = { ...start, config: { ...config, sqlIdleMs: outcome.sqlIdleMs } };
     }
-    const repaired = repair(base, config, start);
-    if (!isSame(repaired, config)) waiting.unshift(repaired);
+    if (next.length > 0) waiting.unshift(...next);
     else if (typeof outcome !== "string") break;
     else if (!failures.some((one) => one.outcome === outcome)) {
       failures.push(start);
@@ -61,4 +71,12 @@ export async function findStart(
     tried.findLast(({ outcome }) => typeof outcome === "string") ??
     tried[0]!
   );
+}
+
+/** Whether the server queries tables before it has created them, or has models whose tables nothing creates. */
+function needsFirstStart(base: Codebase, start: Start): boolean {
+  const { config, outcome } = start;
+  if (migrationsOf(base, config) !== undefined || !(config.stores.postgres || config.stores.sqlite)) return false;
+  if (typeof outcome === "string" || outcome.createsTables) return missingTable(start) !== undefined;
+  return ormOf(base) !== undefined && !config.files.some(isDatabaseFile);
 }

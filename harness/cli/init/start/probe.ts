@@ -63,7 +63,7 @@ const probeFields = (schemaPaths: readonly string[]): string => `
 
 /** `folder`: where the app file with this text belongs. `name`: what messages call it. */
 export async function probeStart(folder: string, name: string, text: string, schemaPaths: readonly string[]): Promise<Evidence> {
-  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\n";
+  const scenario = "clients: 1\nworkload: { counter: { operations: 1, within: 10ms } }\ncheck: [starts]\nstrategy: random\n";
   const app = extendedAppText(text, probeFields(schemaPaths));
   const [tried, observations] = await observing(() => withTrialFiles(folder, app, scenario, (file) => tryScenario(file)));
   const named = (problem: string): string => problem.replace(/\.trial-[\d-]+/g, name).replace(/\\u001b\[[\d;]*m/g, "");

@@ -141,6 +141,25 @@ describe("the trials", () => {
     expect((await project(["pg"], files).trials(({ tables }) => (tables === "none" ? started : problem))).outcome).toBe(problem);
   });
 
+  it("keep only the CREATE statements of a file that is refused", async () => {
+    const { trials } = project(["pg"], { "notes.sql": "create table a (id int);\nheroku pg:psql" });
+    const { config } = await trials(({ tables }) => (tables === "seeded" ? "notes.sql:2: PostgreSQL refuses this" : started));
+    expect(config.tables).toBe("extracted");
+  });
+
+  it("take the tables from the models of an ORM, unless that fails", async () => {
+    const { trials } = project(["pg", "sequelize"]);
+    expect((await trials(() => started)).config.tables).toBe("first-start");
+    const start = await trials(({ tables }) => (tables === "first-start" ? "the setup of the role db failed" : started));
+    expect([start.config.tables, start.outcome, start.count]).toEqual(["seeded", started, 2]);
+  });
+
+  it("keep the migrations if the server gets over a table that exists", () => {
+    const { repaired } = project(["pg"], files);
+    const conflict: Observation = { kind: "sql-error", text: 'relation "a" already exists' };
+    expect([repaired(started, conflict).tables, repaired("api threw", conflict).tables]).toEqual(["seeded", "none"]);
+  });
+
   it("end at once where no configuration helps", async () => {
     expect((await project([]).trials(() => "seedquake has no simulated MongoDB")).count).toBe(1);
   });

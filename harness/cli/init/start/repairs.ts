@@ -8,7 +8,7 @@ import { sqliteFile } from "../survey/environment.ts";
 import { drivers, possibleStores } from "../survey/stores.ts";
 import { availableMigrations, type Config, environmentOf, migrationsOf, roleNames, type Service } from "./config.ts";
 import type { Evidence } from "./probe.ts";
-import { repairVariables, withAllCredentials } from "./variables.ts";
+import { repairVariables, withLackingVariables } from "./variables.ts";
 
 type Repair = (base: Codebase, config: Config, evidence: Evidence) => Config;
 type Connection = Observation & { readonly kind: "connection" };
@@ -116,7 +116,12 @@ const repairFiles: Repair = (base, config, evidence) => {
 /** A server that runs its migrations itself fails on tables that are there already. */
 const repairTables: Repair = (base, config, evidence) => {
   const conflicts = observed(evidence, "sql-error").some(({ text }) => /\b(?:table|relation|type) \S+ already exists/.test(text));
-  return conflicts && migrationsOf(base, config) !== undefined ? { ...config, tables: "none" } : config;
+  return conflicts &&
+    typeof evidence.outcome === "string" &&
+    config.tables !== "first-start" &&
+    migrationsOf(base, config) !== undefined
+    ? { ...config, tables: "none" }
+    : config;
 };
 
 const repairAddOns: Repair = (_base, config, evidence) => {
@@ -141,8 +146,10 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
   const { stores, tables, variables, worker } = config;
   const migrations = migrationsOf(base, config);
   const problem = String(evidence.outcome);
+  const extracted: Config = { ...config, tables: "extracted" };
   const fewerTables: Config[] = [
     ...(tables === "seeded" && migrations?.seeded !== undefined ? [{ ...config, tables: "migrated" as const }] : []),
+    ...(tables !== "extracted" && /\.sql:\d+/.test(problem) && migrationsOf(base, extracted) !== undefined ? [extracted] : []),
     ...(migrations === undefined ? [] : [{ ...config, tables: "none" as const }]),
   ];
   const mode = environmentOf(base, config).values["NODE_ENV"] === "production" ? "development" : "production";
@@ -150,13 +157,18 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
     ...(possibleStores(base).postgres && !stores.postgres
       ? [{ ...config, stores: { ...stores, postgres: true, sqlite: false } }]
       : []),
-    withAllCredentials(base, config, evidence),
+    withLackingVariables(base, config, evidence, "credentials"),
+    withLackingVariables(base, config, evidence, "all"),
     ...(worker !== undefined && /^worker\b/.test(problem) ? [{ ...config, worker: undefined }] : []),
     ...entries.slice(entries.indexOf(config.entry) + 1).map((entry) => ({ ...config, entry })),
     ...(variables["NODE_ENV"] === undefined ? [{ ...config, variables: { ...variables, NODE_ENV: [mode] } }] : []),
   ];
   return isAboutTables(problem) ? [...fewerTables, ...others] : [...others, ...fewerTables];
 }
+
+/** The error of a statement that found no table, if there was one. */
+export const missingTable = (evidence: Pick<Evidence, "observations">): string | undefined =>
+  observed(evidence, "sql-error").find(({ text }) => /no such table|relation \S+ does not exist/.test(text))?.text;
 
 export const isAboutTables = (problem: string): boolean =>
   /the setup of the role|\.sql:\d+|\.prisma\b|duplicate key|UNIQUE/.test(problem);

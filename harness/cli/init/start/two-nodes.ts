@@ -1,12 +1,12 @@
 /** Decides whether a server is also tested on two nodes. That finds locks which live in the memory of one process. */
 
 import { withExecutor } from "../../../campaign/executors/open.ts";
-import { readCases } from "../../../campaign/project/load.ts";
 import type { TracedRun } from "../../../run/run.ts";
 import type { Plan, Scenario } from "../../../scenario/scenario.ts";
 import { registry } from "../../command.ts";
 import { loadNamed } from "../../open-scenario.ts";
 import type { Codebase } from "../survey/codebase.ts";
+import { withOneClient } from "../trial.ts";
 
 const isDeployment = /(?:\.ya?ml|\.toml|(?:^|\/)(?:app|pm2|ecosystem|process)[\w.]*\.(?:json|[cm]?js))$/;
 const runsSeveral =
@@ -20,12 +20,15 @@ export function deploymentOfSeveral(base: Codebase): string | undefined {
 const seeds = [1, 2, 3];
 
 /**
- * `file`: a scenario with the cases `races` and `two-nodes`. Sends the requests of a few runs one at a time, to one node and alternately to
+ * `file`: a scenario with the case `races`. Sends the requests of a few runs one at a time, to one node and alternately to
  * two. "differs" if a response does, "fails" if two nodes do not even run, and "unknown" if no request succeeded.
  */
 export async function compareNodes(file: string): Promise<"same" | "differs" | "fails" | "unknown"> {
-  const { catalogue, scenario: one } = await loadNamed(file, "races");
-  const two = readCases(file, catalogue).find((scenario) => scenario.case === "two-nodes")!;
+  const { catalogue, scenario: races } = await loadNamed(file, "races");
+  // The trial run has left in the cache what this scenario's requests are.
+  const one = withOneClient(races);
+  const [server, ...others] = one.servers;
+  const two = { ...one, servers: [...[1, 2].map((nth) => ({ ...server!, id: `${server!.role}${nth}` })), ...others] };
   return withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
     let hasSucceeded = false;
     for (const seed of seeds) {

@@ -1,29 +1,11 @@
 /** Makes up values for the environment variables that a failed start complains about. */
 
 import type { Codebase } from "../survey/codebase.ts";
-import { madeUpSecret, namesIn, readEnvironment } from "../survey/environment.ts";
+import { namesIn, readEnvironment } from "../survey/environment.ts";
+import { hasDefault, madeUpEmail, madeUpSecret, madeUpUrl, madeUpValue } from "../survey/made-up.ts";
 import { possibleStores } from "../survey/stores.ts";
 import { type Config, environmentOf } from "./config.ts";
 import type { Evidence } from "./probe.ts";
-
-const [url, email] = ["http://localhost:3000", "app@example.com"];
-
-const byName = [
-  [/SECRET|(?:^|_)(?:KEY|TOKEN|PASSWORD|SALT)$/, madeUpSecret],
-  [/(?:CALLBACK|REDIRECT|CLIENT|FRONTEND|APP|SITE|BASE|PUBLIC|AUTH)_UR[LI]$|ORIGINS?$/, url],
-  [/UR[LI]$|ENDPOINT$/, "https://service.example.com"],
-  [/DSN$/, "https://key@service.example.com/1"],
-  [/PORT$/, "3000"],
-  [/_MS$|TIMEOUT|TTL|LIMIT|MAX|SIZE|SECONDS/, "3600"],
-  [/ROUNDS|COUNT|DAYS|HOURS|MINUTES/, "10"],
-  [/DIR$|PATH$|FOLDER$/, "/tmp"],
-  [/HOST$|DOMAIN$/, "localhost"],
-  [/MAIL(?:_FROM|_ADDRESS)?$|_FROM$/, email],
-  [/EXPIR/, "1h"],
-  [/REGION$/, "us-east-1"],
-  [/LOG_LEVEL$/, "info"],
-  [/^(?:ENABLE|DISABLE|USE|IS)_|_(?:ENABLED|SECURE|SSL)$/, "false"],
-] as const;
 
 /** The values that a validator's message asks for. */
 function askedFor(message: string): string[] {
@@ -34,14 +16,12 @@ function askedFor(message: string): string[] {
     option,
     prefix && prefix + madeUpSecret,
     length > 0 && length <= 512 && madeUpSecret.repeat(16).slice(0, length),
-    /\b(?:ur[li]|isUrl)\b/i.test(message) && url,
-    /\b(?:e-?mail|isEmail)\b/i.test(message) && email,
+    /\b(?:ur[li]|isUrl)\b/i.test(message) && madeUpUrl,
+    /\b(?:e-?mail|isEmail)\b/i.test(message) && madeUpEmail,
     /\b(?:number|integer|nan|isInt|isNumber)\b/i.test(message) && "10",
     /\b(?:bool(?:ean)?|isBoolean)\b/i.test(message) && "false",
   ].filter((one) => typeof one === "string");
 }
-
-const usualValue = (name: string): string => byName.find(([pattern]) => pattern.test(name))?.[1] ?? madeUpSecret;
 
 /** The variables that were read and are not set, except for those that wait for the choice of a database. */
 function unsetNames(base: Codebase, config: Config, { observations }: Evidence): { own: string[]; all: string[] } {
@@ -86,22 +66,39 @@ export function repairVariables(base: Codebase, config: Config, evidence: Eviden
       continue;
     const asked = isRejected ? askedFor(message) : [];
     const tried = variables[name] ?? [];
-    const usual = usualValue(name);
-    const fresh = asked.includes(url) && usual.startsWith("http") ? [usual] : [...asked, usual];
+    const usual = madeUpValue(base, name);
+    const fresh = asked.includes(madeUpUrl) && usual.startsWith("http") ? [usual] : [...asked, usual];
     const value = (unset.has(name) ? fresh : asked).find((one) => one !== values[name] && !tried.includes(one));
     if (value !== undefined) variables[name] = [...tried, value];
   }
   return { ...config, variables };
 }
 
-/** For a failure that names no variable: SDKs refuse a missing key or client id in their own words. */
-export function withAllCredentials(base: Codebase, config: Config, evidence: Evidence): Config {
-  const isCredential = /(?:SECRET|_ID|_SID|KEY|TOKEN|_URL|_URI|REGION|BUCKET(?:_NAME)?)$/;
-  const names = unsetNames(base, config, evidence).own.filter(
-    (name) => isCredential.test(name) && !/PROXY|TEST|SHADOW/.test(name),
+const wasRead = ({ observations }: Evidence, name: string): boolean =>
+  observations.some((one) => one.kind === "unset-variable" && one.name === name);
+
+/** The variables that the project's code reads, that are not set, and that it has no default for. */
+export function lackingVariables(base: Codebase, config: Config, evidence: Evidence): string[] {
+  const isOfNode = /^(?:NODE_|npm_|DEBUG$|CI$|VERCEL|NETLIFY|AWS_LAMBDA|JEST|VITEST)|PROXY|TEST|SHADOW/;
+  const { own } = unsetNames(base, config, evidence);
+  return [...new Set(own)]
+    .filter((name) => /^[a-z]\w+$/i.test(name) && !isOfNode.test(name) && !hasDefault(base, name))
+    .sort((a, b) => Number(wasRead(evidence, b)) - Number(wasRead(evidence, a)));
+}
+
+/** For a failure that names no variable. `which`: keys and client ids, which SDKs refuse in their own words; those that were seen to be read; or all. */
+export function withLackingVariables(
+  base: Codebase,
+  config: Config,
+  evidence: Evidence,
+  which: "credentials" | "read" | "all",
+): Config {
+  const isCredential = /(?:SECRET|_ID|_SID|KEY|TOKEN|_URL|_URI|REGION|BUCKET(?:_NAME)?)$/i;
+  const names = lackingVariables(base, config, evidence).filter((name) =>
+    which === "credentials" ? isCredential.test(name) : which === "all" || wasRead(evidence, name),
   );
   return {
     ...config,
-    variables: { ...config.variables, ...Object.fromEntries(names.map((name) => [name, [usualValue(name)]])) },
+    variables: { ...config.variables, ...Object.fromEntries(names.map((name) => [name, [madeUpValue(base, name)]])) },
   };
 }

@@ -1,5 +1,6 @@
-/** The files of an existing project, as far as `init` looks at them. It reads text and runs nothing, and never opens a `.env`. */
+/** The files of an existing project, as far as `init` looks at them. It runs none of its code, and never opens a `.env`. */
 
+import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { globSync } from "tinyglobby";
@@ -28,6 +29,9 @@ export interface Codebase {
   kindOf(path: string): "file" | "folder" | undefined;
   /** Empty if there is no such file, or if it is too large. Code comes without its comments. */
   text(path: string): string;
+  /** The text of a file in Git's index, so without the developer's own changes. Undefined if it is not there. */
+  committedText(path: string): string | undefined;
+  isIgnoredByGit(path: string): boolean;
   /** Those of these packages that the project depends on. */
   uses(...packages: readonly string[]): string[];
 }
@@ -50,6 +54,9 @@ export function readCodebase(root: string): Codebase {
   const depth = (path: string): number => path.split("/").length;
   const all = globSync(["**", "**/.env*", ".*env*"], { cwd: root, ignore: skipped, deep: deepest, followSymbolicLinks: false });
   const texts = new Map<string, string>();
+  const git = (...args: string[]) =>
+    spawnSync("git", ["-c", "core.fsmonitor=false", ...args], { cwd: root, encoding: "utf8", maxBuffer: largestBytes });
+  const committed = new Map<string, string | undefined>();
   const stat = (path: string) => {
     try {
       return statSync(join(root, path));
@@ -99,6 +106,15 @@ export function readCodebase(root: string): Codebase {
       return found === undefined ? undefined : found.isDirectory() ? "folder" : "file";
     },
     text,
+    committedText(path) {
+      if (stat(path)?.isFile() !== true) return undefined;
+      if (!committed.has(path)) {
+        const { status, stdout } = git("cat-file", "blob", `:./${path}`);
+        committed.set(path, status === 0 ? stdout : undefined);
+      }
+      return committed.get(path);
+    },
+    isIgnoredByGit: (path) => git("check-ignore", "--quiet", "--", path).status === 0,
     uses: (...names) => names.filter((name) => Object.hasOwn(dependencies, name)),
   };
 }

@@ -1,7 +1,8 @@
 /** The environment for a project's programs: that of its example file, with every address of a database or mail server led to the simulated one. */
 
-import { parseEnv } from "node:util";
-import { type Codebase, isCode, matchesIn } from "./codebase.ts";
+import { type Codebase, matchesIn } from "./codebase.ts";
+import { findPublished } from "./env-sources.ts";
+import { hasDefault, isHarmless, isSecretName, madeUpValue } from "./made-up.ts";
 import type { Store, Stores } from "./stores.ts";
 
 export interface Environment {
@@ -15,19 +16,15 @@ export interface Environment {
 }
 
 export const sqliteFile = "/data/app.db";
-/** 32 characters, which suits the usual demands on keys. */
-export const madeUpSecret = "0123456789abcdef0123456789abcdef";
-const isSecretName = /SECRET|(?:^|_)(?:KEY|TOKEN|PASSWORD|SALT)$/;
 const isPortName = /^(?:(?:APP|API|HTTP|SERVER|NODE|WEB)_)?PORT$/;
 
 export function readEnvironment(base: Codebase, stores: Stores): Environment {
-  const example = findExample(base);
-  const given = example === undefined ? {} : parseVariables(base.text(example));
+  const names = namesIn(base);
+  const { example, given } = findPublished(base, names);
   const values: Record<string, string> = {};
   const invented: string[] = [];
   const addressed = new Set<Store>();
-  const code = base.code.map(base.text).join("\n");
-  for (const name of new Set([...Object.keys(given), ...namesIn(base)])) {
+  for (const name of new Set([...Object.keys(given), ...names])) {
     if (/(?:^|_)(?:TEST|SHADOW)(?:_|$)/.test(name) || ["NODE_ENV", "TZ", "HOSTNAME"].includes(name)) continue;
     // Apps that can use several databases choose MySQL if it has an address.
     if (/^(?:MYSQL|MARIADB)/.test(name) && (stores.postgres || stores.sqlite)) continue;
@@ -37,9 +34,9 @@ export function readEnvironment(base: Codebase, stores: Stores): Environment {
     if (led !== undefined) {
       values[name] = led.value;
       if (led.isAddress) addressed.add(store!);
-    } else if (written !== undefined && written !== "" && !/^<.*>$/.test(written)) values[name] = written;
-    else if (isSecretName.test(name) && !new RegExp(`\\b${name}\\b["'\\]) ]*(?:\\?\\?|\\|\\|)|${name}\\b.*optional`).test(code)) {
-      values[name] = madeUpSecret;
+    } else if (written && (!isPortName.test(name) || /^\d+$/.test(written))) values[name] = written;
+    else if ((isSecretName(name) || isHarmless(name)) && !hasDefault(base, name)) {
+      values[name] = madeUpValue(base, name);
       invented.push(name);
     } else if (isPortName.test(name)) values[name] = "3000";
   }
@@ -47,24 +44,6 @@ export function readEnvironment(base: Codebase, stores: Stores): Environment {
   // In production, apps often demand TLS or a build.
   values["NODE_ENV"] = given["NODE_ENV"] || "development";
   return { example, values, invented, addressed };
-}
-
-/** Of several example files, one for a database that is simulated. */
-function findExample(base: Codebase): string | undefined {
-  const all = base.files.filter(
-    (path) =>
-      /^[^/]*(?<![a-z])env(?![a-z])[^/]*$/.test(path) && /example|sample|template|dist|defaults/.test(path) && !isCode(path),
-  );
-  const rank = (path: string): number =>
-    Number(/test|prod|docker/.test(path)) + 2 * Number(/=\W*(?:mongodb|mysql)/.test(base.text(path)));
-  return all.toSorted((a, b) => rank(a) - rank(b) || a.length - b.length)[0];
-}
-
-/** Node 20 takes blank lines, indented comments and the spaces around "=" for parts of names. */
-function parseVariables(text: string): Readonly<Record<string, string>> {
-  const lines = text.split(/\r?\n/).map((line) => line.trim().replace(/^((?:export )?\w+)\s*=\s*/, "$1="));
-  const filled = lines.filter((line) => line !== "" && !line.startsWith("#")).map((line) => line.replace(/^(\w+)=$/, '$1=""'));
-  return parseEnv(filled.join("\n")) as Record<string, string>;
 }
 
 /** The variables that the code reads, directly or through a library that checks them. */
@@ -93,6 +72,8 @@ function valueFor(store: Store, name: string, value: string, base: Codebase): { 
   const isUrl = /(?:URL|URI|DSN|CONNECTION_STRING)$/.test(name) || /^\w+:\/\//.test(value);
   if (store === "smtp") return { value: isUrl ? "smtp://mail:587" : name.endsWith("PORT") ? "587" : "mail" };
   if (store === "sqlite") {
+    if (value === "" && /(?:DIALECT|TYPE)$/.test(name)) return { value: "sqlite" };
+    if (value === "" && /(?:(?:DB|DATABASE)_NAME|DATABASE|DB)$/.test(name)) return { value: "app.db" };
     if (!isUrl && !/(?:PATH|FILE|FILE_?NAME|LOCATION|STORAGE)$/.test(name) && !/\.(?:db|sqlite3?)$/.test(value)) return undefined;
     const wantsUrl = value === "" && isUrl && base.uses("@libsql/client", "@prisma/client").length > 0;
     return { value: `${wantsUrl ? "file:" : (/^(?:file|sqlite):/.exec(value)?.[0] ?? "")}${sqliteFile}`, isAddress: true };
@@ -106,7 +87,8 @@ function valueFor(store: Store, name: string, value: string, base: Codebase): { 
   if (/SSL_?MODE$/.test(name)) return { value: "disable" };
   if (/USER(?:NAME)?$/.test(name)) return { value: store === "redis" ? "default" : "postgres" };
   if (/PASS(?:WORD)?$/.test(name)) return { value: "secret" };
-  if (store === "postgres" && /(?:CLIENT|DIALECT|TYPE|DRIVER|CONNECTION)$/.test(name) && /^m(?:ysql|aria)|sqlite/.test(value))
+  const isOtherKind = value === "" ? !name.endsWith("CONNECTION") : /^m(?:ysql|aria)|sqlite/.test(value);
+  if (store === "postgres" && /(?:CLIENT|DIALECT|TYPE|DRIVER|CONNECTION)$/.test(name) && isOtherKind)
     return { value: /CLIENT$/.test(name) ? "pg" : "postgres" };
-  return store === "postgres" && value === "" && /(?:NAME|DATABASE|_DB)$/.test(name) ? { value: "app" } : undefined;
+  return store === "postgres" && value === "" && /(?:NAME|DATABASE|DB)$/.test(name) ? { value: "app" } : undefined;
 }

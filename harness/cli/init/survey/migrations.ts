@@ -2,6 +2,7 @@
 
 import { posix } from "node:path";
 import { type Codebase, fileAt } from "./codebase.ts";
+import { asUnderTsNode, definitionsIn, drizzlePush } from "./models.ts";
 import { programsOf } from "./programs.ts";
 import { findPrisma } from "./stores.ts";
 
@@ -14,6 +15,8 @@ export interface Migrations {
   readonly program?: string;
   /** The text of a program that is to be written into scenarios/. */
   readonly text?: string;
+  /** The text of a file of SQL for PostgreSQL that is to be written into scenarios/. */
+  readonly script?: string;
   /** Those of either program. */
   readonly args?: readonly string[];
   /** What takes the place of these fields so that the project's first data is loaded too. */
@@ -47,7 +50,12 @@ export function findMigrations(base: Codebase, sqliteFile?: string): Migrations 
   );
   const [own] = scripts.flatMap(([, command]) => programsOf(base, String(command)));
   if (own !== undefined) return { says: own.file, program: own.file, args: own.args, files };
-  return sql === undefined ? undefined : { says: sql, text: sqliteProgram(sql, sqliteFile!), files };
+  if (sql !== undefined) return { says: sql, text: sqliteProgram(sql, sqliteFile!), files };
+  const pushed = drizzlePush(base, sqliteFile);
+  if (pushed !== undefined) return withSeedProgram(base, { ...pushed, text: pushed.text! });
+  const isInCode = base.code.some((file) => /\bcreate\s+table\b/i.test(base.text(file)));
+  const notes = sqliteFile !== undefined || isInCode ? [] : base.files.filter((path) => /\.(?:md|txt)$/i.test(path));
+  return notes.map((file) => definitionsIn(base, file)).find((one) => one !== undefined);
 }
 
 /** The project's program that loads first data. */
@@ -103,10 +111,13 @@ function byTool(base: Codebase): Migrations | undefined {
     };
   if (has("node-pg-migrate"))
     return withSeedProgram(base, { says: `node-pg-migrate (${folder})`, text: pgMigrateProgram(folder), files: [folder] });
-  const models = base.code.find((file) => /\bnew Sequelize\(/.test(base.text(file)));
-  if (has("sequelize-cli") && models !== undefined)
-    return withSeedProgram(base, { says: `Sequelize (${folder})`, text: sequelizeProgram(models, steps) });
-  return undefined;
+  const models = base.code.find((file) => /\bnew (?:Sequelize\.)?Sequelize\(/.test(base.text(file)));
+  if (!has("sequelize") || models === undefined) return undefined;
+  const seeder = base.code.find((path) => /(?:^|\/)seed(?:er)?s\//.test(path) && /\bup\b/.test(base.text(path)));
+  const seeders = seeder && posix.dirname(seeder);
+  const migrations = { says: `Sequelize (${folder})`, text: sequelizeProgram(models, folder, seeders), files: [folder] };
+  if (seeders === undefined) return withSeedProgram(base, migrations);
+  return { ...migrations, files: [folder, seeders], seeded: { says: `${migrations.says}, ${seeders}`, args: ["--seed"] } };
 }
 
 /** What to do in a project whose tables have no migrations. */
@@ -134,7 +145,7 @@ const typeormProgram = (file: string): string => `${head}
 import "reflect-metadata";
 import * as exported from ${importOf(file)};
 
-const source = Object.values({ ...exported, ...exported.default }).find((one) => one?.runMigrations);
+${asUnderTsNode(file)}const source = Object.values({ ...exported, ...exported.default }).find((one) => one?.runMigrations);
 await source.initialize();
 await (source.migrations.length > 0 ? source.runMigrations() : source.synchronize());
 await source.destroy();
@@ -147,19 +158,24 @@ const run = tool.runner ?? tool.default;
 await run({ databaseUrl: process.env.DATABASE_URL, dir: ${JSON.stringify(folder)}, direction: "up", migrationsTable: "pgmigrations" });
 `;
 
-const sequelizeProgram = (models: string, steps: readonly string[]): string => `${head}
+const sequelizeProgram = (models: string, folder: string, seeders: string | undefined): string => `${head}
 import { readdirSync } from "node:fs";
 import { Sequelize } from "sequelize";
-import * as exported from ${importOf(models)};
 
-const db = Object.values({ ...exported, ...exported.default }).find((one) => one instanceof Sequelize);
-const folder = ${JSON.stringify(posix.dirname(steps[0]!))};
-for (const name of readdirSync(folder).sort()) {
-  const step = await import(\`../\${folder}/\${name}\`);
-  await (step.default ?? step).up(db.getQueryInterface(), Sequelize);
+let db;
+Sequelize.afterInit((one) => void (db ??= one));
+await import(${importOf(models)});
+
+async function apply(folder) {
+  for (const name of readdirSync(folder).sort()) {
+    if (!/\\.[cm]?[jt]s$/.test(name)) continue;
+    const step = await import(\`../\${folder}/\${name}\`);
+    await (step.default ?? step).up(db.getQueryInterface(), Sequelize);
+  }
 }
-await db.close();
-`;
+
+await apply(${JSON.stringify(folder)});
+${seeders === undefined ? "" : `if (process.argv.includes("--seed")) await apply(${JSON.stringify(seeders)});\n`}`;
 
 const sqliteProgram = (sql: string, file: string): string => `${head}
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";

@@ -1,5 +1,6 @@
 /** What `init` reads from the files of a project, for the layouts that teams use. */
 
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -92,6 +93,32 @@ describe("the environment", () => {
     expect(values).toEqual({ A: "1", B: "2", C: "3", NODE_ENV: "development", PORT: "3000" });
   });
 
+  it("takes what is committed of .env.development, without anything that may be a secret", () => {
+    const project = mkdtempSync(join(folder, "project-"));
+    const text = "MODE=fast\nAPI_KEY=short\nHOOK=https://hooks.example/T0K3N\nCODE=a8Fk29xLq0Zp\n";
+    writeFiles(project, { "package.json": "{}", ".env.development": text });
+    const read = () => readEnvironment(readCodebase(project), possibleStores(readCodebase(project))).values;
+    expect(read()["MODE"]).toBeUndefined();
+    for (const args of [["init"], ["add", "-f", "."]]) execFileSync("git", args, { cwd: project, stdio: "pipe" });
+    writeFiles(project, { ".env.development": "MODE=private" });
+    expect(read()).toEqual({ MODE: "fast", API_KEY: expect.stringMatching(/^\w{32}$/), NODE_ENV: "development", PORT: "3000" });
+  });
+
+  it("has values from the README, and made-up ones that suit their use", () => {
+    const server = `sign({ expiresIn: process.env.JWT_EXPIRES_IN }); hash(Number(process.env.SALT)); use(process.env.COOKIE_EXPIRES * 1000);
+      use(process.env.CACHE_TTL ?? 5, process.env.DB_DIALECT, process.env.CURRENCY, process.env.REGION); ${listens}`;
+    const readme = "CURRENCY=EUR\nREGION=your_region\nUNUSED=1\n";
+    expect(survey(["pg"], { "server.js": server, "README.md": readme }).environment.values).toEqual({
+      COOKIE_EXPIRES: "86400",
+      CURRENCY: "EUR",
+      DB_DIALECT: "postgres",
+      JWT_EXPIRES_IN: "1d",
+      SALT: "10",
+      NODE_ENV: "development",
+      PORT: "3000",
+    });
+  });
+
   it("leads mail to the sink", () => {
     const { values } = survey(["nodemailer"], { ".env.example": "MAIL_HOST=smtp.example.com\nMAIL_PORT=\n" }).environment;
     expect(values).toMatchObject({ MAIL_HOST: "mail", MAIL_PORT: "587" });
@@ -126,4 +153,12 @@ describe("the tables", () => {
       args: ["up"],
     });
   });
+});
+
+it("takes the tables from a README that has nothing else for them", () => {
+  const readme =
+    "Create table notes as follows:\n```\napp=# CREATE TABLE notes (id uuid DEFAULT uuid_generate_v4());\nSELECT 1;\n```";
+  expect(survey(["pg"], { "README.md": readme }).migrations?.script).toBe(
+    'CREATE EXTENSION IF NOT EXISTS "uuid-ossp";\nCREATE TABLE notes (id uuid DEFAULT uuid_generate_v4());\n',
+  );
 });

@@ -175,9 +175,15 @@ function errorsOf(logIns: Takes): string[] {
 
 /** A recorded request may name another user by a literal, so the second user is always there. */
 function recordedLogIn(steps: readonly (Recipe | undefined)[], logIns: Takes): LogIn {
+  // A step may succeed only for the first user, as the creation of an account that all of them share does.
+  const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.answer.status ?? 0) >= 400);
+  for (const step of steps) if (step !== undefined) step.after = step.after.filter((one) => !shared.includes(one));
   return (draft, nth) => {
     const user = users[nth]!;
-    for (const step of steps) if (step !== undefined) draft.add(step, user, draft.make(step, user, { word: nth }));
+    if (shared.some((step) => step !== undefined)) draft.logIn(users[0]);
+    for (const step of steps)
+      if (step !== undefined && (nth === 0 || !shared.includes(step)))
+        draft.add(step, user, draft.make(step, user, { word: nth }));
     if (steps.length === 0) draft.grants.set(user, logIns.get(user)?.grants ?? {});
     draft.logIn(users[1]);
   };

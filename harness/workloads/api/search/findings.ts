@@ -35,6 +35,8 @@ export class Findings {
   readonly warnings = new Set<string>();
   /** The places in databases that final reads have changed. */
   readonly writtenByReads = new Set<string>();
+  /** The operations that never succeed, by their response and steps. Only the first of each list has a finding. */
+  readonly alwaysFailing = new Map<string, string[]>();
   private readonly lab: Lab;
   private readonly evidence: Evidence;
   private readonly reruns: Reruns;
@@ -78,7 +80,7 @@ export class Findings {
   }
 
   /** Notes a 5xx or a crash that needs no overlap. The plan's requests are sent one at a time. */
-  addSerialError(plan: Plan, execution: Execution): void {
+  addSerialError(plan: Plan, execution: Execution, neverSucceeds = false): void {
     const failed = plan.find(({ id }) => isServerError(responseTo(execution, id)));
     const isCrash = execution.stop?.isCrash === true;
     if (!isCrash && (failed === undefined || this.lab.settings.allow?.includes("server-errors") === true)) return;
@@ -96,7 +98,15 @@ export class Findings {
         return { ...one, op: i < requests.length - 1 ? own : { ...own, group: 1, preempt: [] } };
       }),
     } as const;
-    if (!this.has(finding)) this.all.push(finding);
+    if (this.has(finding)) return;
+    const steps = failed && execution.activities.get(failed.id)?.steps.map(({ verb, reads, writes }) => [verb, reads, writes]);
+    const { status, body } = (failed && responseTo(execution, failed.id)) ?? {};
+    const symptom = JSON.stringify([status, body, steps]);
+    // One cause, such as a broken middleware, makes many operations fail alike.
+    const alike = neverSucceeds && steps !== undefined ? this.alwaysFailing.get(symptom) : undefined;
+    if (alike !== undefined) alike.push(call.f);
+    else this.all.push(finding);
+    if (alike === undefined && neverSucceeds) this.alwaysFailing.set(symptom, [call.f]);
   }
 
   private has({ kind, f }: Pick<Finding, "kind" | "f">): boolean {

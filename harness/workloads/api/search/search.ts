@@ -81,7 +81,7 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
     reruns.clients.length,
   );
   const races = isLive ? yield* withoutEmptyPasses(searched, lab, survey, candidates) : searched;
-  for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution);
+  for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution, true);
   if (reruns.clients.length > 1 && findings.all.length === 0)
     notes.push(...(yield* searchTornReads(lab, survey, candidates, budgetOf(settings, writes.length) / 5)));
   const idle = lab.rewinds && !isLive ? idleWritesOf(survey) : [];
@@ -100,6 +100,12 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
     coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
     notes: [
       ...unreached.map(([f, why]) => `${f} never succeeded: ${why}`),
+      ...[...findings.alwaysFailing.values()]
+        .filter((names) => names.length > 1)
+        .map(
+          ([first, ...others]) =>
+            `reported with ${first}, because they fail with the same response after the same steps: ${others.join(", ")}`,
+        ),
       ...survey.notes,
       ...notesOnPairs(races),
       ...notes,

@@ -1,8 +1,9 @@
 /** Native add-ons, `replace` and `setup` as a user meets them. The packages here are empty shells with the real ones' names. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hashSync } from "bcryptjs";
 import { afterAll, describe, expect, it } from "vitest";
 import { runOnce } from "../../../run/simulate.ts";
 import type { AppRole } from "../define.ts";
@@ -146,4 +147,33 @@ describe("setup", () => {
       'the setup of the role app is "./migrate.js", and there is no such file',
     );
   });
+});
+
+it("runs a program that asks for a compiler, which the simulation does not need", async () => {
+  const fails = 'throw new Error("the compiler was loaded");';
+  const project = projectWith({
+    "main.js":
+      'require("@babel/register")({}); require("ts-node").register(); require = require("esm")(module); require("./app");',
+    "app.js": 'import { word } from "./word"; console.log(word);',
+    "word.ts": 'export const word: string = "compiled";',
+    "node_modules/esm/package.json": '{ "main": "esm.js" }',
+    "node_modules/esm/esm.js": fails,
+    "node_modules/@babel/register/package.json": '{ "main": "lib/index.js" }',
+    "node_modules/@babel/register/lib/index.js": fails,
+    "node_modules/ts-node/package.json": '{ "main": "dist/index.js" }',
+    "node_modules/ts-node/dist/index.js": fails,
+  });
+  expect(await printedBy(project, { entry: "./main.js" })).toEqual(["compiled"]);
+});
+
+it.each(["require", "import"])("makes bcryptjs cheap for its own salts, and leaves other hashes real (%s)", async (way) => {
+  const real = hashSync("secret", 4);
+  const project = projectWith({
+    "main.js": `${way === "import" ? 'import bcrypt from "bcryptjs";' : 'const bcrypt = require("bcryptjs");'}
+      console.log(bcrypt.hashSync("secret", "${real.slice(0, 29)}"), bcrypt.compareSync("secreT", "${real}"));
+      // The real algorithm would take days at this cost.
+      bcrypt.hash("sécret", 30).then(async (hash) => console.log(hash.slice(0, 7), await bcrypt.compare("sécret", hash), bcrypt.compareSync("secret", hash)));`,
+  });
+  symlinkSync(join(import.meta.dirname, "../../../../node_modules/bcryptjs"), join(project, "node_modules/bcryptjs"), "junction");
+  expect(await printedBy(project, { entry: "./main.js" })).toEqual([`${real} false`, "$2b$30$ true false"]);
 });

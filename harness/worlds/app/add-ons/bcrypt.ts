@@ -1,8 +1,9 @@
-/** Stand in for the packages bcrypt and @node-rs/bcrypt. See salts.ts for what is cheap and what is real. */
+/** Stand in for the packages bcrypt and @node-rs/bcrypt, and for the costly loop of bcryptjs. See salts.ts for what is cheap and what is real. */
 
+import { isUtf8 } from "node:buffer";
 import { decodeBase64, encodeBase64, hashSync as realHash } from "bcryptjs";
 import type { AppProcess } from "../app-process.ts";
-import { drawSalt, hashWith, inPool } from "./salts.ts";
+import { drawSalt, hashWith, inPool, markedSalt } from "./salts.ts";
 
 type Text = string | Uint8Array;
 
@@ -69,6 +70,28 @@ export function makeBcrypt(proc: AppProcess): object {
     compare: later(compareSync),
     getRounds,
   };
+}
+
+/** The text of bcryptjs 2 or 3 with our checksum in place of its own. It keeps its checks of arguments, and yields as often as before. */
+export function withCheapRounds(text: string): string {
+  const helper = 'require("seedquake:bcryptjs")';
+  const edits = [
+    [/(?<=base64_encode\()random(?:Bytes)?\(BCRYPT_SALT_LEN\)/, `${helper}.markedSalt($&)`],
+    [/rounds = \(1 << rounds\) >>> 0;/, `var checksum = ${helper}.checksum(b, salt, rounds); $& if (checksum) rounds = 1;`],
+    [/if \(callback\) \{\s*callback\(null, ret\);/, "ret = checksum || ret; $&"],
+  ] as const;
+  return edits.every(([pattern]) => pattern.test(text)) ? edits.reduce((all, [from, to]) => all.replace(from, to), text) : text;
+}
+
+export function makeBcryptjsHelper(): object {
+  /** `key`: the password's bytes and a zero. Undefined for the few passwords that do not survive as text. */
+  const checksum = (key: number[], salt: number[], cost: number): number[] | undefined => {
+    const password = Buffer.from(key.slice(0, -1));
+    if (key.at(-1) !== 0 || !isUtf8(password)) return undefined;
+    const hash = encrypt(password, settingOf(Uint8Array.from(salt), cost, "2b"));
+    return hash === undefined ? undefined : decodeBase64(hash.replace(format, ""), checksumBytes);
+  };
+  return { markedSalt: (random: ArrayLike<number>) => [...markedSalt(random)], checksum };
 }
 
 export function makeRustBcrypt(proc: AppProcess): object {

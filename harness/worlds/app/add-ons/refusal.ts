@@ -33,6 +33,16 @@ export function refuseAddOn(file?: string): never {
   throw new RefusedError(sentence);
 }
 
+/** For the module that `init` puts in the place of such packages, when one of them is used. */
+export function refuseReplacedAddOn(): never {
+  const sentence =
+    "a package with a native add-on was used; write a stand-in for it, and name that under `replace` in the app file";
+  notice(sentence);
+  const proc = currentProcess();
+  if (proc !== undefined) refused.set(proc, sentence);
+  throw new RefusedError(sentence);
+}
+
 /** Ends the run if this error, of which a process dies, comes from a refused add-on or a stub's invented response. Packages often wrap it in advice of their own. */
 export function blameAddOn(proc: AppProcess, error: unknown): void {
   blameStub(proc, error);

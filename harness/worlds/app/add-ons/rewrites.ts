@@ -1,11 +1,16 @@
-/** The places where packages load native code, and what a hosted program has there instead. */
+/** The places where packages load native code or a compiler, and what a hosted program has there instead. */
 
 import { driverRewrites } from "../databases/drivers.ts";
+import { withCheapRounds } from "./bcrypt.ts";
 import { withWebAssemblyEngine } from "./prisma.ts";
 import type { StandIn } from "./stand-ins.ts";
 
 const load = (name: StandIn): string => `require("seedquake:${name}")`;
 const whole = (name: StandIn) => (): string => `module.exports = ${load(name)};`;
+
+const compilerHook =
+  /\/node_modules\/(?:(?:@babel\/|babel-)register\/lib\/index|ts-node\/(?:register\/[\w-]+|dist\/index)|(?:@swc\/register\/lib\/node|@swc-node\/register\/index|esbuild-register\/register|sucrase\/register\/[\w-]+|tsx\/dist\/cjs\/index|tsconfig-paths\/register))\.c?js$/;
+const patternsOfSources = String.raw`if (process[Symbol.for("ts-node.register.instance")]) directories = directories.map((one) => one.replace(/^(?:\.\/|\/app\/)?(?:dist|build)\/(?:src\/)?(.*?)(?:\.js)?$/, (all, rest) => "src/" + rest + (all.endsWith(".js") ? ".ts" : "")));`;
 
 const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: string) => string])[] = [
   // Up to version 12, and from version 13.
@@ -30,6 +35,7 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
         .replace(/require\(`@libsql\/\$\{target\}`\)/, load("libsql")),
   ],
   [/\/node_modules\/bcrypt\/bcrypt\.js$/, whole("bcrypt")],
+  [/\/node_modules\/bcryptjs\/(?:(?:umd\/)?index|dist\/bcrypt)\.js$/, withCheapRounds],
   [/\/node_modules\/argon2\/argon2\.c?js$/, whole("argon2")],
   [/\/@node-rs\/bcrypt\/index\.js$/, whole("@node-rs/bcrypt")],
   [/\/@node-rs\/argon2\/index\.js$/, whole("@node-rs/argon2")],
@@ -38,6 +44,14 @@ const rewrites: readonly (readonly [file: RegExp, rewrite: (text: string, file: 
   // These would search the disk for an add-on, and fail with a sentence about building it.
   [/\/node_modules\/(?:bindings\/bindings|node-gyp-build(?:-optional-packages)?\/index)\.js$/, whole("add-on-finder")],
   [/\/node-pre-gyp\/lib\/node-pre-gyp\.js$/, whole("add-on-finder")],
+  // The simulation translates ES modules and TypeScript itself, so hooks that would compile them have nothing to do.
+  [/\/node_modules\/esm\/esm\.js$/, () => "module.exports = (parent) => require('module').createRequire(parent.filename);"],
+  [compilerHook, () => "module.exports = Object.assign(() => {}, { register() {}, revert() {} });"],
+  // TypeORM finds entities and migrations by patterns, which often name the build of the sources that are running.
+  [
+    /\/typeorm\/util\/DirectoryExportedClassesLoader\.js$/,
+    (text) => text.replace(/function importClassesFromDirectories\(.*\) \{/, (head) => `${head} ${patternsOfSources}`),
+  ],
   [/\/runtime\/(?:library|binary)\.m?js$/, withWebAssemblyEngine],
   ...driverRewrites,
 ];

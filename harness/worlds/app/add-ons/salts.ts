@@ -16,6 +16,12 @@ function digest(outputLength: number, text: string | Uint8Array): Buffer {
 export function drawSalt(proc: AppProcess): Buffer {
   const drawn = Buffer.alloc(drawnBytes);
   proc.fill(drawn);
+  return markedSalt(drawn);
+}
+
+/** 16 bytes that begin as these do. */
+export function markedSalt(random: ArrayLike<number>): Buffer {
+  const drawn = Uint8Array.from(random).subarray(0, drawnBytes);
   return Buffer.concat([drawn, digest(markBytes, drawn)]);
 }
 

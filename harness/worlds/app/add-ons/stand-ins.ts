@@ -7,9 +7,9 @@ import { makeLibsql } from "../databases/sqlite/libsql.ts";
 import { makeNodeSqlite } from "../databases/sqlite/node-sqlite.ts";
 import { makeSqlite3 } from "../databases/sqlite/sqlite3.ts";
 import { makeArgon2, makeRustArgon2 } from "./argon2.ts";
-import { makeBcrypt, makeRustBcrypt } from "./bcrypt.ts";
+import { makeBcrypt, makeBcryptjsHelper, makeRustBcrypt } from "./bcrypt.ts";
 import { makePrismaWrapper } from "./prisma.ts";
-import { refuseAddOn } from "./refusal.ts";
+import { refuseAddOn, refuseReplacedAddOn } from "./refusal.ts";
 import { makeThreadStream } from "./thread-stream.ts";
 
 const makers = {
@@ -18,6 +18,7 @@ const makers = {
   libsql: makeLibsql,
   lines: makeLineKeeper,
   bcrypt: makeBcrypt,
+  bcryptjs: makeBcryptjsHelper,
   "@node-rs/bcrypt": makeRustBcrypt,
   argon2: makeArgon2,
   "@node-rs/argon2": makeRustArgon2,
@@ -26,6 +27,7 @@ const makers = {
     const find = (): never => refuseAddOn();
     return Object.assign(find, { find, path: find, resolve: find });
   },
+  "add-on-used": () => refuseReplacedAddOn,
   prisma: makePrismaWrapper,
 } as const;
 

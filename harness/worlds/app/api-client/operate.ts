@@ -39,7 +39,10 @@ async function ask(proc: ClientProcess, request: Sent, address: Address): Promis
   const answer: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
     ? { ...received, hasErrors: true }
     : received;
-  if (answer.status >= 500 && lastInvented() !== inventedBefore) return { ...answer, lacked: lastInvented()!.sentence };
+  const hasThrown =
+    answer.status >= 500 ||
+    (answer.hasErrors === true && /Cannot read prop| is not (?:a function|iterable)/.test(JSON.stringify(answer.body)));
+  if (hasThrown && lastInvented() !== inventedBefore) return { ...answer, lacked: lastInvented()!.sentence };
   return answer.status < 400 || lastNotice() === before ? answer : { ...answer, lacked: lastNotice()!.sentence };
 }
 

@@ -13,9 +13,8 @@ import { type Proposal, UsersTable } from "./users-table.ts";
 export interface Resources {
   readonly operations: readonly Operation[];
   readonly seeded: readonly Account[];
-  /** The roles that may have received mail, and the one that is PostgreSQL. */
+  /** The roles that may have received mail. */
   readonly mailRoles: readonly string[];
-  readonly postgresRole: string | undefined;
 }
 
 const most = { signUps: 4, logIns: 3, gates: 6 };
@@ -27,7 +26,7 @@ export const checksPassword = (operation: Operation): boolean =>
   operation.method === "POST" && (hasPassword(operation) || soundsLikeLogIn(operation));
 /** Names only decide what is tried first. */
 export const soundsLikeLogIn = ({ path }: Operation): boolean =>
-  /(?:log-?_?in|sign-?_?in|sessions?|tokens?|auth\w*)(?:\/(?:email|local|password|credentials))?\/?$/i.test(path) &&
+  /(?:log-?_?in|sign-?_?in|sessions?|tokens?|auth(?!ors?\b)\w*)(?:\/(?:email|local|password|credentials))?\/?$/i.test(path) &&
   !soundsLikeSignUp({ path });
 export const soundsLikeSignUp = ({ path }: Pick<Operation, "path">): boolean => /regist|sign-?_?up/i.test(path);
 const byRank = <T>(items: readonly T[], rankOf: (item: T) => number): T[] => items.toSorted((a, b) => rankOf(a) - rankOf(b));
@@ -143,7 +142,7 @@ export class AccountFinder {
       const login = attempt(steps) ?? direct();
       if (login !== undefined) return login;
     }
-    for (const { step, undo } of new UsersTable(client, this.resources.postgresRole, signUp, exchange).verifications()) {
+    for (const { step, undo } of new UsersTable(client, signUp, exchange).verifications()) {
       client.send(step.requests[0]!);
       const login = attempt([step]);
       if (login !== undefined) return login;
@@ -294,7 +293,7 @@ export class AccountFinder {
         undo();
       }
     };
-    const table = signUp && new UsersTable(client, this.resources.postgresRole, signUp, signedUp.exchanges[0]!);
+    const table = signUp && new UsersTable(client, signUp, signedUp.exchanges[0]!);
     if (signUp !== undefined && login.steps.every(({ purpose }) => purpose !== "mail" && purpose !== "sql")) {
       const isVerified = this.verifications(client, signUp).some((steps) => improves(withSteps(best.steps, steps), steps));
       if (!isVerified) tryProposals(table!.verifications());

@@ -41,7 +41,11 @@ function accountsInFile(source: string, text: string): Account[] {
 /** Those that look like an administrator's come first. */
 export function seededAccounts(base: Codebase, env: Readonly<Record<string, string>>): Account[] {
   const seeds = base.files.filter((file) => /seed|migrat|bootstrap/i.test(file) && /\.(?:[cm]?[jt]s|json|sql|ya?ml)$/.test(file));
-  const all = [...accountsInEnvironment(env), ...seeds.flatMap((file) => accountsInFile(file, base.text(file)))];
+  // The password is written into the app file, so it must not come from a file that is kept out of the repository.
+  const inSeeds = seeds
+    .map((file) => accountsInFile(file, base.text(file)))
+    .filter(([one]) => one !== undefined && !base.isIgnoredByGit(one.source));
+  const all = [...accountsInEnvironment(env), ...inSeeds.flat()];
   const isAdmin = ({ identity, source }: Account): number =>
     Number(/admin|root|super|owner/i.test(identity) || /ADMIN|ROOT/.test(source));
   const distinct = new Map(all.toReversed().map((account) => [`${account.identity} ${account.password}`, account]));

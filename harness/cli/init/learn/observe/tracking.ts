@@ -13,6 +13,8 @@ export interface Observation {
   readonly reads: Place[];
   /** Objects on which it looked for a method, with the type that has this method. */
   readonly types: { readonly place: Place; readonly type: "string" | "array" | "number" }[];
+  /** Empty objects whose keys it listed, as it does to copy or print them. */
+  readonly listed: Place[];
   readonly schemas: { readonly place: Place; readonly schema: Schema }[];
   /** Whether it parsed the body. */
   isParsed: boolean;
@@ -20,7 +22,14 @@ export interface Observation {
   readonly errors: string[];
 }
 
-export const emptyObservation = (): Observation => ({ reads: [], types: [], schemas: [], isParsed: false, errors: [] });
+export const emptyObservation = (): Observation => ({
+  reads: [],
+  types: [],
+  listed: [],
+  schemas: [],
+  isParsed: false,
+  errors: [],
+});
 
 /** Holds an object's place. As an enumerable symbol it survives copying with `...` and Object.assign, and validators ignore it. */
 const placeKey = Symbol("place");
@@ -72,7 +81,11 @@ export class Tracker {
       if (!(key in own)) note(key);
       return Reflect.getOwnPropertyDescriptor(own, key);
     };
-    return new Proxy(target, { get: noting("get"), has: noting("has"), getOwnPropertyDescriptor });
+    const ownKeys = (own: object): (string | symbol)[] => {
+      if (!this.isPaused && sent.size === 0) this.observation.listed.push(place);
+      return Reflect.ownKeys(own);
+    };
+    return new Proxy(target, { get: noting("get"), has: noting("has"), getOwnPropertyDescriptor, ownKeys });
   }
 
   private isInPackage(): boolean {
