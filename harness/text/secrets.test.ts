@@ -13,9 +13,17 @@ describe("secrets", () => {
     [`got ${key.slice(0, 7)}…} later`, "got $KEY…} later"],
     [JSON.stringify(JSON.stringify({ key })), '"{\\"key\\":\\"$KEY\\"}"'],
     [new URLSearchParams({ key }).toString(), "key=$KEY"],
+    [JSON.stringify(JSON.stringify(JSON.stringify(key))), JSON.stringify(JSON.stringify('"$KEY"'))],
+    [encodeURI(`/a?key=${key}`), "/a?key=$KEY"],
     ["postgres://shop:other@cache", "postgres://shop:other@cache"],
   ])("masks %s", (text, masked) => {
     expect(secrets.mask(text)).toBe(masked);
+  });
+
+  it.each(["", "a:", "ab:", "api:"])("masks a key in base64 after %j, and can restore it", (user) => {
+    const encoded = Buffer.from(`${user}${key}:`).toString("base64");
+    expect(secrets.mask(encoded)).toMatch(/^[\w+/]{0,6}\$KEY[\w+/=]{0,5}$/);
+    expect(secrets.resolve(secrets.refer(encoded), missing)).toBe(encoded);
   });
 
   it("masks a decoded password and most of a key, but no setting that only looks like a secret", () => {

@@ -13,7 +13,16 @@ const shortestPart = 12;
 /** An ellipsis is evidence of a cut, so a shorter beginning counts before one. */
 const shortestBeforeEllipsis = 6;
 
+const inRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** The characters of base64 that depend on this text alone, if `offset` bytes precede it. Too few would match by chance, and give the text itself. */
+function inBase64(text: string, offset: number): string {
+  const bytes = Buffer.concat([Buffer.alloc(offset), Buffer.from(text)]);
+  const own = bytes.toString("base64").slice(Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3));
+  return own.length >= shortest.usual ? own : text;
+}
+
 const encodings: Readonly<Record<string, (text: string) => string>> = {
   "": (text) => text,
   ":json": inJson,
@@ -21,6 +30,10 @@ const encodings: Readonly<Record<string, (text: string) => string>> = {
   ":url": encodeURIComponent,
   ":form": (text) => new URLSearchParams({ "": text }).toString().slice(1),
   ":bytes": (text) => Buffer.from(text).toString("latin1"),
+  ":uri": encodeURI,
+  ":base64": (text) => inBase64(text, 0),
+  ":base64-1": (text) => inBase64(text, 1),
+  ":base64-2": (text) => inBase64(text, 2),
 };
 const reference = /\{\{secret:([^{}]+)\}\}/g;
 
@@ -37,6 +50,8 @@ export class Secrets {
   /** Longest first. */
   private readonly ordered: readonly string[];
   private readonly pattern: RegExp;
+  /** Each level of JSON within JSON adds backslashes, so these patterns accept any number of them. */
+  private readonly escaped: readonly (readonly [pattern: RegExp, name: string])[];
 
   /** `isPublic`: whether reports show a value anyway, such as the name of a node. */
   constructor(files: readonly Variables[], isPublic: (value: string) => boolean = () => false) {
@@ -53,7 +68,10 @@ export class Secrets {
       }
     }
     this.ordered = [...this.spellings.keys()].sort((a, b) => b.length - a.length);
-    this.pattern = new RegExp(this.ordered.map((text) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("|") || "(?!)", "g");
+    this.pattern = new RegExp(this.ordered.map(inRegExp).join("|") || "(?!)", "g");
+    this.escaped = [...this.spellings]
+      .filter(([, { id }]) => id.endsWith(":json"))
+      .map(([text, { name }]) => [new RegExp(text.split(/\\+/).map(inRegExp).join("\\\\+"), "g"), name]);
   }
 
   get isEmpty(): boolean {
@@ -65,6 +83,7 @@ export class Secrets {
     let masked = text
       .replace(/(?<=authorization"?: ?"?Basic )[\w+/=]+/gi, "***")
       .replace(this.pattern, (found) => `$${this.spellings.get(found)!.name}`);
+    for (const [pattern, name] of this.escaped) masked = masked.replace(pattern, () => `$${name}`);
     if (masked.length < shortestBeforeEllipsis) return masked;
     for (const secret of this.ordered) masked = withoutParts(masked, secret, `$${this.spellings.get(secret)!.name}`);
     return masked;
