@@ -121,7 +121,10 @@ function flywayFiles(folder: string, entries: readonly string[]): MigrationFile[
   const isVersioned = (path: string): boolean => /^[VB]\d[\d._]*__/.test(basename(path));
   const isKnown = (path: string): boolean => flywayName.test(basename(path)) || flywayCallback.test(basename(path));
   const all = sqlBelow(folder);
-  if (!entries.some(isVersioned) && !(all.some(isVersioned) && all.every(isKnown))) return undefined;
+  // If all of Flyway's files are in one subfolder, that is its location, and files beside it belong to something else.
+  const holders = entries.filter((entry) => sqlBelow(entry).some(isKnown));
+  const isLocation = entries.some(isVersioned) || holders.length > 1 || all.every(isKnown);
+  if (!all.some(isVersioned) || !isLocation) return undefined;
   const versionOf = (path: string): string =>
     flywayName
       .exec(basename(path))![2]!

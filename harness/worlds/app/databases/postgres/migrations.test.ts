@@ -31,6 +31,8 @@ describe("the files of a folder", () => {
     ["folders", "1_a/up 2_b", "1_a/down down/2_b", {}],
     ["Flyway", "beforeMigrate V1__a V1_1__b V1.2__c x/V2__down V10__e R__a R__a_b afterMigrate", "U2__down afterClean notes", {}],
     ["Flyway in subfolders", "b/V1__a a/V2__b", "", {}],
+    ["Flyway in subfolders, beside another file", "b/V1__a a/V2__b", "reset", {}],
+    ["Flyway in one subfolder of several", "a_roles b/V1__a", "b/notes", {}],
     ["Flyway with a baseline", "B2__all V3__c", "V1__a V2.0__b", {}],
     ["drizzle", "b a", "c", journal],
     ["Sqitch", "deploy/b@v1 deploy/a deploy/b", "revert/a verify/a", plan],
