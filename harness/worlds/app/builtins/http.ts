@@ -7,6 +7,7 @@ import { urlToHttpOptions } from "node:url";
 import { isMutated } from "../acts.ts";
 import { type AppProcess, currentProcess } from "../app-process.ts";
 import { answerSql, sqlPath } from "../databases/sqlite/sql-request.ts";
+import { noteResponse } from "../diagnostics/missing-package.ts";
 import { noteRequest } from "../diagnostics/request-lines.ts";
 import { noteAnswered, noteClosed, noteListener, noteReceived } from "../diagnostics/unanswered.ts";
 import { permit } from "../escapes.ts";
@@ -201,6 +202,7 @@ class ServerResponse extends http.ServerResponse {
     const { method, url = "", originalUrl = url, said = "" } = this.req as IncomingMessage & { originalUrl?: string };
     if (!this.writableEnded && !proc.dead) {
       proc.host.answered(`${method} ${originalUrl.replace(/\?.*/, "")}`, this.statusCode, objectIn(said));
+      noteResponse(proc, this.statusCode, () => beginningOf(args[0]));
       proc.host.match(() => [method, originalUrl, said, "->", this.statusCode, beginningOf(args[0])].filter(Boolean).join(" "));
     }
     return super.end(...(args as [unknown, BufferEncoding]));

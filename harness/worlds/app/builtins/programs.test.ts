@@ -132,7 +132,18 @@ async function runOf(main: string) {
   return inMacrotask(() => runTraced(prepared, 1));
 }
 
+const serving = (onError: string): string => `require("node:http").createServer((_, response) => {
+    try { require("@shop/absent") } catch (error) { ${onError} }
+  }).listen(8080, () => fetch("http://localhost:8080/"))`;
+
+it("a missing package that a successful request complains about does not prevent a verdict", async () => {
+  expect((await runOf(serving("console.error(error); response.end()"))).verdict).toBe("valid");
+});
+
 it.each([
+  ["is printed before a 500", serving("console.error(error); response.writeHead(500).end()")],
+  ["is printed after a 500", serving("response.writeHead(500).end(); setImmediate(() => console.error(error))")],
+  ["is in the body of a 500", serving("response.writeHead(500).end(JSON.stringify({ message: error.message }))")],
   ["is not caught", 'require("@shop/absent/lib")'],
   ["is imported later", 'setTimeout(() => import(["@shop", "absent"].join("/")), 50)'],
   ["is reworded", 'try { require("@shop/absent") } catch { throw new Error("Please install @shop/absent.") }'],
