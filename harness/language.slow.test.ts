@@ -240,3 +240,9 @@ runs: 5
     );
   });
 });
+
+it("says how much of an app's space the strategy exhaustive has covered", async () => {
+  const args = ["run", "scenarios/apps/payments", "--case", "same-id", "--runs", "2", "--strategy", "exhaustive", ...one];
+  const { status, out } = await type(join(import.meta.dirname, ".."), ...args, "--out", join(folder, "exhaustive"));
+  expect([status, out]).toEqual([0, expect.stringMatching(/2 of \d+ schedules with at most 1 deviation/)]);
+});

@@ -4,6 +4,7 @@ import { prepare } from "../run/prepare.ts";
 import { strategyOf } from "../run/seeds.ts";
 import type { Catalogue } from "../scenario/index.ts";
 import type { Scenario } from "../scenario/scenario.ts";
+import { inMacrotask } from "../worlds/app/drain.ts";
 import type { System } from "../worlds/world.ts";
 import type { Campaign } from "./campaign.ts";
 import type { Dispatch, Pending } from "./dispatch.ts";
@@ -54,7 +55,10 @@ export async function runCampaign(
   try {
     const prepared = prepare(scenario, catalogue);
     // To say how much of its space was covered, this thread makes the base run too.
-    if (strategyOf(scenario) === "exhaustive") await (prepared.protocol as System).load?.();
+    if (strategyOf(scenario) === "exhaustive") {
+      await (prepared.protocol as System).load?.();
+      await inMacrotask(() => prepared.covered(1, 1));
+    }
     const loop = campaignLoop(dispatch, prepared, options);
     let step = loop.next();
     while (!step.done) step = loop.next(await step.value());

@@ -41,6 +41,8 @@ export type Plan = readonly PlannedOperation[];
 const maxFinalReads = 8;
 
 export class Candidates {
+  /** The plans with values that no trial has shown to be valid. An app may refuse them in any way. */
+  readonly guessed = new WeakSet<Plan>();
   private readonly survey: Survey;
   private readonly settings: Settings;
   private readonly clients: readonly NodeId[];
@@ -68,6 +70,7 @@ export class Candidates {
     for (const { first, second, variant } of variants.sort((a, b) => a.rank - b.rank)) {
       const plan = this.build(first, second, { ...variant, hasThird: withThird });
       const key = JSON.stringify(plan?.filter(({ op }) => op["last"] !== true));
+      if (plan !== undefined && variant.hasOwnValues === true) this.guessed.add(plan);
       if (plan !== undefined && !seen.has(key)) yield plan;
       seen.add(key);
     }
@@ -212,7 +215,9 @@ export class Candidates {
     const repeated = draft.current.find(({ recipe }) => recipe === variant.repeats);
     return this.finish(
       draft,
-      members.map((one) => (one.known.recipe === repeated?.recipe ? { ...one, request: repeated } : one)),
+      members.map((one) =>
+        one.known.recipe === repeated?.recipe && one.user === repeated.user ? { ...one, request: repeated } : one,
+      ),
     );
   }
 

@@ -118,7 +118,7 @@ export function* searchRaces(
     const activities: (Activity | undefined)[] = members.map(() => undefined);
     for (const order of [members, [members[1]!, members[0]!, ...members.slice(2)]]) {
       const serial = yield* judge.execution({ moves: [...setUp, ...order].map(sendingOf), last: last.map(sendingOf) });
-      findings.addSerialError([...setUp, ...order, ...last], serial);
+      if (!candidates.guessed.has(plan)) findings.addSerialError([...setUp, ...order, ...last], serial);
       if (!setUp.every(({ id }) => isSuccess(responseTo(serial, id)))) return undefined;
       for (const [i, { id }] of members.entries()) {
         if (isSuccess(responseTo(serial, id)) && (activities[i] === undefined || order[0]!.id === id))

@@ -76,8 +76,14 @@ function* isTorn(lab: Lab, candidates: Candidates, write: Known, read: Known): E
     varied ??= yield* executeSerials({ variation: 1 });
     const isIgnored = (one: Difference): boolean => comparer.isListedAsIgnored(one);
     if (varied.some((one, i) => one.stop !== undefined || evidence.learn(expected[i]!, one, isIgnored).length > 0)) return false;
+    if (!isUnexplained(found, expected)) continue;
     const fresh = { bootSeed: 3 };
-    if (isUnexplained(found, expected)) return isUnexplained(yield* execute(course, fresh), yield* executeSerials(fresh));
+    // Work in the background may not be done yet when the read follows at once.
+    const atOnce = [
+      yield* execute(courseOf([...setUp, writing, reading]), fresh),
+      yield* execute(courseOf([...setUp, reading, writing]), fresh),
+    ];
+    return isUnexplained(yield* execute(course, fresh), atOnce);
   }
   return false;
 }

@@ -7,6 +7,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { writeFiles } from "../testing/project.ts";
 import { bundleProgram } from "./bundle.ts";
 import { cached, cacheFolder } from "./cache.ts";
+import { Code } from "./code.ts";
 import { Sources } from "./sources.ts";
 import { translate } from "./translate.ts";
 
@@ -105,5 +106,14 @@ describe("the cache of what bundling knows of packages", () => {
     expect(edited.name).not.toBe(first.name);
     vi.stubEnv("SEEDQUAKE_CACHE", join(scratch, "empty"));
     expect(await bundle()).toEqual(edited);
+  });
+
+  it("refuses a package file that has changed since the program was bundled", async () => {
+    writeFiles(project, { "package.json": "{}", "other.js": 'require("d");', "node_modules/d/index.js": "1" });
+    const { text } = await bundleProgram(join(project, "other.js"), { root: project, from: project });
+    const read = () => new Code(JSON.parse(text), []).read("/app/node_modules/d/index.js").code;
+    expect(read()).toBe("1");
+    writeFiles(project, { "node_modules/d/index.js": "2" });
+    expect(read).toThrow(/index.js has changed since this command began/);
   });
 });

@@ -21,6 +21,9 @@ export function cacheFolder(nodeModules: string): string {
   return process.env["SEEDQUAKE_CACHE"] || join(nodeModules, ".cache/seedquake");
 }
 
+/** The file that holds all of seedquake's code once it is built. What is cached depends on it. */
+export const ourBuild = new URL("../../../../bundle/seedquake.js", import.meta.url);
+
 /** The folder of the caches that belong to no package of the user's. */
 export function ourCacheFolder(): string {
   ourModules ??= join(createRequire(import.meta.url).resolve("esbuild/package.json"), "../..");

@@ -1,11 +1,13 @@
 /** The compiled modules of a program. A thread compiles each once, and all its processes call the same functions. */
 
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
 import { outsideProcess } from "../app-process.ts";
 import { noteSource } from "../places.ts";
 import type { PackedProgram } from "./bundle.ts";
 import { areUnchanged, type LateLoad, type Lookup, lateLoadOf } from "./late-loads.ts";
+import { hashOfCode } from "./outline.ts";
 import type { Way } from "./resolve.ts";
 import { type Source, Sources } from "./sources.ts";
 
@@ -14,6 +16,9 @@ export type Rebind = (name: PropertyKey, value: unknown) => void;
 
 /** Takes the globals of a process and what a module has of its own, and returns that module's function. */
 export type Compiled = (globals: object, own: object) => readonly [run: (...args: unknown[]) => unknown, rebind: Rebind];
+
+/** A file of a package is no longer what it was when the program was bundled. */
+export class ChangedPackageError extends Error {}
 
 const nodeRequire = createRequire(import.meta.url);
 
@@ -61,13 +66,25 @@ export class Code {
     return Object.hasOwn(listed, name) ? listed[name] : undefined;
   }
 
+  /** @throws ChangedPackageError */
   read(path: string): Source {
-    const read = (): Source => this.sources.read(path);
-    // The name of the bundle covers the contents of its package files.
     return (
       this.packed.sources[path] ??
-      outsideProcess(path in this.packed.packageFiles ? read : () => this.noted(["read", path], read()))
+      outsideProcess(() =>
+        path in this.packed.packageFiles ? this.readOfPackage(path) : this.noted(["read", path], this.sources.read(path)),
+      )
     );
+  }
+
+  /** The name of the bundle covers the contents of its package files, as long as they are what they were. */
+  private readOfPackage(path: string): Source {
+    const { file, hash } = this.packed.packageFiles[path]!;
+    const source = existsSync(file) ? this.sources.read(path) : undefined;
+    if (source !== undefined && hashOfCode(source.code) === hash) return source;
+    delete this.packed.sources[path];
+    // A result that comes of this must not be taken from the cache.
+    this.noted(["read", path], undefined);
+    throw new ChangedPackageError(`${file} has changed since this command began; run the command again`);
   }
 
   /** Code that the program has made itself. */

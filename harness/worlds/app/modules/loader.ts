@@ -6,13 +6,14 @@
 import { builtinModules, isBuiltin, SourceMap } from "node:module";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
+import { CannotHostError } from "../../../sim/contract/breach.ts";
 import { refuseAddOn } from "../add-ons/refusal.ts";
 import type { AppProcess } from "../app-process.ts";
 import { noteUnresolved } from "../diagnostics/missing-package.ts";
 import { notice } from "../diagnostics/notices.ts";
 import { isObserving, observe } from "../diagnostics/observations.ts";
 import { callingFile } from "../places.ts";
-import type { Code, Rebind } from "./code.ts";
+import { ChangedPackageError, type Code, type Rebind } from "./code.ts";
 import { laterWayOf, wayOf } from "./outline.ts";
 import { isInPackage, isPath, splitName, type Way } from "./resolve.ts";
 import { isProvided, type Source } from "./sources.ts";
@@ -193,10 +194,19 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
   }
 
   function sourceAt(path: string): Source {
-    if (!onDisk.has(path)) return code.read(path);
+    if (!onDisk.has(path)) return readCode(path);
     const { files } = proc.host;
     const text = files.read(files.must(path)).toString();
     return path.endsWith(".json") ? { file: path, kind: "json", code: text } : code.ofText(path, text);
+  }
+
+  function readCode(path: string): Source {
+    try {
+      return code.read(path);
+    } catch (error) {
+      if (error instanceof ChangedPackageError) proc.host.escaped(new CannotHostError(error.message));
+      throw error;
+    }
   }
 
   /** The module at a path, which is run if it has not been. An ES module may still be waiting afterwards. */
@@ -334,7 +344,7 @@ export function runProgram(code: Code, runtime: Runtime): unknown {
 
   const { entry } = code.packed;
   const first = Object.assign(create(entry, null), { id: "." });
-  if (code.read(entry).isNative !== true) main = first;
+  if (readCode(entry).isNative !== true) main = first;
   Object.assign(proc.globals["process"] as object, { mainModule: main });
   // Packages such as @fastify/autoload load TypeScript files only if they see one of the signs that ts-node leaves.
   if (/\.[cm]?ts$/.test(entry) && !proc.host.isClient) {

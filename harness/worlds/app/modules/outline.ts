@@ -6,8 +6,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { ourCacheFolder, readEntry, writeEntry } from "./cache.ts";
+import { ourBuild, ourCacheFolder, readEntry, writeEntry } from "./cache.ts";
 import type { Way } from "./resolve.ts";
 import type { Translation } from "./translate.ts";
 
@@ -39,6 +38,8 @@ export const wayOf = ({ isNative }: Pick<Translation, "isNative">): Way => (isNa
 /** The way in which a file's import() is resolved. */
 export const laterWayOf = (source: Translation): Way => (source.kind === "script" ? "import" : wayOf(source));
 
+export const hashOfCode = (code: string): string => createHash("sha256").update(code).digest("base64");
+
 export function outlineOf(source: Translation & { readonly file: string }): Outline {
   const { file, kind, code, isNative, imports = [] } = source;
   const calls =
@@ -52,7 +53,7 @@ export function outlineOf(source: Translation & { readonly file: string }): Outl
     kind,
     imports,
     ...(isNative !== undefined && { isNative }),
-    hash: createHash("sha256").update(code).digest("base64"),
+    hash: hashOfCode(code),
     names: [...new Map(names.map((one) => [one.join(), one])).values()],
     traits: (Object.keys(signs) as Trait[]).filter((trait) => signs[trait].every((sign) => sign.test(code))),
   };
@@ -80,8 +81,9 @@ export class OutlineCache {
 
   /** `entry`: the real path of the program's first file. */
   constructor(entry: string) {
-    // In a build this file is the whole program, with the rules of translation.
-    this.inputs = [entry, statSync(fileURLToPath(import.meta.url), { throwIfNoEntry: false })?.ctimeMs, process.version];
+    // Where seedquake runs from its sources, the rules of translation may change at any time, so nothing outlives the process.
+    const build = statSync(ourBuild, { throwIfNoEntry: false })?.ctimeMs ?? `${process.pid} ${performance.timeOrigin}`;
+    this.inputs = [entry, build, process.version];
     this.before = (readEntry(this.folder, this.inputs) as Table | undefined) ?? {};
   }
 

@@ -26,8 +26,8 @@ export interface Packed {
   /** Names of packages and real paths of files, with the real paths of the files that are loaded in their place. */
   readonly replace: Readonly<Record<string, string>>;
   readonly sources: Record<string, Source>;
-  /** The real paths of the package files that the program names. Their code is not in `sources` until it is read. */
-  readonly packageFiles: Record<string, string>;
+  /** The package files that the program names, by their real paths. Their code is not in `sources` until it is read. */
+  readonly packageFiles: Record<string, Pick<Outline, "file" | "hash">>;
   /** For each file, what the names in it lead to: `{ "require ./a": "/app/a.js" }`. Null if there is no such module. */
   readonly links: Record<string, Record<string, string | null>>;
 }
@@ -46,7 +46,7 @@ export class Sources {
   constructor(packed: Packed) {
     this.packed = packed;
     for (const [path, { file }] of Object.entries(packed.sources)) this.files.set(path, file);
-    for (const [path, file] of Object.entries(packed.packageFiles)) this.files.set(path, file);
+    for (const [path, { file }] of Object.entries(packed.packageFiles)) this.files.set(path, file);
   }
 
   /** The path of the module that `name` means in the file at `from`; undefined if the project has none. */
@@ -92,8 +92,9 @@ export class Sources {
     // What a stand-in makes of a file may depend on other files.
     if (!isInPackage(file) || hasStandIn(file) || hasStandIn(withoutAlias(file.replaceAll("\\", "/"))))
       return outlineOf(this.read(path));
-    this.packed.packageFiles[path] = file;
-    return cache.get(file, this.resolver.manifestAbove(dirname(file))?.type, () => outlineOf(this.load(file)));
+    const outline = cache.get(file, this.resolver.manifestAbove(dirname(file))?.type, () => outlineOf(this.load(file)));
+    this.packed.packageFiles[path] = { file, hash: outline.hash };
+    return outline;
   }
 
   private load(file: string): Source {

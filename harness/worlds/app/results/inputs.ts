@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResultCache } from "../../world.ts";
-import { ourCacheFolder } from "../modules/cache.ts";
+import { ourBuild, ourCacheFolder } from "../modules/cache.ts";
 import type { LateLoad } from "../modules/late-loads.ts";
 import type { BundledProgram } from "../program.ts";
 import { resultCache } from "./store.ts";
@@ -21,19 +21,17 @@ export interface CachedApp {
 
 type Late = readonly (readonly [program: string, loads: readonly LateLoad[]])[];
 
-const build = new URL("../../../../bundle/seedquake.js", import.meta.url);
-
 /** A workload or an invariant that can read files or the environment depends on more than its own text. */
 const readsOutside = /["'](?:node:)?(?:fs|fs\/promises|child_process|process)["']|\bprocess\.env\b/;
 
 /** Undefined where the inputs cannot be known: when seedquake runs from its sources, or the user's own files read others. */
 export function cacheOfApp({ ownBundle, description, programs, programOf }: CachedApp): ResultCache | undefined {
-  if (!existsSync(build)) return undefined;
+  if (!existsSync(ourBuild)) return undefined;
   const own = readFileSync(new URL(ownBundle), "utf8");
   if (readsOutside.test(own)) return undefined;
   const hash = createHash("sha256").update(JSON.stringify([process.versions, process.platform, process.arch, description, own]));
   const files = readdirSync(new URL(".", ownBundle)).filter((name) => description.includes(name));
-  for (const file of [build, ...files.sort().map((name) => new URL(name, ownBundle))]) hash.update(readFileSync(file));
+  for (const file of [ourBuild, ...files.sort().map((name) => new URL(name, ownBundle))]) hash.update(readFileSync(file));
   return resultCache<Late>(join(ourCacheFolder(), "results"), {
     hash: hash.digest("hex"),
     late: () => [...programs].map(([file, program]) => [file, program.code().lateLoads]),
