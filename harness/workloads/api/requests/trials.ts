@@ -29,6 +29,12 @@ export function describeFailure({ added, draft, execution }: Trial): string {
   return `${failed === added ? "" : "in its set-up, "}${request} got ${answer === undefined ? "no response" : describeAnswer(answer)}`;
 }
 
+/** Where a response redirects to, without ids. An app with forms refuses a request by redirecting it to another page. */
+function targetOf({ answer }: Trial): string | undefined {
+  const location = answer !== undefined && answer.status >= 300 ? answer.headers?.["location"] : undefined;
+  return location?.replace(/[?#].*/s, "").replace(/[^/]*\d[^/]*/g, "");
+}
+
 export class Trials {
   /** The user whose requests are tried; undefined if the app has none. */
   user: string | undefined;
@@ -78,7 +84,7 @@ export class Trials {
       const { after } = recipe;
       recipe.after = after.filter((one) => one !== dropped);
       const shorter = yield* this.attempt(recipe);
-      if (shorter.succeeded) trial = shorter;
+      if (shorter.succeeded && targetOf(shorter) === targetOf(trial)) trial = shorter;
       else recipe.after = after;
     }
     return trial;
