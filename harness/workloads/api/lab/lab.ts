@@ -30,6 +30,8 @@ export class Lab {
   /** The work so far, counted in tries of a small app. */
   cost = 0;
   starts = 0;
+  /** Whether the app runs on real processes. Known after its first start. */
+  isLive = false;
   /** On real processes: each operation and database in which another request has overlapped it, as in "POST /orders db". */
   readonly overlaps = new Set<string>();
   readonly settings: Settings;
@@ -55,6 +57,7 @@ export class Lab {
       let isExecuting = true;
       const { stop } = this.reruns.calm(
         (stage) => {
+          this.isLive = stage.isRealTime;
           const bench = new Bench(stage, this.settings, this.rewinds);
           this.cost += stage.isRealTime ? realTime.startCost : (stage.instruments?.startCost ?? 1);
           for (let job = first; ; ) {

@@ -153,11 +153,11 @@ export class Findings {
       this.has({ kind: "serial-error", f: callOf(failed).f })
     )
       return undefined;
-    return {
-      kind: "server-error",
-      f: callOf(failed).f,
-      sentence: `${describeCall(callOf(failed), 60)} got ${describeAnswer(responseTo(execution, failed.id)!, 80)} while another request was in progress`,
-    };
+    const sentence = `${describeCall(callOf(failed), 60)} got ${describeAnswer(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
+    const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
+    // A search on real processes takes minutes, so there it is announced like wrong data.
+    const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
+    return { kind: "server-error", f: callOf(failed).f, sentence, ...(this.lab.isLive && { violation }) };
   }
 }
 

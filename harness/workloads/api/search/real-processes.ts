@@ -18,10 +18,10 @@ const reasons = {
     "requests never overlapped: while one was held, no other reached the database; give the app more than one worker or thread, and a pool of at least two connections",
 };
 
-export function notesOnRealProcesses({ background }: Snapshot): string[] {
+export function notesOnRealProcesses(state: Snapshot | undefined): string[] {
   return [
     "on real processes clocks cannot be shifted, so times within about a minute count as equal; outgoing calls are not compared",
-    ...(background?.statements ?? []).map(
+    ...(state?.background?.statements ?? []).map(
       (text) => `not held, because the app also sends it while it is idle: ${text.slice(0, 120)}`,
     ),
   ];

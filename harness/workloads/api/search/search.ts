@@ -56,12 +56,11 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
   const findings = new Findings(lab, evidence, reruns);
   const notes: string[] = [];
   const writes = survey.known.filter(({ recipe }) => !isRead(recipe));
-  let isLive = false;
+  const { isLive } = lab;
   if (writes.length > 0) {
     const tour = courseOf(candidates.tour());
     const afterStart = yield* execute(tour, { bootSeed: 1 });
-    isLive = afterStart.state?.hasRealClock === true;
-    if (isLive) notes.push(...notesOnRealProcesses(afterStart.state!));
+    if (isLive) notes.push(...notesOnRealProcesses(afterStart.state));
     const logIn = survey.trials.newDraft();
     logIn.logIn(survey.trials.user);
     const kept = yield* checkRewinding(lab, tour, afterStart, logIn.all.length);
