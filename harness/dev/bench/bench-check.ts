@@ -10,10 +10,10 @@ import { checkLinearizable } from "../../check/index.ts";
 import { models } from "../../check/models/registry.ts";
 import { atoms, fewValues } from "../../check/testing/atoms.ts";
 import { falsified, simulated } from "../../check/testing/simulated.ts";
-import { timeCommand } from "./check-command.ts";
-import { explain } from "./check-explain.ts";
-import { porcupine } from "./check-porcupine.ts";
-import { milliseconds, number, peakMb, print, read, timed, type Verdict, watch } from "./check-timing.ts";
+import { timeCommand } from "./check/command.ts";
+import { explain } from "./check/explain.ts";
+import { porcupine } from "./check/porcupine.ts";
+import { milliseconds, number, peakMb, print, read, timed, type Verdict, watch } from "./check/timing.ts";
 
 const usage = `
 npm run bench:check -- [--part forms|engine|etcd|explain|command]... [--model NAME]... [--sizes 1000,10000] [--clients 5,100]

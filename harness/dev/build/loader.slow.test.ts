@@ -32,8 +32,9 @@ const caches = (): string[] =>
     .filter((name) => name.endsWith(".compiled"))
     .sort()
     .map((name) => join(folder, name));
-/** The first line of each cache: that of the main thread, then that of the workers. */
-const uses = (): string[] => caches().map((file) => readFileSync(file).toString("latin1", 0, 80).split("\n")[0]!.trim());
+/** The uses in the first line of each cache: that of the main thread, then that of the workers. */
+const uses = (): string[] =>
+  caches().map((file) => readFileSync(file).toString("latin1", 0, 400).split("\n")[0]!.trim().replace(/^\S+ /, ""));
 
 it("saves the code of the first short and complete run, even after a mistake or a long run, and then writes no more", () => {
   expect(statusOf(`${right}ndoes: 3\n`)).toBe(2);
@@ -61,4 +62,12 @@ it("adds the code of another command to the same cache, and replaces a cache tha
   writeFileSync(main!, "run show\nno code");
   expect(statusOf(right, 0, ["show"])).toBe(0);
   expect(uses()[0]).toBe("show");
+});
+
+it("does not use code that was compiled in another folder, whose stack traces would lead there", () => {
+  const [main] = caches();
+  const data = readFileSync(main!);
+  writeFileSync(main!, Buffer.concat([Buffer.from("A"), data.subarray(1)]));
+  expect(statusOf(right)).toBe(0);
+  expect(uses()[0]).toBe("run");
 });

@@ -17,6 +17,8 @@ import { isMainThread, threadId } from "node:worker_threads";
 const bundle = join(__dirname, "seedquake.js");
 /** Compiled code fits only the version and the flags of V8 that made it. */
 const cacheFile = `${bundle}.${cachedDataVersionTag().toString(16)}-${isMainThread ? "main" : "worker"}.compiled`;
+/** The code has the bundle's path in it, which stack traces would show after the package was moved or copied. */
+const place = Buffer.from(bundle).toString("base64");
 
 /** The exit status for a mistake in a file or on the command line. */
 const mistakeStatus = 2;
@@ -88,7 +90,7 @@ function addToCache(script: Script, use: string, uses: string[]): void {
   else saveAtEnd = () => save(use);
 }
 
-/** In its file: a line with the uses, then the code. */
+/** In its file: a line with the place and the uses, then the code. */
 interface Cache {
   readonly uses: string[];
   readonly code: Buffer;
@@ -98,7 +100,8 @@ function readCache(): Cache | undefined {
   try {
     const data = readFileSync(cacheFile);
     const end = data.indexOf("\n");
-    return { uses: data.toString("latin1", 0, end).trim().split(" "), code: data.subarray(end + 1) };
+    const [madeAt, ...uses] = data.toString("latin1", 0, end).trim().split(" ");
+    return madeAt === place ? { uses, code: data.subarray(end + 1) } : undefined;
   } catch {
     return undefined;
   }
@@ -107,7 +110,7 @@ function readCache(): Cache | undefined {
 /** Where the package cannot be written, every start compiles again. */
 function writeCache({ uses, code }: Cache): void {
   const temporary = `${cacheFile}.${process.pid}-${threadId}`;
-  const line = uses.join(" ");
+  const line = [place, ...uses].join(" ");
   // V8 would first copy code that does not begin at a multiple of eight bytes.
   const head = `${line.padEnd(line.length | 7)}\n`;
   try {

@@ -3,6 +3,7 @@
  * PLDI 2010). Every doubt ends as "unknown", never as a violation.
  */
 
+import { isRead } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
 import { type Difference, type Evidence, placeOf, rawDifferences } from "../compare/evidence.ts";
 import { type Course, type Execution, type Manner, type Pace, responseTo } from "../lab/course.ts";
@@ -119,6 +120,7 @@ export class Judge {
     const explanation = searches.find((search) => search.explanation !== undefined)?.explanation;
     if (explanation !== undefined) return { kind: "explained", by: explanation };
     if (searches.some(({ isOpen }) => isOpen)) return { kind: "too-many-orderings" };
+    yield* this.findWritesOfReads(observed, usual.attempts);
     const difference = yield* this.findChance(observed, usual.attempts);
     if (difference !== undefined) return { kind: "unsteady", difference };
     const final = yield* this.search(observed, "usual");
@@ -203,6 +205,21 @@ export class Judge {
       if (matters) searches.push(yield* this.search(pace === "patient" ? late : observed, pace));
     }
     return searches;
+  }
+
+  /**
+   * Where only tables differ, they may hold a cache that reads fill in some states only, such as a snapshot of every nth event. So the
+   * final reads are also sent before each of the overlapping writes.
+   */
+  private *findWritesOfReads({ requests, last }: Observed, attempts: readonly Attempt[]): Experiment<void> {
+    const { order = [] } = attempts.find(({ differences }) => differences.every(({ store }) => store === "sql")) ?? {};
+    const overlapping = requests.filter((one) => requests.some((other) => overlaps(one, other)));
+    const reads = last.filter(({ call }) => isRead(call));
+    if (reads.length === 0 || overlapping.some(({ call }) => isRead(call))) return;
+    for (const [i, step] of order.entries()) {
+      if (isAsked(step) && overlapping.includes(step))
+        this.comparer.noteWritesOfReads(yield* this.execution(serialCourse(order.slice(0, i), reads)));
+    }
   }
 
   /** A difference between two executions of one ordering that rules out a verdict. Generated values that it finds are learned. */

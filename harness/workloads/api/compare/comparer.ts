@@ -68,7 +68,8 @@ export class Comparer {
     );
   }
 
-  private noteWritesOfReads(execution: Execution): void {
+  /** Adds what the final reads of this execution have changed to `writtenByReads`. */
+  noteWritesOfReads(execution: Execution): void {
     const { state, stateAfterReads } = execution;
     if (state === undefined || stateAfterReads === undefined || this.seen.has(execution)) return;
     this.seen.add(execution);

@@ -25,3 +25,12 @@ it("a schema that is composed of itself many times keeps its fields", () => {
   const schema = { allOf: names.map(self), required: ["name"], properties: { name: { type: "string" } } };
   expect(readOpenApi(documentOf(schema)).endpoints[0]!.slots).toMatchObject([{ name: "name", isRequired: true }]);
 });
+
+it("of several alternatives, one that does not contain itself is sent", () => {
+  const oneOf = [
+    { required: ["not"], properties: { not: self() } },
+    { required: ["all"], properties: { all: { type: "array", items: self() } } },
+    { required: ["name"], properties: { name: { type: "string" } } },
+  ];
+  expect(readOpenApi(documentOf({ oneOf })).endpoints[0]!.slots).toMatchObject([{ path: ["name"], isRequired: true }]);
+});

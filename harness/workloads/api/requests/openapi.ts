@@ -156,7 +156,7 @@ const decoded = (step: string): string => step.replace(/%[0-7][\da-f]/gi, decode
 /** By schema and depth. Without it, schemas that refer to each other take exponential time. */
 const flattened = new WeakMap<object, Schema[]>();
 
-/** One schema without $ref and allOf. Of several that may fit, the first that is not null is taken. */
+/** One schema without $ref and allOf. Of several that may fit, the first is taken that is not null and does not contain itself. */
 function flatten(document: Node, written: unknown, depth = 0): Schema {
   const node = nodeOf(written);
   const byDepth = flattened.get(node) ?? [];
@@ -168,7 +168,8 @@ function flatten(document: Node, written: unknown, depth = 0): Schema {
 function mergeParts(document: Node, written: Node, depth: number): Schema {
   const { allOf, oneOf, anyOf, ...own } = follow(document, written) as Schema;
   if (depth > deepest.required) return own;
-  const choice = listOf<Schema>(oneOf ?? anyOf).find((one) => one?.type !== "null");
+  const choices = listOf<Schema>(oneOf ?? anyOf).filter((one) => one?.type !== "null");
+  const choice = choices.find((one) => !requires(document, one, oneOf ?? anyOf)) ?? choices[0];
   const parts = [...listOf<Schema>(allOf), ...(choice === undefined ? [] : [choice])].map((part) =>
     flatten(document, part, depth + 1),
   );
@@ -176,6 +177,17 @@ function mergeParts(document: Node, written: Node, depth: number): Schema {
   const properties = all.flatMap((part) => part.properties ?? []);
   const required = [...new Set(all.flatMap((part) => listOf<string>(part.required)))];
   return Object.assign({}, ...all, { required }, properties.length > 0 && { properties: Object.assign({}, ...properties) });
+}
+
+/** Whether a value of the schema must contain a choice among these `alternatives`. */
+function requires(document: Node, schema: unknown, alternatives: unknown): boolean {
+  const seen = new Set([schema]);
+  for (const written of seen) {
+    const { allOf, oneOf, anyOf, items, properties, required } = follow(document, written) as Schema;
+    if ((oneOf ?? anyOf) === alternatives) return true;
+    for (const part of [...listOf(allOf), items, ...listOf<string>(required).map((name) => properties?.[name])]) seen.add(part);
+  }
+  return false;
 }
 
 export function typeOf({ type, properties, items, enum: values }: Schema, example?: unknown): string {

@@ -73,6 +73,24 @@ export function counterNamed(
 }
 
 export const correctWithDatabase = {
+  "a snapshot that any request stores after every second event": {
+    operations: { "POST /logs": null, "POST /logs/{id}/events": null, "GET /logs/{id}": null },
+    settings: "budget: 80",
+    server: `${sqlite("CREATE TABLE logs (id INTEGER PRIMARY KEY); CREATE TABLE events (log INT); CREATE TABLE snapshots (log INT PRIMARY KEY, size INT)")}
+      async function load(id) {
+        const { size: known = 0 } = (await get("SELECT size FROM snapshots WHERE log = ?", id)) ?? {};
+        const { size } = await get("SELECT count(*) AS size FROM events WHERE log = ?", id);
+        if (size - known === 1) await run("INSERT OR REPLACE INTO snapshots VALUES (?, ?)", Number(id), size);
+        return size;
+      }
+      route("POST /logs", async () => [201, await get("INSERT INTO logs DEFAULT VALUES RETURNING id")]);
+      route("GET /logs/{id}", async ({ id }) => [200, { size: await load(id) }]);
+      route("POST /logs/{id}/events", async ({ id }) => {
+        await load(id);
+        await run("INSERT INTO events VALUES (?)", Number(id));
+        return [201, {}];
+      });`,
+  },
   "outgoing calls with an idempotency key, and outgoing reads": {
     ...shopThatPays(
       `await fetch("http://pay.example/rates"); await post("/charges", { "idempotency-key": "order-" + id }); ${markPaid};`,

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { performance } from "node:perf_hooks";
-import { type FormatName, HistoryReader } from "../../check/formats/index.ts";
-import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../../check/index.ts";
+import { type FormatName, HistoryReader } from "../../../check/formats/index.ts";
+import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../../../check/index.ts";
 
 export type Verdict = LinearizabilityResult["verdict"];
 

@@ -1,10 +1,10 @@
 /** bench:check, part explain: a verdict with its explanation against the bare verdict. */
 
-import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../../check/index.ts";
-import { models } from "../../check/models/registry.ts";
-import { atoms, fewValues } from "../../check/testing/atoms.ts";
-import { simulated } from "../../check/testing/simulated.ts";
-import { milliseconds, number, print, watch } from "./check-timing.ts";
+import { checkLinearizable, type LinearizabilityResult, type Model, type Operation } from "../../../check/index.ts";
+import { models } from "../../../check/models/registry.ts";
+import { atoms, fewValues } from "../../../check/testing/atoms.ts";
+import { simulated } from "../../../check/testing/simulated.ts";
+import { milliseconds, number, print, watch } from "./timing.ts";
 
 /** At most this many times as long from a thousand operations on; below that, at most this many milliseconds more. */
 const TIMES = 3;

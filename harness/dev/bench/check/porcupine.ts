@@ -4,12 +4,12 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { FormatName } from "../../check/formats/index.ts";
-import { checkLinearizable, type Operation } from "../../check/index.ts";
-import { models } from "../../check/models/registry.ts";
-import { atoms } from "../../check/testing/atoms.ts";
-import { simulated } from "../../check/testing/simulated.ts";
-import { best, milliseconds, number, print, read } from "./check-timing.ts";
+import type { FormatName } from "../../../check/formats/index.ts";
+import { checkLinearizable, type Operation } from "../../../check/index.ts";
+import { models } from "../../../check/models/registry.ts";
+import { atoms } from "../../../check/testing/atoms.ts";
+import { simulated } from "../../../check/testing/simulated.ts";
+import { best, milliseconds, number, print, read } from "./timing.ts";
 
 interface Told {
   readonly file: string;

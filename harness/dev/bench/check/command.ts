@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { invalidFile } from "../../check/testing/long-files.ts";
-import { milliseconds, number, print } from "./check-timing.ts";
+import { invalidFile } from "../../../check/testing/long-files.ts";
+import { milliseconds, number, print } from "./timing.ts";
 
-const command = fileURLToPath(new URL("../../cli.js", import.meta.url));
+const command = fileURLToPath(new URL("../../../cli.js", import.meta.url));
 /** Preloaded into the command. */
 const tellsCpu = `data:text/javascript,process.on("exit",()=>{const{user,system}=process.cpuUsage();console.error("cpu",(user+system)/1000)})`;
 /** Ten times the operations may take this many times as long. */
