@@ -119,6 +119,7 @@ export function advice({ project, name, base, survey }: Server, start: Start): (
       `no migrations were found, and a statement failed with "${noTable}": ${adviceOnTables(base)} ${where} in ${app}`,
     lacksAssets && `pages need the manifest of Vite: run \`npx vite build\`, and list ../public/assets under \`files\` in ${app}`,
     hasFailed &&
+      !/npm install|prisma generate/.test(outcome) &&
       `if the server starts outside the simulation and cannot be made to start inside, test it on real processes: npx seedquake init --command ${argument(startCommand(base, config))}`,
   ];
 }

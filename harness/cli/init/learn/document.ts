@@ -139,7 +139,9 @@ export class LearnedDocument {
   /** `text`: that of the file, if it exists. It must be valid. */
   constructor(title: string, text?: string) {
     this.document =
-      text === undefined ? new Document({ openapi: "3.1.0", info: { title, version: "1" }, paths: {} }) : parseDocument(text);
+      text === undefined
+        ? new Document({ openapi: "3.1.0", info: { title, version: "1" }, paths: {} })
+        : parseDocument(text.replace(/\r(?!\n)/g, "\n"));
     if (text === undefined) this.document.commentBefore = header;
   }
 

@@ -100,7 +100,9 @@ export class Learner {
     let attempt = this.send(operation);
     if (this.outcomeOf(operation, attempt) !== "works" && operation.outcome === "works") {
       const before = choicesOf(operation);
-      if (this.prepare(operation, operation.last, true)) attempt = this.send(operation);
+      for (const siblings of siblingCounts(operation))
+        if (this.outcomeOf(operation, attempt) !== "works" && this.prepare(operation, operation.last, siblings))
+          attempt = this.send(operation);
       // In this run, the right thing may have another rank.
       const repair = this.repairOf(operation);
       for (const move of repair.guesses({ ...attempt, status: 404 })) {
@@ -144,11 +146,12 @@ export class Learner {
       again(
         () => best.attempt.status >= 400 && !isDenied(best.attempt) && best.attempt.status !== 404 && omitOptional(operation),
       );
-      again(() => {
-        for (const field of sentFieldsOf(operation))
-          if (field.place[0] === "path" && field.choice.kind === "link") field.choice = field.choices[0]!;
-        return this.prepare(operation, best.attempt, true);
-      });
+      for (const siblings of siblingCounts(operation))
+        again(() => {
+          for (const field of sentFieldsOf(operation))
+            if (field.place[0] === "path" && field.choices[0]!.kind === "link") field.choice = field.choices[0]!;
+          return this.prepare(operation, best.attempt, siblings);
+        });
     }
     restore(operation, best.choices);
     operation.outcome = this.outcomeOf(operation, best.attempt);
@@ -180,15 +183,15 @@ export class Learner {
       if (messagesOf(attempt).some((message) => message.includes("could not be cloned"))) operation.isUntracked = true;
 
       const outcome = this.outcomeOf(operation, attempt);
-      // A request about a thing that does not exist is accepted by many handlers, and can never work.
+      // A request about a thing that does not exist can never work, although many handlers accept it.
       const links = [...attempt.linked.keys()].filter(({ place }) => place[0] === "path").length;
-      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6 + links, refused: progressOf(attempt) }[outcome];
+      const score = hasProbes ? -1 : { works: 3e6, accepted: 2e6 + links, refused: progressOf(attempt) + links / 10 }[outcome];
       const isNews = !signatures.has(signatureOf(attempt));
       signatures.add(signatureOf(attempt));
       if (best === undefined || score > best.score || (score === best.score && (isNews || outcome !== "refused")))
         best = { attempt, choices, score };
       // An empty object in place of a text may have spoiled the thing that it was written to.
-      if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, false);
+      if (hasProbes && attempt.changed.length > 0 && attempt.linked.size > 0) this.prepare(operation, attempt, 0);
       // The app has read further fields in a request that worked. They are worth a few more tries.
       if (outcome === "works" && !hasProbes) tries = Math.max(tries, mostTries - 8);
       if (applyObservation(operation, attempt)) {
@@ -244,17 +247,18 @@ export class Learner {
     return missing.length > 0;
   }
 
-  /** Makes new things for the operation's links. `withSiblings`: also repeats the writes to the same things, as an undo needs. */
-  private prepare(operation: Operation, attempt: Attempt | undefined, withSiblings: boolean): boolean {
+  /** Makes new things for the operation's links. `maxSiblings`: how many of the other writes to those things it repeats. */
+  private prepare(operation: Operation, attempt: Attempt | undefined, maxSiblings: number): boolean {
+    const isUsable = (one: Operation): boolean =>
+      one !== operation && one.outcome === "works" && one.skipped === undefined && !isRead(one) && !isDeletion(one);
     const sources = [...(attempt?.linked.values() ?? [])].flatMap(({ source }) => source ?? []);
     const parent = operation.path.replace(/(?<=\})\/[^/{]+$/, "");
-    const siblings = this.operations.filter(
-      ({ path }) => withSiblings && parent.includes("{") && path.startsWith(parent) && !isGraphql(operation),
-    );
+    const siblings = this.operations
+      .filter(({ path }) => parent.includes("{") && path.startsWith(parent) && !isGraphql(operation))
+      .filter(isUsable)
+      .slice(0, maxSiblings);
     const creates = this.operations.filter(({ f }) => f.startsWith("POST ") && `POST ${operation.path}`.startsWith(`${f}/{`));
-    const needed = [...new Set([...creates, ...sources, ...siblings])].filter(
-      (one) => one !== operation && one.outcome === "works" && one.skipped === undefined && !isRead(one) && !isDeletion(one),
-    );
+    const needed = [...new Set([...creates, ...sources, ...siblings])].filter(isUsable);
     for (const one of needed.slice(0, 5)) this.send(one);
     return needed.length > 0;
   }
@@ -288,7 +292,7 @@ export class Learner {
     const worksWithout = (fields: readonly Field[]): boolean => {
       const before = choicesOf(operation);
       for (const field of fields) field.choice = omit;
-      if (operation.method === "POST" || isDeletion(operation)) this.prepare(operation, full, false);
+      if (operation.method === "POST" || isDeletion(operation)) this.prepare(operation, full, 0);
       const attempt = this.send(operation);
       const works = this.outcomeOf(operation, attempt) === "works" && String(attempt.changed) === String(full.changed);
       if (works) operation.last = attempt;
@@ -300,6 +304,9 @@ export class Learner {
     for (const field of candidates) if (candidates.length === 1 || !worksWithout([field])) field.isRequired = true;
   }
 }
+
+/** An undo needs a thing to which the other writes were made, and a cancellation one that has not come that far. */
+const siblingCounts = (operation: Operation): number[] => (isDeletion(operation) ? [5, 0, 1] : [5]);
 
 /** Whether a request may have failed for a field that is missing or has the wrong type. */
 const mayLackFields = (operation: Operation, { status }: Exchange): boolean =>

@@ -18,7 +18,7 @@ const maxTrials = 12;
 const maxBranches = 3;
 /** No change of the configuration helps against these. */
 const hopeless =
-  /has no simulated|needs a native add-on|not installed|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine/;
+  /has no simulated|needs a native add-on|not installed|cannot find the package|prisma generate|did not initialize yet|\.prisma\/client|Prisma's query engine/;
 
 /** Returns the configuration with which the server starts and lacks nothing, or else the likeliest one with its problem. */
 export async function findStart(

@@ -40,6 +40,7 @@ const noise =
 /** These inspect every value that is passed to them. */
 const inspecting =
   /\/node_modules\/(?:knex|sequelize|pg[\w-]*|postgres|[\w-]*sqlite[\w-]*|typeorm|drizzle-orm|kysely|objection|\.?@?prisma|pino|winston|handlebars)\//;
+const inPrisma = /\/[.@]prisma\/|\/runtime\/(?:library|client)\.m?js$/;
 /** Members of strings and lists that are also usual names of fields. */
 const alsoFields =
   /^(?:link|search|anchor|big|small|bold|fixed|sub|repeat|match|at|keys|values|entries|filter|sort|flat|with|fill|length)$/;
@@ -95,7 +96,8 @@ export class Tracker {
   private noteMissing(place: Place, key: string): void {
     const type = place.length > 1 ? typeWith(key) : undefined;
     const file = callingFile()?.replaceAll("\\", "/") ?? "";
-    if (place.length > 1 && inspecting.test(file)) return;
+    // Other ORMs look for their columns in a body. Prisma only asks whether it is one of its own types.
+    if ((place.length > 1 && inspecting.test(file)) || inPrisma.test(file)) return;
     if (type !== undefined) this.observation.types.push({ place, type });
     else if (!noise.test(key) && !(key in Object.prototype) && /^[a-z_][\w-]*$/i.test(key) && key !== "length")
       this.observation.reads.push([...place, key]);
