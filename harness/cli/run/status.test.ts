@@ -18,5 +18,5 @@ it("logs a line every 30 s while nothing else shows progress", () => {
   const lines = write.mock.calls.flat();
   write.mockRestore();
   vi.useRealTimers();
-  expect(lines).toEqual(["after 30 s: waiting for a scenario's first run\n"]);
+  expect(lines).toEqual(["after 30 s: still preparing a scenario or searching for races\n"]);
 });

@@ -49,7 +49,9 @@ export class Status {
     const sinceMs = performance.now();
     const timer = setInterval(() => {
       if (!this.shown)
-        complain(`after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? "waiting for a scenario's first run"}`);
+        complain(
+          `after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? "still preparing a scenario or searching for races"}`,
+        );
     }, logEveryMs).unref();
     return () => clearInterval(timer);
   }
