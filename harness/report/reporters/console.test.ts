@@ -13,7 +13,7 @@ describe("the console", () => {
       "
       ✓ as expected   abd                         500 runs  1.0 s
       ✗ violation     mutants/raft-local-reads    500 runs, 3 invalid  3.2 s
-        at least 1 distinct bug in 3 failing seeds
+        at least 1 distinct failure in 3 failing seeds
 
           linearizable is violated (seed 408, run 8 of 500)
           c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been

@@ -61,7 +61,7 @@ export function beyondLine({ exceeded, runs }: Campaign): string[] {
 }
 
 /**
- * "at least 3 distinct bugs in 212 failing seeds", if several seeds failed. "At least", because not every failure is
+ * "at least 3 distinct failures in 212 failing seeds", if several seeds failed. "At least", because not every failure is
  * shrunk.
  */
 export function bugsLine({ failures, invalid, coverage }: Campaign): string[] {
@@ -69,7 +69,7 @@ export function bugsLine({ failures, invalid, coverage }: Campaign): string[] {
     return failures.length < 2 ? [] : [`${failures.length} distinct findings, the most serious first`];
   const bugs = new Set(failures.map(({ signature }) => signature)).size;
   if (invalid < 2 || bugs === 0) return [];
-  return [`${failures.length < invalid ? "at least " : ""}${count(bugs, "distinct bug")} in ${invalid} failing seeds`];
+  return [`${failures.length < invalid ? "at least " : ""}${count(bugs, "distinct failure")} in ${invalid} failing seeds`];
 }
 
 /** Reports that a campaign ended early because no operation succeeded in its first runs. */
