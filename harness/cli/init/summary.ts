@@ -64,7 +64,8 @@ export function judgeTrial(run: TracedRun): { readonly works: string[]; readonly
     .filter((f) => !f.includes(" /.seedquake/"))
     .sort();
   const redirected = answered(300, 399).filter((f) => !good.includes(f));
-  const isFinding = run.violation?.family === "checker" && good.length > 0;
+  // A server that has served requests and then crashes has shown a bug, and needs no other configuration.
+  const isFinding = run.violation !== undefined && good.length > 0;
   return {
     works: [
       ...(good.length === 0 ? [] : [`in a trial run these were answered with success: ${good.join(", ")}`]),

@@ -82,6 +82,13 @@ describe("bodies", () => {
     });
   });
 
+  it("confirms a password where a message asks for that", async () => {
+    const handler = `const { confirmPassword } = { ...body };
+      if (!body.password || body.password !== confirmPassword) return [422, { error: "password does not match its confirmation" }];
+      ${insert("'a'")}`;
+    expect((await learnFrom(serverFiles({ "POST /items": handler }, tables))).needed).toEqual([]);
+  });
+
   it("writes down a value that the project's document lacks", async () => {
     const handler = `if (body.currency !== "EUR") return [400, { error: "currency must be one of EUR, USD" }]; ${insert("'a'")}`;
     const schema = { type: "object", required: ["currency"], properties: { currency: { type: "string" } } };

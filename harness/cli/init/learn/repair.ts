@@ -80,6 +80,19 @@ export class Repair {
     const { operation } = this;
     const messages = messagesOf(exchange);
     let isChanged = false;
+    const [password, confirmation] = sentFieldsOf(operation).filter(isPassword);
+    const isAskedFor = messages.some((message) => /password.*confirm|confirm.*password/i.test(message));
+    if (
+      isAskedFor &&
+      password !== undefined &&
+      confirmation === undefined &&
+      password.stated === undefined &&
+      !operation.isEdited
+    ) {
+      const parent = fieldAt(operation, password.place.slice(0, -1))!;
+      for (const name of ["passwordConfirmation", "confirmPassword"]) choose(childOf(parent, name), password.choice);
+      return true;
+    }
     for (const field of this.blamed(exchange)) {
       const asked = messages.filter((message) => mentions(message, field.name)).flatMap((message) => this.asked(field, message));
       // An object that is named is usually named for something inside it.

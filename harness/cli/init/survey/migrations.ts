@@ -2,28 +2,11 @@
 
 import { posix } from "node:path";
 import { type Codebase, fileAt } from "./codebase.ts";
-import { asUnderTsNode, definitionsIn, drizzlePush } from "./models.ts";
+import { asUnderTsNode, definitionsIn, drizzlePush, type Migrations } from "./models.ts";
 import { programsOf } from "./programs.ts";
 import { findPrisma } from "./stores.ts";
 
-export interface Migrations {
-  /** For the user: "prisma/migrations", "knex". */
-  readonly says: string;
-  /** Files and folders of SQL for PostgreSQL. */
-  readonly sql?: readonly string[];
-  /** A program of the project. */
-  readonly program?: string;
-  /** The text of a program that is to be written into scenarios/. */
-  readonly text?: string;
-  /** The text of a file of SQL for PostgreSQL that is to be written into scenarios/. */
-  readonly script?: string;
-  /** Those of either program. */
-  readonly args?: readonly string[];
-  /** What takes the place of these fields so that the project's first data is loaded too. */
-  readonly seeded?: Pick<Migrations, "says" | "sql" | "program" | "args">;
-  /** What the program reads. */
-  readonly files?: readonly string[];
-}
+export type { Migrations };
 
 const importOf = (file: string): string => JSON.stringify(`../${file}`);
 

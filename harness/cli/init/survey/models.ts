@@ -1,8 +1,27 @@
 /** Creates the tables of a project that has no usable migrations: from its ORM's models, by a first start of its server, or from SQL in a text. */
 
 import type { Codebase } from "./codebase.ts";
-import type { Migrations } from "./migrations.ts";
 import type { Program } from "./programs.ts";
+
+/** What creates a project's tables. */
+export interface Migrations {
+  /** For the user: "prisma/migrations", "knex". */
+  readonly says: string;
+  /** Files and folders of SQL for PostgreSQL. */
+  readonly sql?: readonly string[];
+  /** A program of the project. */
+  readonly program?: string;
+  /** The text of a program that is to be written into scenarios/. */
+  readonly text?: string;
+  /** The text of a file of SQL for PostgreSQL that is to be written into scenarios/. */
+  readonly script?: string;
+  /** Those of either program. */
+  readonly args?: readonly string[];
+  /** What takes the place of these fields so that the project's first data is loaded too. */
+  readonly seeded?: Pick<Migrations, "says" | "sql" | "program" | "args">;
+  /** What the program reads. */
+  readonly files?: readonly string[];
+}
 
 /** Code that collects the connections which the server opens, each as a function that creates its tables. */
 const collectors = {
