@@ -339,3 +339,22 @@ it("finds two copies that end up with different values, although the schema has 
   };
   expect(await findings(app)).toEqual([expect.stringMatching(/PUT \/theme.*copies/)]);
 });
+
+it("finds a race behind a pool of one connection, where a held request blocks the other", async () => {
+  const app: SmallApp = {
+    operations: { "POST /likes": null },
+    settings: "budget: 12",
+    server: `${sqlite("CREATE TABLE users (n INT); CREATE TABLE likes (n INT)")}
+      let queue = Promise.resolve();
+      const pooled = (sql) => (queue = queue.then(() => all(sql)));
+      route("POST /likes", async () => {
+        for (let i = 0; i < 4; i++) await pooled("SELECT * FROM users");
+        if ((await pooled("SELECT * FROM likes")).length === 0) {
+          await pooled("SELECT * FROM users");
+          await pooled("INSERT INTO likes VALUES (1)");
+        }
+        return [200, {}];
+      });`,
+  };
+  expect(await findings(app)).toEqual([expect.stringMatching(/likes has 2 rows/)]);
+});

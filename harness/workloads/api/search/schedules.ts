@@ -36,6 +36,10 @@ export function conflictingPoints(own: Activity, other: Activity): Preemption[] 
     const next = steps.slice(after, pauses[i + 1]);
     // Requests take turns on a connection that they share, so every hold there gives another interleaving.
     const sharesConnection = steps[after - 1]!.kind === "command";
+    // The pool of an embedded database often has one connection, which a held request keeps. The two then alternate, one statement
+    // each, so they meet only if the first is held early.
+    if (i === 0 && steps[0]!.from === steps[0]!.to && conflicts.slice(after).filter(Boolean).length > 1)
+      return [{ after, score: 2 }];
     if (!sharesConnection && !(conflicts.slice(0, after).includes(true) && conflicts.slice(after, pauses[i + 1]).includes(true)))
       return [];
     const earlier = steps.slice(0, after);

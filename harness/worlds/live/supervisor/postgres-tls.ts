@@ -6,13 +6,17 @@ import { createSecureContext, type SecureContext, TLSSocket } from "node:tls";
 
 /** The SSLRequest message. A client sends nothing more until it has the response. */
 const tlsRequest = Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]);
+/** PostgreSQL refuses a longer one. */
+const maxStartupBytes = 10_000;
 let context: SecureContext | undefined;
 
 /** Calls `use` with the connection as plain text, once the client has sent its first message. */
 export function acceptPostgresTls(socket: Socket, use: (plain: Socket) => void): void {
+  let first = Buffer.alloc(0);
   const onReadable = (): void => {
-    const first: Buffer | null = socket.read(tlsRequest.length);
-    if (first === null) return;
+    first = Buffer.concat([first, (socket.read() as Buffer | null) ?? Buffer.alloc(0)]);
+    // A startup message is rewritten as one chunk, so it must be whole.
+    if (first.length < 4 || first.length < Math.min(first.readUInt32BE(0), maxStartupBytes)) return;
     socket.off("readable", onReadable).off("end", onEnd);
     if (!first.equals(tlsRequest)) {
       socket.unshift(first);
