@@ -249,6 +249,17 @@ it("gives no verdict if every write succeeds without changing anything", async (
   expect(notes).toContain("these succeeded without changing a database or a file: POST /users");
 });
 
+it("does not count a write that never changes anything as exercised, although another does", async () => {
+  const { coverage } = await run(
+    table(
+      "CREATE TABLE users (name TEXT)",
+      ["POST /users", "POST /posts"],
+      `route("POST /users", () => run("INSERT INTO users VALUES ('a')").then(() => [200, {}])); route("POST /posts", () => [200, {}]);`,
+    ),
+  );
+  expect(coverage!.operations.map(({ status }) => status)).toEqual(["exercised", "not-reached"]);
+});
+
 /** Lists with items. `routes` come after those that create and show them. */
 const lists = (operations: SmallApp["operations"], routes: string): SmallApp => ({
   operations: { "POST /lists": null, "POST /lists/{listId}/items": null, "GET /lists/{listId}": null, ...operations },

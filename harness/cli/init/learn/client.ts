@@ -12,6 +12,7 @@ import { type Answer, type Command, type Sent, withCookies } from "../../../work
 import { wordOf } from "../../../workloads/api/requests/values.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
 import { tableOfKey } from "../../../worlds/app/probe/activities.ts";
+import { fieldsNamedIn, messagesOf } from "./messages.ts";
 import type { RawRoute } from "./observe/adapter.ts";
 import { Observer } from "./observe/observer.ts";
 import { emptyObservation, type Observation } from "./observe/tracking.ts";
@@ -27,7 +28,7 @@ export const newSession = (): Session => ({ headers: {}, cookies: new Map() });
 export interface Exchange {
   readonly request: Sent;
   readonly response: Answer | undefined;
-  /** 0 without a response. For GraphQL, the status that a REST API would have given. */
+  /** 0 without a response. For GraphQL and for a refusal with 200, the status that a usual API would have given. */
   readonly status: number;
   readonly observation: Observation;
   readonly statements: readonly Statement[];
@@ -182,7 +183,10 @@ export class Client {
     keepCookies(session, response);
     const records = this.newRecords();
     const statements = statementsIn(records);
-    const status = request.f.includes("#") ? graphqlStatus(response) : (response?.status ?? 0);
+    const isIdle = host.hasDatabase && statements.length === 0;
+    const status = request.f.includes("#")
+      ? graphqlStatus(response)
+      : (isIdle && statusOfRefusal(response)) || (response?.status ?? 0);
     const writes = committedWrites(statements).filter((statement) => !host.incidental.has(shapeOf(statement)));
     const changed = [...new Set(writes.flatMap(storesOf))].sort();
     // A handler may log an error and respond as if nothing had happened.
@@ -242,6 +246,18 @@ export function committedWrites(statements: readonly Statement[]): Statement[] {
     }
   }
   return writes;
+}
+
+/** Some apps respond with 200 to everything. Undefined unless the response is a short complaint about the credentials or the fields. */
+function statusOfRefusal(response: Answer | undefined): number | undefined {
+  if (response?.status !== 200 || !isRecord(response.body) || Object.keys(response.body).length > 3) return undefined;
+  const messages = messagesOf({ response, errors: [] });
+  const isAboutCredentials = (message: string): boolean =>
+    /\bunauth|\baccess denied/i.test(message) ||
+    (/\b(?:token|jwt|auth\w*|logged in)\b/i.test(message) &&
+      /\b(?:error|required|invalid|missing|expired|failed|not?)\b/i.test(message));
+  if (messages.some(isAboutCredentials)) return 401;
+  return messages.some((message) => fieldsNamedIn(message).length > 0) ? 400 : undefined;
 }
 
 function graphqlStatus(response: Answer | undefined): number {

@@ -189,6 +189,16 @@ describe("accounts", () => {
     await expectToSend(lesson, "POST /notes");
   });
 
+  it("logs in to an app that refuses requests with 200", async () => {
+    const refusing = (handler: string): string => handler.replace("[401, {}]", '[200, { message: "A token is required" }]');
+    const handlers = {
+      ...accounts,
+      "GET /notes": refusing(accounts["GET /notes"]),
+      "POST /notes": refusing(accounts["POST /notes"]),
+    };
+    await expectToSend(await learnFrom(serverFiles(handlers, accountTables())), "POST /notes");
+  });
+
   it("recognises them by behaviour under any names, and skips what ends the session", async () => {
     const handlers = {
       "POST /people": accounts["POST /register"],

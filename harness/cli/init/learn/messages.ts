@@ -1,8 +1,7 @@
 /** Reads error messages: which fields they name, and what they ask for. This is the last resort, as messages also mislead. */
 
-import { isRecord } from "../../../workloads/api/call.ts";
+import { type Answer, isRecord } from "../../../workloads/api/call.ts";
 import { wordsOf, wordsOfPage } from "../../../workloads/api/names.ts";
-import type { Exchange } from "./client.ts";
 import { array, type Choice, constant, generated, hostName, object, omit } from "./fields.ts";
 
 const generic =
@@ -46,7 +45,13 @@ function linesOf(data: unknown, key = "", depth = 0): string[] {
   );
 }
 
-export function messagesOf({ response, errors }: Pick<Exchange, "response" | "errors">): string[] {
+export function messagesOf({
+  response,
+  errors,
+}: {
+  readonly response: Answer | undefined;
+  readonly errors: readonly string[];
+}): string[] {
   return [...new Set([...linesOf(response?.body), ...errors.flatMap((error) => linesOf(error))])];
 }
 

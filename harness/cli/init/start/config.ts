@@ -26,6 +26,8 @@ export interface Config {
   readonly tables: "seeded" | "migrated" | "extracted" | "first-start" | "none";
   /** For each variable that a repair has set, all values that were tried. The last one counts. */
   readonly variables: Readonly<Record<string, readonly string[]>>;
+  /** Made-up variables that are left out, because the server rejects them. */
+  readonly unset?: readonly string[];
   readonly hosts: Readonly<Record<Service, readonly string[]>>;
   readonly files: readonly string[];
   readonly empty: readonly string[];
@@ -69,11 +71,14 @@ export function firstConfig(base: Codebase, { entries, worker, launcher }: Surve
   };
 }
 
-export function environmentOf(base: Codebase, { stores, variables }: Config): Environment {
+export function environmentOf(base: Codebase, { stores, variables, unset = [] }: Config): Environment {
   const read = readEnvironment(base, stores);
   const set = Object.entries(variables).map(([name, values]) => [name, values.at(-1)!] as const);
-  const invented = [...new Set([...read.invented, ...Object.keys(variables)])].filter((name) => name !== "NODE_ENV");
-  return { ...read, values: { ...read.values, ...Object.fromEntries(set) }, invented };
+  const invented = [...new Set([...read.invented, ...Object.keys(variables)])].filter(
+    (name) => name !== "NODE_ENV" && !unset.includes(name),
+  );
+  const values = [...Object.entries(read.values), ...set].filter(([name]) => !unset.includes(name));
+  return { ...read, values: Object.fromEntries(values), invented };
 }
 
 /** The project's migrations for this database, whether or not `tables` applies them. */

@@ -99,6 +99,11 @@ describe("a missing file", () => {
     });
   });
 
+  it("is created empty if the project does not have it either", () => {
+    const { empty } = project([]).repaired("ENOENT: no such file, open 'ca.crt'", { kind: "missing-file", path: "/app/ca.crt" });
+    expect(empty).toEqual(["ca.crt"]);
+  });
+
   it("is copied if it is a database whose tables nothing else makes", () => {
     const { repaired } = project(["sqlite3"], { "data/shop.db": "" });
     expect(repaired(started, ...opened("data/shop.db")).files).toEqual(["data/shop.db"]);
@@ -158,6 +163,13 @@ describe("the trials", () => {
     const { repaired } = project(["pg"], files);
     const conflict: Observation = { kind: "sql-error", text: 'relation "a" already exists' };
     expect([repaired(started, conflict).tables, repaired("api threw", conflict).tables]).toEqual(["seeded", "none"]);
+  });
+
+  it("leave out a made-up variable that the server rejects whatever its value", async () => {
+    const { base, trials } = project([], { "server.js": "app.listen(check(process.env.PORT));" });
+    const hasPort = (config: Config): boolean => "PORT" in environmentOf(base, config).values;
+    const { outcome, config } = await trials((one) => (hasPort(one) ? "PORT: expected number, received string" : started));
+    expect([outcome, hasPort(config)]).toEqual([started, false]);
   });
 
   it("end at once where no configuration helps", async () => {

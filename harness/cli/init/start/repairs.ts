@@ -107,7 +107,10 @@ const repairFiles: Repair = (base, config, evidence) => {
     } else if (kind === "file" && !isDatabaseFile(path)) files.add(base.isCopyable(folder) ? folder : path);
     else if (kind === "folder" && base.isCopyable(path)) files.add(path);
     else if (kind === "folder") empty.add(`${path}/`);
-    else if (isNamed && folder !== "." && /ENOENT/.test(complaints) && !path.startsWith("/")) empty.add(`${folder}/`);
+    else if (isNamed && folder !== "." && /ENOENT/.test(complaints) && !path.startsWith("/") && !empty.has(`${folder}/`))
+      empty.add(`${folder}/`);
+    // A file that is not in the repository, such as a certificate for production, is often read and never used.
+    else if (typeof outcome === "string" && outcome.includes("ENOENT") && outcome.includes(posix.basename(path))) empty.add(path);
   }
   const outermost = [...files].filter((path) => ![...files].some((other) => path.startsWith(`${other}/`)));
   return { ...config, files: outermost, empty: [...empty] };
@@ -146,6 +149,7 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
   const { stores, tables, variables, worker } = config;
   const migrations = migrationsOf(base, config);
   const problem = String(evidence.outcome);
+  const complaints = `${problem} ${evidence.printed.slice(-2_000)}`;
   const extracted: Config = { ...config, tables: "extracted" };
   const fewerTables: Config[] = [
     ...(tables === "seeded" && migrations?.seeded !== undefined ? [{ ...config, tables: "migrated" as const }] : []),
@@ -153,6 +157,7 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
     ...(migrations === undefined ? [] : [{ ...config, tables: "none" as const }]),
   ];
   const mode = environmentOf(base, config).values["NODE_ENV"] === "production" ? "development" : "production";
+  const rejected = environmentOf(base, config).invented.filter((name) => complaints.split(/\W+/).includes(name));
   const others: Config[] = [
     ...(possibleStores(base).postgres && !stores.postgres
       ? [{ ...config, stores: { ...stores, postgres: true, sqlite: false } }]
@@ -163,7 +168,10 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
     ...entries.slice(entries.indexOf(config.entry) + 1).map((entry) => ({ ...config, entry })),
     ...(variables["NODE_ENV"] === undefined ? [{ ...config, variables: { ...variables, NODE_ENV: [mode] } }] : []),
   ];
-  return isAboutTables(problem) ? [...fewerTables, ...others] : [...others, ...fewerTables];
+  return [
+    ...(rejected.length > 0 ? [{ ...config, unset: [...(config.unset ?? []), ...rejected] }] : []),
+    ...(isAboutTables(problem) ? [...fewerTables, ...others] : [...others, ...fewerTables]),
+  ];
 }
 
 /** The error of a statement that found no table, if there was one. */

@@ -85,11 +85,10 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
     notes.push(...(yield* searchTornReads(lab, survey, candidates, budgetOf(settings, writes.length) / 5)));
   const idle = lab.rewinds && !isLive ? idleWritesOf(survey) : [];
   if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
-  // Some POST requests only read. If all do, the app has probably rejected them with a status of success.
-  const isNothingWritten = writes.every(({ recipe }) => idle.includes(recipe.f) || survey.authentication.has(recipe.f));
+  // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
   const operations = operationsOf(survey, races.pairs, settings).map(
     (one): OperationCoverage =>
-      isNothingWritten && one.status === "exercised" && idle.includes(one.name)
+      one.status === "exercised" && idle.includes(one.name)
         ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
         : one,
   );
