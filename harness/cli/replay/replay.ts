@@ -199,7 +199,9 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
         ? prettyLog(traced, logLevel, how.paint)
         : cause !== undefined
           ? causeLines(cause, width, how.paint)
-          : timeline(traced, scenario, how.words(scenario.workload.name));
+          : isScheduled && bare.verdict === "valid"
+            ? []
+            : timeline(traced, scenario, how.words(scenario.workload.name));
     for (const line of shown) out(line);
     out("");
     const { violation } = bare;
@@ -255,7 +257,7 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const recorded = violation?.check === "out-of-memory" ? undefined : earlier;
     if (recorded !== undefined && recorded.digest !== bare.digest) {
       complain(
-        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: the protocol, the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,
+        `the digest of this run is ${bare.digest}, but ${recorded.where} has ${recorded.digest}: ${violation === undefined ? "if you have fixed the bug, confirm that with `seedquake run`; " : ""}your code, the scenario, seedquake or the Node.js version has changed (apps run on Node's built-in modules; this is ${process.version}); a counterexample.yaml keeps its plan despite such changes`,
         "other-digest",
       );
       return exit.undecided;

@@ -98,7 +98,9 @@ function toleranceOf(
   // A request that only a conflict makes the app refuse has no serial counterpart that would show what such a refusal leaves.
   const refused = observed.requests.filter(({ id, fate }) => fate === "refused" && !serial.attempts.has(id));
   const writtenByRefused = new Set(
-    refused.flatMap(({ id }) => observed.execution.activities.get(id)?.steps.flatMap(({ writes }) => writes) ?? []),
+    refused.flatMap(
+      ({ id }) => observed.execution.activities.get(id)?.steps.flatMap(({ commits, writes }) => (commits ? writes : [])) ?? [],
+    ),
   );
   // A call to an endpoint that no serial execution calls undoes the others, as a refund does.
   const isCompensated =

@@ -36,6 +36,8 @@ export class Comparer {
       const own = responseTo(found, id);
       const other = responseTo(expected, id);
       if (call.last !== true || own === undefined || own.status === 429 || (!isRead(call) && own.status >= 500)) return [];
+      // It names something that only a response of the other execution showed.
+      if (isRead(call) && expected.stop === undefined && !expected.attempts.has(id)) return [];
       const source = call.f;
       if (outcomeClassOf(own) !== outcomeClassOf(other))
         return [{ id, source, kind: "status", field: "", found: own.status, expected: other?.status }];

@@ -73,6 +73,16 @@ export function counterNamed(
 }
 
 export const correctWithDatabase = {
+  "a deletion that succeeds twice and responds with its item": {
+    operations: { "POST /orders": null, "DELETE /orders/{id}": null, "GET /orders/{id}": null },
+    settings: "budget: 40",
+    server: `${orders}
+      route("DELETE /orders/{id}", async ({ id }) => {
+        const order = await get("SELECT * FROM orders WHERE id = ?", id);
+        await run("DELETE FROM orders WHERE id = ?", id);
+        return order ? [200, order] : [404, {}];
+      });`,
+  },
   "a snapshot that any request stores after every second event": {
     operations: { "POST /logs": null, "POST /logs/{id}/events": null, "GET /logs/{id}": null },
     settings: "budget: 80",
