@@ -32,8 +32,8 @@ export function readLedger(text: string): readonly LedgerLine[] {
 /** The first seed behind all that were run of these scenarios, as they are now, under this version; 1 when none was. */
 export function nextSeed(lines: readonly LedgerLine[], campaigns: ReadonlySet<string>, version: string): number {
   const names = new Set([...campaigns].map(withoutHash));
-  // Version 0.2.0 goes on where 0.1.0 stopped, whose seeds it would mostly repeat.
-  const versions = version.startsWith("0.2.") ? [version, "0.1.0"] : [version];
+  // Version 0.3 goes on where the earlier ones stopped, many of whose seeds it would repeat.
+  const versions = /^0\.[23]\./.test(version) ? [version, "0.2.0", "0.1.0"] : [version];
   // The first release hashed scenarios differently. Its lines count by name, as it does no harm to skip seeds.
   const counts = (one: LedgerLine): boolean =>
     versions.includes(one.version) &&

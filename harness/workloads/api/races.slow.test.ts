@@ -369,3 +369,15 @@ it("finds a race behind a pool of one connection, where a held request blocks th
   };
   expect(await findings(app)).toEqual([expect.stringMatching(/likes has 2 rows/)]);
 });
+
+it("finds the state in which a write that always succeeds changes something", async () => {
+  const app = lists(
+    { "DELETE /lists/{listId}/items": null },
+    `route("DELETE /lists/{listId}/items", ({ listId }) => atomically((sql) => {
+      if (sql("DELETE FROM items WHERE list = ? RETURNING id", listId)) sql("UPDATE lists SET size = 0 WHERE id = ?", listId);
+      return [200, {}];
+    }));`,
+  );
+  const { coverage } = await run({ ...app, settings: "budget: 40" });
+  expect(coverage!.operations.map(({ status }) => status)).toEqual(["exercised", "exercised", "exercised"]);
+});

@@ -6,7 +6,7 @@ import { Draft, dependsOn, type Recipe } from "./draft.ts";
 import { offersOf } from "./offers.ts";
 import type { Endpoint } from "./openapi.ts";
 import { noteStart, type OpenKnowledge, suppliesOf } from "./supplies.ts";
-import type { Trial, Trials } from "./trials.ts";
+import { activityOf, hasEffect, type Trial, type Trials } from "./trials.ts";
 import {
   hasLiteralId,
   kindOfSlot,
@@ -70,7 +70,7 @@ export function* explore(
   };
 
   /** Tries the recipe in the states that other writes lead to: after each of them, after all of them, and on another user's things. */
-  function* attemptInOtherStates(recipe: Way): Experiment<Trial | undefined> {
+  function* attemptInOtherStates(recipe: Way, needsEffect = false): Experiment<Trial | undefined> {
     const related = relatedTo(recipe, recipes());
     const together = recipes().filter((one) => related.includes(one) && one.base === undefined && one.f !== recipe.f);
     // The last member of a team cannot leave, so there must be a second.
@@ -82,7 +82,9 @@ export function* explore(
         if (trials.isExhausted) return undefined;
         Object.assign(recipe, { after, buildsOnOthers });
         const trial = yield* trials.attempt(recipe);
-        if (trial.succeeded) return after.length > 1 ? yield* trials.minimize(recipe, trial) : trial;
+        if (needsEffect) {
+          if (trial.succeeded && hasEffect(activityOf(trial))) return trial;
+        } else if (trial.succeeded) return after.length > 1 ? yield* trials.minimize(recipe, trial) : trial;
       }
     }
     return undefined;
@@ -140,6 +142,15 @@ export function* explore(
     for (const other of otherTargetsOf(endpoint, way, knowledge)) yield* learn(endpoint, [other], true);
   }
 
+  /** A write such as "unfollow" succeeds in any state, and changes something only in some. */
+  function* findEffect(trial: Trial): Experiment<void> {
+    const recipe = trial.added.recipe as Way;
+    const { after, buildsOnOthers } = recipe;
+    const better = yield* attemptInOtherStates(recipe, true);
+    if (better === undefined) Object.assign(recipe, { after, buildsOnOthers });
+    else successes[successes.indexOf(trial)] = better;
+  }
+
   for (const trial of known) keep(trial);
   const hasNoParameters = ({ slots }: Endpoint): boolean => slots.every((slot) => slot.in !== "path");
   const reads = endpoints.filter(isRead);
@@ -171,6 +182,12 @@ export function* explore(
   for (const endpoint of writes) {
     const [first] = recipesFor(endpoint);
     if (first !== undefined && !known.some(({ added }) => added.recipe === first)) yield* retarget(first);
+  }
+  const effective = new Set(successes.filter((one) => hasEffect(activityOf(one))).map(({ added }) => added.recipe.f));
+  for (const trial of effective.size === 0 ? [] : successes.filter((one) => !known.includes(one))) {
+    const { recipe } = trial.added;
+    const isNeeded = recipes().some(({ sources, after }) => sources.includes(recipe) || after.includes(recipe));
+    if (!isRead(recipe) && !effective.has(recipe.f) && recipe.base === undefined && !isNeeded) yield* findEffect(trial);
   }
   for (const { f } of recipes()) failures.delete(f);
   return { successes, failures };

@@ -18,6 +18,9 @@ export interface Trial {
 export const noActivity: Activity = { steps: [], waits: 0, files: { reads: [], writes: [] } };
 export const activityOf = ({ execution, added }: Trial): Activity => execution.activities.get(added.id) ?? noActivity;
 
+/** Whether the request stored something, or called another service to do so. */
+export const hasEffect = ({ steps, files }: Activity): boolean => steps.some(({ commits }) => commits) || files.writes.length > 0;
+
 /** "POST /orders {productId: 1} got 400 {error: "sold out"}". */
 export function describeFailure({ added, draft, execution }: Trial): string {
   if (execution.stop !== undefined) return `it ended the run: ${execution.stop.sentence}`;

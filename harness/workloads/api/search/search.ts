@@ -10,6 +10,7 @@ import type { Rule } from "../compare/rules.ts";
 import { courseOf } from "../lab/course.ts";
 import { type Experiment, execute, Lab } from "../lab/lab.ts";
 import { type Survey, surveyApp } from "../requests/survey.ts";
+import { hasEffect } from "../requests/trials.ts";
 import { isListed, type Settings } from "../settings.ts";
 import { Candidates, type Plan, planOf } from "./candidates.ts";
 import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
@@ -124,8 +125,7 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
 /** The write operations, other than those of the log-in, of which no request stored anything. */
 function idleWritesOf({ known, authentication }: Survey): string[] {
   const names = new Set(known.map(({ recipe }) => recipe.f).filter((f) => !isRead({ f }) && !authentication.has(f)));
-  for (const { recipe, activity } of known)
-    if (activity.steps.some(({ commits }) => commits) || activity.files.writes.length > 0) names.delete(recipe.f);
+  for (const { recipe, activity } of known) if (hasEffect(activity)) names.delete(recipe.f);
   return [...names];
 }
 
