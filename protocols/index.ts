@@ -27,7 +27,7 @@ import { streamProcessor } from "./stream-processor/index.ts";
 import { twoPhaseCommit } from "./two-phase-commit/index.ts";
 import { zookeeper } from "./zookeeper/index.ts";
 
-const all: readonly Protocol[] = [
+export const protocols: readonly Protocol[] = [
   abdRegister,
   benOr,
   cache,
@@ -58,6 +58,3 @@ const all: readonly Protocol[] = [
   twoPhaseCommit,
   zookeeper,
 ];
-
-/** `isIncluded` lets their seeds keep the runs of earlier releases; see harness/scenario/format.ts. */
-export const protocols: readonly Protocol[] = all.map((protocol) => ({ ...protocol, isIncluded: true }));

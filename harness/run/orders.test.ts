@@ -63,8 +63,7 @@ it("a monitor hears of clients, and its end comes when the settle time is over",
   expect(ends.heard[1]).toBe("c1 came back");
   const heal = Number(ends.heard[2]!.split(" ")[2]);
   expect(ends.heard.slice(2)).toEqual([`heal at ${heal}`, `end at ${heal + 4_000}`]);
-  // The probes follow the end.
-  expect(judged.virtualUs).toBe((heal + 4_000) * 1_000 + judged.settledUs!);
+  expect(judged.virtualUs).toBe((heal + 4_000) * 1_000);
   // Where nothing is judged at the end, a run is over when the last client is answered.
   expect(runOnce(scenario("linearizable"), 1).virtualUs).toBeLessThan((heal + 1_000) * 1_000);
   expect(judged.settledUs).toBeLessThan(1_000_000);

@@ -10,13 +10,13 @@ import type { Format, Scenario } from "./scenario.ts";
 export function formatOf(scenario: Scenario, catalogue: Catalogue): Format {
   if (scenario.hasPlainFaults === true) return 1;
   if (scenario.format !== undefined) return scenario.format;
-  const protocol = protocolOf(scenario, catalogue);
+  const isOwn = Object.values(catalogue.own?.names ?? {}).some((names) => Object.values(names).includes(scenario.protocol));
   const { checkers = [] } = workloadOf(scenario, catalogue);
   const needsLatest =
-    !("isIncluded" in protocol) ||
+    isOwn ||
     checkers.some(({ name, lastReads }) => lastReads !== undefined && scenario.check.includes(name)) ||
     scenario.promises?.some((shape) => "after" in shape) === true ||
     catalogue.invariants?.some(({ name }) => scenario.check.includes(name)) === true ||
     scenario.faults.some(({ isOptional }) => isOptional === true);
-  return needsLatest ? 3 : (worldOf(protocol).format ?? 1);
+  return needsLatest ? 3 : (worldOf(protocolOf(scenario, catalogue)).format ?? 1);
 }

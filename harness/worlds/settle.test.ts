@@ -86,7 +86,8 @@ function catalogueOf(habits: Habits): Catalogue {
     mutants: [],
     create: (ctx) => replica(ctx as never, habits) as Node,
   };
-  return { protocols: [protocol], workloads, faults };
+  const own = { url: "", sha256: "", names: { "other.yaml": { "./store.ts": "store.ts" } } };
+  return { protocols: [protocol], workloads, faults, own };
 }
 
 function load(lines: string, habits: Habits = {}) {

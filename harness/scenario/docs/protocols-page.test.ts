@@ -25,8 +25,8 @@ const folders = new Map<string, readonly Protocol[]>();
 for (const entry of readdirSync(place, { withFileTypes: true })) {
   const index = new URL(`${entry.name}/index.ts`, place);
   if (!entry.isDirectory() || !existsSync(index)) continue;
-  const exported = Object.values((await import(fileURLToPath(index))) as Record<string, Partial<Protocol> | undefined>);
-  const own = protocols.filter((protocol) => exported.some((one) => one?.name === protocol.name));
+  const exported = Object.values((await import(fileURLToPath(index))) as object);
+  const own = protocols.filter((protocol) => exported.includes(protocol));
   if (own.length > 0) folders.set(entry.name, own);
 }
 const pages = protocolPages(folders, scenarios);

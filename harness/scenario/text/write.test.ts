@@ -59,7 +59,7 @@ test("a counterexample is a scenario that a person can read", () => {
 # election safety is violated: n1 and n3 both lead term 4
 #
 # npx seedquake replay x.yaml
-format: 3
+format: 1
 description: the old leader must not answer
 protocol: paxos
 mutant: vote-not-persisted
@@ -106,7 +106,7 @@ test("a scenario without a plan cannot be written", () => {
 test("a comment cannot become a part of the scenario", () => {
   const explicit = asExplicit(scenario, 408, story, catalogue);
   const text = writeExplicit(explicit, catalogue, ["seen:\nprotocol: commit\r\n\u0000runs: 5"]);
-  expect(text).toMatch(/^# seen:\n# protocol: commit\n# runs: 5\nformat: 3\n/);
+  expect(text).toMatch(/^# seen:\n# protocol: commit\n# runs: 5\nformat: 1\n/);
   expect(lineless(read(text))).toEqual(lineless(explicit));
 });
 
