@@ -156,8 +156,10 @@ export function alternatives(base: Codebase, config: Config, evidence: Evidence,
     ...(tables !== "extracted" && /\.sql:\d+/.test(problem) && migrationsOf(base, extracted) !== undefined ? [extracted] : []),
     ...(migrations === undefined ? [] : [{ ...config, tables: "none" as const }]),
   ];
-  const mode = environmentOf(base, config).values["NODE_ENV"] === "production" ? "development" : "production";
-  const rejected = environmentOf(base, config).invented.filter((name) => complaints.split(/\W+/).includes(name));
+  const environment = environmentOf(base, config);
+  const words = new Set(complaints.split(/\W+/));
+  const mode = environment.values["NODE_ENV"] === "production" ? "development" : "production";
+  const rejected = environment.invented.filter((name) => words.has(name));
   const others: Config[] = [
     ...(possibleStores(base).postgres && !stores.postgres
       ? [{ ...config, stores: { ...stores, postgres: true, sqlite: false } }]

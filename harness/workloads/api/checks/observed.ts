@@ -57,7 +57,8 @@ function fateOf(call: Call, answer: Answer | undefined, isAfterFault: boolean, h
   return isRefusal(answer.status) || (isAfterFault && mayBeFailure(answer, hasCommitted)) ? "refused" : "answered";
 }
 
-const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
+/** When the client stopped waiting for the operation, in microseconds of simulated time. */
+export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
 
 /** The requests of a schedule always do, since one may be held in work that follows its response. */
 export function overlaps(a: Asked, b: Asked): boolean {

@@ -4,7 +4,7 @@ import type { Violation } from "../../../check/checkers/checker.ts";
 import { type Call, describeCall } from "../call.ts";
 import { responseTo } from "../lab/course.ts";
 import { budget, type Verdict } from "./judge.ts";
-import type { Observed } from "./observed.ts";
+import { endOf, type Observed } from "./observed.ts";
 import { describeUnsteady, type Explanation } from "./sentences.ts";
 
 export const asIfSerialName = "as-if-serial";
@@ -20,9 +20,7 @@ export function violationOf(
     sentence,
     code,
     data: { ...(pattern && { pattern }), ...(rows.length > 0 && { rows: rows.join("\n") }), ...(remedy && { remedy }) },
-    atUs: Math.max(
-      ...(involved.length > 0 ? involved : requests).map(({ operation }) => operation.infoAtUs ?? operation.returnedAtUs),
-    ),
+    atUs: Math.max(...(involved.length > 0 ? involved : requests).map(({ operation }) => endOf(operation))),
   };
 }
 

@@ -1,5 +1,6 @@
 /**
- * Bundles a program for hosting: every file that its text names, each by itself, and those of packages by their paths. Nothing is joined, so loader.ts can load them as Node does.
+ * Bundles a program for hosting: every file that its text names, each by itself, and those of packages by their paths.
+ * Nothing is joined, so loader.ts can load them as Node does.
  * A file that cannot be found or parsed is an error here only if the program is sure to load it.
  */
 
