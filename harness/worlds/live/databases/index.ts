@@ -3,7 +3,8 @@
 import type { LiveDatabase } from "./database.ts";
 import { liveMongodb } from "./mongodb/database.ts";
 import { liveMysql } from "./mysql/database.ts";
-import { PostgresInspector, type Results } from "./postgres/inspector.ts";
+import type { Results } from "./postgres/client.ts";
+import { PostgresInspector } from "./postgres/inspector.ts";
 import { LivePostgresStore } from "./postgres/store.ts";
 import { type Commands, RedisInspector } from "./redis/inspector.ts";
 import type { Value } from "./redis/replies.ts";

@@ -21,7 +21,8 @@ type Piece = Buffer | "end" | "reset";
 interface Flow {
   readonly from: string;
   readonly to: string;
-  readonly waiting: { readonly piece: Piece; readonly dueMs: number }[];
+  /** A piece is undefined while it is being rewritten. */
+  readonly waiting: { piece: Piece | undefined; readonly dueMs: number }[];
   source?: Duplex;
   sink?: Duplex;
   timer?: NodeJS.Timeout | undefined;
@@ -34,8 +35,8 @@ interface Connection {
   establish?: (() => void) | undefined;
 }
 
-/** Changes what a client sends first. */
-export type Rewrite = (chunk: Buffer) => Buffer;
+/** Changes what a client sends first. Later chunks wait for a promise, which must not reject. */
+export type Rewrite = (chunk: Buffer) => Buffer | Promise<Buffer>;
 
 /** A real port, or a function that connects to it for the node that dials. */
 export type Destination = number | ((from: string) => Duplex);
@@ -97,7 +98,7 @@ export class Links {
 
   private read(connection: Connection, flow: Flow, rewrite: Rewrite = (chunk) => chunk): void {
     const source = flow.source!;
-    const add = (piece: Piece): void => {
+    const add = (piece: Piece | Promise<Buffer>): void => {
       if (!this.connections.has(connection)) return;
       // Nothing of a connection that was given up before it stood has reached the server.
       if (connection.establish !== undefined && typeof piece === "string") {
@@ -106,7 +107,13 @@ export class Links {
         return;
       }
       const dueMs = Math.max(flow.waiting.at(-1)?.dueMs ?? 0, performance.now() + this.delayMs(flow));
-      if (flow.waiting.push({ piece, dueMs }) > mostWaiting) source.pause();
+      const entry = { piece: piece instanceof Promise ? undefined : piece, dueMs };
+      if (piece instanceof Promise)
+        void piece.then((bytes) => {
+          entry.piece = bytes;
+          if (this.connections.has(connection)) this.advance(connection);
+        });
+      if (flow.waiting.push(entry) > mostWaiting) source.pause();
       this.advance(connection);
     };
     source.on("data", (chunk: Buffer) => add(rewrite(chunk)));
@@ -145,7 +152,7 @@ export class Links {
     }
     for (const flow of flows) {
       const { waiting, sink, source } = flow;
-      while (waiting.length > 0 && flow.timer === undefined && !this.isBlocked(flow) && !sink!.writableNeedDrain) {
+      while (waiting[0]?.piece !== undefined && flow.timer === undefined && !this.isBlocked(flow) && !sink!.writableNeedDrain) {
         const leftMs = waiting[0]!.dueMs - performance.now();
         // Node's timers count whole milliseconds.
         if (leftMs > 0.5) {

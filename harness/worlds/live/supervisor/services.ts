@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { readMigrations } from "../../app/databases/postgres/migrations.ts";
 import type { PostgresOptions, RedisOptions } from "../../app/define.ts";
+import { loginRewriter } from "../databases/postgres/login.ts";
 import type { Rewrite } from "./links.ts";
 import { acceptPostgresTls } from "./postgres-tls.ts";
 import { findProgram } from "./programs.ts";
@@ -80,6 +81,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
   // Shared memory of other kinds would outlast a killed server.
   const memory = { dynamic_shared_memory_type: "mmap", lc_messages: "C" };
   const client = [psql, "-Xq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", String(real), "-U", "postgres"];
+  const rewriteLogin = loginRewriter(real);
   return {
     port: Number(settings["port"] ?? 5432),
     command: [
@@ -127,7 +129,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
       }
     },
     isReady: /ready to accept connections/,
-    rewriter: () => firstChunks(asSuperuser),
+    rewriter: () => firstChunks(rewriteLogin),
     acceptTls: acceptPostgresTls,
     clientEnv: (host, port) => ({
       DATABASE_URL: `postgresql://postgres@${host}:${port}/postgres`,
@@ -169,17 +171,6 @@ export function realRedis({ appendfsync }: RedisOptions, { role, folder, from, r
 function firstChunks(rewrite: Rewrite): Rewrite {
   let chunks = 0;
   return (chunk) => (++chunks <= 2 ? rewrite(chunk) : chunk);
-}
-
-/** Puts our user and database into a startup message of protocol 3. */
-export function asSuperuser(chunk: Buffer): Buffer {
-  if (chunk.length < 9 || chunk.readUInt32BE(0) > chunk.length || chunk.readUInt16BE(4) !== 3) return chunk;
-  const length = chunk.readUInt32BE(0);
-  const pairs = chunk.toString("latin1", 8, length - 1).match(/[^\0]+\0[^\0]*\0/g) ?? [];
-  const others = pairs.filter((pair) => !/^(?:user|database)\0/.test(pair)).join("");
-  const message = Buffer.concat([chunk.subarray(0, 8), Buffer.from(`user\0postgres\0${others}\0`, "latin1")]);
-  message.writeUInt32BE(message.length);
-  return Buffer.concat([message, chunk.subarray(length)]);
 }
 
 /** The user "default" has no password, and then takes any. */

@@ -8,7 +8,7 @@ import { letterOf, problemOf, query, split, startup, valuesAt } from "../../../a
 import { dial } from "../../inside/guard.ts";
 import { realPostgres } from "../../supervisor/services.ts";
 import { lacks, startServer } from "../testing/servers.ts";
-import type { Results } from "./inspector.ts";
+import type { Results } from "./client.ts";
 import { LivePostgresStore } from "./store.ts";
 
 /** A store asks synchronously, so this uses the socket's descriptor. */

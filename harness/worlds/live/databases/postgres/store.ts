@@ -1,7 +1,7 @@
 /** The store of a real PostgreSQL server. It finds the tables that have changed by the transaction ids of their rows. */
 
 import { type Ask, PostgresStore } from "../../../app/databases/postgres/store.ts";
-import type { Results } from "./inspector.ts";
+import type { Results } from "./client.ts";
 
 type State = NonNullable<ReturnType<PostgresStore["read"]>>;
 

@@ -1,0 +1,44 @@
+/** seedquake's own connection to a PostgreSQL server that it has started, as the superuser. */
+
+import { letterOf, problemOf, query, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
+import { type Line, OwnConnection } from "../connection.ts";
+
+/** The rows of each statement. */
+export type Results = (string | null)[][][];
+
+export interface PostgresClient {
+  /** Runs statements that are separated by semicolons, in one transaction. @throws the server's error */
+  query(sql: string): Promise<Results>;
+  close(): void;
+}
+
+const settings = { user: "postgres", application_name: "seedquake", lock_timeout: "1s", statement_timeout: "0", jit: "off" };
+
+const messageLength = (bytes: Buffer): number | undefined =>
+  bytes.length >= 5 && bytes.length > bytes.readInt32BE(1) ? 1 + bytes.readInt32BE(1) : undefined;
+
+/** Returns the server's messages up to ReadyForQuery. */
+async function exchange({ send, receive }: Line, request: Buffer): Promise<Buffer[]> {
+  const messages: Buffer[] = [];
+  send(request);
+  for (let one = await receive(); letterOf(one) !== "Z"; one = await receive()) messages.push(one);
+  return messages;
+}
+
+/** Connects with the first query, and again after the connection has ended. */
+export function postgresClient(port: number, database = "postgres"): PostgresClient {
+  const logIn = async (line: Line): Promise<void> => void (await exchange(line, startup({ ...settings, database })));
+  const connection = new OwnConnection(port, messageLength, logIn);
+  return {
+    async query(sql) {
+      const results: Results = [[]];
+      for (const one of await connection.inTurn((line) => exchange(line, query(sql)))) {
+        if (letterOf(one) === "E") throw new Error(problemOf(one).text);
+        if (letterOf(one) === "C") results.push([]);
+        if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));
+      }
+      return results;
+    },
+    close: () => connection.close(),
+  };
+}
