@@ -5,6 +5,7 @@ import { checkTransactions } from "../transactions/isolation.ts";
 import { anomalyNames, forbids, isolationLevels } from "../transactions/levels.ts";
 import type { TransactionModel } from "../transactions/steps.ts";
 import type { Checker, Evidence } from "./checker.ts";
+import { nameOperations } from "./name-operations.ts";
 import type { Op, Recording } from "./recording.ts";
 
 /** How a workload words an operation. */
@@ -30,11 +31,8 @@ export function anomalyChecker(
       if (verdict === "unknown") return { verdict, sentence: reason, code: "not-answered", evidence };
       const { name, sentence, operations } = anomalies[0]!;
       const named = operations.map((place) => history[place]!);
-      const who = named.map(({ client, input, output, outcome }, i) => {
-        return `T${i + 1} is ${client}'s "${describe(input, outcome === "ok" ? output : undefined)}"`;
-      });
       const atUs = Math.min(endUs, Math.max(...named.map(({ returnedAtUs }) => returnedAtUs)));
-      const told = `${name}: ${sentence} ${who.join("; ")}.`;
+      const told = `${name}: ${nameOperations(sentence, named, describe)}`;
       return {
         verdict,
         violation: { family: "checker", check: about.name, sentence: told, code: name, data: { anomaly: name }, atUs },

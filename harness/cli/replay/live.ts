@@ -4,10 +4,8 @@ import { join } from "node:path";
 import { withExecutor } from "../../campaign/executors/open.ts";
 import { catalogueFor } from "../../campaign/project/load.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { lastLinesOf } from "../../report/failure/last-lines.ts";
-import { story } from "../../report/failure/story.ts";
-import { inFolder, reportedRun } from "../../report/index.ts";
-import { doesNotRepeat } from "../../report/reported-run.ts";
+import { inFolder, reportedRun, timeline } from "../../report/index.ts";
+import { doesNotRepeat, type ReportedRun } from "../../report/reported-run.ts";
 import { visible } from "../../report/words/text.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import type { TracedRun } from "../../run/run.ts";
@@ -16,9 +14,10 @@ import { registry } from "../command.ts";
 import { loadNamed } from "../open-scenario.ts";
 import { catchInterrupts } from "../run/interrupts.ts";
 import { setting } from "../setting.ts";
-import { exit, noteProblem, out, paint } from "../terminal.ts";
+import { exit, noteProblem, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { atTheirTimes, scenarioOfTry } from "./live-plan.ts";
+import { violationLines } from "./output.ts";
 
 export const usualTries = 5;
 
@@ -26,6 +25,7 @@ interface LiveFlags {
   readonly live?: boolean;
   readonly runs?: number;
   readonly out: string;
+  readonly timeline?: boolean;
   readonly until?: unknown;
   readonly mutation?: unknown;
   readonly save?: unknown;
@@ -71,7 +71,7 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
   checkFlags(scenario, flags);
   ensureWritable(flags.out);
   const how = setting(catalogue, join(flags.out, "live"));
-  const tries: { readonly run: TracedRun; readonly page: string }[] = [];
+  const tries: { readonly run: TracedRun; readonly reported: ReportedRun; readonly page: string }[] = [];
   const interrupts = catchInterrupts("finishing the current attempt");
   await withExecutor({ workers: 1, registry, own: catalogue.own }, async (executor) => {
     while (tries.length < (flags.runs ?? usualTries) && !interrupts.came()) {
@@ -80,7 +80,7 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
       const reported = reportedRun(own, run);
       const folder = `${reported.folder}.try-${tries.length + 1}`;
       writeRun(how.out, { ...reported, folder }, how);
-      tries.push({ run, page: inFolder(how.out, folder, "report.html") });
+      tries.push({ run, reported, page: inFolder(how.out, folder, "report.html") });
       const said = run.violation === undefined ? (run.unknown ?? "nothing was violated") : `${run.violation.check} is violated`;
       out(`try ${tries.length}${times === 1 ? "" : `, ${times} times slower`}: ${visible(said)}`);
       // A program that is missing now is missing the next time too.
@@ -89,13 +89,11 @@ export async function replayLive(scenario: Scenario, seed: number, catalogue: Ca
   }).finally(interrupts.release);
   const failed = tries.filter(({ run }) => run.violation !== undefined);
   const sought = failed.filter(({ run }) => scenario.expect.kind === "valid" || isExpected(scenario, run.violation!));
-  const { run, page } = sought[0] ?? failed[0] ?? tries[0]!;
+  const { run, reported, page } = sought[0] ?? failed[0] ?? tries[0]!;
   const { violation } = run;
   noteProblem(violation === undefined ? run.unknownCode : codeOf(violation));
-  if (violation !== undefined) {
-    for (const line of ["", ...story(run, how.words(scenario.workload.name)), ...lastLinesOf(run), ""]) out(line);
-    out(`${paint("red", `${violation.check} is violated`)}: ${visible(violation.sentence)}`);
-  }
+  if (flags.timeline === true) for (const line of timeline(run, reported.scenario, how.words(scenario.workload.name))) out(line);
+  if (violation !== undefined) for (const line of ["", ...violationLines(reported, violation, how), ""]) out(line);
   const judged = tries.filter((one) => one.run.verdict !== "unknown").length;
   const of = `of ${tries.length} ${tries.length === 1 ? "try" : "tries"} on real processes`;
   if (sought.length > 0) out(`the violation occurred in ${sought.length} ${of}`);

@@ -6,13 +6,13 @@ import { withExecutor } from "../../campaign/executors/open.ts";
 import { type RecordedDigest, readRecorded } from "../../campaign/project/load.ts";
 import { failureOfUnfinished, isUnfinished, runBatch, unlessHung } from "../../campaign/unfinished-runs.ts";
 import { codeOf, isExpected } from "../../campaign/verdict.ts";
-import { causeFor, causeLines } from "../../report/cause/index.ts";
 import { lastLinesOf } from "../../report/failure/last-lines.ts";
 import { inFolder, type LogLevel, prettyLog, reportedRun, timeline, whyLines } from "../../report/index.ts";
 import { doesNotRepeat } from "../../report/reported-run.ts";
 import { runCosts } from "../../report/reporters/costs.ts";
 import { readAnalysis } from "../../report/reporters/summary-schema.ts";
-import { alertCause, correlationLines, scoreLines } from "../../report/telemetry/index.ts";
+import { correlationLines, scoreLines } from "../../report/telemetry/index.ts";
+import { shrinkCommand } from "../../report/words/names.ts";
 import { usualWidth } from "../../report/words/wrap.ts";
 import { ensureWritable, writeRun } from "../../report/write.ts";
 import { metricsOf } from "../../run/metrics/metrics.ts";
@@ -38,6 +38,7 @@ import { setting } from "../setting.ts";
 import { complain, exit, noteProblem, out, paint } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
 import { loadLive, replayLive, usualTries } from "./live.ts";
+import { verdictLine, violationLines } from "./output.ts";
 import { replayUntil } from "./until.ts";
 
 interface ReplayFlags {
@@ -50,6 +51,7 @@ interface ReplayFlags {
   readonly futures?: number;
   readonly explain?: boolean;
   readonly logLevel?: LogLevel;
+  readonly timeline?: boolean;
   readonly until?: string;
   readonly inspectBrk?: string | true;
   readonly save?: string;
@@ -75,7 +77,8 @@ export const add: Add = (cli, end) => {
     )
     .addOption(futuresOption())
     .addOption(outOption())
-    .addOption(logLevelOption("show the nodes' log from this level on instead of the timeline; it also applies to run.log"))
+    .addOption(new Option("--timeline", "also print every event, with a column for each node").conflicts("until"))
+    .addOption(logLevelOption("also print the nodes' log from this level on; run.log uses the same level"))
     .option(
       "--until <moment>",
       "stop at a record of trace.jsonl (812) or at a virtual time (812ms), and show the state of every node",
@@ -86,7 +89,7 @@ export const add: Add = (cli, end) => {
       `
 Examples:
   seedquake replay scenarios/mutants/raft-vote-not-persisted.yaml --seed 408
-  seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3
+  seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3 --timeline
   seedquake replay scenarios/raft-partitioned-leader.yaml --case reads-locally --seed 3 --log-level warn
   seedquake replay reports/raft-harsh-408/counterexample.yaml --until 386.2ms
   seedquake replay reports/raft-harsh-408/counterexample.yaml --until 812 --inspect-brk
@@ -190,30 +193,15 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
     const how = { ...setting(catalogue, flags.out), ...(logLevel === undefined ? {} : { logLevel }) };
     const alone = reportedRun(scenario, traced);
     const whyTask = { kind: "why", scenario, futures: flags.futures } as const;
-    // The timeline of requests that a search has scheduled would show mostly how they were held.
-    const isScheduled = workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations) === true;
-    const cause = isScheduled ? causeFor(alone, how) : alertCause(traced);
     const width = how.width ?? usualWidth;
-    const shown =
-      logLevel !== undefined
-        ? prettyLog(traced, logLevel, how.paint)
-        : cause !== undefined
-          ? causeLines(cause, width, how.paint)
-          : isScheduled && bare.verdict === "valid"
-            ? []
-            : timeline(traced, scenario, how.words(scenario.workload.name));
-    for (const line of shown) out(line);
-    out("");
+    const details = [
+      ...(flags.timeline === true ? [...timeline(traced, scenario, how.words(scenario.workload.name)), ""] : []),
+      ...(logLevel === undefined ? [] : [...prettyLog(traced, logLevel, how.paint), ""]),
+    ];
+    for (const line of details) out(line);
     const { violation } = bare;
     noteProblem(violation === undefined ? bare.unknownCode : codeOf(violation));
-    if (violation !== undefined) out(`${paint("red", `${violation.check} is violated`)}: ${violation.sentence}`);
-    else
-      out(
-        bare.verdict === "valid"
-          ? `${paint("green", "valid")}: nothing was violated`
-          : `${paint("yellow", "unknown")}: ${bare.unknown}`,
-      );
-    for (const line of lastLinesOf(traced)) out(line);
+    if (violation !== undefined) for (const line of [...violationLines(alone, violation, how, bare.digest), ""]) out(line);
     const stored = earlier?.digest === bare.digest ? readAnalysis(earlier.failure) : undefined;
     const why = (explains && canAnalyse(scenario, bare) ? await unlessHung(executor.submit(whyTask)) : stored) ?? {};
     for (const line of whyLines(why, traced)) out(line);
@@ -232,12 +220,22 @@ async function replay(what: string, flags: ReplayFlags): Promise<number> {
       const saved = saveRegression(flags.save, explicit, { violation, goals: traced.goals, was }, catalogue);
       out(`saved as ${saved.file}; \`seedquake run\` runs it first from now on (${saved.suite})`);
     }
-    out(`seed ${seed}, digest ${bare.digest}, ${bare.events} events, ${traced.trace.length} records`);
-    out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
+    if (flags.timeline === true) {
+      out(`${bare.events} events, ${traced.trace.length} records`);
+      out(runCosts(metricsOf(traced.trace, traced.history, traced.samples, traced.virtualUs)));
+    }
     // The folder gets its own name, so that the campaign's report is not overwritten.
     const reported = { ...alone, folder: `${alone.folder}.replay`, why };
     writeRun(flags.out, reported, how);
-    out(`report ${inFolder(how.out, reported.folder, "report.html")}`);
+    const page = inFolder(how.out, reported.folder, "report.html");
+    if (violation === undefined) {
+      for (const line of [verdictLine(bare, seed, page), ...lastLinesOf(traced)]) out(line);
+    } else {
+      const isMinimal = scenario.explicit !== undefined || workloadOf(scenario, catalogue).isMinimal?.(traced.plan.operations);
+      // `run` has no --mutation.
+      if (isMinimal !== true && flags.mutation === undefined) out(`shrink    ${paint("cyan", shrinkCommand(scenario, seed))}`);
+      out(`report    ${page}`);
+    }
     if (traced.digest !== bare.digest) {
       complain(`internal error in seedquake: the run has a different digest when it is traced (${traced.digest})`, "own-fault");
       return exit.ours;

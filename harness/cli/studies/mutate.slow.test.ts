@@ -101,7 +101,7 @@ describe("seedquake mutate", () => {
     const args = ["replay", "scenarios/c/counter.yaml", "--case", "synced", "--seed", "4", "--mutation", id];
     const { status, out, err } = await type(folder, ...args);
     expect([status, err]).toEqual([1, ""]);
-    expect(existsSync(join(folder, /^report (.*)$/m.exec(out)![1]!))).toBe(true);
+    expect(existsSync(join(folder, /^report +(.*)$/m.exec(out)![1]!))).toBe(true);
   });
 
   it("replays a caught mutation by its id", async () => {

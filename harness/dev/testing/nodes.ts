@@ -44,7 +44,7 @@ const commands: readonly { readonly cwd: string; readonly args: readonly string[
     ["apps/isolation/isolation", "--case", "serializable-through-power-cuts"],
   ].map(([scenario, ...more]) => ({
     cwd: root,
-    args: ["replay", `scenarios/${scenario}.yaml`, ...more, "--seed", "7", "--out", join(folder, "reports")],
+    args: ["replay", `scenarios/${scenario}.yaml`, ...more, "--seed", "7", "--timeline", "--out", join(folder, "reports")],
     expected: /digest [0-9a-f]{16}/,
   })),
 ];

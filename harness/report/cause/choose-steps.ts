@@ -2,9 +2,11 @@
 
 import type { TracedRun } from "../../run/run.ts";
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import { type Causes, rank, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
+import { causesIn, type StoryLine, stopsNode, storyLine } from "../failure/story-lines.ts";
 import type { Words } from "../reporter.ts";
 import { operationWords } from "../words/operations.ts";
+import { isSearchFault } from "./apps/unnamed.ts";
+import { endOfFault, rankFaults } from "./faults.ts";
 import { mentionedValues } from "./relevance.ts";
 import { handlerOf } from "./slice.ts";
 import { isSignificant, type StateChange } from "./state-changes.ts";
@@ -24,7 +26,8 @@ const alone: ReadonlySet<TraceRecord["kind"]> = new Set([
 
 /** Bounds on the number of steps besides the violation. Beyond `fewest`, only events with enough weight are shown. */
 const [fewest, mostSteps] = [4, 9];
-const mostFaults = 4;
+/** Up to `fewFaults` faults are all shown. Of more, only the `mostFaults` most relevant are. */
+const [fewFaults, mostFaults] = [6, 4];
 const littleToDo = 0.75;
 
 export type Weights = ReadonlyMap<number, number>;
@@ -34,14 +37,14 @@ export type Changes = ReadonlyMap<number, readonly StateChange[]>;
 export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights: Weights, changes: Changes): CauseStep[] {
   const { trace } = run;
   const operations = operationWords(run, words);
-  const causes: Causes = { of: (n) => trace[n - 1] };
+  const causes = causesIn(trace);
   const clients = new Set(run.history.map(({ client }) => client));
   const answered = new Set(trace.flatMap((record) => (record.kind === "return" ? [record.op] : [])));
   const lines = new Map<number, StoryLine[]>();
   for (const record of trace) {
     const line = storyLine(record, operations, causes);
     const handler = alone.has(record.kind) || record.cause === 0 ? record.n : handlerOf(trace, record.n);
-    if (line !== undefined && line.rank <= rank.fact) lines.set(handler, [...(lines.get(handler) ?? []), line]);
+    if (line !== undefined) lines.set(handler, [...(lines.get(handler) ?? []), line]);
   }
   const about = mentionedValues(run.violation);
   const endUs = run.violation?.atUs ?? Number.POSITIVE_INFINITY;
@@ -69,15 +72,17 @@ export function chooseSteps(run: TracedRun, words: Words, ends: Weights, weights
   const others = candidates
     .filter(({ step }) => step.weight !== "violation" && !routine.has(step))
     .sort((a, b) => b.weight - a.weight || b.step.n - a.step.n);
-  // After shrinking each fault that is left is needed.
-  const faults = others.filter(({ step }) => step.weight === "fault").slice(0, mostFaults);
-  const rest = others.filter((one) => !faults.includes(one));
-  const all = [
-    ...faults,
-    ...rest.filter(({ weight }, i) => i < fewest || weight >= littleToDo).slice(0, mostSteps - faults.length),
-    ...violation,
+  const allFaults = others.filter(({ step }) => step.weight === "fault").map(({ step }) => step);
+  // After shrinking each fault that is left is needed. Before, most have nothing to do with the violation.
+  const faults = allFaults.length <= fewFaults ? allFaults : rankFaults(trace, allFaults, weights, endUs).slice(0, mostFaults);
+  const rest = others
+    .filter(({ step }) => step.weight !== "fault")
+    .filter(({ weight }, i) => i < fewest || weight >= littleToDo)
+    .slice(0, mostSteps - Math.min(faults.length, mostFaults));
+  return [
+    ...faults.flatMap((step) => [mergeWithEnd(step, trace, changes), ...endOfFault(step, trace, operations, endUs)]),
+    ...[...rest, ...violation].map(({ step }) => step),
   ];
-  return all.map(({ step }) => mergeWithEnd(step, trace, changes));
 }
 
 /** A timer-driven step that repeats this often counts as routine. */
@@ -114,9 +119,7 @@ function weightOf(record: TraceRecord, weights: Weights, changes: readonly State
     case "disk":
       return 0.7;
     case "fault":
-      if (record.phase !== "begin" || stopsNode(record)) return 0;
-      // A bias only picks among the delays that the network has anyway.
-      return record.fault === "bias" ? 0.3 : 0.75;
+      return record.phase !== "begin" || stopsNode(record) || isSearchFault(record) ? 0 : 0.75;
     case "invoke":
       // An answered operation is shown at its answer.
       return answered.has(record.op) ? 0 : own;

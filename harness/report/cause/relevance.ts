@@ -1,4 +1,4 @@
-/** Decides which facts of a run a violation is about. The story and the causes of protocols and apps all choose their facts here. */
+/** Decides which facts of a run a violation is about. The causes of protocols and apps both choose their facts here. */
 
 import type { Violation } from "../../run/run.ts";
 import type { RecordOf } from "../words/events.ts";
@@ -31,7 +31,7 @@ export function sharedValues(fact: Fact, mentioned: ReadonlySet<string>): string
  * The facts whose data contains a mentioned value, best match first; ties go to the later fact. A value that n facts contain adds 1/n to
  * the score of each. A repeated fact, as after a restart, counts only at its last occurrence.
  */
-export function rankFacts(
+function rankFacts(
   facts: readonly Fact[],
   mentioned: ReadonlySet<string>,
 ): { readonly fact: Fact; readonly matches: number; readonly score: number }[] {

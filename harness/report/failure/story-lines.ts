@@ -1,25 +1,16 @@
 /** Turns a trace record into a story line: its importance, who acted, and what happened. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import {
-  crashText,
-  eventWords,
-  fateText,
-  occasionText,
-  type RecordOf,
-  receiptText,
-  sentText,
-  shortSite,
-} from "../words/events.ts";
+import { eventWords, occasionText, type RecordOf, sentText, shortSite } from "../words/events.ts";
 import { messageName } from "../words/messages.ts";
 import type { OperationWords } from "../words/operations.ts";
-import { ms, wordsOf } from "../words/text.ts";
+import { ms } from "../words/text.ts";
 
 /** Priorities for when not everything fits. Lower ranks are kept first. */
-export const rank = { violation: 0, fault: 1, operation: 2, fact: 3, faultyMessage: 4, message: 5 } as const;
+export const rank = { violation: 0, fault: 1, operation: 2, fact: 3, message: 4 } as const;
 export type Rank = (typeof rank)[keyof typeof rank];
 
-const weights = ["violation", "fault", "operation", "fact", "message", "message"] as const;
+const weights = ["violation", "fault", "operation", "fact", "message"] as const;
 /** The name of a rank, by which causes and pages style a step. */
 export const weightOfRank = (own: Rank = rank.message): (typeof weights)[Rank] => weights[own];
 
@@ -29,27 +20,11 @@ export interface StoryLine {
   readonly atUs: number;
   readonly rank: Rank;
   readonly who: string;
-  /** What happened. For a message this is only its name; receivers and fate are added when it is printed. */
   readonly text: string;
-  /** For a fact or an answer: the sender of the message that led to it. */
-  readonly from?: string | undefined;
-  /** Data was lost on a disk, which may break promises anywhere in the cluster. */
-  readonly loses?: boolean;
-  /** Marks the begin or end of an interval, such as a crash and its restart. Both lines are shown, or neither. */
-  readonly lasting?: { readonly what: string; readonly ends: boolean };
-  /**
-   * Dropped if not everything fits, because a later line repeats it. Set on the beginning of a fault whose crash came
-   * later.
-   */
-  readonly spare?: true;
-  readonly message?: { readonly to: readonly string[]; readonly fate: string };
   /** The record, if it is a fact or a statement. */
   readonly fact?: RecordOf<"fact" | "statement">;
   /** For a fact: its statement, trigger and source location. `text` contains all three. */
   readonly parts?: { readonly what: string; readonly why: string; readonly where: string };
-  /** Lines with the same key between two events of more weight are one line, with how often it happened. */
-  readonly fold?: string;
-  readonly times: number;
   /** The operation that begins or ends here. */
   readonly op?: { readonly id: string; readonly ends: boolean };
 }
@@ -59,10 +34,18 @@ export interface Causes {
   of(n: number): TraceRecord | undefined;
   /** Whether this delivery is of a message that had come before: its second copy. */
   cameAgain?(n: number): boolean;
-  /** The description of this fault if it begins with a crash. The crash's line then reports it. */
-  begunWith?(id: string): string | undefined;
-  /** Whether the answer to a statement never reached its sender. */
-  lostAnswer?(statement: RecordOf<"statement">): boolean;
+}
+
+/** Looks up causes in a trace. */
+export function causesIn(trace: readonly TraceRecord[]): Causes {
+  const delivered = new Set<number>();
+  const copies = new Set<number>();
+  for (const { kind, cause, n } of trace) {
+    if (kind !== "deliver" || cause === 0) continue;
+    if (delivered.has(cause)) copies.add(n);
+    delivered.add(cause);
+  }
+  return { of: (n) => trace[n - 1], cameAgain: (n) => copies.has(n) };
 }
 
 const stopping: ReadonlySet<string | undefined> = new Set(["crash", "crash-loop", "power-cut", "kill", "terminate", "pause"]);
@@ -86,80 +69,43 @@ function trigger({ cause: n, request }: RecordOf<"fact">, causes: Causes): strin
   return `, ${request === messageName(cause) ? `requested by ${cause.from}` : occasionText(cause, copy)}${old}`;
 }
 
-/** The line of a record; `undefined` when a story does without it. */
+/** The line of a fault, an operation, a fact or the violation. Other records have none. */
 export function storyLine(record: TraceRecord, operations: OperationWords, causes: Causes): StoryLine | undefined {
   const { n, atUs, node } = record;
-  const said = (): string => eventWords(record, operations).text;
-  const line = (own: Rank, text = said(), who = node): StoryLine => ({ n, atUs, rank: own, who, text, times: 1 });
-  const lasting = (what: string, ends: boolean) => ({ lasting: { what: `${what} ${node}`, ends } });
-  const cause = causes.of(record.cause);
-  const from = cause?.kind === "deliver" ? cause.from : undefined;
+  const words = (): string => eventWords(record, operations).text;
+  const line = (own: Rank, text = words(), who = node): StoryLine => ({ n, atUs, rank: own, who, text });
+  const where = record.site === undefined ? "" : ` (${shortSite(record.site)})`;
   switch (record.kind) {
     case "fault":
-      return { ...line(rank.fault, said(), "fault"), ...lasting(record.id || `${record.fault}`, record.phase === "end") };
     case "heal":
-      return line(rank.fault, said(), "heal");
-    case "crash": {
-      const begun = causes.begunWith?.(record.by);
-      const text = crashText(record, { fault: begun === undefined || wordsOf(begun).has(node) ? undefined : begun });
-      return { ...line(rank.fault, text), loses: record.lost + record.torn > 0, ...lasting("down", false) };
-    }
+      return line(rank.fault, words(), record.kind);
+    case "crash":
     case "restart":
-      return { ...line(rank.fault), ...lasting("down", true) };
     case "wipe":
     case "disk":
-      return { ...line(rank.fault), loses: true };
     case "pause":
     case "resume":
-      return { ...line(rank.fault), ...lasting("paused", record.kind === "resume") };
     case "order":
       return line(rank.fault);
-    case "connect":
-      return line(rank.message);
     case "disconnect":
       return line(rank.fact);
     case "invoke":
       return { ...line(rank.operation), op: { id: record.op, ends: false } };
     case "return": {
-      const op = { id: record.op, ends: true };
-      if (from === undefined || record.outcome !== "ok") return { ...line(rank.operation), op };
-      return { ...line(rank.operation, `${said()}, from ${from}`), from, op };
+      const cause = causes.of(record.cause);
+      const from = cause?.kind === "deliver" && record.outcome === "ok" ? `, from ${cause.from}` : "";
+      return { ...line(rank.operation, words() + from), op: { id: record.op, ends: true } };
     }
     case "fact": {
-      const parts = {
-        what: said(),
-        why: trigger(record, causes),
-        where: record.site === undefined ? "" : ` (${shortSite(record.site)})`,
-      };
-      return {
-        ...line(rank.fact, parts.what + parts.why + parts.where),
-        from,
-        fact: record,
-        parts,
-        fold: `${node} fact ${record.name}`,
-      };
+      const parts = { what: words(), why: trigger(record, causes), where };
+      return { ...line(rank.fact, parts.what + parts.why + where), fact: record, parts };
     }
     case "statement": {
+      if (record.verb === "BEGIN") return undefined;
       // Its sender is the one who acts, at the line that wrote the message.
-      const where = record.site === undefined ? "" : ` (${shortSite(record.site)})`;
-      const isLost = causes.lostAnswer?.(record) === true;
-      const parts = { what: sentText(record, isLost), why: "", where };
-      const own = isLost ? rank.operation : record.verb === "BEGIN" ? rank.message : rank.fact;
-      const fold = `${record.from} ${record.connection} ${parts.what}`;
-      return { ...line(own, parts.what + parts.where, record.from), from: node, fact: record, parts, fold };
+      const parts = { what: sentText(record, false), why: "", where };
+      return { ...line(rank.fact, parts.what + where, record.from), fact: record, parts };
     }
-    case "send": {
-      const fate = fateText(record);
-      if (fate === "") return undefined;
-      // Only faults cut and hold; loss and doubling may be the ordinary network.
-      const isOrdinary = (record.by ?? []).length === 0 && (record.fate === "lost" || record.fate === "doubled");
-      const name = messageName(record);
-      const message = { to: [record.to], fate };
-      return { ...line(isOrdinary ? rank.message : rank.faultyMessage, name), message, fold: `${node} ${name} ${fate}` };
-    }
-    case "deliver":
-      if (cause?.kind !== "send" || cause.fate !== "held") return undefined;
-      return line(rank.faultyMessage, `${receiptText(record)}, held back since ${ms(cause.atUs)} ms`);
     case "violation":
       return line(rank.violation);
     default:

@@ -4,14 +4,14 @@ import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import type { TracedRun } from "../../run/run.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { formatUs } from "../../text/units.ts";
-import { causeFor, causeLines, headlineFor } from "../cause/index.ts";
-import { lastLinesOf } from "../failure/last-lines.ts";
+import { headlineFor } from "../cause/index.ts";
 import { needsInShort, noReturnSentence } from "../failure/lost.ts";
+import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, doesNotRepeat, type ReportedRun, replayOf, reportedFailures, smallerOf, type Why } from "../reported-run.ts";
 import type { Live, Look, Paint, Reporter, Setting, Style } from "../reporter.ts";
 import { correlationLines, scoreLines } from "../telemetry/index.ts";
-import { adviceLines, adviceOf, testedSentence } from "../words/findings.ts";
+import { testedSentence } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import {
   baselineLines,
@@ -123,7 +123,7 @@ export function whyLines({ necessity = [], noReturn }: Why, run: TracedRun): str
 export function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
   const { out, paint } = setting;
   return [
-    ...storyLines(campaign, failure, reported, setting),
+    ...violationLines(campaign, failure, reported, setting),
     "",
     `replay    ${paint("cyan", replayOf(reported, out))}`,
     `as found  ${paint("dim", asFound(reported))}`,
@@ -133,20 +133,18 @@ export function failureLines(campaign: Campaign, failure: Failure, reported: Rep
 }
 
 /** What went wrong, and the events that led there. */
-function storyLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
+function violationLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
   const { paint, width = usualWidth } = setting;
   const nth =
     failure.unconfirmed === true
       ? "not confirmed by a fresh start"
       : `seed ${failure.seed}, run ${runsUntil(campaign, failure)} of ${campaign.runs}`;
   const style = isExpectedFind(campaign) ? "bold" : "red";
-  const cause = causeFor(reported, setting);
   const inner = width - indent;
   return [
     `${paint(style, `${visible(failure.violation.check)} is violated`)} (${nth})`,
     ...wrapped(headlineFor(reported, setting), "", "", inner).map((line) => paint("bold", line)),
-    ...(cause === undefined ? adviceLines(adviceOf(failure.violation), inner) : ["", ...causeLines(cause, inner, paint)]),
-    ...lastLinesOf(reported.run),
+    ...storyLines(reported, setting, inner, paint),
   ];
 }
 
@@ -224,7 +222,7 @@ export function campaignLines(
   for (const failure of campaign.failures) {
     const own = reported.get(failure)!;
     const about = [...(verbose ? [`as found  ${paint("dim", asFound(own))}`] : []), ...aboutLines(failure, own, setting)];
-    const whole = [...storyLines(campaign, failure, own, setting), "", ...about];
+    const whole = [...violationLines(campaign, failure, own, setting), "", ...about];
     lines.push("", ...whole.map((line) => (line === "" ? "" : `${" ".repeat(indent)}${line}`)));
   }
   if (campaign.failures.length > 0) lines.push("");

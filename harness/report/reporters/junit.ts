@@ -2,10 +2,11 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fullName, type Scenario } from "../../scenario/scenario.ts";
-import { story } from "../failure/story.ts";
+import { headlineFor } from "../cause/index.ts";
+import { storyLines } from "../failure/story.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { adviceLines, adviceOf, testedSentence } from "../words/findings.ts";
+import { testedSentence } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import { found, isExpectedFind, standing, whyNotRun } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
@@ -37,14 +38,13 @@ function outcomeOf(campaign: Campaign, setting: Setting): Outcome {
   return outcomes[verdict];
 }
 
-function failureText(failure: Failure, reported: ReportedRun, { words, out }: Setting): string {
+function failureText(failure: Failure, reported: ReportedRun, setting: Setting): string {
+  const { out } = setting;
   const smaller = smallerOf(reported, out);
   return [
-    failure.violation.sentence,
+    headlineFor(reported, setting),
     `seed ${failure.seed}; ${sizes(failure)}`,
-    "",
-    ...story(failure.run, words(failure.scenario.workload.name)),
-    ...adviceLines(adviceOf(failure.violation), 120),
+    ...storyLines(reported, setting),
     "",
     `replay:   ${replayOf(reported, out)}`,
     `as found: ${asFound(reported)}`,

@@ -2,11 +2,12 @@
 
 import type { Campaign, Failure, Suite } from "../../campaign/campaign.ts";
 import { fullName } from "../../scenario/scenario.ts";
-import { story } from "../failure/story.ts";
+import { headlineFor } from "../cause/index.ts";
+import { storyLines } from "../failure/story.ts";
 import { missingLines } from "../missing.ts";
 import { asFound, type ReportedRun, replayOf, reportedFailures, smallerOf } from "../reported-run.ts";
 import type { Reporter, Setting } from "../reporter.ts";
-import { adviceLines, adviceOf, testedLines } from "../words/findings.ts";
+import { testedLines } from "../words/findings.ts";
 import { inFolder } from "../words/names.ts";
 import { baselineLines, effective, isExpectedFind, isGood, notRunLine, type Standing, standing } from "../words/sentences.ts";
 import { sizes } from "../words/sizes.ts";
@@ -78,20 +79,19 @@ function testedSection(campaigns: readonly Campaign[]): string[] {
   return items.length === 0 ? [] : ["### What was tested", "", ...items, ""];
 }
 
-function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, { words, out }: Setting): string[] {
+function failureLines(campaign: Campaign, failure: Failure, reported: ReportedRun, setting: Setting): string[] {
+  const { out } = setting;
+  // Without its opening blank line.
+  const story = storyLines(reported, setting).slice(1);
   const smaller = smallerOf(reported, out);
   return [
     `### ${escapeMarkdown(fullName(campaign.scenario))}: ${escapeMarkdown(failure.violation.check)} is violated`,
     "",
-    escapeMarkdown(failure.violation.sentence),
+    escapeMarkdown(headlineFor(reported, setting)),
     "",
     `Seed ${failure.seed}; ${sizes(failure)}.`,
     "",
-    ...codeBlock(
-      [...story(failure.run, words(failure.scenario.workload.name)), ...adviceLines(adviceOf(failure.violation), 120)],
-      "text",
-    ),
-    "",
+    ...(story.length === 0 ? [] : [...codeBlock(story, "text"), ""]),
     ...codeBlock(
       [
         replayOf(reported, out),

@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import type { TraceRecord } from "../../sim/model/trace.ts";
 import { findRepeats } from "../cause/repeats.ts";
-import { story } from "../failure/story.ts";
+import { outlineOf } from "../failure/outline.ts";
 import { timeline } from "../failure/timeline.ts";
 import { run, scenario, traceOf, words } from "../testing/sample.ts";
 import { eventWords } from "./events.ts";
@@ -50,6 +50,6 @@ it("puts the body of an HTTP request before the status, and the data of any othe
 
 it("words a pause alike in story and timeline", () => {
   const paused = runOf([[1, "n1", { kind: "pause" }]]);
-  expect(story(paused, words).join()).toContain("n1  is paused");
+  expect(outlineOf(paused, words, 5).steps[0]).toMatchObject({ who: "n1", text: "is paused" });
   expect(timeline(paused, scenario, words).join()).toContain("Z is paused");
 });

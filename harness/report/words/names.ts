@@ -28,8 +28,17 @@ export function argument(path: string): string {
 
 /** The command that repeats a run. An explicit scenario needs no seed, because it contains one. `own` is the case. */
 export function replayCommand(file: string, seed?: number, own?: string, strategy?: string): string {
+  return `npx seedquake replay ${runSelection(file, seed, own, strategy)}`;
+}
+
+function runSelection(file: string, seed?: number, own?: string, strategy?: string): string {
   const which = own === undefined ? "" : ` --case ${shellQuote(own)}`;
-  return `npx seedquake replay ${argument(file)}${which}${seed === undefined ? "" : ` --seed ${seed}`}${strategy === undefined ? "" : ` --strategy ${strategy}`}`;
+  return `${argument(file)}${which}${seed === undefined ? "" : ` --seed ${seed}`}${strategy === undefined ? "" : ` --strategy ${strategy}`}`;
+}
+
+/** The command that runs one seed of a scenario and shrinks its failure. */
+export function shrinkCommand(scenario: Pick<Scenario, "file" | "case" | "strategy">, seed: number): string {
+  return `npx seedquake run ${runSelection(scenario.file, seed, scenario.case, scenario.strategy)} --runs 1`;
 }
 
 /** `folder` below `out`, as it is printed. */

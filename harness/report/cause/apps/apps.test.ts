@@ -9,7 +9,6 @@ import { tracedForReport } from "../../../run/failure/failure.ts";
 import { prepare } from "../../../run/prepare.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
 import { writeFiles } from "../../../worlds/app/testing/project.ts";
-import { story } from "../../failure/story.ts";
 import { noPaint } from "../../reporter.ts";
 import { causeOf } from "../cause.ts";
 import { causeLines } from "../lines.ts";
@@ -27,7 +26,6 @@ async function tell(file: string) {
   return {
     ...cause,
     told: cause.steps.map(({ who, text }) => `${who} ${text}`.trim()),
-    whole: story(run, prepared.workload).join("\n"),
   };
 }
 
@@ -53,7 +51,7 @@ function counterexample(
 
 describe("the story of an app", () => {
   it("tells a lost write in three lines, with what was expected", async () => {
-    const { headline, told, whole } = await tell(join(released, "counter.not-synced-3.yaml"));
+    const { headline, told } = await tell(join(released, "counter.not-synced-3.yaml"));
     expect(headline).toMatch(/^c1's read returned 0, and should have returned 1: /);
     expect(told).toEqual([
       "c1 add 1 -> ok",
@@ -61,7 +59,7 @@ describe("the story of an app", () => {
       "c1 read -> 0",
       "linearizable is violated",
     ]);
-    expect(told.join() + whole).not.toContain("power-cut-1.3");
+    expect(told.join()).not.toContain("power-cut-1.3");
   });
 
   it("keeps the name that a user gave a fault, even if it ends in a number", async () => {
@@ -69,17 +67,15 @@ describe("the story of an app", () => {
     const text = readFileSync(join(released, "counter.not-synced-3.yaml"), "utf8");
     const app = relative(folder, join(released, "../../../../../scenarios/apps/counter/counter.app.ts"));
     writeFileSync(file, text.replace("power-cut-1.3", "outage-1").replace(/^app: .*/m, `app: ${app}`));
-    const { told, whole } = await tell(file);
+    const { told } = await tell(file);
     expect(told[1]).toContain("(outage-1)");
-    expect(whole).toContain("outage-1");
   });
 
   it("shows both times that a job was done, and no idle poll", async () => {
-    const { headline, told, whole, nearest } = await tell(join(released, "jobs.twice-4.yaml"));
+    const { headline, told, nearest } = await tell(join(released, "jobs.twice-4.yaml"));
     expect(headline).toBe("c1's read returned 2, and should have returned 1: queue accepted POST /done {id: 1, by: 1} twice.");
     expect(told.filter((line) => line.includes("POST /done {id: 1"))).toHaveLength(2);
     expect(told.filter((line) => line.includes("/take"))).toEqual(Array(2).fill(expect.stringContaining("200 {id: 1")));
-    expect(whole.match(/\/take/g)).toHaveLength(2);
     expect(nearest).toBe("Without the pause, the run passes. There c1's read returns 1.");
   });
 

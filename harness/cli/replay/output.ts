@@ -1,0 +1,32 @@
+/** What `seedquake replay` prints about the verdict of a run. */
+
+import { causeFor } from "../../report/cause/index.ts";
+import { storyLines } from "../../report/failure/story.ts";
+import type { ReportedRun } from "../../report/reported-run.ts";
+import type { Setting } from "../../report/reporter.ts";
+import { visible } from "../../report/words/text.ts";
+import { usualWidth, wrapped } from "../../report/words/wrap.ts";
+import type { Run, Violation } from "../../run/run.ts";
+import { paint } from "../terminal.ts";
+
+/** The check, the headline and the story. `violation` is passed separately, because a nondeterministic run may lack it when it is traced. */
+export function violationLines(reported: ReportedRun, violation: Violation, setting: Setting, digest?: string): string[] {
+  const { width = usualWidth } = setting;
+  const title = paint("red", `${visible(violation.check)} is violated`);
+  const isTraced = reported.run.violation?.check === violation.check;
+  const headline = (isTraced ? causeFor(reported, setting)?.headline : undefined) ?? visible(violation.sentence);
+  return [
+    digest === undefined ? title : `${title} (seed ${reported.run.seed}, digest ${digest})`,
+    ...wrapped(headline, "", "", width).map((line) => paint("bold", line)),
+    ...(isTraced ? storyLines(reported, setting, width, setting.paint) : []),
+  ];
+}
+
+/** The one line of a run without a violation. `page` is the path of its report. */
+export function verdictLine({ verdict, unknown = "", digest }: Run, seed: number, page: string): string {
+  const result =
+    verdict === "valid"
+      ? `${paint("green", "valid")}: nothing was violated`
+      : `${paint("yellow", "unknown")}: ${visible(unknown)}`;
+  return `${result} (seed ${seed}, digest ${digest}); report ${page}`;
+}
