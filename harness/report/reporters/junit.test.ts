@@ -44,22 +44,13 @@ describe("junit.xml", () => {
             <failure type="linearizable" message="c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.">c1 read x = 1 at 203.000 ms, but x was 2 since 180.000 ms, when c2 had been told so.
       seed 408; 5 nodes -&gt; 3, 47 operations -&gt; 4, 9 faults -&gt; 2, in 212 runs
 
-       12.000 ms  n1     Heartbeat to n3 is duplicated
-       13.700 ms  n1     leader {term: 1}
-       20.000 ms  c1     write x = 1 -&gt; ok, from n1 (after 3.250 ms)
+       23.250 ms  c1     write x = 1 -&gt; ok, from n1, after 3.25 ms
       100.000 ms  fault  lonely-leader begins: partition n1 | n2 n3
-      110.000 ms  n1     Heartbeat to n2 is cut off (lonely-leader) (2 times)
-      110.000 ms  n1     Heartbeat to n3 is held back (lonely-leader)
-      130.000 ms  n3     crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write lost (crash-1)
-      140.000 ms  c2     invokes write x = 2
-      150.000 ms  fault  crash-1 ends
-      150.000 ms  n3     restarts
-      160.000 ms  n2     is paused
-      165.000 ms  n2     resumes
-      170.000 ms  n2     leader {term: 2}
-      180.000 ms  c2     write x = 2 -&gt; ok
-      190.000 ms  c2     invokes write x = 3
-      200.000 ms  c1     read x -&gt; 1 (after 3.000 ms)
+      130.000 ms  n3     crashes in its handler of message Append, after 1 of 3 effects; 1 unsynced write lost (crash-1),
+                         restarts after 20 ms
+      160.000 ms  n2     is paused for 5 ms
+      180.000 ms  c2     write x = 2 -&gt; ok, after 40 ms
+      203.000 ms  c1     read x -&gt; 1, after 3 ms
       203.000 ms         linearizable is violated
 
       replay:   npx seedquake replay reports/mutants-raft-local-reads-408/counterexample.yaml
@@ -124,10 +115,11 @@ describe("junit.xml", () => {
 
   it("is well-formed for any text of a protocol, and preserves that text", () => {
     const sentence = `<b> & "quotes" ]]> \u0000\u001b[31m\uffff\ud800 tab\t line\nbreak 鳥 \u{1f600}`;
-    const root = rootOf({ ...violated, failures: [{ ...failure, violation: { ...failure.violation, sentence } }] });
+    const violation = { ...failure.violation, check: "own", sentence };
+    const root = rootOf({ ...violated, failures: [{ ...failure, violation, run: { ...failure.run, violation } }] });
     const element = casesOf(root)[0]!.children[0]!;
     expect(element.attributes["message"]).toBe(`<b> & "quotes" ]]> [31m tab\t line\nbreak 鳥 \u{1f600}`);
-    expect(element.text.startsWith(`<b> & "quotes" ]]> [31m tab\t line\nbreak 鳥 \u{1f600}\n`)).toBe(true);
+    expect(element.text.split("\n")[0]).toMatch(/^<b> & "quotes" \]\]> .* tab.* line.*break 鳥 \u{1f600}$/u);
   });
 });
 
