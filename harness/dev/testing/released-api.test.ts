@@ -1,4 +1,4 @@
-/** What programs and command lines of the first release used is still there: exports, flags, and a whole program that must compile and run. */
+/** The exports and flags of every release still exist, and programs written against the releases still compile and run. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,31 +7,50 @@ import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { type } from "./command.ts";
 import { everything } from "./released/program.ts";
+import { useAdditions } from "./released/program-0.3.0.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 interface Names {
-  /** By the door's file in dist/. */
+  /** By the entry point's file in dist/. */
   readonly exports: Readonly<Record<string, readonly string[]>>;
   /** By the command; "" is the program itself. */
   readonly flags: Readonly<Record<string, readonly string[]>>;
 }
-const released = JSON.parse(readFileSync(join(import.meta.dirname, "released", "names.json"), "utf8")) as Names;
 
-describe("the first release's", () => {
-  it.each(Object.entries(released.exports))("exports of %s", async (door, names) => {
-    const now = Object.keys((await import(pathToFileURL(join(root, "dist", door)).href)) as object);
+describe.each([
+  ["0.1.0", "names.json"],
+  ["0.2.0", "names-0.2.0.json"],
+  ["0.3.0", "names-0.3.0.json"],
+])("release %s:", (_version, file) => {
+  const released = JSON.parse(readFileSync(join(import.meta.dirname, "released", file), "utf8")) as Names;
+
+  it.each(Object.entries(released.exports))("exports of %s", async (entry, names) => {
+    const now = Object.keys((await import(pathToFileURL(join(root, "dist", entry)).href)) as object);
     expect(names.filter((name) => !now.includes(name))).toEqual([]);
   });
 
   it.each(Object.entries(released.flags))("flags of seedquake %s", async (command, flags) => {
     const { out } = await type(folder, ...(command === "" ? [] : [command]), "--help");
-    expect(flags.filter((flag) => !out.includes(flag))).toEqual([]);
+    const listed: readonly string[] = out.match(/--[a-z-]+/g) ?? [];
+    expect(flags.filter((flag) => !listed.includes(flag))).toEqual([]);
+  });
+});
+
+describe("a program written against", () => {
+  it("0.3.0 runs", () => {
+    expect(useAdditions()).toEqual({
+      campaigns: ["as expected", "violation", "violation"],
+      staleRead: ["invalid", "valid", "valid", "invalid"],
+      emptyHistory: ["unknown", "unknown", "valid", "unknown", "unknown", "valid"],
+      lostUpdate: ["valid", "invalid"],
+      services: ["postgres", "redis", "mysql", "mongodb", "httpStub", "smtp"],
+    });
   });
 
-  it("program", async () => {
+  it("0.1.0 runs", async () => {
     const scenario =
       "protocol: abd-register\nworkload: { register: { operations: 5, within: 1s, mix: { read: 1, write: 1 } } }\n";
     writeFileSync(join(folder, "calm.yaml"), scenario);

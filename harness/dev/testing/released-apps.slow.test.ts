@@ -1,4 +1,4 @@
-/** Counterexamples of apps that 0.1.0 wrote. Kills and power cuts have changed since, and each file must still show its bug. */
+/** Counterexamples of apps that 0.1.0 (format 1), 0.2.0 (format 2) and 0.3.0 (format 3) wrote. Each must still show its bug. */
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";

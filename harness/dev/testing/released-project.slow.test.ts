@@ -23,7 +23,7 @@ function digestsIn(out: string): string[] {
   return campaigns.map(({ digest }) => digest);
 }
 
-// The folders edition2 and edition3 have the same two shards as 51a35b4 and cd6afa3 ran them.
+// The folders edition2 to edition4 have the same two shards as 51a35b4, cd6afa3 and 16571d0 ran them.
 describe.each([1, 2, 3])("its journals of edition %i", (edition) => {
   beforeEach(() => {
     if (edition > 1) cpSync(join(folder, `edition${edition}`), folder, { recursive: true });
@@ -57,6 +57,16 @@ describe.each([1, 2, 3])("its journals of edition %i", (edition) => {
     expect((await resume(2)).status).toBe(1);
     expect(await seedquake("merge", "part1", "part2")).toMatchObject({ status: 1, err: "" });
   });
+});
+
+it("merges and resumes the journals of 0.3.0, whatever today's edition is", async () => {
+  cpSync(join(folder, "edition4"), folder, { recursive: true });
+  for (const path of ["regressions", "regressions.yaml"]) rmSync(join(folder, "scenarios", path), { recursive: true });
+  expect((await seedquake("merge", "part1", "part2", "--out", "merged")).status).toBe(1);
+  await seedquake("run", "--out", "today");
+  expect(digestsIn("merged")).toEqual(digestsIn("today"));
+  expect((await seedquake("run", "--resume", "--shard", "1/2", "--out", "part1")).status).toBe(0);
+  expect((await seedquake("run", "--resume", "--shard", "2/2", "--out", "part2")).status).toBe(1);
 });
 
 it("takes the failed scenario from its summary and the next seed from its ledger", async () => {

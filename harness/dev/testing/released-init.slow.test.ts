@@ -1,0 +1,89 @@
+/**
+ * Projects that `init` of 0.2.0 and 0.3.0 set up, with the counterexamples and baselines that those releases then wrote.
+ * `released/init/common` holds the files that both share: a shop on Redis, and the protocol of the template.
+ */
+
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type } from "./command.ts";
+
+const root = join(import.meta.dirname, "../../..");
+
+const releases = [
+  {
+    version: "0.2.0",
+    digests: { "mirror.answers-early-1": "36eedc67a3e304c6", "mirror.reads-anywhere-4": "bb4402c6cdbd8a93" },
+    findings: { "shop.races-1": "both requests POST /items/1/sales got 201" },
+    cases: 3,
+  },
+  {
+    version: "0.3.0",
+    digests: { "mirror.answers-early-2": "19007971110fb50b", "mirror.reads-anywhere-1": "9cdc726c6b974f32" },
+    findings: {
+      "shop.races-1": "both requests POST /items/1/sales got 201",
+      "shop.two-nodes-1": "both requests POST /items/1/sales got 201",
+      "shop.kills-1": "partial write: POST /items ",
+      "shop.kills-2": "partial write: POST /items/1/sales",
+      "shop.broken-connections-1": "repeated side effect: POST /items ",
+    },
+    cases: 6,
+  },
+];
+
+describe.each(releases)("a project of $version", ({ version, digests, findings, cases }) => {
+  let folder: string;
+  beforeAll(() => {
+    folder = mkdtempSync(join(tmpdir(), "seedquake-released-"));
+    for (const part of ["common", version]) cpSync(join(import.meta.dirname, "released/init", part), folder, { recursive: true });
+    mkdirSync(join(folder, "node_modules"));
+    symlinkSync(root, join(folder, "node_modules/seedquake"), "junction");
+    symlinkSync(join(root, "node_modules/ioredis"), join(folder, "node_modules/ioredis"), "junction");
+  });
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  const replay = (name: string) => type(folder, "replay", `counterexamples/${name}.yaml`);
+
+  it.each(Object.entries(digests))("replays %s to its digest", async (name, digest) => {
+    expect((await replay(name)).out).toContain(`digest ${digest}`);
+  });
+
+  it.each(Object.entries(findings))("still shows the bug of %s", async (name, finding) => {
+    const { status, out } = await replay(name);
+    expect([status, out.replace(/\s+/g, " ")]).toEqual([1, expect.stringContaining(finding)]);
+  });
+
+  it("finds both mutants of the template, and passes its correct protocol", async () => {
+    const { status, out } = await type(
+      folder,
+      "run",
+      "scenarios/mirror.yaml",
+      "--workers",
+      "1",
+      "--runs",
+      "30",
+      "--shrink",
+      "none",
+    );
+    expect([status, out]).toEqual([0, expect.stringContaining("3 scenarios: 3 as expected")]);
+  });
+
+  it("finds the shop's bugs in every case, and its baseline knows them", async () => {
+    const { status } = await type(
+      folder,
+      "run",
+      "scenarios/shop.yaml",
+      "--workers",
+      "1",
+      "--runs",
+      "1",
+      "--baseline",
+      "baseline.json",
+    );
+    const { campaigns } = JSON.parse(readFileSync(join(folder, "reports/summary.json"), "utf8")) as {
+      campaigns: { verdict: string }[];
+    };
+    expect([status, campaigns.map(({ verdict }) => verdict)]).toEqual([0, Array(cases).fill("violation")]);
+  });
+});
