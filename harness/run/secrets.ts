@@ -9,7 +9,7 @@ import { type Catalogue, protocolOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { type Mask, Secrets } from "../text/secrets.ts";
 import { credentialsOf } from "../workloads/api/requests/credentials.ts";
-import type { Exchange } from "../workloads/api/requests/har.ts";
+import type { Recording } from "../workloads/api/requests/har.ts";
 
 /** A counterexample refers to a secret that no longer exists. */
 export class SecretError extends CodedError {}
@@ -17,10 +17,10 @@ export class SecretError extends CodedError {}
 /** The secrets of a scenario, which may be none. */
 export function secretsOf(scenario: Scenario, catalogue: Catalogue): Secrets {
   const { har } = Object(scenario.workload.settings) as { readonly har?: string };
-  const exchanges = scenario.workload.name === "api" && har !== undefined ? catalogue.documents?.[har] : undefined;
+  const recording = scenario.workload.name === "api" && har !== undefined ? catalogue.documents?.[har] : undefined;
   const { secrets = [] } = worldOf(protocolOf(scenario, catalogue));
   const nodes = [...scenario.servers.map(({ id }) => id), ...scenario.clients];
-  const variables = [...secrets, ...credentialsOf((exchanges ?? []) as readonly Exchange[])];
+  const variables = [...secrets, ...credentialsOf((recording as Recording | undefined)?.exchanges ?? [])];
   return new Secrets(variables, (value) => nodes.some((id) => id.includes(value)));
 }
 

@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { TextDecoding } from "../../check/formats/bytes.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
-import { entriesOfHar } from "../../workloads/api/requests/har.ts";
+import { readRecording } from "../../workloads/api/requests/har.ts";
 import { maxNesting, whyNoOpenApi } from "../../workloads/api/requests/openapi.ts";
 
 /** The message is a whole sentence that begins with the file. */
@@ -32,9 +32,9 @@ export function documentPaths(text: string): ReadonlyMap<string, Kind> {
 export async function readDocument(name: string, path: string, kind: Kind): Promise<unknown> {
   const data = readData(name, path);
   if (kind === "har") {
-    const entries = entriesOfHar(data);
-    if (typeof entries === "string") throw new DocumentError(`${name}: ${entries}`);
-    return entries;
+    const recording = readRecording(data);
+    if (typeof recording === "string") throw new DocumentError(`${name}: ${recording}`);
+    return recording;
   }
   const why = whyNoOpenApi(data);
   if (why !== undefined) throw new DocumentError(`${name}: ${why}`);

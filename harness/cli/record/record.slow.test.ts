@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { entriesOfHar } from "../../workloads/api/requests/har.ts";
+import { type Recording, readRecording } from "../../workloads/api/requests/har.ts";
 import { project } from "../../worlds/live/testing/project.ts";
 
 const { folder, start, read, write } = project();
@@ -46,7 +46,7 @@ it("passes requests on, and writes a recording that the workload api reads", asy
   });
   expect({ status, said }).toEqual({ status: 0, said: expect.stringContaining("wrote session.har with 3 requests") });
   expect(said).toContain("POST /pictures 201 (not recorded: its body is binary");
-  expect(entriesOfHar(JSON.parse(read("session.har")))).toMatchObject([
+  expect((readRecording(JSON.parse(read("session.har"))) as Recording).exchanges).toMatchObject([
     {
       request: { url: "/wallets?a=1", text: '{"é":1}', headers: { authorization: "Bearer t" } },
       answer: { status: 201, body: { id: 7 } },

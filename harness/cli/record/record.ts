@@ -1,7 +1,7 @@
 /** seedquake record: records the requests of a browser or a test suite for the workload `api`. */
 
 import { rmSync, writeFileSync } from "node:fs";
-import { entriesOfHar } from "../../workloads/api/requests/har.ts";
+import { describeRecording, readRecording } from "../../workloads/api/requests/har.ts";
 import type { Add } from "../command.ts";
 import { complain, exit, out } from "../terminal.ts";
 import { UsageError } from "../usage.ts";
@@ -76,12 +76,15 @@ function save(file: string, recording: Recording): number {
     return exit.usage;
   }
   writeFileSync(file, `${JSON.stringify(recording, null, 2)}\n`);
-  const exchanges = entriesOfHar(recording);
-  if (typeof exchanges === "string") {
-    complain(`wrote ${file}, but a scenario cannot use it: ${exchanges}`);
+  const usable = readRecording(recording);
+  if (typeof usable === "string") {
+    complain(`wrote ${file}, but a scenario cannot use it: ${usable}`);
     return exit.usage;
   }
-  out(`wrote ${file} with ${exchanges.length} requests; name it as \`har\` of the workload api, by its path from the scenario`);
+  out(
+    `wrote ${file} with ${usable.exchanges.length} requests; name it as \`har\` of the workload api, by its path from the scenario`,
+  );
+  for (const note of describeRecording(usable, file)) out(note);
   out("it contains the passwords, tokens and cookies of the session, so commit it only if they belong to a test account");
   return exit.asExpected;
 }

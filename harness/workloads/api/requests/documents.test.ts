@@ -1,7 +1,7 @@
 /** OpenAPI documents and HAR files as people write and export them. */
 
 import { expect, it } from "vitest";
-import { entriesOfHar } from "./har.ts";
+import { describeRecording, type Recording, readRecording } from "./har.ts";
 import { readOpenApi } from "./openapi.ts";
 import { slotType } from "./values.ts";
 
@@ -29,6 +29,32 @@ it.each([
   expect(read(document)).toEqual(["POST /a body n: integer"]);
 });
 
+it.each([
+  ["http://localhost:3000/{base-path}", "/api"],
+  ["{scheme}://{api.host}/{base-path}/{api version}/", "/api/v2"],
+  ["{api.host}/v1", "/v1"],
+  ["api.example.com", ""],
+  ["10.0.0.1/v1", "/v1"],
+  ["localhost:{undeclared}/v1", "/v1"],
+  ["//example.com/v1", "/v1"],
+  ["v1.0/api", "/v1.0/api"],
+  ["./api", "/api"],
+])("takes the base path from the server %s", (url, prefix) => {
+  const variables = {
+    "base-path": { default: "/api" },
+    scheme: { default: "https" },
+    "api.host": { default: "example.com" },
+    "api version": { enum: ["v2"] },
+  };
+  expect(read({ servers: [{ url, variables }] })).toEqual([`POST ${prefix}/a body n: integer`]);
+});
+
+it("prefers the servers of an operation, then those of its path", () => {
+  const servers = (url: string) => ({ servers: [{ url }] });
+  const paths = { "/a": { ...servers("/path"), post, put: { ...post, ...servers("/") } }, "/b": { servers: [], post } };
+  expect(read({ ...servers("/document"), paths }).map((line) => line.split(" ")[1])).toEqual(["/path/a", "/a", "/document/b"]);
+});
+
 it("reads an example that is written as a text, and a form that names no media type", () => {
   const content = { "application/json": { example: '{"n": 1}' } };
   expect(read({ paths: { "/a": { post: { requestBody: { content } } } } })).toEqual(["POST /a body n: number"]);
@@ -45,9 +71,34 @@ const entry = (second: number, url: string, content: object = { text: "{}" }) =>
 it("takes the app's requests from a recording in the order of their times, and leaves out analytics", () => {
   const beacon = entry(0, "https://analytics.example/collect");
   const entries = [beacon, beacon, beacon, entry(2, "https://shop.example/pay"), entry(1, "https://shop.example/carts")];
-  expect(entriesOfHar({ log: { entries } })).toMatchObject([{ request: { url: "/carts" } }, { request: { url: "/pay" } }]);
+  expect(readRecording({ log: { entries } })).toMatchObject({
+    exchanges: [{ request: { url: "/carts" } }, { request: { url: "/pay" } }],
+  });
+});
+
+it("lists every request of a recording that it does not use", () => {
+  const request = (method: string, url: string, status = 200) => ({ request: { method, url }, response: { status } });
+  const entries = [
+    request("PUT", "http://localhost:3000/files/a.png"),
+    request("POST", "http://localhost:3000/carts"),
+    request("GET", "http://localhost:3000/a.png"),
+    request("GET", "https://cdn.example/b.js"),
+    request("OPTIONS", "http://localhost:3000/carts"),
+    request("POST", "http://localhost:3000/pay", 0),
+    request("POST", "http://localhost:4000/mail?key=secret"),
+    null,
+  ];
+  const recording = readRecording({ log: { entries } }) as Recording;
+  expect(recording.exchanges.map(({ request }) => request.f)).toEqual(["PUT /files/a.png", "POST /carts"]);
+  expect(describeRecording(recording, "s.har")).toEqual([
+    "2 requests of s.har are left out, because scripts, styles, images and fonts are not requested",
+    "1 request of s.har is left out, because only GET, POST, PUT, PATCH and DELETE are sent: OPTIONS /carts",
+    "1 request of s.har is left out, because the URL is not an HTTP URL: entry 8",
+    "1 request of s.har is left out, because no response was recorded: POST /pay",
+    "1 request of s.har is left out, because http://localhost:4000 is not the app's origin: POST /mail",
+  ]);
 });
 
 it("refuses a recording that was exported without its content", () => {
-  expect(entriesOfHar({ log: { entries: [entry(1, "http://localhost/carts", { size: 9 })] } })).toContain("with its content");
+  expect(readRecording({ log: { entries: [entry(1, "http://localhost/carts", { size: 9 })] } })).toContain("with its content");
 });

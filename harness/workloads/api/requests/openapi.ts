@@ -91,24 +91,27 @@ function isTooDeep(value: unknown, depth = 0): boolean {
   return depth >= maxNesting || Object.values(value).some((inner) => isTooDeep(inner, depth + 1));
 }
 
-/** `base` stands before each path; by default the path of the document's local or first server does. */
+/** `base` is the prefix of every path. The default comes from the `servers` of the operation, the path or the document, in that order. */
 export function readOpenApi(data: unknown, base?: string): Api {
   const copy = JSON.parse(JSON.stringify(data)) as Record<string, unknown>;
   // Without quotes, YAML reads the version as a number.
   if (copy["swagger"] !== undefined) copy["swagger"] = "2.0";
   if (typeof copy["openapi"] === "number") copy["openapi"] = copy["openapi"].toFixed(1);
-  const prefix = (base ?? baseOf(copy)).replace(/\/+$/, "");
+  const documentPrefix = serverPathOf(copy["servers"]) ?? serverPathOf([{ url: copy["basePath"] }])!;
   const document = upgraded(copy);
   const endpoints = Object.entries(nodeOf(document["paths"])).flatMap(([key, written]) => {
     if (key.startsWith("x-")) return [];
     const path = key.replace(/^\/?/, "/");
     const item = Object.fromEntries(Object.entries(follow(document, written)).map(([name, part]) => [name.toLowerCase(), part]));
-    const whole = base === undefined && path.startsWith(`${prefix}/`) ? path : prefix + path;
     return methods
       .filter((method) => isRecord(item[method]))
-      .map((method) =>
-        endpointOf(document, `${method.toUpperCase()} ${whole.replace(/(?<=\/):(\w+)/g, "{$1}")}`, item, nodeOf(item[method])),
-      );
+      .map((method) => {
+        const operation = nodeOf(item[method]);
+        const prefix =
+          base?.replace(/\/+$/, "") ?? serverPathOf(operation["servers"]) ?? serverPathOf(item["servers"]) ?? documentPrefix;
+        const fullPath = base === undefined && path.startsWith(`${prefix}/`) ? path : prefix + path;
+        return endpointOf(document, `${method.toUpperCase()} ${fullPath.replace(/(?<=\/):(\w+)/g, "{$1}")}`, item, operation);
+      });
   });
   const schemes = Object.values(nodeOf(nodeOf(document["components"])["securitySchemes"])).map((one) => follow(document, one));
   const keyHeaders = schemes.flatMap((one) => (one["in"] === "header" ? [String(one["name"]).toLowerCase()] : []));
@@ -128,14 +131,32 @@ function upgraded(document: Record<string, unknown>): Node {
   return upgrade(document, "3.1") as Node;
 }
 
-/** A server on the developer's own machine comes first, since a proxy may stand before the others. */
-function baseOf({ basePath, servers }: Node): string {
-  const all = listOf(servers).map(nodeOf);
-  const { url = basePath ?? "", variables } =
-    all.find((one) => /localhost|127\.0\.0\.1/.test(String(one["url"]))) ?? all[0] ?? {};
-  const filled = String(url).replace(/\{(\w+)\}/g, (_, name: string) => String(nodeOf(nodeOf(variables)[name])["default"] ?? ""));
-  return filled.replace(/^(?:\w+:)?\/\/[^/]*|^[\w.-]+:\d+|^localhost\b/, "").replace(/^\.?\/?(?=.)/, "/");
+/** The path of one of the servers, or undefined if there are none. A local server is preferred, since others may be behind a proxy. */
+function serverPathOf(servers: unknown): string | undefined {
+  const urls = listOf(servers)
+    .map(nodeOf)
+    .map(({ url, variables }) =>
+      String(url ?? "")
+        .trim()
+        .replace(/\{+([^{}]+)\}+/g, (_, name: string) => {
+          const variable = nodeOf(nodeOf(variables)[name]);
+          return String(variable["default"] ?? listOf(variable["enum"])[0] ?? "");
+        }),
+    );
+  const url = urls.find((one) => /localhost|127\.0\.0\.1|\[::1\]/.test(one)) ?? urls[0];
+  return url === undefined ? undefined : normalizePath(url.replace(originPattern, ""));
 }
+
+/** Without a scheme, the first segment is a host if it has a port, or is localhost, an IP address or a domain name. "v1.0" is a path. */
+const originPattern = /^(?:[\w+.-]*:)?\/\/[^/]*|^(?:[^/]*:\d*|localhost|\[[^/]*\]|\d+(?:\.\d+){3}|[^/]+\.[a-z]{2,})(?=\/|$)/i;
+
+/** With a leading slash and no trailing one. The root is the empty string. */
+const normalizePath = (path: string): string =>
+  path
+    .split("/")
+    .filter((segment) => segment !== "" && segment !== ".")
+    .map((segment) => `/${segment}`)
+    .join("");
 
 /** What a $ref within the document leads to, with the fields that stand beside it. */
 export function follow(document: Node, value: unknown): Node {

@@ -7,7 +7,10 @@ export interface Assignment {
   readonly path?: readonly string[];
 }
 
-const declaration = /\b(?:const|let|var)\s+(?<target>[\w$]+|\{[\w$,\s]*\})\s*=\s*(?<value>[^;\n]+)/;
+const declaration =
+  /(?:\b(?:const|let|var)\s+|^[ \t]*)(?<target>[\w$]+|\{[\w$,\s]*\})\s*=(?![=>])\s*(?<value>(?:(?!=>|\bfunction\b)[^;\n])+)/;
+/** A fallback or a comment after an expression, as in `body.user || {}`. */
+const suffix = /(?:\|\||\?\?)\s*(?:\{\s*\}|\[\s*\]|""|''|null)\s*$|\/\/[^"'`]*$/;
 const setter =
   /\b(?:pm\.(?:environment|collectionVariables|globals|variables)\.set|postman\.set(?:Environment|Global)Variable)\(\s*["'`](?<name>[^"'`]+)["'`]\s*,\s*(?<argument>(?:[^()]|\([^()]*\))*)(?<end>\))?/;
 const response = /^(?:pm\.response\.json\(\)|JSON\.parse\((?:responseBody|pm\.response\.text\(\))\))/;
@@ -24,17 +27,17 @@ export function assignmentsOf(script: string): Assignment[] {
   const found: Assignment[] = [];
   for (const { groups } of script
     .replace(/^\s*\/\/.*/gm, "")
-    .matchAll(new RegExp(`${declaration.source}|${setter.source}`, "g"))) {
+    .matchAll(new RegExp(`${declaration.source}|${setter.source}`, "gm"))) {
     const { target, value, name, argument = "", end } = groups!;
     if (target !== undefined) {
-      const path = pathOf(value!.trim());
+      const path = pathOf(value!.replace(suffix, "").trim());
       for (const local of target.match(/[\w$]+/g) ?? [])
         locals.set(local, target.startsWith("{") ? path && [...path, local] : path);
       continue;
     }
     const expression = end === undefined ? "" : argument.trim();
     const constant = /^(?:"([^"\\]*)"|'([^'\\]*)'|(-?[\d.]+|true|false))$/.exec(expression)?.slice(1).join("");
-    const path = pathOf(expression);
+    const path = pathOf(expression.replace(suffix, "").trim());
     found.push({ name: name!, ...(constant !== undefined && { constant }), ...(path !== undefined && { path }) });
   }
   return found;

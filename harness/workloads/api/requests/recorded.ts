@@ -17,6 +17,7 @@ import { isIdName, looksVolatile, nounOf, nounOfPath, wordsOf } from "../names.t
 import type { Added, Recipe } from "./draft.ts";
 import type { Exchange } from "./har.ts";
 import { hasNoun, kindOf, type Offer, offersOf } from "./offers.ts";
+import { placeholderPattern } from "./postman-variables.ts";
 import { wordOf } from "./values.ts";
 
 /** The same steps as each user made them. */
@@ -167,7 +168,7 @@ function linked(
         );
       return found && referenceTo(`o${found.at + 1}`, found.place);
     };
-    const call = withReferences(request, find, inText);
+    const call = linkPlaceholders(withReferences(request, find, inText), inText);
     const sent = `${request.url} ${request.text ?? ""}`;
     // What the app only repeats stays as the user wrote it.
     const isEcho = ({ value }: Offer): boolean =>
@@ -194,6 +195,12 @@ function linked(
   ]);
   const renews = last > 0 || /log-?in|sign-?in|session|token|auth/i.test(calls[last]!.f);
   return calls.with(last, { ...calls[last]!, grants: Object.fromEntries(granted), ...(renews && { renews }) });
+}
+
+/** Links the placeholders of Postman variables that are only part of a value, as in "order-{{id}}". */
+function linkPlaceholders({ f, ...parts }: Call, inText: (text: string) => string): Call {
+  const linkedParts = JSON.parse(JSON.stringify(parts).replace(placeholderPattern, (text) => inText(text))) as typeof parts;
+  return { f: f.replace(placeholderPattern, "{id}"), ...linkedParts };
 }
 
 type Find = (value: unknown, name: string, within: string, isInPath?: boolean) => string | undefined;

@@ -9,7 +9,7 @@ import { readApi } from "./document.ts";
 import { type LogIn, type Recipe, users } from "./draft.ts";
 import { explore } from "./explore.ts";
 import { findState, record } from "./flows.ts";
-import type { Exchange } from "./har.ts";
+import { describeRecording, omittedWritesOf, type Recording, withBasePath } from "./har.ts";
 import { findLogin, isLogin } from "./login.ts";
 import { type Limit, limitOf } from "./measure.ts";
 import { recipesOf, type Takes, withAuthorization } from "./recorded.ts";
@@ -106,9 +106,16 @@ export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
   }
   for (const takes of recordings) yield* addRecorded(takes, loginSteps);
   if (settings.har !== undefined) {
-    const exchanges = withAuthorization(reruns.document(settings.har) as readonly Exchange[]);
+    const recording = reruns.document(settings.har) as Recording;
+    const exchanges = withAuthorization(withBasePath(recording.exchanges, settings.base));
+    notes.push(...describeRecording(recording, settings.har));
+    for (const f of omittedWritesOf(recording)) if (isWanted({ f })) failures.set(f, `it is left out of ${settings.har}`);
     for (const { request } of exchanges) if (isLogin(request)) authentication.add(request.f);
     yield* addRecorded(new Map([[undefined, { exchanges }]]), []);
+    if (successes.length === 0 && settings.base === undefined && recording.exchanges.some(({ isRelative }) => isRelative))
+      notes.push(
+        `the URLs of ${settings.har} start with a variable that has no value; if it includes a path such as /api, set \`base\``,
+      );
   }
 
   if (api !== undefined) {
