@@ -86,6 +86,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "check/checkers/recording.ts",
     "workloads/api/http.ts",
     "workloads/api/graphql.ts",
+    "workloads/api/harm.ts",
     "check/checkers/instruments.ts",
     "alerts/monitoring",
     "sim",

@@ -2,6 +2,7 @@
 
 import type { NodeId } from "../../protocol.ts";
 import type { Latency } from "../../sim/model/fault-target.ts";
+import type { Permit } from "../app/api-client/permits.ts";
 import type { GateNews, GateOrder, StatementNews, Timings } from "./gate/messages.ts";
 
 /** Where the program of a role with `entry` lies. Paths without a leading slash count from the project's folder. */
@@ -24,6 +25,8 @@ export interface AppFiles {
   readonly kept: string;
   /** By role. A role's `setup` is under "<role> setup". */
   readonly entries: Readonly<Record<string, Entry>>;
+  /** Given if the app's file asks for isolation. `readable` counts from the folder of that file. */
+  readonly isolation?: { readonly readable: readonly string[] } | undefined;
 }
 
 /** The first line that a supervisor reads. */
@@ -93,6 +96,7 @@ export type Question =
   | { readonly ask: "prepare"; readonly isFirst: boolean; readonly first: unknown }
   /** `only`: the server that a last read is meant for. */
   | { readonly ask: "operate"; readonly id: string; readonly op: unknown; readonly only?: NodeId | undefined }
+  | { readonly ask: "permit"; readonly number: number; readonly permit: Permit }
   | { readonly ask: "abort" };
 
 export type Answer =

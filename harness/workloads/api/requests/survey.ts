@@ -8,6 +8,7 @@ import { isListed } from "../settings.ts";
 import { readApi } from "./document.ts";
 import { type LogIn, type Recipe, users } from "./draft.ts";
 import { explore } from "./explore.ts";
+import { reachDatabase } from "./first-contact.ts";
 import { findState, record } from "./flows.ts";
 import { describeRecording, omittedWritesOf, type Recording, withBasePath } from "./har.ts";
 import { findLogin, isLogin } from "./login.ts";
@@ -70,6 +71,7 @@ export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
   if (typeof read === "string") notes.push(read);
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
+  if (lab.isLive) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
 
   const recordings: Takes[] = [];
   let logIns: Takes = new Map();

@@ -14,12 +14,17 @@ export interface Surroundings {
   readonly app: App;
   readonly signal: AbortSignal;
   portOf(host: string): number | undefined;
+  /** Wraps each request, including those of flows. */
+  readonly around?: Around | undefined;
 }
+
+export type Around = (request: Sent, send: () => Promise<Exchange>) => Promise<Exchange>;
+type Target = Address & Pick<Surroundings, "around">;
 
 /** How long a command, or a request that is held, may take, in ms. */
 export const longTimeoutMs = 25_000;
 
-export async function operateApi(op: Operation, { proc, app, signal, portOf }: Surroundings): Promise<unknown> {
+export async function operateApi(op: Operation, { proc, app, signal, portOf, around }: Surroundings): Promise<unknown> {
   const { command } = op as { readonly command?: Command };
   if (command?.kind === "list-flows") {
     // Each recording begins with this command, and the app may have been rewound since the last.
@@ -29,13 +34,13 @@ export async function operateApi(op: Operation, { proc, app, signal, portOf }: S
   const host = String(op["host"]);
   const port = (op["port"] as number | undefined) ?? portOf(host);
   if (port === undefined) throw new NotDone(`${host} listens on no port`);
-  if (command !== undefined) return record(proc, app, command, { host, port, signal });
-  return withoutRaw(await ask(proc, op as unknown as Sent, { host, port, signal }));
+  if (command !== undefined) return record(proc, app, command, { host, port, signal, around });
+  return withoutRaw(await ask(proc, op as unknown as Sent, { host, port, signal, around }));
 }
 
-async function ask(proc: ClientProcess, request: Sent, address: Address): Promise<Exchange> {
+async function ask(proc: ClientProcess, request: Sent, { around = (_, send) => send(), ...address }: Target): Promise<Exchange> {
   const [before, inventedBefore] = [lastNotice(), lastInvented()];
-  const received = await exchange(proc, request, address);
+  const received = await around(request, () => exchange(proc, request, address));
   const answer: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
     ? { ...received, hasErrors: true }
     : received;
@@ -58,7 +63,7 @@ async function record(
   proc: ClientProcess,
   app: App,
   { user, flow }: Command & { kind: "run-flow" },
-  address: Address,
+  address: Target,
 ): Promise<object> {
   const all = visitors.get(proc) ?? new Map<string, Visitor>();
   const visitor = all.get(user) ?? { headers: {}, cookies: new Map<string, string>() };

@@ -5,7 +5,8 @@ import { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { operateApi } from "../../app/api-client/operate.ts";
+import { type Around, operateApi } from "../../app/api-client/operate.ts";
+import { Permits } from "../../app/api-client/permits.ts";
 import type { App, Operation } from "../../app/define.ts";
 import { causes, explain } from "../../app/diagnostics/errors.ts";
 import type { Answer, Cast, Question } from "../orders.ts";
@@ -17,8 +18,12 @@ const pauseMs = 50;
 const readyMs = 30_000;
 
 const [bundle, client, cast] = process.argv.slice(2) as [string, string, string];
-const { servers, asked, timeoutMs, isApi, routes } = JSON.parse(cast) as Pick<Cast, "servers" | "asked" | "timeoutMs"> & {
+const { servers, asked, timeoutMs, isApi, guardsWrites, routes } = JSON.parse(cast) as Pick<
+  Cast,
+  "servers" | "asked" | "timeoutMs"
+> & {
   readonly isApi: boolean;
+  readonly guardsWrites: boolean;
   /** The file of its routes. */
   readonly routes: string;
 };
@@ -27,6 +32,9 @@ const nodes = (role?: string): string[] => servers.filter((one) => role === unde
 const common = { servers: nodes(asked), client, nodes };
 const channel = new Socket({ fd: 3 }).on("close", () => process.exit(0));
 const writes = (): number => Reflect.get(globalThis, writesKey) as number;
+const permits = guardsWrites ? new Permits((news) => channel.write(`${JSON.stringify(news)}\n`)) : undefined;
+permits?.guardFetch();
+const around: Around = (request, send) => permits?.send(request, send) ?? send();
 const loaded = import(pathToFileURL(bundle).href).then((module: { readonly default: App }) => module.default);
 let prepared: Promise<unknown> = loaded;
 let controller = new AbortController();
@@ -78,7 +86,7 @@ async function operate({ id, op, only }: Question & { readonly ask: "operate" })
     const chosen = only !== undefined && common.servers.includes(only) ? common.servers.map(() => only) : common.servers;
     if (signal.aborted) return;
     const output = isApi
-      ? await operateApi(op as Operation, { proc, app, signal, portOf: (host) => portOf(app, host) })
+      ? await operateApi(op as Operation, { proc, app, signal, around, portOf: (host) => portOf(app, host) })
       : await app.operate!(op as Operation, { ...common, servers: chosen, signal, session });
     say({ id, outcome: "ok", output: output ?? null });
   } catch (error) {
@@ -95,6 +103,7 @@ async function operate({ id, op, only }: Question & { readonly ask: "operate" })
 createInterface({ input: channel }).on("line", (line) => {
   const question = JSON.parse(line) as Question;
   if (question.ask === "operate") void operate(question);
+  else if (question.ask === "permit") permits?.receive(question.number, question.permit);
   else if (question.ask === "abort") controller.abort(new DOMException("The client has given up", "TimeoutError"));
   else {
     prepared = prepare(question.isFirst, question.first);

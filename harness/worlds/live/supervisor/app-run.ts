@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { didYouMean } from "../../../text/suggest.ts";
+import type { WriteNews } from "../../app/api-client/permits.ts";
 import type { App, AppNode, AppRole, CommandNode, CommandRole, PostgresOptions, SetupCommand } from "../../app/define.ts";
 import { readEnvFile } from "../../app/startup/env-files.ts";
 import { liveDatabases } from "../databases/index.ts";
@@ -62,6 +63,7 @@ export class AppRun {
   private readonly databaseUse: DatabaseUse;
   private proxies!: Proxies;
   private ports: number[] = [];
+  private claimed: ReadonlySet<number> = new Set();
   private control = 0;
 
   constructor(supervisor: Supervisor, app: App, files: AppFiles, cast: Cast) {
@@ -69,7 +71,11 @@ export class AppRun {
     this.app = app;
     this.files = files;
     this.cast = cast;
-    this.databaseUse = new DatabaseUse(app, cast, files);
+    this.databaseUse = new DatabaseUse(app, cast, files, {
+      pids: () => supervisor.pidsExcept((id) => this.members.get(id)?.service !== undefined || cast.clients.includes(id)),
+      isOwnPort: (port) => this.claimed.has(port),
+      fail: (sentence) => supervisor.fail(sentence),
+    });
     const processes = new Processes(
       () => [...this.members.values()].filter(({ service }) => service === undefined).map(({ child }) => child),
       () => cast.clients.map((id) => supervisor.child(id)),
@@ -80,23 +86,25 @@ export class AppRun {
   /** Settles when clients can begin. @throws a sentence for the user */
   async begin(): Promise<void> {
     const { cast, supervisor } = this;
-    this.databaseUse.refuseAgain();
+    this.databaseUse.begin();
     await this.openPorts();
     for (const { id, role } of cast.servers) this.members.set(id, this.memberOf(id, role, this.app.roles[role]!));
     for (const { service } of this.members.values())
       for (const { child } of this.members.values()) service?.checkEnv?.(child.launch.env);
     const { servers, asked, timeoutMs } = cast;
+    const { guardsWrites } = this.databaseUse;
     const clients = cast.clients.map((id) => {
       const folder = supervisor.folderOf(id);
       const args = [
         join(this.files.kept, this.files.bundle),
         id,
-        JSON.stringify({ servers, asked, timeoutMs, isApi: this.gate !== undefined, routes: this.guarded.get(id) }),
+        JSON.stringify({ servers, asked, timeoutMs, isApi: this.gate !== undefined, guardsWrites, routes: this.guarded.get(id) }),
       ];
       const command = [process.execPath, join(__dirname, "live-client.cjs"), ...args];
       return supervisor.add(id, { command, cwd: folder, env: this.underNode(id, folder, cast.env), talks: "fourth" });
     });
     for (const group of this.groups()) await Promise.all(group.map((member) => this.startFirst(member)));
+    this.databaseUse.clientsBegin();
     for (const client of clients) void client.start();
     for (const group of [clients.slice(0, 1), clients.slice(1)]) await Promise.all(group.map((client) => this.prepare(client)));
   }
@@ -129,12 +137,18 @@ export class AppRun {
     if (news.kind === "exit") {
       this.stopped(news.node);
       pass({ ...news, isDone: news.code === 0 && member !== undefined && member.hasListened !== true });
-    } else if (this.gate !== undefined && news.kind === "line" && news.text.startsWith('{"id"'))
+    } else if (news.kind === "line" && news.text.startsWith('{"write"')) void this.permit(news.node, JSON.parse(news.text));
+    else if (this.gate !== undefined && news.kind === "line" && news.text.startsWith('{"id"'))
       this.gate.responded(news.node, Number(/^[^{]*\{[^{]*\{"status":(\d+)/.exec(news.text)?.[1] ?? 0), () => {
-        this.databaseUse.check(this.gate!, (sentence) => this.supervisor.fail(sentence));
+        this.databaseUse.check(this.gate!);
         pass(news);
       });
     else pass(news);
+  }
+
+  private async permit(client: string, news: WriteNews): Promise<void> {
+    const permit = await this.databaseUse.permit(news);
+    this.supervisor.child(client).write(JSON.stringify({ ask: "permit", number: news.number, permit } satisfies Question));
   }
 
   private async openPorts(): Promise<void> {
@@ -142,6 +156,7 @@ export class AppRun {
     const { roles } = this.app;
     const needs = (role: Role): number => ("command" in role ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
     this.ports = await claimPorts(servers.reduce((sum, { role }) => sum + needs(roles[role]!), 0));
+    this.claimed = new Set(this.ports);
     const underNode = [...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id), ...clients];
     const setups = servers.filter(({ role }) => `${role} setup` in this.files.entries && "service" in roles[role]!);
     for (const id of [...underNode, ...setups.map(({ id }) => id)])
@@ -323,7 +338,9 @@ export class AppRun {
       await service.after?.();
       if (setup === undefined || isPrepared) return;
       if (isCommand) {
-        await supervisor.run(id, this.setupLaunchOf(node, setup, service.clientEnv?.("127.0.0.1", real) ?? {}), setupTimeoutS);
+        await this.databaseUse.runSetup(id, real, setup.command, (port) =>
+          supervisor.run(id, this.setupLaunchOf(node, setup, service.clientEnv?.("127.0.0.1", port) ?? {}), setupTimeoutS),
+        );
         return service.savePrepared?.();
       }
       // A program under Node gets what it gets in the simulation.
@@ -383,7 +400,7 @@ export class AppRun {
     const { pid } = child;
     void this.supervisor.inTurn(async () => {
       if (pid === undefined || child.pid !== pid) return;
-      await this.proxies.open(child.id, port, member.gated ?? real, service);
+      await this.proxies.open(child.id, port, this.databaseUse.observed(child.id, member.gated ?? real), service);
       if (this.gate !== undefined) this.supervisor.tell({ kind: "listens", server: child.id });
       member.isReady = true;
       member.hasListened = true;

@@ -61,6 +61,11 @@ export class Supervisor {
     return this.children.get(id)!;
   }
 
+  /** The running processes of nodes and of setup programs, without their descendants. */
+  pidsExcept(isLeftOut: (id: string) => boolean): number[] {
+    return [...this.children.values(), ...this.jobs].flatMap(({ id, pid }) => (isLeftOut(id) ? [] : (pid ?? [])));
+  }
+
   /** Runs a program to its end, as part of this node. @throws when it fails */
   async run(id: string, launch: Launch, timeoutS = 60): Promise<void> {
     if (this.isOver) throw new Error("the run is over");
