@@ -78,6 +78,11 @@ describe("the documentation", () => {
     expect(broken).toEqual([]);
   });
 
+  it("lists every page of the reference in its index", () => {
+    const listed = linksOf(read("docs/reference/README.md")).map((target) => posix.join("docs/reference", target));
+    expect(find("docs/reference/*.md").filter((page) => !listed.includes(page))).toEqual(["docs/reference/README.md"]);
+  });
+
   it("does not refer to the folder of shared files, which users lack", () => {
     expect(pages.filter((page) => read(page).includes("../shared"))).toEqual([]);
   });

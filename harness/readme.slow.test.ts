@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { command, type } from "./dev/testing/command.ts";
 import { protocolExample } from "./dev/testing/examples-in-docs.ts";
+import { blocksOf, expectShown, readPage } from "./dev/testing/transcripts.ts";
 
 const file = join(import.meta.dirname, "..", "README.md");
 const folder = mkdtempSync(join(tmpdir(), "seedquake-readme-"));
@@ -28,9 +29,37 @@ const replayOf = (out: string): string[] => /npx seedquake (replay \S+)/.exec(ou
 describe("README.md", () => {
   it("is short, and names only files that exist", () => {
     const readme = readFileSync(file, "utf8");
-    expect(readme.length).toBeLessThan(8_000);
+    expect(readme.trimEnd().split("\n").length).toBeLessThanOrEqual(170);
     const paths = [...readme.matchAll(/\]\(([^)#]+)/g)].map(([, path]) => path!);
     expect(paths.filter((path) => !existsSync(join(dirname(file), path)))).toEqual([]);
+  });
+
+  it("shows what its Raft scenario prints, and commands that replay it, run a suite and gate CI", async () => {
+    const project = join(folder, "raft");
+    const codeOf = (language: string): string => blocksOf("README.md").find((block) => block.language === language)!.code;
+    save({ "raft/scenarios/stale.yaml": codeOf("yaml") });
+    const { status, out } = await type(project, "run", "--bail", "--workers", "1");
+    expect(status).toBe(1);
+    const story = /^ {4}linearizable is violated \(seed[^]*? ms +linearizable is violated$/m.exec(out)![0];
+    const size = /^ {4}size .*/m.exec(out)![0];
+    expectShown("README.md", "raft", [story, "...", size].join("\n").replace(/^ {4}/gm, ""));
+    expect(existsSync(join(project, "reports/stale-1/report.html"))).toBe(true);
+
+    const statuses: (number | null)[] = [];
+    for (const line of codeOf("sh").trimEnd().split("\n")) {
+      const args = line.replace(/^npx seedquake | +#.*/g, "").split(" ");
+      statuses.push((await type(project, ...args, ...(args[0] === "run" ? ["--workers", "1"] : []))).status);
+    }
+    expect(statuses).toEqual([1, 1, 0, 0]);
+  });
+
+  it("gives only bugs and figures that are in the measurements", () => {
+    const readme = readPage("README.md");
+    const section = (title: string): string => readme.split(/^## /m).find((text) => text.startsWith(title))!;
+    const software = section("Bugs found").match(/(?<=^\| )(?!software)\S+(?: [\d.]+)?/gm)!;
+    const figures = ["3,100 runs a minute", "48 of 75", "6 of 12", "one of five"];
+    expect(figures.filter((figure) => !section("Figures").includes(figure))).toEqual([]);
+    expect([...software, ...figures].filter((text) => !readPage("docs/internals/measurements.md").includes(text))).toEqual([]);
   });
 });
 

@@ -9,21 +9,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { environment } from "./dev/testing/command.ts";
+import { blocksOf, expectShown } from "./dev/testing/transcripts.ts";
 
 const root = join(import.meta.dirname, "..");
 const tutorial = "docs/tutorial.md";
 const folder = mkdtempSync(join(tmpdir(), "seedquake-tutorial-"));
 afterAll(() => rmSync(folder, { recursive: true }));
-
-const read = (page: string): string => readFileSync(join(root, page), "utf8");
-
-interface Block {
-  readonly language: string;
-  readonly code: string;
-}
-
-const blocksOf = (page: string): readonly Block[] =>
-  [...read(page).matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)].map(([, language, code]) => ({ language: language!, code: code! }));
 
 /** Runs one line of the tutorial and returns its output. The exit status must be 0, unless a comment names another. */
 function runCommand(project: string, line: string): string {
@@ -48,20 +39,6 @@ function applyDiff(file: string, diff: string): void {
   );
 }
 
-const withoutTiming = (text: string): string => text.replace(/ +\d+(?:\.\d)? m?s$/gm, "");
-
-/** The page must show `output` between the markers of this name. With SEEDQUAKE_UPDATE it is written there. */
-function expectShown(page: string, name: string, output: string): void {
-  const markers = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[^]*?(?=<!-- ${name}: end -->)`);
-  const block = `\`\`\`console\n${output}\n\`\`\`\n`;
-  if (process.env["SEEDQUAKE_UPDATE"] !== undefined)
-    writeFileSync(
-      join(root, page),
-      read(page).replace(markers, () => block),
-    );
-  expect(withoutTiming(markers.exec(read(page))![0])).toBe(withoutTiming(block));
-}
-
 it("leads from an empty folder to a race, a regression, the fix and a passing CI job", () => {
   const project = join(folder, "tickets");
   mkdirSync(project);
@@ -84,13 +61,13 @@ it("leads from an empty folder to a race, a regression, the fix and a passing CI
 
   const story = /^✗ violation[\s\S]*?^ {4}remedy.*(?:\n {5}.*)*/m.exec(outputs.get("npx seedquake run --bail --save")!)?.[0];
   expect(story).toContain("seats -1, expected 0");
-  for (const page of ["README.md", tutorial]) expectShown(page, "transcript", story!);
+  expectShown(tutorial, "transcript", story!);
   expect(outputs.get("npx seedquake run --runs 5")).toMatch(/^✓ .*tickets\.races/m);
 }, 1_200_000);
 
-it("has the handler and the fix that the README shows", () => {
-  for (const language of ["js", "diff"]) {
-    const [shown, whole] = ["README.md", tutorial].map((page) => blocksOf(page).find((block) => block.language === language)!);
-    expect(whole!.code).toContain(shown!.code);
-  }
+it("has the handler and the finding that the README shows", () => {
+  const codeOf = (page: string, language: string): string => blocksOf(page).find((block) => block.language === language)!.code;
+  expect(codeOf(tutorial, "js")).toContain(codeOf("README.md", "js"));
+  const paragraphs = codeOf(tutorial, "console").trimEnd().replace(/^ {4}/gm, "").split("\n\n");
+  expectShown("README.md", "race", [paragraphs[1], "...", paragraphs.at(-1)].join("\n"));
 });

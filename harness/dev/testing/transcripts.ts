@@ -1,0 +1,32 @@
+/** The code blocks of the manual's pages, and the command output that tests generate for them. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+
+const root = join(import.meta.dirname, "../../..");
+
+/** `page` is relative to the repository. */
+export const readPage = (page: string): string => readFileSync(join(root, page), "utf8");
+
+export interface Block {
+  readonly language: string;
+  readonly code: string;
+}
+
+export const blocksOf = (page: string): readonly Block[] =>
+  [...readPage(page).matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)].map(([, language, code]) => ({ language: language!, code: code! }));
+
+const withoutTiming = (text: string): string => text.replace(/^([✓✗].*?) +\d+(?:\.\d)? m?s$/gm, "$1");
+
+/** The page must show `output` between the markers of this name. With SEEDQUAKE_UPDATE it is written there. */
+export function expectShown(page: string, name: string, output: string): void {
+  const markers = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[^]*?(?=<!-- ${name}: end -->)`);
+  const block = `\`\`\`console\n${output}\n\`\`\`\n`;
+  if (process.env["SEEDQUAKE_UPDATE"] !== undefined)
+    writeFileSync(
+      join(root, page),
+      readPage(page).replace(markers, () => block),
+    );
+  expect(withoutTiming(markers.exec(readPage(page))![0])).toBe(withoutTiming(block));
+}
