@@ -40,7 +40,7 @@ describe("README.md", () => {
     save({ "raft/scenarios/stale.yaml": codeOf("yaml") });
     const { status, out } = await type(project, "run", "--bail", "--workers", "1");
     expect(status).toBe(1);
-    const story = /^ {4}linearizable is violated \(seed[^]*? ms +linearizable is violated$/m.exec(out)![0];
+    const story = /^ {4}linearizable is violated \(seed[\s\S]*? ms +linearizable is violated$/m.exec(out)![0];
     const size = /^ {4}size .*/m.exec(out)![0];
     expectShown("README.md", "raft", [story, "...", size].join("\n").replace(/^ {4}/gm, ""));
     expect(existsSync(join(project, "reports/stale-1/report.html"))).toBe(true);
