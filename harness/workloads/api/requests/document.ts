@@ -1,4 +1,4 @@
-/** The OpenAPI document of a scenario, from a file or from the app itself. */
+/** Loads a scenario's OpenAPI document from a file or from the running app. */
 
 import { parse } from "yaml";
 import type { Reruns } from "../../../check/checkers/reruns.ts";
@@ -8,12 +8,12 @@ import { type Experiment, execute, Lab } from "../lab/lab.ts";
 import type { Settings } from "../settings.ts";
 import { type Api, readOpenApi, whyNoOpenApi } from "./openapi.ts";
 
-/** Undefined if the scenario names none. A text says why it cannot be had. */
+/** Returns undefined if the scenario has no document, and an error message if it cannot be loaded. */
 export function apiOf(reruns: Reruns): Api | string | undefined {
   return reruns.keep("api", () => new Lab(reruns, false).run(readApi(reruns)));
 }
 
-/** Like `apiOf`, as a part of a longer experiment. */
+/** Like `apiOf`, but uncached, for use inside another experiment. */
 export function* readApi(reruns: Reruns): Experiment<Api | string | undefined> {
   const { openapi, base } = reruns.settings as Settings;
   if (openapi === undefined) return undefined;
@@ -22,16 +22,17 @@ export function* readApi(reruns: Reruns): Experiment<Api | string | undefined> {
     { moves: [{ id: "o1", call: { f: `GET ${openapi}`, url: openapi } }], last: [] },
     { isTrial: true },
   );
-  const answer = responseTo(execution, "o1");
-  if (answer === undefined)
+  const response = responseTo(execution, "o1");
+  if (response === undefined)
     return `GET ${openapi}, which \`openapi\` names, got no response${execution.stop ? `: ${execution.stop.sentence}` : ""}`;
-  if (!isSuccess(answer)) return `GET ${openapi}, which \`openapi\` names, got ${describeAnswer(answer)}`;
-  const data = typeof answer.body === "string" && /^(?:openapi|swagger):/m.test(answer.body) ? yamlOf(answer.body) : answer.body;
-  const why = whyNoOpenApi(data);
-  return why === undefined ? readOpenApi(data, base) : `GET ${openapi}: ${why}`;
+  if (!isSuccess(response)) return `GET ${openapi}, which \`openapi\` names, got ${describeAnswer(response)}`;
+  const data =
+    typeof response.body === "string" && /^(?:openapi|swagger):/m.test(response.body) ? parseYaml(response.body) : response.body;
+  const problem = whyNoOpenApi(data);
+  return problem === undefined ? readOpenApi(data, base) : `GET ${openapi}: ${problem}`;
 }
 
-function yamlOf(text: string): unknown {
+function parseYaml(text: string): unknown {
   try {
     return JSON.parse(JSON.stringify(parse(text, { merge: true, uniqueKeys: false, logLevel: "error" })));
   } catch {

@@ -1,4 +1,4 @@
-/** Reads the requests that a browser made to an app from its HAR file, or those of a Postman collection. */
+/** Reads an app's requests from a HAR file or a Postman collection, and lists those that are left out. */
 
 import { type Answer, type Call, isRecord } from "../call.ts";
 import { hiddenFieldsOf } from "../http.ts";
@@ -6,7 +6,7 @@ import { convertCollection, isPostman } from "./postman.ts";
 import { appHost } from "./postman-request.ts";
 import { placeholderPattern } from "./postman-variables.ts";
 
-/** A request as it was sent, with its answer. Its body is still a text. */
+/** A recorded request and its response. The request body is not parsed yet. */
 export interface Exchange {
   readonly request: Call;
   readonly answer: Answer;
@@ -57,11 +57,11 @@ interface Entry {
   };
 }
 
-/** Headers that belong to the browser or the connection. Cookies come from the answers of each run. */
-const browsers =
+/** Headers that the browser or the connection sets. Cookies come from the responses of each run. */
+const browserHeaders =
   /^(?::|sec-|accept|if-none|if-modified|(?:host|connection|cookie|content-length|origin|referer|user-agent|cache-control|pragma|priority|te|dnt|upgrade-insecure-requests|transfer-encoding)$)/;
 const assets = /\.(?:[cm]?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf)$/;
-const mostExchanges = 300;
+const maxExchanges = 300;
 
 const pairsOf = (list: unknown): [string, string][] =>
   (Array.isArray(list) ? (list as readonly (Pair | null)[]) : []).map((pair) => [String(pair?.name), String(pair?.value)]);
@@ -82,12 +82,12 @@ export function readRecording(data: unknown): Recording | string {
     return "expected a HAR file with a list under log.entries, or a Postman collection, found neither; export it from the network tab of a browser, or record one with `seedquake record`";
   const omitted: OmittedRequest[] = (collection?.unsupported ?? []).map((request) => ({ ...request, kind: "app" }));
   const supported = (entries as readonly (Entry | null)[]).flatMap((entry, i): ParsedEntry[] => {
-    const [method, address] = [String(entry?.request?.method).trim().toUpperCase(), String(entry?.request?.url)];
-    if (!/^https?:/i.test(address) || !URL.canParse(address)) {
+    const [method, href] = [String(entry?.request?.method).trim().toUpperCase(), String(entry?.request?.url)];
+    if (!/^https?:/i.test(href) || !URL.canParse(href)) {
       omitted.push({ name: `entry ${i + 1}`, reason: "the URL is not an HTTP URL", kind: "other" });
       return [];
     }
-    const parsed = { ...entry, method, url: new URL(address) };
+    const parsed = { ...entry, method, url: new URL(href) };
     const name = nameOf(parsed);
     if (method === "GET" && assets.test(parsed.url.pathname))
       omitted.push({ name, reason: "scripts, styles, images and fonts are not requested", kind: "asset" });
@@ -123,8 +123,8 @@ export function readRecording(data: unknown): Recording | string {
   const contents = used.map(({ response }) => response?.content);
   if (contents.some((one) => Number(one?.size) > 0) && contents.every((one) => one?.text === undefined))
     return "expected the bodies of the responses, from which later requests take their ids, found none; export the recording with its content";
-  if (used.length > mostExchanges)
-    return `expected at most ${mostExchanges} requests to the app, found ${used.length}; record a shorter session, or export one folder of the collection`;
+  if (used.length > maxExchanges)
+    return `expected at most ${maxExchanges} requests to the app, found ${used.length}; record a shorter session, or export one folder of the collection`;
   const exchanges = used.map((entry) => exchangeOf(entry, collection !== undefined));
   return { exchanges, omitted, generatedVariables: collection?.generated ?? [] };
 }
@@ -188,12 +188,12 @@ function exchangeOf({ method, url, request, response }: ParsedEntry, isCollectio
   const headers = {
     ...(text !== "" && typeof mimeType === "string" && { "content-type": mimeType }),
     ...Object.fromEntries(
-      headersOf(request?.headers).filter(([name]) => !browsers.test(name) || (isCollection && name === "accept")),
+      headersOf(request?.headers).filter(([name]) => !browserHeaders.test(name) || (isCollection && name === "accept")),
     ),
   };
-  // Only that there were some counts, so their values are not kept.
+  // Only the presence of cookies matters, so their values are dropped.
   const cookies = headersOf(response?.headers).flatMap(([name]) => (name === "set-cookie" ? [""] : []));
-  const answered = [
+  const responseHeaders = [
     ...headersOf(response?.headers).filter(([name]) => /^(?:location|etag|authorization)$|token/.test(name)),
     ...(String(response?.content?.mimeType).includes("html") ? hiddenFieldsOf(textOf(response!.content!)) : []),
   ];
@@ -207,8 +207,8 @@ function exchangeOf({ method, url, request, response }: ParsedEntry, isCollectio
     },
     answer: {
       status: Number(response?.status),
-      body: bodyOf(response?.content ?? {}),
-      headers: Object.fromEntries(answered),
+      body: jsonBodyOf(response?.content ?? {}),
+      headers: Object.fromEntries(responseHeaders),
       ...(cookies.length > 0 && { cookies }),
     },
   };
@@ -217,7 +217,7 @@ function exchangeOf({ method, url, request, response }: ParsedEntry, isCollectio
 const textOf = ({ text, encoding }: Content): string =>
   encoding === "base64" ? Buffer.from(String(text), "base64").toString() : String(text);
 
-function bodyOf(content: Content): unknown {
+function jsonBodyOf(content: Content): unknown {
   try {
     return JSON.parse(textOf(content));
   } catch {

@@ -3,7 +3,7 @@
 import { upgrade } from "@scalar/openapi-upgrader";
 import { isIdempotencyKey, isRecord } from "../call.ts";
 
-/** The part of JSON Schema that values are drawn from. */
+/** The subset of JSON Schema that is used to generate values. */
 export interface Schema {
   readonly $ref?: string;
   readonly title?: string;
@@ -32,12 +32,12 @@ export interface Schema {
   readonly anyOf?: readonly Schema[];
 }
 
-/** One value that a request carries: a parameter, or a field of the body that has no fields of its own. */
+/** One input of a request: a parameter, or a leaf field of the body. */
 export interface Slot {
   readonly in: "path" | "query" | "header" | "body";
-  /** A parameter's name, or the way to a field of the body. */
+  /** A parameter's name, or the path to a field of the body. */
   readonly path: readonly (string | number)[];
-  /** The last name on that way. */
+  /** The last name in `path`. */
   readonly name: string;
   readonly schema: Schema;
   readonly isRequired: boolean;
@@ -48,17 +48,17 @@ export interface Endpoint {
   /** "POST /api/orders/{id}/pay". */
   readonly f: string;
   readonly slots: readonly Slot[];
-  /** How its body is sent. A text is a media type that cannot be. */
+  /** The encoding of the request body: JSON, a form, text, or an unsupported media type. */
   readonly body?: "body" | "form" | "text" | { readonly unsupported: string };
-  /** The schemas of its JSON answers, by their status as the document writes it. */
+  /** The schemas of the JSON responses, by status code as written in the document. */
   readonly answers: Readonly<Record<string, Schema>>;
-  /** What the document calls the thing that it answers with. */
+  /** The schema name of the successful response. */
   readonly title?: string;
 }
 
 export interface Api {
   readonly endpoints: readonly Endpoint[];
-  /** The headers in which the document says that a token is sent, other than Authorization. */
+  /** The API key headers of the security schemes, except Authorization. */
   readonly keyHeaders: readonly string[];
   /** The whole document in OpenAPI 3.1. */
   readonly document: object;
@@ -68,13 +68,13 @@ type Node = Readonly<Record<string, unknown>>;
 
 const methods = ["post", "put", "patch", "get", "delete"];
 /** Optional objects below this depth are left out of a body, and so are schemas that contain themselves. */
-const deepest = { optional: 3, required: 8 };
-const mostSlots = 200;
+const maxDepth = { optional: 3, required: 8 };
+const maxSlots = 200;
 
 const nodeOf = (value: unknown): Node => (isRecord(value) ? value : {});
 const listOf = <T>(value: readonly T[] | unknown): readonly T[] => (Array.isArray(value) ? value : []);
 
-/** The end of a sentence, or undefined if the data is such a document. */
+/** Returns an error message, or undefined if the data is an OpenAPI or Swagger document. */
 export function whyNoOpenApi(data: unknown): string | undefined {
   const { openapi, swagger, paths } = nodeOf(data);
   if (!/^[23]\b/.test(String(openapi ?? swagger)))
@@ -98,11 +98,11 @@ export function readOpenApi(data: unknown, base?: string): Api {
   if (copy["swagger"] !== undefined) copy["swagger"] = "2.0";
   if (typeof copy["openapi"] === "number") copy["openapi"] = copy["openapi"].toFixed(1);
   const documentPrefix = serverPathOf(copy["servers"]) ?? serverPathOf([{ url: copy["basePath"] }])!;
-  const document = upgraded(copy);
-  const endpoints = Object.entries(nodeOf(document["paths"])).flatMap(([key, written]) => {
+  const document = upgradeDocument(copy);
+  const endpoints = Object.entries(nodeOf(document["paths"])).flatMap(([key, raw]) => {
     if (key.startsWith("x-")) return [];
     const path = key.replace(/^\/?/, "/");
-    const item = Object.fromEntries(Object.entries(follow(document, written)).map(([name, part]) => [name.toLowerCase(), part]));
+    const item = Object.fromEntries(Object.entries(follow(document, raw)).map(([name, part]) => [name.toLowerCase(), part]));
     return methods
       .filter((method) => isRecord(item[method]))
       .map((method) => {
@@ -118,10 +118,10 @@ export function readOpenApi(data: unknown, base?: string): Api {
   return { endpoints, keyHeaders: keyHeaders.filter((name) => name !== "authorization"), document };
 }
 
-function upgraded(document: Record<string, unknown>): Node {
+function upgradeDocument(document: Record<string, unknown>): Node {
   const operations = Object.values(nodeOf(document["paths"])).flatMap((item) => Object.values(nodeOf(item)).filter(isRecord));
   for (const operation of operations as Record<string, unknown>[]) {
-    // The translation stumbles over an empty entry, and takes a form that names no media type for multipart.
+    // The upgrader throws on an empty entry, and treats a form without a media type as multipart.
     const parameters = listOf<Node>(operation["parameters"]).filter(isRecord);
     const responses = Object.entries(nodeOf(operation["responses"])).filter(([, response]) => isRecord(response));
     Object.assign(operation, { parameters, responses: Object.fromEntries(responses) });
@@ -158,37 +158,37 @@ const normalizePath = (path: string): string =>
     .map((segment) => `/${segment}`)
     .join("");
 
-/** What a $ref within the document leads to, with the fields that stand beside it. */
+/** Resolves a local $ref, and merges its sibling fields into the result. */
 export function follow(document: Node, value: unknown): Node {
   let node = nodeOf(value);
   for (let hops = 0; typeof node["$ref"] === "string" && hops < 20; hops++) {
-    const { $ref, ...beside } = node;
+    const { $ref, ...siblings } = node;
     const steps = String($ref)
       .split("/")
       .slice(1)
-      .map((step) => decoded(step).replaceAll("~1", "/").replaceAll("~0", "~"));
-    node = { ...nodeOf(steps.reduce<unknown>((at, step) => (Object(at) as Node)[step], document)), ...beside };
+      .map((step) => percentDecode(step).replaceAll("~1", "/").replaceAll("~0", "~"));
+    node = { ...nodeOf(steps.reduce<unknown>((at, step) => (Object(at) as Node)[step], document)), ...siblings };
   }
   return node;
 }
 
-const decoded = (step: string): string => step.replace(/%[0-7][\da-f]/gi, decodeURIComponent);
+const percentDecode = (step: string): string => step.replace(/%[0-7][\da-f]/gi, decodeURIComponent);
 
-/** By schema and depth. Without it, schemas that refer to each other take exponential time. */
+/** A cache by schema and depth. Without it, schemas that refer to each other take exponential time. */
 const flattened = new WeakMap<object, Schema[]>();
 
-/** One schema without $ref and allOf. Of several that may fit, the first is taken that is not null and does not contain itself. */
-function flatten(document: Node, written: unknown, depth = 0): Schema {
-  const node = nodeOf(written);
+/** Resolves $ref and merges allOf. For oneOf and anyOf, uses the first alternative that is neither null nor recursive. */
+function flatten(document: Node, raw: unknown, depth = 0): Schema {
+  const node = nodeOf(raw);
   const byDepth = flattened.get(node) ?? [];
   flattened.set(node, byDepth);
   byDepth[depth] ??= mergeParts(document, node, depth);
   return byDepth[depth];
 }
 
-function mergeParts(document: Node, written: Node, depth: number): Schema {
-  const { allOf, oneOf, anyOf, ...own } = follow(document, written) as Schema;
-  if (depth > deepest.required) return own;
+function mergeParts(document: Node, raw: Node, depth: number): Schema {
+  const { allOf, oneOf, anyOf, ...own } = follow(document, raw) as Schema;
+  if (depth > maxDepth.required) return own;
   const choices = listOf<Schema>(oneOf ?? anyOf).filter((one) => one?.type !== "null");
   const choice = choices.find((one) => !requires(document, one, oneOf ?? anyOf)) ?? choices[0];
   const parts = [...listOf<Schema>(allOf), ...(choice === undefined ? [] : [choice])].map((part) =>
@@ -203,8 +203,8 @@ function mergeParts(document: Node, written: Node, depth: number): Schema {
 /** Whether a value of the schema must contain a choice among these `alternatives`. */
 function requires(document: Node, schema: unknown, alternatives: unknown): boolean {
   const seen = new Set([schema]);
-  for (const written of seen) {
-    const { allOf, oneOf, anyOf, items, properties, required } = follow(document, written) as Schema;
+  for (const raw of seen) {
+    const { allOf, oneOf, anyOf, items, properties, required } = follow(document, raw) as Schema;
     if ((oneOf ?? anyOf) === alternatives) return true;
     for (const part of [...listOf(allOf), items, ...listOf<string>(required).map((name) => properties?.[name])]) seen.add(part);
   }
@@ -212,9 +212,9 @@ function requires(document: Node, schema: unknown, alternatives: unknown): boole
 }
 
 export function typeOf({ type, properties, items, enum: values }: Schema, example?: unknown): string {
-  const stated = [type ?? []].flat().find((one) => one !== "null");
-  if (stated !== undefined)
-    return String(stated)
+  const declared = [type ?? []].flat().find((one) => one !== "null");
+  if (declared !== undefined)
+    return String(declared)
       .toLowerCase()
       .replace(/^(?:int|long)$/, "integer")
       .replace(/^(?:float|double)$/, "number");
@@ -231,45 +231,48 @@ function exampleOf(document: Node, { example, examples, ...rest }: Node): unknow
 }
 
 function endpointOf(document: Node, f: string, item: Node, operation: Node): Endpoint {
-  const written = [...listOf(item["parameters"]), ...listOf(operation["parameters"])].map((one) => follow(document, one));
+  const raw = [...listOf(item["parameters"]), ...listOf(operation["parameters"])].map((one) => follow(document, one));
   // Generated documents often leave out the parameters of the path.
   const inPath = [...f.matchAll(/\{([^}]+)\}/g)].map(([, name]): Node => ({ in: "path", name }));
-  const parameters = new Map([...inPath, ...written].map((one) => [`${one["in"]} ${one["name"]}`, one]));
+  const parameters = new Map([...inPath, ...raw].map((one) => [`${one["in"]} ${one["name"]}`, one]));
   const slots: Slot[] = [];
   for (const parameter of parameters.values()) {
-    const [place, name] = [parameter["in"], String(parameter["name"])];
-    const isRequired = place === "path" || parameter["required"] === true;
-    if (place !== "path" && place !== "query" && place !== "header") continue;
-    if (place === "path" ? !f.includes(`{${name}}`) : !(isRequired || isIdempotencyKey(name))) continue;
-    if (place === "header" && /^(?:authorization|content-type|accept|cookie)$/i.test(name)) continue;
-    const whole = flatten(document, parameter["schema"]);
-    const schema = typeOf(whole) === "array" ? flatten(document, whole.items) : whole;
-    const example = [exampleOf(document, parameter) ?? exampleOf(document, whole as Node)].flat()[0];
-    slots.push({ in: place, path: [name], name, schema, isRequired, example });
+    const [location, name] = [parameter["in"], String(parameter["name"])];
+    const isRequired = location === "path" || parameter["required"] === true;
+    if (location !== "path" && location !== "query" && location !== "header") continue;
+    if (location === "path" ? !f.includes(`{${name}}`) : !(isRequired || isIdempotencyKey(name))) continue;
+    if (location === "header" && /^(?:authorization|content-type|accept|cookie)$/i.test(name)) continue;
+    const parameterSchema = flatten(document, parameter["schema"]);
+    const schema = typeOf(parameterSchema) === "array" ? flatten(document, parameterSchema.items) : parameterSchema;
+    const example = [exampleOf(document, parameter) ?? exampleOf(document, parameterSchema as Node)].flat()[0];
+    slots.push({ in: location, path: [name], name, schema, isRequired, example });
   }
-  // Many documents of version 3 still have the body among their parameters.
-  const inBody = written.find((one) => one["in"] === "body");
+  // Many OpenAPI 3 documents still declare the body as a parameter.
+  const inBody = raw.find((one) => one["in"] === "body");
   const content = Object.entries(nodeOf(follow(document, operation["requestBody"])["content"] ?? (inBody && { json: inBody })));
-  const kindOf = (type: string) =>
+  const encodingOf = (type: string) =>
     /json|^\*/.test(type) ? "body" : /urlencoded/.test(type) ? "form" : /^text\//.test(type) ? "text" : undefined;
   const [type, media] =
-    content.find(([one]) => kindOf(one) === "body") ?? content.find(([one]) => kindOf(one) !== undefined) ?? content[0] ?? [];
-  const body = type === undefined || f.startsWith("GET ") ? undefined : (kindOf(type) ?? { unsupported: type });
+    content.find(([one]) => encodingOf(one) === "body") ??
+    content.find(([one]) => encodingOf(one) !== undefined) ??
+    content[0] ??
+    [];
+  const body = type === undefined || f.startsWith("GET ") ? undefined : (encodingOf(type) ?? { unsupported: type });
   const given = exampleOf(document, nodeOf(media));
   if (typeof body === "string")
-    addFields(document, slots, nodeOf(media)["schema"], body === "body" ? parsed(given) : given, [], true);
-  const answers = Object.entries(nodeOf(operation["responses"])).flatMap(([status, response]) => {
+    addFields(document, slots, nodeOf(media)["schema"], body === "body" ? parseJsonExample(given) : given, [], true);
+  const responses = Object.entries(nodeOf(operation["responses"])).flatMap(([status, response]) => {
     const json = Object.entries(nodeOf(follow(document, response)["content"])).find(([one]) => one.includes("json"));
     const { schema } = nodeOf(json?.[1]);
     return isRecord(schema) ? [[status, schema as Schema] as const] : [];
   });
-  const success = answers.find(([status]) => status.startsWith("2"))?.[1];
+  const success = responses.find(([status]) => status.startsWith("2"))?.[1];
   const title = (success?.items ?? success)?.$ref?.split("/").at(-1);
-  return { f, slots, ...(body && { body }), answers: Object.fromEntries(answers), ...(title && { title }) };
+  return { f, slots, ...(body && { body }), answers: Object.fromEntries(responses), ...(title && { title }) };
 }
 
-/** An example of JSON is often written as a text. */
-function parsed(example: unknown): unknown {
+/** JSON examples are often written as strings. */
+function parseJsonExample(example: unknown): unknown {
   try {
     return typeof example === "string" && /^\s*[[{]/.test(example) ? JSON.parse(example) : example;
   } catch {
@@ -277,22 +280,22 @@ function parsed(example: unknown): unknown {
   }
 }
 
-/** `given`: the part of an example of the whole body that stands at this place. `barren`: where each schema has yielded no slot before. */
+/** Adds the leaf fields of a schema. `given` is the body's example at `path`. `emptyAt` caches the depths at which a schema has no fields. */
 function addFields(
   document: Node,
   slots: Slot[],
-  written: unknown,
+  raw: unknown,
   given: unknown,
   path: Slot["path"],
   isRequired: boolean,
-  barren = new Map<unknown, Set<string>>(),
+  emptyAt = new Map<unknown, Set<string>>(),
 ): void {
-  const place = `${path.length} ${isRequired}`;
-  if (given === undefined && barren.get(written)?.has(place)) return;
+  const cacheKey = `${path.length} ${isRequired}`;
+  if (given === undefined && emptyAt.get(raw)?.has(cacheKey)) return;
   const slotCount = slots.length;
-  const schema = flatten(document, written);
+  const schema = flatten(document, raw);
   const example = given ?? exampleOf(document, schema as Node);
-  if (schema.readOnly === true || slots.length >= mostSlots || path.length > deepest[isRequired ? "required" : "optional"])
+  if (schema.readOnly === true || slots.length >= maxSlots || path.length > maxDepth[isRequired ? "required" : "optional"])
     return;
   const type =
     path.length === 0 && (schema.type ?? schema.items) === undefined && example === undefined
@@ -302,15 +305,22 @@ function addFields(
   if (type === "object" && names.length > 0) {
     for (const name of names) {
       const needed = schema.properties === undefined || listOf(schema.required).includes(name);
-      addFields(document, slots, schema.properties?.[name], nodeOf(example)[name], [...path, name], isRequired && needed, barren);
+      addFields(
+        document,
+        slots,
+        schema.properties?.[name],
+        nodeOf(example)[name],
+        [...path, name],
+        isRequired && needed,
+        emptyAt,
+      );
     }
   } else if (type === "array") {
     for (let i = 0; i < Math.min(Math.max(1, schema.minItems ?? 1), 10); i++)
-      addFields(document, slots, schema.items, listOf(example)[i], [...path, i], isRequired, barren);
+      addFields(document, slots, schema.items, listOf(example)[i], [...path, i], isRequired, emptyAt);
   } else {
     const name = path.findLast((step) => typeof step === "string") ?? "";
     slots.push({ in: "body", path, name, schema: { ...schema, type }, isRequired, example });
   }
-  if (given === undefined && slots.length === slotCount)
-    barren.set(written, (barren.get(written) ?? new Set<string>()).add(place));
+  if (given === undefined && slots.length === slotCount) emptyAt.set(raw, (emptyAt.get(raw) ?? new Set<string>()).add(cacheKey));
 }

@@ -1,6 +1,6 @@
 /** Reads which variables a Postman script sets, without running it. */
 
-/** A constant, or the path of a field in the response's JSON. Neither, if the script computes the value. */
+/** Has a constant, or the path of a field in the JSON response. It has neither if the script computes the value. */
 export interface Assignment {
   readonly name: string;
   readonly constant?: string;
@@ -13,16 +13,16 @@ const declaration =
 const suffix = /(?:\|\||\?\?)\s*(?:\{\s*\}|\[\s*\]|""|''|null)\s*$|\/\/[^"'`]*$/;
 const setter =
   /\b(?:pm\.(?:environment|collectionVariables|globals|variables)\.set|postman\.set(?:Environment|Global)Variable)\(\s*["'`](?<name>[^"'`]+)["'`]\s*,\s*(?<argument>(?:[^()]|\([^()]*\))*)(?<end>\))?/;
-const response = /^(?:pm\.response\.json\(\)|JSON\.parse\((?:responseBody|pm\.response\.text\(\))\))/;
-const access = /\??\.([\w$]+)|\[(?:(\d+)|["']([\w-]+)["'])\]/g;
+const responseJson = /^(?:pm\.response\.json\(\)|JSON\.parse\((?:responseBody|pm\.response\.text\(\))\))/;
+const propertyAccess = /\??\.([\w$]+)|\[(?:(\d+)|["']([\w-]+)["'])\]/g;
 
 export function assignmentsOf(script: string): Assignment[] {
   const locals = new Map<string, readonly string[] | undefined>();
   const pathOf = (expression: string): readonly string[] | undefined => {
-    const [start = ""] = response.exec(expression) ?? /^[\w$]+/.exec(expression) ?? [];
-    const [base, rest] = [response.test(start) ? [] : locals.get(start), expression.slice(start.length)];
-    if (base === undefined || rest.replace(access, "") !== "") return undefined;
-    return [...base, ...[...rest.matchAll(access)].map(([, field, index, quoted]) => (field ?? index ?? quoted)!)];
+    const [start = ""] = responseJson.exec(expression) ?? /^[\w$]+/.exec(expression) ?? [];
+    const [base, rest] = [responseJson.test(start) ? [] : locals.get(start), expression.slice(start.length)];
+    if (base === undefined || rest.replace(propertyAccess, "") !== "") return undefined;
+    return [...base, ...[...rest.matchAll(propertyAccess)].map(([, field, index, quoted]) => (field ?? index ?? quoted)!)];
   };
   const found: Assignment[] = [];
   for (const { groups } of script
