@@ -1,7 +1,7 @@
 /** Finds scenario files, reads them, and imports the registry of protocols. */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import { globSync } from "tinyglobby";
 import { TextDecoding } from "../../check/formats/bytes.ts";
 import { FormatError } from "../../check/formats/index.ts";
@@ -22,6 +22,7 @@ import type { Scenario } from "../../scenario/scenario.ts";
 import { didYouMean } from "../../text/suggest.ts";
 import { workloads } from "../../workloads/index.ts";
 import { importModule } from "./import-module.ts";
+import { placesOf } from "./places.ts";
 import { bundleUserModules, importUserModules } from "./user-modules.ts";
 
 /** Our faults and workloads, with the protocols of the given module, and the user's own that were bundled. @throws UserModuleError */
@@ -31,10 +32,10 @@ export async function catalogueFrom(registry: string, own?: OwnFiles, makesRuns 
   return own === undefined ? ours : importUserModules(ours, own, makesRuns);
 }
 
-/** A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory. */
 function readBeside(scenarioFile: string, written: string): { readonly name: string; readonly text: string } | string {
-  const places = [...new Set([resolve(dirname(scenarioFile), written), resolve(written)])];
-  const [name = "", ...others] = places.map((place) => relative(process.cwd(), place).replaceAll(sep, "/"));
+  const [name = "", ...others] = placesOf(scenarioFile, written).map((place) =>
+    relative(process.cwd(), place).replaceAll(sep, "/"),
+  );
   const found = [name, ...others].find((place) => existsSync(place));
   if (found === undefined) return `there is no file ${written}; looked for it at ${[name, ...others].join(" and at ")}`;
   try {

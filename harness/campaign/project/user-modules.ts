@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Plugin } from "esbuild";
 import { CodedError } from "../../codes.ts";
@@ -20,6 +20,7 @@ import { DocumentError, documentPaths, readDocument } from "./documents.ts";
 import { filePlaces, preludeFor } from "./file-places.ts";
 import { finishedImport } from "./foreign-code.ts";
 import { importModule } from "./import-module.ts";
+import { placesOf } from "./places.ts";
 import { findShapeError } from "./shapes.ts";
 import { writeStacks } from "./written-stacks.ts";
 
@@ -55,15 +56,14 @@ export async function bundleUserModules(files: readonly string[], isLive = false
       );
     const data = documentPaths(text);
     for (const written of texts.filter((one) => ownPath.test(one) || own.includes(one) || data.has(one))) {
-      // A counterexample lies elsewhere than the scenario that it came from: its paths are those from the working directory.
-      const places = [resolve(dirname(file), written), resolve(written)];
+      const places = placesOf(file, written);
       // A program that is not built yet is missed only when it is to run.
       const path =
         places.find((candidate) => existsSync(candidate)) ?? (ownPath.test(written) || data.has(written) ? undefined : places[0]);
       if (path === undefined) {
         const line = text.slice(0, text.indexOf(written)).split("\n").length;
-        const looked = [...new Set(places.map(canonical))].join(" and at ");
-        const isExplicit = /^format:/m.test(text);
+        const looked = places.map(canonical).join(" and at ");
+        const isExplicit = /^format:/m.test(text) && basename(dirname(resolve(file))) !== "regressions";
         const todo = isExplicit ? "Run the counterexample in the folder where it was found" : "Correct the path";
         throw new UserModuleError(
           `${file}:${line}: there is no file ${written}; looked for it at ${looked}. ${todo}`,

@@ -1,7 +1,7 @@
 /** --save: writes a failure to scenarios/regressions/ and adds it to the suite that `run` runs first. */
 
 import { existsSync, mkdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Campaign } from "../../campaign/campaign.ts";
 import { readText, writeText } from "../../campaign/project/load.ts";
 import { isExpected } from "../../campaign/verdict.ts";
@@ -40,6 +40,12 @@ function regressionFile(name: string): string {
   return join(dirname(suite), folder, `${name}.yaml`).replaceAll("\\", "/");
 }
 
+/** A path from the working directory, as `file` must write it to run from any folder. */
+function pathFrom(file: string, path: string): string {
+  const near = relative(dirname(file), path).replaceAll("\\", "/");
+  return near.startsWith("../") ? near : `./${near}`;
+}
+
 /** `explicit`: the failing run as an explicit scenario. @throws UsageError when the name is taken */
 export function saveRegression(
   name: string,
@@ -56,7 +62,11 @@ export function saveRegression(
   if (existsSync(file))
     throw new UsageError(`--save ${name}: ${file} already exists; choose another name, or delete the file`, "nothing-to-save");
   mkdirSync(dirname(file), { recursive: true });
-  writeText(file, writeExplicit(explicit, catalogue, [`${violation.check} was violated: ${violation.sentence}`]));
+  const comment = [`${violation.check} was violated: ${violation.sentence}`];
+  writeText(
+    file,
+    writeExplicit(explicit, catalogue, comment, (path) => pathFrom(file, path)),
+  );
   const fields = {
     file: `${folder}/${name}.yaml`,
     seed: explicit.explicit!.seed,

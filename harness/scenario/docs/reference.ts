@@ -125,7 +125,7 @@ makes four: \`nodes-3.batching-true\` and so on. Values that are not words or nu
 
 const suites = `
 A file with the key \`suite\` lists bugs that were found once. \`seedquake run\` runs them first. \`seedquake replay FILE --seed 408 --save lost-ack\` and \`seedquake run --save\`
-write a failing run to \`scenarios/regressions/\` and add it to \`scenarios/regressions.yaml\`:
+write a failing run to \`scenarios/regressions/\` and add it to \`scenarios/regressions.yaml\`. Its paths are relative to the file, so it runs from any folder:
 
 \`\`\`yaml
 suite:

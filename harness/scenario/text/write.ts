@@ -7,21 +7,37 @@ import { type Catalogue, faultOf, protocolOf, worldOf } from "../catalogue.ts";
 import { isHidden } from "../explicit.ts";
 import { formatOf } from "../format.ts";
 import type { Scenario } from "../scenario.ts";
+import { replacePathsWithNames } from "../user-modules.ts";
 import { isBound } from "../values/limits.ts";
 import { explicitMoment } from "../values/moments.ts";
 import { explicitNetwork } from "../values/network.ts";
 import { explicitOptions } from "../values/options.ts";
 
-/** Text that `loadScenario` reads back as the same scenario. `comment`: lines for the top of the file, such as what was violated. */
-export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment: readonly string[] = []): string {
+/**
+ * Text that `loadScenario` reads back as the same scenario. `comment`: lines for the top of the file, such as what was violated.
+ * `pathOf`: how to write the path of a user's file, given its path from the working directory; unchanged by default.
+ */
+export function writeExplicit(
+  scenario: Scenario,
+  catalogue: Catalogue,
+  comment: readonly string[] = [],
+  pathOf: (path: string) => string = (path) => path,
+): string {
   const { explicit } = scenario;
   if (explicit === undefined) throw new Error(`${scenario.file} has no plan; only an explicit scenario can be written`);
   const { plan, seed } = explicit;
   const protocol = protocolOf(scenario, catalogue);
   const { name, settings } = scenario.workload;
   const lines = comment.flatMap((text) => text.split("\n")).map((line) => `# ${line.replace(/\p{C}/gu, "")}`.trimEnd());
+  const modules = Object.values(catalogue.own?.names ?? {}).flatMap((names) => Object.values(names));
+  const paths = Object.fromEntries(modules.map((path) => [path, pathOf(path)]));
+  const write = (value: unknown): string => flow(replacePathsWithNames(value, paths));
   const add = (key: string, value: unknown): void => {
-    if (value !== undefined) lines.push(`${key}: ${flow(value)}`);
+    if (value !== undefined) lines.push(`${key}: ${write(value)}`);
+  };
+  const list = (key: string, items: readonly unknown[]): void => {
+    if (items.length === 0) lines.push(`${key}: []`);
+    else lines.push(`${key}:`, ...items.map((item) => `  - ${write(item)}`));
   };
   const { runs, hasProcesses } = worldOf(protocol);
   add("format", formatOf(scenario, catalogue));
@@ -34,13 +50,13 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   add("nodes", explicitNodes(scenario, protocol));
   add("spare", explicitSpares(scenario, protocol.roles.length === 1));
   add("clients", explicitClients(scenario));
-  lines.push("workload:", `  ${flow(name)}: ${flow(settings)}`);
+  lines.push("workload:", `  ${write(name)}: ${write(settings)}`);
   add("network", explicitNetwork(scenario.weather, scenario.streamTimeoutUs));
-  add("observe", scenario.observe?.written.observe);
+  add("observe", scenario.observe && explicitObserve(scenario.observe.written.observe, pathOf));
   add("alerts", scenario.observe?.written.alerts);
   add("settle", formatUs(scenario.settleUs));
   if (scenario.check.length > 0) add("check", scenario.check);
-  if (scenario.promises !== undefined) list("invariants", scenario.promises, lines);
+  if (scenario.promises !== undefined) list("invariants", scenario.promises);
   const bounds = scenario.limits.filter(isBound).map(({ figure, most }) => [figure, formatUs(most)]);
   if (bounds.length > 0) add("limits", Object.fromEntries(bounds));
   add("expect", scenario.expect.kind === "valid" ? "valid" : { violation: scenario.expect.check });
@@ -49,9 +65,8 @@ export function writeExplicit(scenario: Scenario, catalogue: Catalogue, comment:
   list(
     "faults",
     plan.faults.map((planned) => explicitFault(planned, catalogue)),
-    lines,
   );
-  list("plan", plan.operations.map(explicitOperation), lines);
+  list("plan", plan.operations.map(explicitOperation));
   return `${lines.join("\n")}\n`;
 }
 
@@ -99,8 +114,12 @@ function explicitOperation(planned: Explicit["operations"][number]): unknown {
   return { id, client, at: formatUs(atUs), ...(isHidden(planned) ? { op } : op) };
 }
 
-/** A list with one item on each line. */
-function list(key: string, items: readonly unknown[], lines: string[]): void {
-  if (items.length === 0) lines.push(`${key}: []`);
-  else lines.push(`${key}:`, ...items.map((item) => `  - ${flow(item)}`));
+/** `rules` is a list of files, or else the rules themselves. */
+function explicitObserve(observe: object, pathOf: (path: string) => string): object {
+  const { rules, alertmanager } = observe as { readonly rules?: unknown; readonly alertmanager?: string };
+  return {
+    ...observe,
+    ...(Array.isArray(rules) && { rules: rules.map((path: string) => pathOf(path)) }),
+    ...(alertmanager !== undefined && { alertmanager: pathOf(alertmanager) }),
+  };
 }

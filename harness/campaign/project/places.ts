@@ -1,0 +1,13 @@
+/** Where a path that a scenario file writes may lead. */
+
+import { basename, dirname, resolve } from "node:path";
+
+/**
+ * Absolute paths, in the order in which they are tried. A path is relative to the file. In a counterexample it is relative to the working
+ * directory of the command that found it. So it is in a regression that was saved before 0.4.0, which lies two folders below that directory.
+ */
+export function placesOf(scenarioFile: string, written: string): string[] {
+  const folder = resolve(dirname(scenarioFile));
+  const savedFrom = basename(folder) === "regressions" ? [resolve(folder, "../..")] : [];
+  return [...new Set([folder, process.cwd(), ...savedFrom].map((base) => resolve(base, written)))];
+}
