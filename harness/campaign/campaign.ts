@@ -59,7 +59,7 @@ export interface Campaign {
   readonly distinct: Distinct;
   /** The digests of all runs with their seeds, added up: the same however the seeds were divided among machines. */
   readonly digest: string;
-  /** The only place for wall-clock time. */
+  /** The only place for wall-clock time. It excludes waiting for workers that were busy with another scenario. */
   readonly timing: { readonly wallMs: number; readonly workers: number };
 }
 

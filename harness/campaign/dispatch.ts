@@ -23,6 +23,8 @@ export interface Dispatch {
   failure(task: FailureTask): Pending<FoundFailure>;
   /** The batches that are still pending are no longer needed. The result comes when the workers are free of them. */
   dropBatches?(): Pending<unknown>;
+  /** How long the campaign has waited for workers that were busy with another scenario, in ms. */
+  waitedMs?(): number;
 }
 
 /** `yield* wait(pending)` is the loop's `await`. */

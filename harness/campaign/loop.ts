@@ -92,8 +92,9 @@ export function* campaignLoop(dispatch: Dispatch, prepared: Prepared, options: C
   const interrupted = !endedEarly && lacksRuns(totals.runs, seeds, options);
   const asked = seeds.count === unlimited ? undefined : seeds.count;
   const { workers } = dispatch;
+  const ownMs = performance.now() - startedAt - (dispatch.waitedMs?.() ?? 0);
   // Callers of the library compare whole campaigns, so those of the calling thread carry no time.
-  const timing = { wallMs: workers === 0 ? 0 : Math.round(performance.now() - startedAt), workers };
+  const timing = { wallMs: workers === 0 ? 0 : Math.round(ownMs), workers };
   const planned = asked ?? prepared.scenario.runs;
   const isCutShort = timeMs !== undefined && !endedEarly && options.shard === undefined && totals.runs < planned;
   const cutShortOf = isCutShort ? planned : undefined;

@@ -32,6 +32,7 @@ export async function runCampaign(
     return () => result;
   };
   let failures = 0;
+  const waitedBeforeMs = executor.waitedMs?.(scenario) ?? 0;
   const dispatch: Dispatch = {
     get workers() {
       return executor.workers;
@@ -42,6 +43,7 @@ export async function runCampaign(
       failures++;
       return track(shrinkFailure(executor, task, catalogue));
     },
+    waitedMs: () => (executor.waitedMs?.(scenario) ?? 0) - waitedBeforeMs,
     dropBatches: () => {
       executor.dropBatches?.(scenario);
       return () => Promise.allSettled(running);

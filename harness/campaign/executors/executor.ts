@@ -21,6 +21,8 @@ export interface Executor {
   suspicions?(scenario: Scenario): readonly Suspicion[];
   /** The violations that are being shrunk at this moment. */
   shrinking?(): readonly ShrinkProgress[];
+  /** How long this scenario's tasks have waited so far, in ms, while every worker was busy with another scenario. */
+  waitedMs?(scenario: Scenario): number;
   close(): Promise<void>;
 }
 

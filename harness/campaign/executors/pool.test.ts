@@ -234,3 +234,18 @@ describe("protocols that break the contract", () => {
     );
   });
 });
+
+it("counts the time that a scenario waits for another one, and leaves it out of the campaign's time", async () => {
+  const [first, second] = ["first", "second"].map((name) =>
+    loadScenario("protocol: raft\nworkload: { register: { operations: 2, within: 1s } }\nruns: 1\n", `${name}.yaml`, catalogue),
+  );
+  const threads = poolOf(1);
+  const before = runSeed(threads, first!, 1);
+  const startedAt = performance.now();
+  const { timing } = await runCampaign(threads, second!, catalogue, { baseSeed: 1 });
+  const elapsedMs = performance.now() - startedAt;
+  await before;
+  expect(threads.waitedMs(first!)).toBe(0);
+  expect(threads.waitedMs(second!)).toBeGreaterThan(0);
+  expect(timing.wallMs + threads.waitedMs(second!)).toBeLessThanOrEqual(elapsedMs + 0.5);
+});

@@ -9,6 +9,7 @@ import { type Executor, type ShrinkProgress, TaskDroppedError, UnfinishedRunErro
 import { beatAt, positionOf } from "./heartbeat.ts";
 import type { ResultOf, Suspicion, Task } from "./task-runner.ts";
 import { type Thread, takeThread } from "./threads.ts";
+import { WaitingTimes } from "./waiting.ts";
 import type { WorkerJob, WorkerMessage, WorkerSetting } from "./worker.ts";
 
 export interface PoolOptions {
@@ -81,6 +82,7 @@ export class Pool implements Executor {
   private readonly options: PoolOptions & { readonly watchdogMs: number; readonly hurriedMs: number };
   private readonly slots: WorkerSlot[] = [];
   private readonly queue: Job[] = [];
+  private readonly waiting = new WaitingTimes();
   private next = 0;
   private hurried = false;
   private hurriedAtMs = Number.POSITIVE_INFINITY;
@@ -122,6 +124,10 @@ export class Pool implements Executor {
     this.options.onSuspicion?.(scenario, suspicion);
   }
 
+  waitedMs(scenario: Scenario): number {
+    return this.waiting.totalMs(scenario);
+  }
+
   shrinking(): readonly ShrinkProgress[] {
     return this.slots
       .filter(({ job }) => job?.task.kind === "failure")
@@ -145,6 +151,7 @@ export class Pool implements Executor {
       this.queue.splice(this.queue.indexOf(job), 1);
       job.reject(new TaskDroppedError("its result is no longer needed"));
     }
+    this.updateWaiting();
   }
 
   async close(): Promise<void> {
@@ -186,6 +193,13 @@ export class Pool implements Executor {
       Atomics.store(slot.beats, beatAt.hurry, Number(this.hurried));
       slot.worker.postMessage({ id: job.id, task: job.task } satisfies WorkerJob);
     }
+    this.updateWaiting();
+  }
+
+  private updateWaiting(): void {
+    const queued = this.queue.map(({ task }) => task.scenario);
+    const running = this.slots.flatMap(({ job }) => job?.task.scenario ?? []);
+    this.waiting.update(performance.now(), queued, running);
   }
 
   private startWorker(): WorkerSlot {

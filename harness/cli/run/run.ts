@@ -251,6 +251,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
         ...fixedSetting,
       });
   };
+  let finished = 0;
   const options: SuiteOptions = {
     baseSeed: flags.seed,
     timeMs: flags.time,
@@ -277,6 +278,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
         queue && `, ${queue.workerSummary}`,
       ),
     onCampaign: (done) => {
+      finished = done.length;
       // Several workers that were interrupted leave gaps between their seeds.
       if (shard === undefined && !(stopped() && (flags.workers > 1 || queue !== undefined))) recordSeeds(ledger, done.at(-1)!);
       status.clear();
@@ -288,7 +290,7 @@ export async function run(paths: string[], given: RunFlags): Promise<number> {
     await queue?.open(interrupts.came);
     return runSuite(executor, scenarios, catalogue, options);
   };
-  const stopLogging = queue === undefined ? status.logWhileSilent() : undefined;
+  const stopLogging = queue === undefined ? status.logWhileSilent(() => scenarios[finished]) : undefined;
   const suite = await work().finally(async () => {
     stopLogging?.();
     await executor.close();

@@ -1,4 +1,5 @@
 import { expect, it, vi } from "vitest";
+import type { Scenario } from "../../scenario/scenario.ts";
 import { Status, shrinkingText } from "./status.ts";
 
 it("shows the progress of shrinking", () => {
@@ -8,15 +9,21 @@ it("shows the progress of shrinking", () => {
   );
 });
 
-it("logs a line every 30 s while nothing else shows progress", () => {
+const scenarioOf = (name: string, workload: string): Scenario => ({ name, workload: { name: workload } }) as Scenario;
+
+it.each([
+  [scenarioOf("shop", "api"), "shop: still starting the app or searching for races"],
+  [scenarioOf("raft-calm", "key-value"), "raft-calm: waiting for the first runs"],
+  [undefined, "analysing the failures"],
+])("logs a line every 30 s while nothing else shows progress: %#", (scenario, text) => {
   vi.useFakeTimers();
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  const stop = new Status().logWhileSilent();
+  const stop = new Status().logWhileSilent(() => scenario);
   vi.advanceTimersByTime(31_000);
   stop();
   vi.advanceTimersByTime(60_000);
   const lines = write.mock.calls.flat();
   write.mockRestore();
   vi.useRealTimers();
-  expect(lines).toEqual(["after 30 s: still preparing a scenario or searching for races\n"]);
+  expect(lines).toEqual([`after 30 s: ${text}\n`]);
 });

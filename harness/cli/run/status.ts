@@ -3,6 +3,7 @@
 import { SingleBar } from "cli-progress";
 import type { Progress } from "../../campaign/loop.ts";
 import { count } from "../../report/words/text.ts";
+import { fullName, type Scenario } from "../../scenario/scenario.ts";
 import { complain } from "../terminal.ts";
 
 const logEveryMs = 30_000;
@@ -43,15 +44,12 @@ export class Status {
 
   /**
    * Logs a line every 30 s while no bar is shown, until the returned function is called. It needs a timer, because the first run of a
-   * scenario may wait minutes for the search for races.
+   * scenario may wait minutes for the search for races. `current`: the first scenario that has not finished.
    */
-  logWhileSilent(): () => void {
+  logWhileSilent(current: () => Scenario | undefined): () => void {
     const sinceMs = performance.now();
     const timer = setInterval(() => {
-      if (!this.shown)
-        complain(
-          `after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? "still preparing a scenario or searching for races"}`,
-        );
+      if (!this.shown) complain(`after ${roughly(performance.now() - sinceMs)}: ${this.latest ?? idleText(current())}`);
     }, logEveryMs).unref();
     return () => clearInterval(timer);
   }
@@ -70,6 +68,12 @@ export class Status {
     if (this.shown) this.bar?.stop();
     this.shown = false;
   }
+}
+
+/** What is going on while no run reports progress. */
+function idleText(scenario: Scenario | undefined): string {
+  if (scenario === undefined) return "analysing the failures";
+  return `${fullName(scenario)}: ${scenario.workload.name === "api" ? "still starting the app or searching for races" : "waiting for the first runs"}`;
 }
 
 function roughly(ms: number): string {
