@@ -272,7 +272,16 @@ function packedRecording(calls: Calls, packing: Packing, timeIsNs: boolean): Rec
     operations.push(packing.operationOf(call, timeIsNs));
     if (call.isAbandoned) abandoned++;
   }
-  return { operations, failed: [], refused: [], nilReads: 0, noAnswers: new Map(), abandoned, observations: operations.length };
+  return {
+    operations,
+    failed: [],
+    refused: [],
+    nilReads: 0,
+    unjudgedReads: [],
+    noAnswers: new Map(),
+    abandoned,
+    observations: operations.length,
+  };
 }
 
 /** Fences and comments around a history become empty lines, so that each line keeps its number. */

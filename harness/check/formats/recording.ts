@@ -39,12 +39,23 @@ export interface Recording {
   readonly refused: readonly FileOperation[];
   /** Reads that answered nil where nil says nothing. */
   readonly nilReads: number;
+  /** Those of them that are not among `operations`, because nil was their whole response. */
+  readonly unjudgedReads: readonly FileOperation[];
   /** By operation, where the answers 0 or null were taken for no. */
   readonly noAnswers: ReadonlyMap<string, NegativeAnswer>;
   /** Operations whose outcome is unknown although their process went on. */
   readonly abandoned: number;
   /** Operations whose answer says something about the object, so that it could be wrong. */
   readonly observations: number;
+}
+
+/** The operations that no model judges, each with its outcome. */
+export function unjudgedOperations({ failed, refused, unjudgedReads }: Recording): FileOperation[] {
+  return [
+    ...failed,
+    ...refused.map((operation): FileOperation => ({ ...operation, outcome: "fail" })),
+    ...unjudgedReads.map((operation): FileOperation => ({ ...operation, outcome: "ok", output: null })),
+  ];
 }
 
 type Draft = { -readonly [Name in keyof FileOperation]: FileOperation[Name] };
@@ -100,7 +111,7 @@ class Interpreter {
     }
     const { failed, refused, nil } = others;
     const nilReads = this.#nilReads + nil.length;
-    return { operations, failed, refused, nilReads, noAnswers: this.#noAnswers, abandoned, observations };
+    return { operations, failed, refused, nilReads, unjudgedReads: nil, noAnswers: this.#noAnswers, abandoned, observations };
   }
 
   /** The operation as it was invoked, still open. */

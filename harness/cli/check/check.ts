@@ -6,6 +6,7 @@ import { HistoryFileError, importModel, isModelFile, readHistory } from "../../c
 import { anomalyEvidence } from "../../check/checkers/consistency.ts";
 import { judgementOf, linearizability } from "../../check/checkers/linearizable.ts";
 import { type ChosenFields, formatNames, initialState, type OrderedBy, type Role, roles } from "../../check/formats/index.ts";
+import { unjudgedOperations } from "../../check/formats/recording.ts";
 import { HistoryError, type LinearizabilityBudget, type Model } from "../../check/index.ts";
 import { judgeRecorded } from "../../check/judge-recorded.ts";
 import { modelName, models } from "../../check/models/registry.ts";
@@ -241,7 +242,8 @@ async function checkFile(file: string, model: Model, flags: CheckFlags): Promise
   else if (flags.html !== undefined) {
     const { operations, faults } = history;
     const found = judgementOf(operations, model, judgement);
-    await draw({ file, model, operations, faults, judgement: found, engine: judgement.engine }, flags.html, flags);
+    const unjudged = unjudgedOperations(history);
+    await draw({ file, model, operations, unjudged, faults, judgement: found, engine: judgement.engine }, flags.html, flags);
   }
   return statusOf[verdict];
 }

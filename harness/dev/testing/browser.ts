@@ -13,11 +13,13 @@ import { protocols } from "../../../protocols/index.ts";
 import { runInProcess } from "../../campaign/in-process.ts";
 import { judgementOf } from "../../check/checkers/linearizable.ts";
 import { HistoryReader } from "../../check/formats/index.ts";
+import { unjudgedOperations } from "../../check/formats/recording.ts";
 import { checkLinearizable } from "../../check/index.ts";
 import { models } from "../../check/models/registry.ts";
 import { setting } from "../../cli/setting.ts";
 import { faults } from "../../faults/index.ts";
 import { historyHtml } from "../../report/html/index.ts";
+import type { RecordedHistory } from "../../report/html/recorded-page.ts";
 import { reportedRun } from "../../report/index.ts";
 import { writePage, writeReports, writeRun } from "../../report/write.ts";
 import { prepare } from "../../run/prepare.ts";
@@ -81,28 +83,59 @@ function write(): void {
     const own = readdirSync(out).find((entry) => entry.startsWith(name));
     pages.set(name, join(out, own!, "report.html"));
   }
+  const stale = loadScenario(staleRead, "scenarios/stale.yaml", catalogue);
+  const unshrunk = reportedRun(stale, runTraced(prepare(stale, catalogue), 1));
+  pages.set("stale", join(writeRun(out, unshrunk, { ...setting(catalogue, "reports"), page }), "report.html"));
   const long = loadScenario(longRun, "scenarios/long.yaml", catalogue);
   const told = reportedRun(long, runTraced(prepare(long, catalogue), 1));
   pages.set("long", join(writeRun(out, told, { ...setting(catalogue, "reports"), page }), "report.html"));
 
+  for (const [name, text] of Object.entries({ recorded, failedWrite, farApart }))
+    pages.set(name, writePage(join(out, `${name}.html`), historyHtml(judgeHistory(text), page)));
+}
+
+function judgeHistory(text: string): RecordedHistory {
   const reader = new HistoryReader({ format: "jsonl", model: "cas-register" });
-  reader.feed(recorded);
-  const { operations, faults: nemesis } = reader.end();
+  reader.feed(text);
+  const history = reader.end();
+  const { operations } = history;
   const model = models["cas-register"]!;
   const result = checkLinearizable(operations, model);
-  const html = historyHtml(
-    {
-      file: "recorded.jsonl",
-      model,
-      operations,
-      faults: nemesis,
-      judgement: judgementOf(operations, model, result),
-      engine: result.engine,
-    },
-    page,
-  );
-  pages.set("recorded", writePage(join(out, "recorded.html"), html));
+  return {
+    file: "recorded.jsonl",
+    model,
+    operations,
+    unjudged: unjudgedOperations(history),
+    faults: history.faults,
+    judgement: judgementOf(operations, model, result),
+    engine: result.engine,
+  };
 }
+
+const staleRead = `
+protocol: raft
+mutant: local-reads
+nodes: 5
+clients: 4
+workload: { key-value: { operations: 60, within: 8s } }
+faults:
+  - { name: cut, partition: leader, with: one client, at: 1s..3s, for: 2s..4s }
+check: [linearizable]
+`;
+
+/** An operation that takes 5 ms, as two lines of a history. */
+const call = (process: number, f: string, value: number, type: string, ms: number): string =>
+  `${JSON.stringify({ process, type: "invoke", f, value: f === "read" ? null : value, time: ms * 1e6 })}\n${JSON.stringify({ process, type, f, value, time: (ms + 5) * 1e6 })}\n`;
+
+const failedWrite = call(0, "write", 1, "ok", 0) + call(1, "write", 2, "fail", 7) + call(0, "read", 2, "ok", 20);
+
+/** A stale read by the last of 30 processes, 2,000 operations after the writes that it contradicts. */
+const farApart = [
+  call(28, "write", 1000001, "ok", 0),
+  call(28, "write", 1000002, "ok", 10),
+  ...Array.from({ length: 2000 }, (_, i) => call(i % 28, "write", 3, "fail", 20 + 10 * i)),
+  call(29, "read", 1000001, "ok", 30_000),
+].join("");
 
 const longRun = `
 description: a long run with a few faults
@@ -149,7 +182,7 @@ interface How {
 
 async function open(name: string, how: How = {}): Promise<Opened> {
   const page = await browser.newPage({
-    viewport: how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 900 },
+    viewport: how.phone === true ? { width: 390, height: 844 } : { width: 1280, height: 800 },
     colorScheme: how.dark === true ? "dark" : "light",
   });
   const complaints: string[] = [];
@@ -204,11 +237,34 @@ interface Box {
   readonly w: number;
   readonly h: number;
   readonly angle: number;
+  readonly colour: string;
 }
+const labelsOf = async (page: Page, where: string): Promise<Box[]> => {
+  await settled(page);
+  return (await page.evaluate(`document.querySelector("${where} canvas")?.labels ?? []`)) as Box[];
+};
+/** `--bad` of the light theme. */
+const red = { hex: "#b81f00", rgb: "rgb(184, 31, 0)" };
+/** The red labels of operations on a canvas. */
+const redOperations = async (page: Page, where: string): Promise<Box[]> =>
+  (await labelsOf(page, where)).filter(({ colour, text }) => colour === red.hex && !text.endsWith("is violated"));
+const textsOf = (boxes: readonly Box[]): string[] => boxes.map(({ text }) => text).sort();
+/** The words in table cells that are laid out over more than one line. */
+const brokenWords = `[...document.querySelectorAll("td, th")].flatMap((cell) => {
+  const walker = document.createTreeWalker(cell, NodeFilter.SHOW_TEXT);
+  const broken = [];
+  while (walker.nextNode())
+    for (const { 0: word, index } of walker.currentNode.data.matchAll(/\\w+/g)) {
+      const range = new Range();
+      range.setStart(walker.currentNode, index);
+      range.setEnd(walker.currentNode, index + word.length);
+      if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) broken.push(word);
+    }
+  return broken;
+})`;
 /** Pairs of words on a canvas of which one covers the other, by their upright or turned rectangles. */
 const coveredLabels = async (page: Page, where: string): Promise<string[]> => {
-  await settled(page);
-  const boxes = (await page.evaluate(`document.querySelector("${where} canvas")?.labels ?? []`)) as Box[];
+  const boxes = await labelsOf(page, where);
   return boxes.flatMap((a, i) => boxes.slice(i + 1).flatMap((b) => (cornersMeet(a, b) ? [`${a.text} / ${b.text}`] : [])));
 };
 /** Whether a point of one lies in the other: enough for rectangles of words, which are never a cross of two bars without one. */
@@ -292,6 +348,8 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     expect(await page.locator("header strong").innerText()).toMatch(/is violated\.$/);
     expect(await page.locator(".steps li").count()).toBeGreaterThan(2);
     expect(await page.locator(".steps li").last().innerText()).toContain("is violated");
+    const command = (await page.locator("header textarea").boundingBox())!;
+    expect(command.y + command.height).toBeLessThan(400);
     for (const part of await page.locator("details.fold").all())
       await part.evaluate((element) => element.setAttribute("open", ""));
     await settled(page);
@@ -301,6 +359,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
       await page.locator(where).getByRole("button", { name: "all", exact: true }).click();
       expect(await coveredLabels(page, where)).toEqual([]);
     }
+    expect(await page.evaluate(brokenWords)).toEqual([]);
     await page.evaluate("scrollTo(0, 0)");
     await page.screenshot({ path: join(shots, `${name}.png`) });
     expect(complaints).toEqual([]);
@@ -308,9 +367,79 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     await page.close();
   });
 
+  it.each([
+    "stale",
+    late,
+  ])("opens on the operations that contradict each other, red and labelled in every view: %s", async (name) => {
+    const { page } = await open(name);
+    const disputed = (await page.locator("#history ol.links strong").allTextContents()).sort();
+    expect(disputed.length).toBeGreaterThan(0);
+    expect(textsOf(await redOperations(page, "#history"))).toEqual(disputed);
+    expect(textsOf(await redOperations(page, "#diagram"))).toEqual(disputed);
+    const history = (await page.locator("#history canvas").boundingBox())!;
+    expect(history.y + history.height).toBeLessThan(800);
+    const step = page.locator(".steps .disputed .text").last();
+    expect(await step.evaluate((element) => element.ownerDocument.defaultView.getComputedStyle(element).color)).toBe(red.rgb);
+    expect(await page.evaluate(brokenWords)).toEqual([]);
+    await page.screenshot({ path: join(shots, `first-screen-${name}.png`) });
+    await page.close();
+  });
+
+  it("opens the diagram on the whole story, without the search's own delays", async () => {
+    const { page } = await open("stale");
+    const badges = textsOf(await labelsOf(page, "#diagram")).filter((text) => /^\d[\d, -]*$/.test(text));
+    const numbers = badges.flatMap((text) => text.split(/, |-/));
+    const clientSteps = await page.locator(".steps .disputed .number").allInnerTexts();
+    expect(clientSteps.length).toBeGreaterThan(1);
+    expect(numbers).toEqual(expect.arrayContaining(clientSteps));
+    await page.evaluate(`{
+      window.written = [];
+      const { fillText } = CanvasRenderingContext2D.prototype;
+      CanvasRenderingContext2D.prototype.fillText = function (text, ...rest) { written.push(text); fillText.call(this, text, ...rest); };
+    }`);
+    await page.locator("#diagram").getByRole("button", { name: "all", exact: true }).click();
+    await settled(page);
+    const written = ((await page.evaluate("written")) as string[]).join("\n");
+    expect(written).toContain("cut: partition");
+    expect(written).not.toContain("bias");
+    await page.close();
+  });
+
+  it("shows contradicting operations on the first screen, however far apart they are", async () => {
+    const { page } = await open("farApart");
+    const labels = await redOperations(page, "#history");
+    expect(textsOf(labels)).toEqual(expect.arrayContaining(["read -> 1000001", expect.stringContaining("write 1000002")]));
+    const { y: top } = (await page.locator("#history canvas").boundingBox())!;
+    expect(Math.max(...labels.map(({ y }) => top + y))).toBeLessThan(780);
+    await page.screenshot({ path: join(shots, "far-apart.png") });
+    await page.close();
+  });
+
+  it("draws and counts a failed operation, and calls no ordinary response an outage", async () => {
+    const { page } = await open("failedWrite");
+    expect(textsOf(await labelsOf(page, "#history"))).toContain("write 2 -> failed");
+    expect(await page.locator("#history > summary").innerText()).toContain("3 operations");
+    const measures = await page.locator("#measures").innerText();
+    expect(measures).toContain("2 of 3 succeeded");
+    expect(measures).not.toMatch(/outage|messages/i);
+    await page.screenshot({ path: join(shots, "failed-write.png"), fullPage: true });
+    await page.close();
+  });
+
+  it("gives a verdict at most two lines in the index, and folds the rest", async () => {
+    const { page } = await open("suite");
+    const cells = page.locator(".suite td:has(.verdict)");
+    expect(Math.max(...(await cells.allInnerTexts()).map((text) => text.trim().split(/\n+/).length))).toBe(2);
+    await cells.first().getByText("details").click();
+    expect(await cells.first().innerText()).toContain("expects");
+    expect(await page.evaluate(brokenWords)).toEqual([]);
+    await page.close();
+  });
+
   it("shows a step in the diagram, the states and the source, and leaves the story where it is", async () => {
     const { page } = await open(vote);
     const step = page.locator(".steps li.fault button").first();
+    await step.scrollIntoViewIfNeeded();
     const before = await step.boundingBox();
     await step.click();
     await settled(page);
@@ -533,7 +662,7 @@ describe.skipIf(missing !== undefined)("the pages in chromium", () => {
     const { page, complaints } = await open("suite");
     expect(await page.locator(".suite tbody tr").count()).toBe(examples.length);
     expect(await page.locator("h2").first().innerText()).toMatch(/^raft \d+ as expected$/);
-    expect(await page.locator("#others li").count()).toBe(1);
+    expect(await page.locator("#others li").count()).toBe(2);
     await page.getByLabel("search").fill("figure-8");
     expect(await page.locator(".suite tbody tr").count()).toBe(1);
     await page.screenshot({ path: join(shots, "suite.png"), fullPage: true });

@@ -29,6 +29,7 @@ export function faultBands(run: TracedRun): FaultBand[] {
       fromUs: atUs,
       toUs,
       ...(count === undefined ? {} : { effects: count }),
+      ...(planned === "bias" && { isBias: true }),
     });
   };
   for (const record of trace) {

@@ -163,6 +163,8 @@ export interface FaultBand {
   readonly toUs: number;
   /** How often it had an effect; absent if effects were not counted. */
   readonly effects?: number;
+  /** A bias of the search, which only picks among the delays that the network has anyway. */
+  readonly isBias?: true;
 }
 
 export interface Lane {

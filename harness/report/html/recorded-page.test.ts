@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { judgementOf } from "../../check/checkers/linearizable.ts";
 import { HistoryReader } from "../../check/formats/index.ts";
+import { unjudgedOperations } from "../../check/formats/recording.ts";
 import { checkLinearizable } from "../../check/index.ts";
 import { models } from "../../check/models/registry.ts";
 import type { RunPage } from "./model.ts";
@@ -11,13 +12,15 @@ import { recordedPage } from "./recorded-page.ts";
 function pageOf(text: string, name = "cas-register"): RunPage {
   const reader = new HistoryReader({ format: "auto", model: name });
   reader.feed(text);
-  const { operations, faults } = reader.end();
+  const history = reader.end();
+  const { operations, faults } = history;
   const model = models[name]!;
   const result = checkLinearizable(operations, model);
   return recordedPage({
     file: "some.jsonl",
     model,
     operations,
+    unjudged: unjudgedOperations(history),
     faults,
     judgement: judgementOf(operations, model, result),
     engine: result.engine,
@@ -151,4 +154,28 @@ describe("the page of a recorded history", () => {
     const text = log.map((line) => `INFO  jepsen.util - ${line.replaceAll(" ", "\t")}\n`).join("");
     expect(pageOf(text).faults).toMatchObject([{ id: "start", fromUs: 0.5, toUs: 1.5 }]);
   });
+});
+
+it("has the operations that no model judges, and still points at the right culprit", () => {
+  const failed = [op(2, "invoke", "write", 9, 0.1), op(2, "fail", "write", 9, 0.2)];
+  const { operations, judged } = pageOf(lines(...failed, ...stale)).history!;
+  expect(operations.map(({ outcome }) => outcome)).toEqual(["fail", "ok", "ok", "ok"]);
+  expect(operations[0]).toMatchObject({ text: "write 9 -> failed", fromUs: 100, toUs: 200 });
+  expect(operations[judged!.culprit!]!.text).toBe("read -> 1");
+  expect([...judged!.core, ...judged!.order.map(({ operation }) => operation)]).not.toContain(0);
+
+  const nilRead = pageOf(
+    "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}\n{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value nil}\n",
+  );
+  expect(nilRead.history!.operations.map(({ outcome }) => outcome)).toEqual(["ok", "ok"]);
+});
+
+it("keeps the operations that contradict each other when it leaves out those between them", () => {
+  const between = Array.from({ length: 21_000 }, (_, i) =>
+    lines(op(2, "invoke", "write", 9, 10 + i), op(2, "fail", "write", 9, 10.5 + i)),
+  );
+  const read = lines(op(0, "invoke", "read", null, 30_000), op(0, "ok", "read", 1, 30_001));
+  const { operations, judged } = pageOf(lines(...stale.slice(0, 4)) + between.join("") + read).history!;
+  expect(operations).toHaveLength(20_000);
+  expect(judged!.core.map((place) => operations[place]!.text)).toEqual(["write 1", "write 2", "read -> 1"]);
 });

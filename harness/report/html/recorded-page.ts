@@ -7,12 +7,14 @@ import type { Model } from "../../check/model.ts";
 import { describeOperation } from "../../check/sentences.ts";
 import { count, cut, formatData, visible } from "../words/text.ts";
 import { pageJudgement } from "./history-part.ts";
-import { type FaultBand, type PageHistory, type PageOperation, pageFormat, type RunPage } from "./model.ts";
+import { type FaultBand, type PageHistory, type PageJudgement, type PageOperation, pageFormat, type RunPage } from "./model.ts";
 
 export interface RecordedHistory {
   readonly file: string;
   readonly model: Model;
   readonly operations: readonly FileOperation[];
+  /** Operations that the model does not judge, such as those that failed. They are drawn and counted with the others. */
+  readonly unjudged?: readonly FileOperation[];
   readonly faults: readonly RecordedFault[];
   readonly judgement: Judgement;
   /** The algorithm that decided. */
@@ -24,14 +26,16 @@ const mostOperations = 20_000;
 /** Times beyond a day count from some epoch: the page counts from the first. */
 const dayUs = 86_400_000_000;
 
-export function recordedPage({ file, model, operations, faults, judgement, engine }: RecordedHistory): RunPage {
+export function recordedPage(recorded: RecordedHistory): RunPage {
+  const { file, model, faults, engine } = recorded;
+  const { operations, judgement } = withUnjudged(recorded);
   const timed = operations.every(({ invokedAtUs }) => invokedAtUs !== undefined);
   const first = timed ? (operations[0]?.invokedAtUs ?? 0) : 0;
   const clock: Clock = { timed, sinceUs: first > dayUs ? first : 0 };
   const { history, left } = selectOperations(operations, model, judgement, clock);
   const bands = faultBands(faults, operations, clock);
   const ends = [...history.operations.flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]), ...bands.map(({ toUs }) => toUs)];
-  const { check, verdict, sentence } = judgement;
+  const { check, verdict, sentence } = recorded.judgement;
   return {
     page: "run",
     format: pageFormat,
@@ -55,6 +59,35 @@ export function recordedPage({ file, model, operations, faults, judgement, engin
   };
 }
 
+/** All operations in the order of invocation, and the judgement with their new indexes. */
+function withUnjudged({ operations: judged, unjudged = [], judgement }: RecordedHistory): {
+  readonly operations: readonly FileOperation[];
+  readonly judgement: PageJudgement;
+} {
+  if (unjudged.length === 0) return { operations: judged, judgement: pageJudgement(judgement) };
+  const operations = [...judged, ...unjudged].sort((a, b) => a.invoked - b.invoked);
+  const places = new Map(operations.map((operation, place) => [operation, place]));
+  return { operations, judgement: renumber(pageJudgement(judgement), (of) => places.get(judged[of]!)) };
+}
+
+/** `place`: the new index of an operation; undefined if it is not on the page. */
+function renumber(judgement: PageJudgement, place: (of: number) => number | undefined): PageJudgement {
+  const { culprit, core, order, anomalies, ...rest } = judgement;
+  const own = culprit === undefined ? undefined : place(culprit);
+  return {
+    ...rest,
+    ...(own !== undefined && { culprit: own }),
+    core: core.flatMap((of) => place(of) ?? []),
+    ...(anomalies && {
+      anomalies: anomalies.map((anomaly) => ({ ...anomaly, operations: anomaly.operations.map((of) => place(of) ?? -1) })),
+    }),
+    order: order.flatMap((point) => {
+      const operation = place(point.operation);
+      return operation === undefined ? [] : [{ ...point, operation }];
+    }),
+  };
+}
+
 interface Clock {
   readonly timed: boolean;
   readonly sinceUs: number;
@@ -70,34 +103,24 @@ function moment(operation: FileOperation, { timed, sinceUs }: Clock, end: boolea
 function selectOperations(
   operations: readonly FileOperation[],
   model: Model,
-  judgement: Judgement,
+  all: PageJudgement,
   clock: Clock,
 ): { readonly history: PageHistory; readonly left: number } {
-  const all = pageJudgement(judgement);
   const end = Math.min(operations.length, Math.max(mostOperations, (all.culprit ?? all.core[0] ?? 0) + mostOperations / 4));
   const from = Math.max(0, end - mostOperations);
-  const shown = operations.slice(from, end);
-  const place = (of: number): number[] => (of >= from && of < end ? [of - from] : []);
-  const [own] = all.culprit === undefined ? [] : place(all.culprit);
-  const { culprit: _culprit, core, order, ...judged } = all;
+  // The operations that contradict each other may lie far apart, so they take the place of the earliest ones.
+  const outside = [...new Set(all.core)].filter((of) => of < from || of >= end).slice(0, mostOperations / 4);
+  const within = Array.from({ length: end - from }, (_, i) => from + i);
+  const core = new Set(all.core);
+  const kept = [...outside, ...within.filter((of, i) => i >= outside.length || core.has(of))].sort((a, b) => a - b);
+  const places = new Map(kept.map((of, place) => [of, place]));
+  const shown = kept.map((of) => operations[of]!);
+  const judged = renumber(all, (of) => places.get(of));
   return {
     history: {
       operations: shown.map((operation) => pageOperation(operation, model, clock)),
       timed: clock.timed,
-      judged: {
-        ...judged,
-        ...(own === undefined ? {} : { culprit: own }),
-        core: core.flatMap(place),
-        ...(all.anomalies && {
-          anomalies: all.anomalies.map((anomaly) => ({
-            ...anomaly,
-            operations: anomaly.operations.map((of) => place(of)[0] ?? -1),
-          })),
-        }),
-        order: order.flatMap(({ operation, atUs, state }) =>
-          place(operation).map((at) => ({ operation: at, atUs: Math.round(atUs - clock.sinceUs), state })),
-        ),
-      },
+      judged: { ...judged, order: judged.order.map((point) => ({ ...point, atUs: Math.round(point.atUs - clock.sinceUs) })) },
     },
     left: operations.length - shown.length,
   };

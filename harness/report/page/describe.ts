@@ -1,12 +1,13 @@
 /** A record of the trace on the page: a label for the diagram, a sentence for the panel, its contents as rows. */
 
 import type { TraceRecord } from "../../sim/model/trace.ts";
-import type { PageOperation } from "../html/model.ts";
 import { type EventWords, eventWords } from "../words/events.ts";
-import { cut, fields, formatData } from "../words/text.ts";
+import { fields, formatData } from "../words/text.ts";
+import type { MarkedOperation } from "./disputed.ts";
+import { shorten } from "./shorten.ts";
 import type { MessageFate, View } from "./view.ts";
 
-export type Operations = ReadonlyMap<string, PageOperation>;
+export type Operations = ReadonlyMap<string, MarkedOperation>;
 
 function wordsOf(record: TraceRecord, operations: Operations): EventWords {
   return eventWords(record, { asked: (op) => operations.get(op)?.asked ?? op, outcome: ({ outcome }) => `-> ${outcome}` });
@@ -57,5 +58,5 @@ export function rows(content: unknown): [string, string][] {
 }
 
 export function formatLongValue(value: unknown): string {
-  return cut(formatData(value), 2000);
+  return shorten(formatData(value), 2000);
 }

@@ -11,6 +11,7 @@ import { type Axes, convertWindow, scrollIntoWindow, type Window, zoomWindow } f
 import { drawDiagram, layout } from "./draw/draw.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, groupNames, nothingHidden, shows, toggleItem } from "./filter.ts";
+import { shorten } from "./shorten.ts";
 import { Keys } from "./ui/keys.tsx";
 import type { View } from "./view.ts";
 
@@ -262,16 +263,18 @@ export function Contents({ content, most = 100 }: { readonly content: unknown; r
   const all = rows(content);
   if (all.length === 0) return null;
   return (
-    <table class="contents">
-      <tbody>
-        {all.slice(0, most).map(([name, value]) => (
-          <tr key={name}>
-            {name !== "" && <th scope="row">{name}</th>}
-            <td>{most < 100 && value.length > 120 ? `${value.slice(0, 120)}...` : value}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <div class="scroll">
+      <table class="contents">
+        <tbody>
+          {all.slice(0, most).map(([name, value]) => (
+            <tr key={name}>
+              {name !== "" && <th scope="row">{name}</th>}
+              <td>{most < 100 ? shorten(value, 120) : value}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
   );
 }
 
@@ -366,6 +369,7 @@ function Legend(): JSX.Element {
       )}
       {arrow("restart", "good", <path d="M23 1 L29 12 L17 12 Z" />)}
       {arrow("answered", "good bar", <path d="M4 3 h38 v8 h-38 Z" />)}
+      {arrow("contradicts another operation", "bad", <path d="M4 3 h38 v8 h-38 Z" />)}
       {arrow("outcome unknown", "info bar", <path d="M42 3 H4 V11 H42" stroke-dasharray="4 3" />)}
     </div>
   );

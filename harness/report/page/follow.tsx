@@ -1,15 +1,16 @@
 /** Follow one operation: every message, timer and disk write that one request of a client caused. */
 
 import type { JSX } from "preact";
-import type { PageOperation } from "../html/model.ts";
 import { ms } from "../words/text.ts";
 import { type OperationTrail, recordOf } from "./causes.ts";
 import { describeRecord, type Operations } from "./describe.ts";
+import { isDisputedRecord, type MarkedOperation } from "./disputed.ts";
+import { shorten } from "./shorten.ts";
 import type { View } from "./view.ts";
 
 interface Props {
   readonly view: View;
-  readonly list: readonly PageOperation[];
+  readonly list: readonly MarkedOperation[];
   readonly operations: Operations;
   readonly found: OperationTrail | undefined;
   readonly cursor: number;
@@ -27,9 +28,10 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
         operation{" "}
         <select value={found?.op ?? ""} onChange={(event) => onFollow(event.currentTarget.value || undefined)}>
           <option value="">none</option>
-          {list.map(({ id, client, text, fromUs }) => (
-            <option key={id} value={id}>
-              {ms(fromUs)} ms {client}: {text.length > 70 ? `${text.slice(0, 70)}...` : text}
+          {list.map(({ id, client, text, fromUs, isDisputed }) => (
+            <option key={id} value={id} class={isDisputed && "disputed"}>
+              {ms(fromUs)} ms {client}: {shorten(text, 70)}
+              {isDisputed && " ✗"}
             </option>
           ))}
         </select>
@@ -44,7 +46,7 @@ export function FollowSection({ view, list, operations, found, cursor, onFollow,
             {found.records.slice(0, most).map((n) => {
               const record = recordOf(view, n)!;
               return (
-                <li key={n}>
+                <li key={n} class={isDisputedRecord(view, operations, n) ? "disputed" : undefined}>
                   <button type="button" aria-current={n === cursor ? "true" : undefined} onClick={() => onCursor(n)}>
                     <span class="time">{ms(record.atUs)} ms</span> {describeRecord(record, view, operations)}
                   </button>

@@ -7,6 +7,7 @@ import type { SourceFile } from "../html/model.ts";
 import { causesOf, contentOf, effectsOf, recordOf } from "./causes.ts";
 import { describeRecord, formatLongValue, type Operations } from "./describe.ts";
 import { Contents } from "./diagram.tsx";
+import { isDisputedRecord } from "./disputed.ts";
 import { Source } from "./source.tsx";
 import { nodesAt } from "./states.ts";
 import type { View } from "./view.ts";
@@ -36,7 +37,7 @@ export function EventPanel({
   const item = (n: number): JSX.Element => {
     const other = recordOf(view, n)!;
     return (
-      <li key={n}>
+      <li key={n} class={isDisputedRecord(view, operations, n) ? "disputed" : undefined}>
         <button type="button" onClick={() => onCursor(n, pinned)}>
           <span class="time">{other.atUs / 1000} ms</span> {describeRecord(other, view, operations)}
         </button>

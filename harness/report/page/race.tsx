@@ -8,10 +8,12 @@ interface Props {
   readonly cause: PageCause;
   /** The selected record. */
   readonly cursor: number;
+  /** Whether a record belongs to one of the operations that contradict each other. */
+  readonly isDisputed: (n: number) => boolean;
   readonly onStep: (n: number) => void;
 }
 
-export function RaceSection({ cause: { race = ["", ""], steps }, cursor, onStep }: Props): JSX.Element {
+export function RaceSection({ cause: { race = ["", ""], steps }, cursor, isDisputed, onStep }: Props): JSX.Element {
   // A fault between two steps of the race belongs to it.
   const isRacing = ({ side }: PageCause["steps"][number]): boolean => side !== undefined;
   const rows = steps.slice(steps.findIndex(isRacing), steps.findLastIndex(isRacing) + 1);
@@ -28,7 +30,7 @@ export function RaceSection({ cause: { race = ["", ""], steps }, cursor, onStep 
         </thead>
         <tbody>
           {rows.map(({ n, atUs, who, text, side, weight }) => (
-            <tr key={n} class={weight}>
+            <tr key={n} class={isDisputed(n) ? `${weight} disputed` : weight}>
               <td class="time">{ms(atUs)} ms</td>
               {side === 1 && <td />}
               <td colSpan={side === undefined ? 2 : 1}>

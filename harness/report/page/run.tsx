@@ -1,16 +1,17 @@
-/** The page of a run: why it went wrong, with the diagram beside it; everything else is folded below. */
+/** The page of a run: the violation, its replay command and the contradicting operations; then the story beside the diagram. The rest is folded. */
 
 import type { JSX } from "preact";
 import { useCallback, useMemo, useState } from "preact/hooks";
 import type { RunPage, StoryStep } from "../html/model.ts";
-import { CycleGraph } from "./anomalies.tsx";
 import { causesOf, effectsOf, followOperation } from "./causes.ts";
 import { DiagramSection } from "./diagram.tsx";
+import { disputedTimes, isDisputedRecord, markDisputed } from "./disputed.ts";
 import { clockAxis, storyAxis, type Window } from "./draw/axis.ts";
 import type { Theme } from "./draw/theme.ts";
 import { type Filter, nothingHidden } from "./filter.ts";
 import { FollowSection } from "./follow.tsx";
-import { HistorySection } from "./history.tsx";
+import { CycleGraph } from "./history/anomalies.tsx";
+import { HistorySection } from "./history/history.tsx";
 import { DashboardSection } from "./measures/dashboard.tsx";
 import { MeasuresSection } from "./measures/measures.tsx";
 import { EventPanel, FlightPanel, StatesPanel } from "./panels.tsx";
@@ -18,6 +19,7 @@ import { RaceSection } from "./race.tsx";
 import { statesOf } from "./states.ts";
 import { StorySection } from "./story.tsx";
 import { readAddress } from "./ui/address.ts";
+import { Copyable } from "./ui/copy.tsx";
 import { Fold, show } from "./ui/fold.tsx";
 import { Parts } from "./ui/parts.tsx";
 import { useAddress } from "./ui/use-address.ts";
@@ -25,10 +27,15 @@ import { prominenceOf, viewOf } from "./view.ts";
 
 const verdicts = { valid: "✓", invalid: "✗", unknown: "?" } as const;
 /** In characters. A longer one is set smaller. */
-const longestHeadline = 200;
+const longestHeadline = 160;
 
 export function RunView({ page, theme }: { readonly page: RunPage; readonly theme: Theme }): JSX.Element {
-  const { diagram, history, story, cause, faults, endUs, links } = page;
+  const { diagram, story, cause, endUs, links } = page;
+  const [replay] = page.commands;
+  const history = useMemo(() => page.history && markDisputed(page.history), [page]);
+  const disputedUs = useMemo(() => disputedTimes(history?.operations ?? []), [page]);
+  // Until shrinking has shown which of the search's own delays matter, they would only crowd the drawings.
+  const faults = useMemo(() => page.faults.filter(({ isBias }) => isBias !== true || page.necessity !== undefined), [page]);
   const view = useMemo(() => (diagram === undefined ? undefined : viewOf(diagram)), [page]);
   const states = useMemo(() => (diagram === undefined ? [] : statesOf(diagram)), [page]);
   const operations = useMemo(() => new Map((history?.operations ?? []).map((operation) => [operation.id, operation])), [page]);
@@ -36,7 +43,10 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     if (view === undefined) return undefined;
     const moments = view.records.map((record) => ({ atUs: record.atUs, loud: prominenceOf(record, view) }));
     const stepTimes = (cause?.steps ?? []).flatMap(({ n, atUs }) => (n === 0 ? [] : [atUs]));
-    return { events: storyAxis(moments, stepTimes), clock: clockAxis(view.records[0]?.atUs ?? 0, view.endUs) };
+    return {
+      events: storyAxis(moments, [...stepTimes, ...disputedUs]),
+      clock: clockAxis(view.records[0]?.atUs ?? 0, view.endUs),
+    };
   }, [view]);
   const opened = useMemo(() => readAddress(location.hash), [page]);
   const [isWhole, setWhole] = useState(cause === undefined);
@@ -78,9 +88,10 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     const { total, at } = axes.events;
     const first = steps.find(({ n }) => n !== 0);
     const last = steps.at(-1);
-    // The story's end, and as much before it as can be read at once.
-    const to = last === undefined ? total : Math.min(total, at(last.atUs) + 150);
-    const from = Math.max(0, first === undefined ? 0 : at(first.atUs) - 20, to - 1000);
+    const to = last === undefined ? total : Math.min(total, at(Math.max(last.atUs, disputedUs.at(-1) ?? 0)) + 50);
+    const begin = first === undefined ? 0 : at(Math.min(first.atUs, disputedUs[0] ?? first.atUs)) - 20;
+    // The axis is compressed to fit the steps of a cause. Of any other story, the end is shown.
+    const from = Math.max(0, begin, cause === undefined ? to - 1000 : 0);
     return { from: Math.min(from, Math.max(0, to - 300)), to };
   }, [axes]);
   const saying = useAddress({ event: cursor, ...(followed === undefined ? {} : { operation: followed }), filter });
@@ -91,6 +102,25 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
   };
   const isContradiction = history?.judged?.verdict === "invalid";
   const anomaly = isContradiction && cause !== undefined ? history.judged?.anomalies?.[0] : undefined;
+  const isDisputed = (n: number): boolean => view !== undefined && isDisputedRecord(view, operations, n);
+  const isHistoryFirst = view !== undefined && disputedUs.length > 0;
+  const historySection = history !== undefined && (
+    <HistorySection
+      history={history}
+      faults={faults}
+      endUs={endUs}
+      said={page.sentence}
+      isBrief={isHistoryFirst}
+      theme={theme}
+      onFollow={
+        view &&
+        ((op) => {
+          toFollow(op);
+          show("follow");
+        })
+      }
+    />
+  );
   // With a monitor, the run is about what it saw.
   const dashboard = page.dashboard && (
     <Fold id="dashboard" title="Dashboard" isOpen={page.dashboard.scores !== undefined}>
@@ -113,10 +143,9 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
         <h1 class={(cause?.headline.length ?? 0) > longestHeadline ? "long" : undefined}>
           <span aria-hidden="true">{verdicts[page.verdict]}</span> {cause?.headline ?? page.headline}
         </h1>
-        {anomaly?.cycle !== undefined && <CycleGraph name={anomaly.name} cycle={anomaly.cycle} />}
         {cause === undefined && page.sentence !== undefined && <p class="sentence">{page.sentence}</p>}
         {(cause !== undefined || page.demands !== undefined) && (
-          <p>
+          <p class="demands">
             {cause !== undefined && <strong>{page.headline}.</strong>}{" "}
             {page.demands !== undefined && `What must hold: ${page.demands}`}
           </p>
@@ -127,12 +156,32 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
         {page.missing !== undefined && (
           <p>seedquake could not generate these parts: {page.missing.join(", ")}. See the command's output for the reason.</p>
         )}
+        {replay !== undefined && (
+          <div class="command">
+            <h3>{replay.what}</h3>
+            <Copyable what={replay.what} text={replay.command} />
+          </div>
+        )}
       </header>
-      {cause?.race !== undefined && <RaceSection cause={cause} cursor={cursor} onStep={step} />}
+      {isHistoryFirst && (
+        <div id="history" class="brief">
+          {historySection}
+        </div>
+      )}
+      {anomaly?.cycle !== undefined && <CycleGraph name={anomaly.name} cycle={anomaly.cycle} />}
+      {cause?.race !== undefined && <RaceSection cause={cause} cursor={cursor} isDisputed={isDisputed} onStep={step} />}
       {page.dashboard?.scores !== undefined && dashboard}
       {view !== undefined && axes !== undefined && (
         <div class="split">
-          <StorySection page={page} steps={steps} cursor={cursor} isWhole={isWhole} onWhole={setWhole} onStep={step} />
+          <StorySection
+            page={page}
+            steps={steps}
+            cursor={cursor}
+            isWhole={isWhole}
+            isDisputed={isDisputed}
+            onWhole={setWhole}
+            onStep={step}
+          />
           <DiagramSection
             view={view}
             left={diagram!.left}
@@ -165,31 +214,17 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
           </div>
         </div>
       )}
-      <Parts page={page} onStep={step} />
-      {history !== undefined && (
+      {history !== undefined && !isHistoryFirst && (
         <Fold
           id="history"
           title="What the clients saw"
           note={history.operations.length === 1 ? "1 operation" : `${history.operations.length} operations`}
           isOpen={isContradiction || view === undefined}
         >
-          <HistorySection
-            history={history}
-            faults={faults}
-            endUs={endUs}
-            said={page.sentence}
-            theme={theme}
-            onFollow={
-              view === undefined
-                ? undefined
-                : (op) => {
-                    toFollow(op);
-                    show("follow");
-                  }
-            }
-          />
+          {historySection}
         </Fold>
       )}
+      <Parts page={page} onStep={step} />
       {view !== undefined && history !== undefined && history.operations.length > 0 && (
         <Fold id="follow" title="Follow one operation" isOpen={followed !== undefined}>
           <FollowSection

@@ -4,7 +4,6 @@ import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
 import { ms } from "../words/text.ts";
 import { CodeComparison } from "./beside.tsx";
-import { Copyable } from "./ui/copy.tsx";
 
 interface Props {
   readonly page: RunPage;
@@ -12,21 +11,29 @@ interface Props {
   /** The selected record. */
   readonly cursor: number;
   readonly isWhole: boolean;
+  /** Whether a record belongs to one of the operations that contradict each other. */
+  readonly isDisputed: (n: number) => boolean;
   readonly onWhole: (isWhole: boolean) => void;
   readonly onStep: (n: number) => void;
 }
 
 const words = { violation: "violation", fault: "fault", operation: "client", fact: "node", message: "message" } as const;
 
-export function StorySection({ page, steps, cursor, isWhole, onWhole, onStep }: Props): JSX.Element {
-  const { story, cause, commands } = page;
-  const [replay] = commands;
+export function StorySection({ page, steps, cursor, isWhole, isDisputed, onWhole, onStep }: Props): JSX.Element {
+  const { story, cause } = page;
   return (
     <section id="story" aria-labelledby="story-title">
       <h2 id="story-title">{cause === undefined || isWhole ? "What happened" : "What led to it"}</h2>
       <ol class="steps">
         {steps.map((step, i) => (
-          <Step key={i} step={step} nth={i + 1} isCurrent={step.n === cursor && step.n !== 0} onStep={onStep} />
+          <Step
+            key={i}
+            step={step}
+            nth={i + 1}
+            isCurrent={step.n === cursor && step.n !== 0}
+            isDisputed={isDisputed(step.n)}
+            onStep={onStep}
+          />
         ))}
       </ol>
       {cause !== undefined && (
@@ -54,12 +61,6 @@ export function StorySection({ page, steps, cursor, isWhole, onWhole, onStep }: 
       {cause?.departure !== undefined && (
         <CodeComparison departure={cause.departure} sources={page.sources ?? []} verdict={page.headline} onStep={onStep} />
       )}
-      {replay !== undefined && (
-        <div class="command">
-          <h3>{replay.what}</h3>
-          <Copyable what={replay.what} text={replay.command} />
-        </div>
-      )}
     </section>
   );
 }
@@ -68,16 +69,18 @@ function Step({
   step,
   nth,
   isCurrent,
+  isDisputed,
   onStep,
 }: {
   readonly step: StoryStep;
   readonly nth: number;
   readonly isCurrent: boolean;
+  readonly isDisputed: boolean;
   readonly onStep: (n: number) => void;
 }): JSX.Element {
   const { n, atUs, who, text, aside, changes = [], weight } = step;
   return (
-    <li class={weight}>
+    <li class={isDisputed ? `${weight} disputed` : weight}>
       <button type="button" aria-current={isCurrent ? "step" : undefined} onClick={() => onStep(n)}>
         <span class="number">{nth}</span>
         <span class="time">{step.time ?? `${ms(atUs)} ms`}</span>

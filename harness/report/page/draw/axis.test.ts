@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PageOperation } from "../../html/model.ts";
 import { trace } from "../../testing/sample.ts";
-import { historyRows, orderPoints, partsOf } from "../history-rows.ts";
+import { historyRows, orderPoints, partsOf } from "../history/rows.ts";
 import { findOutages, quantile, slotsOf } from "../measures/measures.ts";
 import { clockAxis, eventAxis, moveWindow, scrollIntoWindow, storyAxis, ticks, timeText, zoomWindow } from "./axis.ts";
 

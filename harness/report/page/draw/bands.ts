@@ -1,8 +1,8 @@
 /** Draws faults: bands over the whole height of a board, with their names in strips at its top. */
 
 import type { FaultBand } from "../../html/model.ts";
-import { cut } from "../../words/text.ts";
 import type { Surface } from "../board.tsx";
+import { shorten } from "../shorten.ts";
 import { line } from "./pen.ts";
 
 /** The times are drawn above the strips. */
@@ -45,7 +45,7 @@ export function drawBands(
       // The label of a momentary fault may extend to the next fault.
       const start = Math.max(from, gutter);
       const next = strip[i + 1];
-      const end = next === undefined ? width : Math.max(gutter, x(next.fromUs));
+      const end = next === undefined ? width : Math.min(width, Math.max(gutter, x(next.fromUs)));
       const room = Math.min(Math.max(to - start, 150), end - start - 4);
       const name = fitLabel(pen, `${id}: ${what}${where === undefined ? "" : ` (${where})`}`, id, room - 8);
       pen.fillStyle = colours.ink;
@@ -59,6 +59,6 @@ function fitLabel(pen: CanvasRenderingContext2D, whole: string, short: string, r
   const wide = pen.measureText(whole).width;
   if (wide <= room) return whole;
   const fits = Math.floor((whole.length * room) / wide) - 1;
-  if (fits >= short.length + 6) return cut(whole, fits);
+  if (fits >= short.length + 6) return shorten(whole, fits);
   return pen.measureText(short).width <= room ? short : "";
 }

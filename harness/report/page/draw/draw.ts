@@ -2,10 +2,10 @@
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
 import type { FaultBand } from "../../html/model.ts";
-import { cut } from "../../words/text.ts";
 import type { Pick, Surface } from "../board.tsx";
 import { label, type Operations } from "../describe.ts";
 import { type Filter, shows, showsMessage } from "../filter.ts";
+import { shorten } from "../shorten.ts";
 import type { Arrival, Message, View } from "../view.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
 import { drawDensity, nearestIn } from "./density.ts";
@@ -36,7 +36,7 @@ export function layout(
   const lanes = view.lanes.flatMap(({ id }, lane) => (filter.nodes.has(id) ? [] : [lane]));
   const strips = rowsOf(faults);
   const top = ticksHeight + strips.length * stripHeight + 12;
-  const laneHeight = lanes.length > 9 ? 40 : lanes.length > 6 ? 52 : 66;
+  const laneHeight = lanes.length > 9 ? 40 : lanes.length > 6 ? 52 : 60;
   return { lanes, laneHeight, strips, top, height: top + lanes.length * laneHeight + 10 };
 }
 
@@ -56,9 +56,10 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   const sheet: Sheet = { gutter, x, y, rowOf, laneHeight, top, labels: new Labels(gutter, width) };
   const shown = recordsWithin(drawnOf(view, filter), axis.us(window.from), axis.us(window.to));
   startSheet(scene, surface);
-  drawBands({ ...surface, gutter }, strips, x);
   drawTicks(scene, surface);
+  drawBands({ ...surface, gutter }, strips, x);
   drawLanes(scene, surface, lanes, sheet);
+  drawOperations(scene, surface, sheet, false);
   // Too many events to draw individually, so draw their density.
   const isDense = lit === undefined && shown.length > (width - gutter) * mostAPixel;
   const segments = isDense ? [] : drawMessages(scene, surface, sheet);
@@ -66,6 +67,8 @@ export function drawDiagram(scene: Scene, surface: Surface): Pick<number> {
   const spots = drawEvents(scene, surface, sheet, isDense ? shown.filter(({ kind }) => lasting.has(kind)) : shown);
   drawBadges(scene, surface, sheet);
   drawMoments(scene, surface, sheet);
+  // Last, so that nothing covers them.
+  drawOperations(scene, surface, sheet, true);
   const current = view.records[view.placeOf.get(cursor) ?? -1];
   if (current !== undefined) {
     const at = x(current.atUs);
@@ -164,7 +167,7 @@ function drawMessages(scene: Scene, surface: Surface, { x, y, rowOf, labels }: S
 }
 
 function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: readonly TraceRecord[]): Spot[] {
-  const { view, lit, operations } = scene;
+  const { view, lit, operations, steps } = scene;
   const { pen, colours } = surface;
   const { x, y, labels, laneHeight } = sheet;
   const spots: Spot[] = [];
@@ -181,15 +184,17 @@ function drawEvents(scene: Scene, surface: Surface, sheet: Sheet, records: reado
     pen.globalAlpha = back ? 0.2 : 1;
     drawSign(surface, record, spot.x, spot.y);
     spots.push(spot);
-    const text = labelled.has(kind) && !back ? cut(label(record, operations), 34) : "";
+    const text = labelled.has(kind) && !back ? shorten(label(record, operations), 34) : "";
     if (text === "") continue;
     const weighs = kind === "crash" || kind === "restart" || kind === "wipe" || kind === "disk";
+    const isInStory = steps.has(n) || steps.has(record.cause);
     labels.add({
       text,
       x: spot.x - 4,
       y: spot.y + 17,
       colour: kind === "crash" ? colours.bad : colours.ink,
-      weight: weighs ? 1 : 3,
+      weight: weighs || isInStory ? 1 : 3,
+      ...(!weighs && !isInStory && { anchored: true }),
       // Under the lane there is room for one line, or for two.
       ...(laneHeight >= 60 ? { else: [[0, 13]] } : {}),
     });
@@ -222,6 +227,10 @@ function drawBadges({ view, steps }: Scene, { colours }: Surface, { x, y, rowOf,
         weight: 0,
         centred: true,
         badge: true,
+        else: [
+          [0, -16],
+          [0, 16],
+        ],
       });
 }
 
@@ -292,12 +301,7 @@ function lastUs({ send, arrivals, look }: Message): number {
   return look === "flying" ? Number.POSITIVE_INFINITY : (arrivals.at(-1)?.atUs ?? send.atUs);
 }
 
-function drawLanes(
-  { view, operations }: Scene,
-  { pen, width, colours }: Surface,
-  lanes: readonly number[],
-  { x, y, labels }: Sheet,
-): void {
+function drawLanes({ view }: Scene, { pen, width, colours }: Surface, lanes: readonly number[], { x, y, labels }: Sheet): void {
   const shown = new Set(lanes);
   for (const lane of lanes) {
     pen.strokeStyle = colours.lane;
@@ -327,12 +331,20 @@ function drawLanes(
     pen.setLineDash([]);
     if (to - from > 40) labels.add({ text, x: Math.max(from, 0) + 14, y: at - 9, colour, weight: 4 });
   }
+}
+
+/** Draws either the disputed operations or the others. */
+function drawOperations({ view, operations }: Scene, surface: Surface, sheet: Sheet, disputed: boolean): void {
+  const { x, y, rowOf, labels, gutter } = sheet;
   for (const operation of operations.values()) {
     const lane = view.laneOf.get(operation.client ?? "");
-    if (lane === undefined || !shown.has(lane)) continue;
+    if (lane === undefined || !rowOf.has(lane) || (operation.isDisputed === true) !== disputed) continue;
     const from = x(operation.fromUs);
-    const to = operation.toUs === null ? width : x(operation.toUs);
-    if (to >= 0 && from <= width) drawOperation({ pen, colours }, operation, from, Math.max(from + 3, to), y(lane), labels);
+    const to = operation.toUs === null ? surface.width : Math.max(from + (disputed ? 6 : 3), x(operation.toUs));
+    if (to < gutter || from > surface.width) continue;
+    const room = Math.min(to, surface.width) - Math.max(from, gutter);
+    // The numbers of the story's steps are above the lane.
+    drawOperation(surface, operation, { from, to, y: y(lane), room, labelDy: 17 }, labels);
   }
 }
 
@@ -359,7 +371,7 @@ function drawNames({ view }: Scene, { pen, colours }: Surface, lanes: readonly n
     const { id, kind } = view.lanes[lane]!;
     pen.fillStyle = kind === "client" ? colours.client : colours.server;
     pen.font = "bold 12px system-ui, sans-serif";
-    pen.fillText(cut(id, 13), 4, y(lane));
+    pen.fillText(shorten(id, 13), 4, y(lane));
     pen.font = font;
   }
 }

@@ -52,7 +52,8 @@ export function drawTicks(
     pen.strokeStyle = colours.line;
     line(pen, at, ticksHeight - 4, at, height);
     pen.fillStyle = colours.faint;
-    pen.fillText(textOf(us), at + 3, 9);
+    const text = textOf(us);
+    if (at + 3 + pen.measureText(text).width <= width) pen.fillText(text, at + 3, 9);
   }
 }
 

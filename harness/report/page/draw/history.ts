@@ -1,9 +1,10 @@
 /** Draws a history: bars per process, the order that explains them as a path through them, and what no order explains. */
 
-import type { FaultBand, PageHistory } from "../../html/model.ts";
-import { cut } from "../../words/text.ts";
+import type { FaultBand } from "../../html/model.ts";
 import type { Pick, Surface } from "../board.tsx";
-import type { orderPoints, Row } from "../history-rows.ts";
+import type { MarkedHistory } from "../disputed.ts";
+import type { orderPoints, Row } from "../history/rows.ts";
+import { shorten } from "../shorten.ts";
 import { timeText } from "./axis.ts";
 import { drawBands, rowsOf, stripHeight, ticksHeight } from "./bands.ts";
 import { createScale, drawGutter, drawTicks, type Frame, startSheet } from "./frame.ts";
@@ -12,14 +13,14 @@ import { cross, line } from "./pen.ts";
 import { drawOperation } from "./signs.ts";
 
 export interface HistoryScene extends Frame {
-  readonly history: PageHistory;
+  readonly history: MarkedHistory;
   readonly rows: readonly Row[];
   readonly points: ReturnType<typeof orderPoints>;
   readonly faults: readonly FaultBand[];
   readonly cursor: number | undefined;
 }
 
-const rowHeight = 40;
+const rowHeight = 36;
 
 export function historyHeight(rows: readonly Row[], faults: readonly FaultBand[]): number {
   return topOf(faults) + rows.length * rowHeight + 12;
@@ -35,37 +36,32 @@ export function drawHistory(scene: HistoryScene, surface: Surface): Pick<number>
   const top = topOf(faults);
   const x = createScale(scene, surface);
   const y = (row: number): number => top + row * rowHeight + rowHeight / 2 + 6;
-  const { culprit, core = [] } = history.judged ?? {};
-  const disputed = new Set(core);
+  const culprit = history.judged?.culprit;
   const rowOf = new Map(rows.flatMap(({ operations }, row) => operations.map((operation) => [operation, row] as const)));
   startSheet(scene, surface);
-  drawBands({ ...surface, gutter }, rowsOf(faults), x);
   drawTicks(scene, surface, history.timed ? timeText : (us) => `event ${Math.round(us)}`);
+  drawBands({ ...surface, gutter }, rowsOf(faults), x);
   const labels = new Labels(gutter, width);
   const boxes: { from: number; to: number; y: number; operation: number }[] = [];
   for (const [row, { operations }] of rows.entries()) {
-    for (const place of operations) {
+    for (const [i, place] of operations.entries()) {
       const operation = history.operations[place]!;
       const from = x(operation.fromUs);
       const to = operation.toUs === null ? width + 20 : Math.max(from + 3, x(operation.toUs));
       if (to < gutter || from > width) continue;
       const at = y(row);
-      drawOperation(surface, operation, from, to, at, labels);
-      if (disputed.has(place) || place === culprit) {
-        pen.strokeStyle = colours.bad;
-        pen.lineWidth = place === culprit ? 3 : 2;
-        pen.setLineDash(place === culprit ? [] : [5, 3]);
-        pen.strokeRect(from - 2, at - 9, to - from + 4, 18);
-        pen.setLineDash([]);
-        if (place === culprit) {
-          pen.lineWidth = 2.5;
-          cross(pen, Math.max(gutter, from) + 10, at, 5);
-        }
+      const next = history.operations[operations[i + 1] ?? -1];
+      const room = Math.min(width, next === undefined ? width : x(next.fromUs)) - Math.max(from, gutter) - 4;
+      drawOperation(surface, operation, { from, to, y: at, room, labelDy: -17 }, labels);
+      if (place === culprit) {
+        pen.strokeStyle = to - from < 14 ? colours.bad : colours.paper;
+        pen.lineWidth = 2;
+        cross(pen, (Math.max(gutter, from) + Math.min(width, to)) / 2, at, to - from < 14 ? 7 : 4);
       }
       if (place === cursor) {
-        pen.strokeStyle = colours.accent;
-        pen.lineWidth = 2;
-        pen.strokeRect(from - 4, at - 11, to - from + 8, 22);
+        pen.strokeStyle = operation.isDisputed === true ? colours.bad : colours.accent;
+        pen.lineWidth = 1.5;
+        pen.strokeRect(from - 3, at - 9, to - from + 6, 18);
       }
       boxes.push({ from, to, y: at, operation: place });
     }
@@ -94,7 +90,7 @@ export function drawHistory(scene: HistoryScene, surface: Surface): Pick<number>
   Object.assign(pen.canvas, { labels: labels.draw(surface) });
   drawGutter(scene, surface, () => {
     pen.fillStyle = colours.client;
-    for (const [row, { name }] of rows.entries()) pen.fillText(cut(name, Math.floor(gutter / 6.2)), 4, y(row));
+    for (const [row, { name }] of rows.entries()) pen.fillText(shorten(name, Math.floor(gutter / 6.2)), 4, y(row));
   });
   return (px, py) => boxes.find(({ from, to, y: at }) => px >= from - 3 && px <= to + 3 && Math.abs(py - at) <= 12)?.operation;
 }

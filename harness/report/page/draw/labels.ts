@@ -17,6 +17,10 @@ export interface Label {
   readonly else?: readonly (readonly [number, number])[];
   /** Drawn on a disc of its colour. */
   readonly badge?: true;
+  /** Bold, and hiding what lies behind it. */
+  readonly strong?: true;
+  /** At an edge it is left out, because moving it inwards would put it beside another event. */
+  readonly anchored?: true;
 }
 
 /** A rectangle that may be turned: its middle, half its width and height, and its angle. */
@@ -29,8 +33,13 @@ export interface Box {
   readonly angle: number;
 }
 
+export interface PlacedLabel extends Box {
+  readonly colour: string;
+}
+
 const textHalf = 6.5;
 const gap = 2;
+const strongFont = "bold 12px system-ui, sans-serif";
 
 export class Labels {
   private readonly waiting: Label[] = [];
@@ -48,32 +57,38 @@ export class Labels {
   }
 
   /** Draws all labels that fit, and returns their positions. */
-  draw(pen: Pen): Box[] {
-    const placed: Box[] = [];
+  draw(pen: Pen): PlacedLabel[] {
+    const placed: PlacedLabel[] = [];
     for (const label of this.waiting.sort((a, b) => a.weight - b.weight)) {
+      pen.pen.font = label.strong === true ? strongFont : font;
       const half = pen.pen.measureText(label.text).width / 2;
       const size = label.badge === true ? { w: Math.max(8, half + 5), h: 8 } : { w: half, h: textHalf };
       for (const [dx, dy] of [[0, 0] as const, ...(label.else ?? [])]) {
         const middle = label.x + dx + (label.centred === true ? 0 : half);
         const angle = label.angle ?? 0;
         const x = angle === 0 ? Math.max(this.left + size.w + 2, Math.min(this.right - size.w - 2, middle)) : middle;
-        if (x < this.left || x > this.right || Math.abs(x - middle) > size.w * 2 + 4) continue;
-        const box = { text: label.text, x, y: label.y + dy, ...size, angle };
+        if (x < this.left || x > this.right || Math.abs(x - middle) > (label.anchored === true ? 12 : size.w * 2 + 4)) continue;
+        const box = { text: label.text, colour: label.colour, x, y: label.y + dy, ...size, angle };
         if (placed.some((other) => overlap(box, other))) continue;
         placed.push(box);
         write(pen, label, box);
         break;
       }
     }
+    pen.pen.font = font;
     return placed;
   }
 }
 
-function write({ pen, colours }: Pen, { text, colour, badge }: Label, { x, y, w, angle }: Box): void {
+function write({ pen, colours }: Pen, { text, colour, badge, strong }: Label, { x, y, w, angle }: Box): void {
   pen.save();
   pen.translate(x, y);
   pen.rotate(angle);
   pen.textAlign = "center";
+  if (strong === true) {
+    pen.fillStyle = colours.paper;
+    pen.fillRect(-w - 2, -textHalf, w * 2 + 4, textHalf * 2);
+  }
   if (badge === true) {
     pen.fillStyle = colour;
     pen.beginPath();

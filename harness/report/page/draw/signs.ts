@@ -1,26 +1,38 @@
 /** Draws a node's events, with one shape per kind, and a client's operations as bars. */
 
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import type { PageOperation } from "../../html/model.ts";
-import { cut } from "../../words/text.ts";
+import type { MarkedOperation } from "../disputed.ts";
+import { shorten } from "../shorten.ts";
 import type { Labels } from "./labels.ts";
 import { cross, line, type Pen } from "./pen.ts";
 
-/** An operation as a bar: filled if it was answered, hollow if it failed, open to the right if its outcome is unknown. */
-export function drawOperation(
-  { pen, colours }: Pen,
-  { text, outcome, toUs }: PageOperation,
-  from: number,
-  to: number,
-  y: number,
-  labels: Labels,
-): void {
+/** Where an operation is drawn, in pixels. */
+export interface Bar {
+  readonly from: number;
+  readonly to: number;
+  readonly y: number;
+  /** The width that its label may take. */
+  readonly room: number;
+  /** The offset of a disputed operation's label from the bar. */
+  readonly labelDy: number;
+}
+
+/** In characters. */
+const longestLabel = 70;
+
+/**
+ * An operation as a bar: filled if it was answered, hollow if it failed, open to the right if its outcome is unknown. A disputed one is red,
+ * and is labelled however short its bar is.
+ */
+export function drawOperation({ pen, colours }: Pen, operation: MarkedOperation, bar: Bar, labels: Labels): void {
+  const { text, outcome, toUs, isDisputed = false } = operation;
+  const { from, to, y, room, labelDy } = bar;
   const high = 6;
-  const colour = outcome === "ok" ? colours.good : outcome === "fail" ? colours.faint : colours.info;
+  const colour = isDisputed ? colours.bad : { ok: colours.good, fail: colours.faint, info: colours.info }[outcome];
   pen.strokeStyle = colour;
   pen.fillStyle = colour;
   pen.lineWidth = 1.5;
-  pen.globalAlpha = outcome === "ok" ? 0.5 : 0.2;
+  pen.globalAlpha = outcome !== "ok" ? 0.2 : isDisputed ? 0.85 : 0.3;
   pen.fillRect(from, y - high, to - from, high * 2);
   pen.globalAlpha = 1;
   pen.beginPath();
@@ -32,9 +44,18 @@ export function drawOperation(
   if (outcome !== "ok") pen.setLineDash([4, 3]);
   pen.stroke();
   pen.setLineDash([]);
-  const room = to - Math.max(from, 0);
-  const shown = room > 40 ? cut(text, Math.floor(room / 5.6)) : "";
-  if (shown !== "") labels.add({ text: shown, x: Math.max(from, 0) + 4, y: y - high - 8, colour: colours.ink, weight: 2 });
+  const x = Math.max(from, 0);
+  if (isDisputed) {
+    const label = shorten(text, longestLabel);
+    // Beside a neighbour's label, it may end at its bar or stand on the other side of it.
+    const left = Math.min(0, to - x - label.length * 7.5);
+    const others = [0, -2 * labelDy, Math.sign(labelDy) * 15].flatMap((dy) => [[0, dy] as const, [left, dy] as const]);
+    labels.add({ text: label, x, y: y + labelDy, colour, weight: -1, strong: true, else: others });
+  } else if (room > 40) {
+    const fits = Math.floor(room / 6);
+    const label = shorten(text.length > fits ? text.replace(/ -> ok$/, "") : text, fits);
+    if (label !== "") labels.add({ text: label, x: x + 2, y: y - high - 8, colour: colours.ink, weight: 2 });
+  }
   if (outcome === "info") labels.add({ text: "?", x: to - 8, y, colour, weight: 2 });
 }
 

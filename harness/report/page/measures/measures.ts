@@ -66,6 +66,17 @@ export function quantile(sorted: readonly number[], share: number): number {
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)]!;
 }
 
+/** An outage lasts at least this long, and this many times the median latency. */
+const minOutage = { us: 100_000, factor: 10 } as const;
+
+/** The shortest wait that counts as an outage rather than as an ordinary response. */
+export function outageThresholdUs(operations: readonly PageOperation[], endUs: number): number {
+  const latencies = operations.flatMap(({ outcome, fromUs, toUs }) => (outcome === "ok" && toUs !== null ? [toUs - fromUs] : []));
+  latencies.sort((a, b) => a - b);
+  const medianUs = latencies.length === 0 ? 0 : quantile(latencies, 0.5);
+  return Math.max(minOutage.us, minOutage.factor * medianUs, endUs / 50);
+}
+
 /** Stretches in which operations were open and none was answered, longer than `leastUs`. */
 export function findOutages(
   operations: readonly PageOperation[],

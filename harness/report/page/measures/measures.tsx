@@ -3,11 +3,11 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { TraceRecord } from "../../../sim/model/trace.ts";
-import type { RunPage } from "../../html/model.ts";
+import type { PageOperation, RunPage } from "../../html/model.ts";
 import { Holders } from "../holders.tsx";
 import { Chart, type Series } from "./chart.tsx";
 import { figure } from "./chart-marks.tsx";
-import { findOutages, type Slot, slotsOf } from "./measures.ts";
+import { findOutages, outageThresholdUs, type Slot, slotsOf } from "./measures.ts";
 
 export function MeasuresSection({
   page,
@@ -29,7 +29,7 @@ export function MeasuresSection({
   const answers = operations.flatMap(({ outcome, fromUs, toUs }) =>
     outcome === "ok" && toUs !== null ? [{ atUs: toUs, value: (toUs - fromUs) / 1000 }] : [],
   );
-  const silent = useMemo(() => findOutages(operations, endUs, endUs / 50), [page]);
+  const silent = useMemo(() => findOutages(operations, endUs, outageThresholdUs(operations, endUs)), [page]);
   const gauges = useMemo(
     () =>
       Map.groupBy(
@@ -39,15 +39,15 @@ export function MeasuresSection({
     [page],
   );
   const rates = useMemo(() => Object.entries(metrics?.facts ?? {}), [page]);
+  const countOf = (wanted: PageOperation["outcome"]): number => operations.filter(({ outcome }) => outcome === wanted).length;
   const perAnswer = metrics === undefined || answers.length === 0 ? undefined : metrics.messages.sent / answers.length;
   return (
     <section aria-label="measures">
       <p class="faint">{page.diagram === undefined ? "In recorded time" : "In virtual time"}; bands are faults.</p>
       <dl class="figures">
-        <Figure
-          name="answered"
-          value={`${operations.filter(({ outcome }) => outcome === "ok").length} of ${operations.length}`}
-        />
+        <Figure name="availability" value={`${countOf("ok")} of ${operations.length} succeeded`} />
+        {countOf("fail") > 0 && <Figure name="failed" value={String(countOf("fail"))} />}
+        {countOf("info") > 0 && <Figure name="outcome unknown" value={String(countOf("info"))} />}
         {metrics?.latency.p50 !== undefined && (
           <Figure name="latency, median" value={`${figure(metrics.latency.p50 / 1000)} ms`} />
         )}
@@ -55,7 +55,9 @@ export function MeasuresSection({
         {metrics?.latency.max !== undefined && (
           <Figure name="latency, highest" value={`${figure(metrics.latency.max / 1000)} ms`} />
         )}
-        {metrics !== undefined && <Figure name="longest outage" value={`${figure(metrics.unavailable / 1000)} ms`} />}
+        {metrics !== undefined && (
+          <Figure name="longest time without a response" value={`${figure(metrics.unavailable / 1000)} ms`} />
+        )}
         {metrics !== undefined && <Figure name="messages" value={String(metrics.messages.sent)} />}
         {perAnswer !== undefined && <Figure name="messages per response" value={figure(perAnswer)} />}
         {metrics !== undefined && <Figure name="lost or cut off" value={String(metrics.messages.lost + metrics.messages.cut)} />}
@@ -102,45 +104,49 @@ export function MeasuresSection({
           unit="% of finished operations"
           series={[
             {
-              name: "answered",
+              name: "succeeded",
               cls: "one",
               look: "bars",
               points: per(({ ok, ended }) => (ended === 0 ? undefined : (ok * 100) / ended)),
             },
           ]}
         />
-        <Chart
-          {...common}
-          title="messages"
-          unit="per second"
-          series={[
-            {
-              name: "sent",
-              cls: "one",
-              look: "steps",
-              points: per(({ messages, fromUs, toUs }) => (messages * 1_000_000) / (toUs - fromUs)),
-            },
-            {
-              name: "lost or cut off",
-              cls: "two",
-              look: "steps",
-              points: per(({ lost, fromUs, toUs }) => (lost * 1_000_000) / (toUs - fromUs)),
-            },
-          ]}
-        />
-        <Chart
-          {...common}
-          title="messages per response"
-          unit="messages"
-          series={[
-            {
-              name: "messages",
-              cls: "one",
-              look: "bars",
-              points: per(({ messages, ok }) => (ok === 0 ? undefined : messages / ok)),
-            },
-          ]}
-        />
+        {page.diagram !== undefined && (
+          <>
+            <Chart
+              {...common}
+              title="messages"
+              unit="per second"
+              series={[
+                {
+                  name: "sent",
+                  cls: "one",
+                  look: "steps",
+                  points: per(({ messages, fromUs, toUs }) => (messages * 1_000_000) / (toUs - fromUs)),
+                },
+                {
+                  name: "lost or cut off",
+                  cls: "two",
+                  look: "steps",
+                  points: per(({ lost, fromUs, toUs }) => (lost * 1_000_000) / (toUs - fromUs)),
+                },
+              ]}
+            />
+            <Chart
+              {...common}
+              title="messages per response"
+              unit="messages"
+              series={[
+                {
+                  name: "messages",
+                  cls: "one",
+                  look: "bars",
+                  points: per(({ messages, ok }) => (ok === 0 ? undefined : messages / ok)),
+                },
+              ]}
+            />
+          </>
+        )}
         {slots.some(({ retries, redirects }) => retries + redirects > 0) && (
           <Chart
             {...common}

@@ -89,7 +89,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
     <tr class={good ? "valid" : "invalid"}>
       <th scope="row">
         <strong>{name}</strong>
-        <p>{description}</p>
+        {description !== name && <p>{description}</p>}
         <p class="faint">
           {mutant !== undefined && `mutant ${mutant}, `}
           {file}
@@ -109,6 +109,7 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
             <Copyable what={`replay seed ${failure.seed}`} text={failure.replay} />
           </div>
         ))}
+        {!good && failures.length === 0 && <p>{reason}</p>}
         {coverage !== undefined && <p>Tested: {describeCoverage(coverage)}</p>}
         {notes.map((note) => (
           <p key={note} class="faint">
@@ -120,18 +121,20 @@ function Row({ row, wallMs }: { readonly row: SuiteRow; readonly wallMs: number 
         <span class="verdict">
           <span aria-hidden="true">{signs[verdict] ?? ""}</span> {verdict}
         </span>
-        <p class="faint">expects {expects}</p>
-        {thoroughness !== undefined && <p class="faint">{thoroughness}</p>}
-        {forecast !== undefined && <p class="faint">{forecast}</p>}
-        {!good && failures.length === 0 && <p>{reason}</p>}
-        {limits.map(({ name: figure, was, most, exceeded }) => (
-          <p key={figure} class={exceeded ? "limit never" : "limit faint"}>
-            {exceeded && <span aria-hidden="true">✗ </span>}
-            {figure} {was ?? "had no value"}, limit {most}
-            {exceeded && ": exceeded"}
-          </p>
-        ))}
-        {beyond !== undefined && <p class="beyond">{beyond}</p>}
+        <details>
+          <summary class="faint">details</summary>
+          <p class="faint">expects {expects}</p>
+          {thoroughness !== undefined && <p class="faint">{thoroughness}</p>}
+          {forecast !== undefined && <p class="faint">{forecast}</p>}
+          {limits.map(({ name: figure, was, most, exceeded }) => (
+            <p key={figure} class={exceeded ? "limit never" : "limit faint"}>
+              {exceeded && <span aria-hidden="true">✗ </span>}
+              {figure} {was ?? "had no value"}, limit {most}
+              {exceeded && ": exceeded"}
+            </p>
+          ))}
+          {beyond !== undefined && <p class="beyond">{beyond}</p>}
+        </details>
       </td>
       <td>
         {runs}

@@ -3,6 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { OtherReport, SuitePage, SuiteRow } from "../../html/model.ts";
+import { count } from "../../words/text.ts";
 import { CoverageSection } from "./coverage.tsx";
 import { SuiteRows } from "./suite-rows.tsx";
 
@@ -49,7 +50,11 @@ export function SuiteView({ page }: { readonly page: SuitePage }): JSX.Element {
           {interrupted && " (interrupted)"}
         </h1>
         <p class="faint">
-          {scenarios.reduce((sum, { runs }) => sum + runs, 0)} runs, base seed {baseSeed}
+          {count(
+            scenarios.reduce((sum, { runs }) => sum + runs, 0),
+            "run",
+          )}
+          , base seed {baseSeed}
         </p>
       </header>
       <div class="toolbar">

@@ -1,7 +1,8 @@
 /** The anomalies of a history: each in sentences, with its operations, and a cycle as a graph. */
 
 import type { JSX } from "preact";
-import type { Anomaly, Dependency } from "../../check/anomaly.ts";
+import type { Anomaly, Dependency } from "../../../check/anomaly.ts";
+import { shorten } from "../shorten.ts";
 
 interface Props {
   readonly anomalies: readonly Anomaly[];
@@ -62,7 +63,7 @@ export function CycleGraph({ name, cycle }: { readonly name: string; readonly cy
               <path d={line} fill="none" stroke={colour} stroke-width="2" stroke-dasharray={key === undefined ? "5 4" : "none"} />
               <path d={head} fill={colour} />
               <text x={i < last ? x(i) + pitch / 2 : (x(0) + x(last)) / 2} y={i < last ? 20 : 102} fill={colour}>
-                {key === undefined ? kind : `${kind} ${key.slice(0, 12)}`}
+                {key === undefined ? kind : `${kind} ${shorten(key, 13)}`}
               </text>
             </g>
           );

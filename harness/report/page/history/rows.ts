@@ -1,6 +1,7 @@
 /** The rows of a drawn history, one for each process, and the points of its time axis. */
 
-import type { PageHistory, PageOperation } from "../html/model.ts";
+import type { PageHistory, PageOperation } from "../../html/model.ts";
+import type { MarkedHistory } from "../disputed.ts";
 
 export interface Row {
   readonly name: string;
@@ -8,8 +9,11 @@ export interface Row {
   readonly operations: readonly number[];
 }
 
+/** With more rows than this, those of the disputed operations come first, so that they are seen without scrolling. */
+const rowsInView = 6;
+
 /** One row per process, sorted by number and grouped by client. A client continues as a new process after an unknown outcome. */
-export function historyRows({ operations }: PageHistory, part: string | undefined): Row[] {
+export function historyRows({ operations }: MarkedHistory, part: string | undefined): Row[] {
   const rows = new Map<string, number[]>();
   const order = operations.map((_operation, place) => place);
   const shown = order.filter((place) => part === undefined || operations[place]!.part === part);
@@ -21,7 +25,9 @@ export function historyRows({ operations }: PageHistory, part: string | undefine
     if (row === undefined) rows.set(name, [place]);
     else row.push(place);
   }
-  return [...rows].map(([name, own]) => ({ name, operations: own }));
+  const all = [...rows].map(([name, own]) => ({ name, operations: own }));
+  const isDisputed = (row: Row): boolean => row.operations.some((place) => operations[place]!.isDisputed === true);
+  return all.length <= rowsInView ? all : [...all.filter(isDisputed), ...all.filter((row) => !isDisputed(row))];
 }
 
 function compare(a: PageOperation, b: PageOperation): number {
