@@ -91,11 +91,11 @@ it("lists every request of a recording that it does not use", () => {
   const recording = readRecording({ log: { entries } }) as Recording;
   expect(recording.exchanges.map(({ request }) => request.f)).toEqual(["PUT /files/a.png", "POST /carts"]);
   expect(describeRecording(recording, "s.har")).toEqual([
-    "2 requests of s.har are left out, because scripts, styles, images and fonts are not requested",
-    "1 request of s.har is left out, because only GET, POST, PUT, PATCH and DELETE are sent: OPTIONS /carts",
-    "1 request of s.har is left out, because the URL is not an HTTP URL: entry 8",
-    "1 request of s.har is left out, because no response was recorded: POST /pay",
-    "1 request of s.har is left out, because http://localhost:4000 is not the app's origin: POST /mail",
+    "left out of s.har, because scripts, styles, images and fonts are not requested: 2 requests",
+    "left out of s.har, because only GET, POST, PUT, PATCH and DELETE are sent: OPTIONS /carts",
+    "left out of s.har, because the URL is not an HTTP URL: entry 8",
+    "left out of s.har, because no response was recorded: POST /pay",
+    "left out of s.har, because http://localhost:4000 is not the app's origin: POST /mail",
   ]);
 });
 

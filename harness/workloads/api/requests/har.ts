@@ -174,9 +174,9 @@ export function describeRecording({ omitted, generatedVariables }: Recording, fi
     byReason.get(request.reason)!.push(request);
   }
   const notes = [...byReason].map(([reason, requests]) => {
-    const count = requests.length === 1 ? `1 request of ${file} is` : `${requests.length} requests of ${file} are`;
-    const names = requests[0]!.kind === "asset" ? "" : `: ${[...new Set(requests.map(({ name }) => name))].join(", ")}`;
-    return `${count} left out, because ${reason}${names}`;
+    const count = requests.length === 1 ? "1 request" : `${requests.length} requests`;
+    const names = requests[0]!.kind === "asset" ? count : [...new Set(requests.map(({ name }) => name))].join(", ");
+    return `left out of ${file}, because ${reason}: ${names}`;
   });
   if (generatedVariables.length === 0) return notes;
   const names = generatedVariables.map((name) => `{{${name}}}`).join(", ");

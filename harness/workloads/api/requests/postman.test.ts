@@ -111,7 +111,7 @@ it.each([
   ],
 ])("leaves out and lists a request of %j", (items, reason) => {
   const recording = read(...items, item("POST", "{{host}}/other"));
-  expect(describeRecording(recording, "c.json")).toContain(`1 request of c.json is left out, because ${reason}`);
+  expect(describeRecording(recording, "c.json")).toContain(`left out of c.json, because ${reason}`);
   expect(sentOf(recording)).toContain("POST /other");
   expect(recording.exchanges.length + recording.omitted.length).toBe(items.length + 1);
 });
