@@ -127,7 +127,8 @@ function planAdditions(folder: Folder, tarball: string, hasServer: boolean, isLi
   }
 
   const workflow = template["seedquake.yml"]!;
-  if (isLive) notes.push("in CI, install the database server first; see node_modules/seedquake/docs/guides/live.md");
+  if (isLive)
+    notes.push("in CI, install bubblewrap and the database server first; see node_modules/seedquake/docs/guides/live.md");
   else if (
     folder.isInsideRepository ||
     folder.has(".gitlab-ci.yml") ||

@@ -190,6 +190,12 @@ export interface App<Op = Operation, Session = unknown> {
    * of faults: the server that stated it last.
    */
   readonly facts?: Facts;
+  /**
+   * Runs all real processes in a sandbox, where they reach only the app's roles and their writes to files are discarded. It needs bubblewrap;
+   * without that, a live run is refused. `readable`: what they may read besides the repository, the system and the toolchains on PATH,
+   * relative to the file that defines the app. Default: no isolation, with a note that `false` turns off. The simulation does not need it.
+   */
+  readonly isolation?: boolean | { readonly readable?: readonly string[] };
   /** How long a client waits for an answer, in ms. Default: 2000. */
   readonly timeoutMs?: number;
 }

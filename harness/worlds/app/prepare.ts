@@ -211,6 +211,7 @@ const appFields = [
   "flows",
   "facts",
   "timeoutMs",
+  "isolation",
 ] as const satisfies (keyof App)[];
 const roleFields = [
   "entry",

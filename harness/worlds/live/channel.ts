@@ -3,11 +3,13 @@
  * allow that. They also tell the supervisor when this side is gone, however it ended.
  */
 
-import { execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, type IOType, spawn } from "node:child_process";
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { helperFile } from "./helpers.ts";
+import { checkIsolation } from "./isolation/availability.ts";
+import { startIsolated } from "./isolation/sandbox.ts";
 import type { Cast, News, Turn } from "./orders.ts";
 
 /** Opening one end of a named pipe waits for the other, unless a reader that does not wait holds it meanwhile. */
@@ -18,10 +20,34 @@ function openPipe(path: string): { readonly reads: number; readonly writes: numb
   return ends;
 }
 
+/** In a session of its own, where no Ctrl-C reaches it. @throws if the app cannot be isolated */
+function startSupervisor({ what }: Cast, stdio: (IOType | number)[]): ChildProcess {
+  const args = [helperFile("supervisor")];
+  if ("command" in what || what.isolation === undefined) return spawn(process.execPath, args, { stdio, detached: true });
+  const unavailable = checkIsolation();
+  if (unavailable !== undefined)
+    throw new Error(
+      `the app asks for isolation, but ${unavailable.reason}, so nothing was started; ${unavailable.remedy}. Or remove the key \`isolation\`, which lets its programs reach your own databases and files`,
+    );
+  const { from, kept, isolation } = what;
+  const readable = isolation.readable.map((path) => resolve(from, path));
+  return startIsolated(
+    { project: resolve(from, isolation.project), readable, writable: [kept], orphaned: kept },
+    { args, stdio },
+  );
+}
+
+/** The supervisor may have another working directory. */
+function withAbsolutePaths(cast: Cast): Cast {
+  const { what } = cast;
+  return "command" in what ? cast : { ...cast, what: { ...what, from: resolve(what.from), root: resolve(what.root) } };
+}
+
 export class Channel {
   private readonly writes: number;
   private readonly reads: number;
   private readonly buffer = Buffer.allocUnsafe(1 << 16);
+  private failure = "the process that supervises this run has ended";
 
   constructor(cast: Cast) {
     const folder = mkdtempSync(join(tmpdir(), "seedquake-pipes-"));
@@ -30,22 +56,28 @@ export class Channel {
       execFileSync("mkfifo", paths);
       const [orders, news] = [openPipe(paths[0]), openPipe(paths[1])];
       [this.writes, this.reads] = [orders.writes, news.reads];
-      // In a session of its own, where no Ctrl-C reaches it.
-      spawn(process.execPath, [helperFile("supervisor")], {
-        stdio: ["ignore", "ignore", "inherit", orders.reads, news.writes],
-        detached: true,
-      }).unref();
-      closeSync(orders.reads);
-      closeSync(news.writes);
+      try {
+        startSupervisor(cast, ["ignore", "ignore", "inherit", orders.reads, news.writes]).unref();
+      } catch (error) {
+        this.failure = (error as Error).message;
+        return;
+      } finally {
+        closeSync(orders.reads);
+        closeSync(news.writes);
+      }
     } finally {
       rmSync(folder, { recursive: true });
     }
-    writeFileSync(this.writes, `${JSON.stringify(cast)}\n`);
+    try {
+      writeFileSync(this.writes, `${JSON.stringify(withAbsolutePaths(cast))}\n`);
+    } catch {
+      // The supervisor has ended already, which the first exchange reports.
+    }
   }
 
   /** Blocks until the supervisor answers. */
   exchange(turn: Turn): readonly News[] {
-    const gone: readonly News[] = [{ kind: "failed", sentence: "the process that supervises this run has ended" }];
+    const gone: readonly News[] = [{ kind: "failed", sentence: this.failure }];
     try {
       writeFileSync(this.writes, `${JSON.stringify(turn)}\n`);
     } catch {

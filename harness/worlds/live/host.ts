@@ -65,7 +65,7 @@ function whyNoScripts({ name, services }: LiveApp): string | undefined {
 
 /** `folder`: the URL of the folder that contains the app's bundles. */
 export function hostLive(app: LiveApp, folder: string): System {
-  const { name, description, timeoutMs, roles, bundle, from, root, entries } = app;
+  const { name, description, timeoutMs, roles, bundle, from, root, entries, isolation } = app;
   const kept = fileURLToPath(new URL(".", folder));
   const facts = Object.fromEntries(
     Object.entries(app.facts).map(([fact, { source, flags }]) => [fact, new RegExp(source, flags)]),
@@ -84,7 +84,7 @@ export function hostLive(app: LiveApp, folder: string): System {
     moments: ["fact"],
     run(setup, plan, seed, options) {
       const recording = runLive(setup, plan, seed, options, {
-        what: { bundle, from, root, kept, entries },
+        what: { bundle, from, root, kept, entries, isolation },
         inspection: setup.workload.usesInstruments && inspection,
         nodes: (remote, probe) => ({
           create: (ctx) => new ProcessNode(ctx, remote, facts, probe()),

@@ -25,8 +25,8 @@ export interface AppFiles {
   readonly kept: string;
   /** By role. A role's `setup` is under "<role> setup". */
   readonly entries: Readonly<Record<string, Entry>>;
-  /** Given if the app's file asks for isolation. `readable` counts from the folder of that file. */
-  readonly isolation?: { readonly readable: readonly string[] } | undefined;
+  /** Given if the app's file asks for isolation. The paths count from the folder of that file. */
+  readonly isolation?: { readonly project: string; readonly readable: readonly string[] } | undefined;
 }
 
 /** The first line that a supervisor reads. */

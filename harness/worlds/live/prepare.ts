@@ -19,6 +19,7 @@ import { isEnvFile } from "../app/startup/env-files.ts";
 import { standaloneOnly } from "./databases/mongodb/commands.ts";
 import { helperFile } from "./helpers.ts";
 import type { LiveApp } from "./host.ts";
+import { ancestorsOf, isTooWide } from "./isolation/visible.ts";
 import type { Entry } from "./orders.ts";
 import { type Outline, outlineText, type RoleOutline } from "./outline.ts";
 
@@ -58,6 +59,14 @@ export async function prepareLive(name: string, path: string, definition?: App):
       if (translated !== undefined) programs.set(translated.name, translated);
     }
   }
+  const isolation = isolationOf(name, app, path);
+  if (
+    app.isolation === undefined &&
+    roles.some(([, { command, options }]) => (command ?? Object(options?.setup).command) !== undefined)
+  )
+    notes.push(
+      `${name} runs without isolation, so its commands can reach your own databases and files; add \`isolation: true\` to it`,
+    );
   const live: LiveApp = {
     name,
     description: app.description ?? "",
@@ -71,6 +80,7 @@ export async function prepareLive(name: string, path: string, definition?: App):
     from: relative(process.cwd(), from),
     root: relative(process.cwd(), root),
     entries,
+    isolation,
     envFiles: roles
       .flatMap(([, { envFile, files = [] }]) => [...(envFile === undefined ? [] : [envFile]), ...files.filter(isEnvFile)])
       .flatMap((file) => filesAt(resolve(from, file)))
@@ -78,6 +88,29 @@ export async function prepareLive(name: string, path: string, definition?: App):
   };
   const module = `import { hostLive } from "seedquake:live";\nexport const protocol = Object.assign(hostLive(${JSON.stringify(live)}, import.meta.url), ${JSON.stringify({ notes })});\n`;
   return { module, programs: [...programs.values()] };
+}
+
+/** @throws BundleError if the value is invalid */
+function isolationOf(name: string, { isolation: value, roles = {} }: Outline, path: string): LiveApp["isolation"] {
+  const from = dirname(path);
+  if (value === undefined || value === false) return undefined;
+  const { readable = [], ...others } = Object(value) as { readonly readable?: unknown };
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value) && Object.keys(others).length === 0;
+  if ((value !== true && !isObject) || !Array.isArray(readable) || readable.some((one) => typeof one !== "string"))
+    throw new BundleError(
+      `${name}: expected true, false or { readable: ["../../library"] } as \`isolation\`, found ${JSON.stringify(value)}`,
+    );
+  const missing = readable.find((one) => !existsSync(resolve(from, one)));
+  if (missing !== undefined)
+    throw new BundleError(
+      `${name} lists ${missing} under \`readable\`, and there is no such file or folder; write its path relative to this file`,
+    );
+  // A project in another language has no package.json, so its folder shows only in where its commands start.
+  const starts = Object.values(roles).flatMap(({ cwd, options }) => [cwd, Object(options?.setup).cwd]);
+  const folders = starts.flatMap((cwd) => (typeof cwd === "string" ? resolve(from, cwd) : [])).filter((one) => !isTooWide(one));
+  const known = [rootOf(path), process.cwd(), ...folders];
+  const project = ancestorsOf(from).findLast((one) => known.includes(one) && !isTooWide(one)) ?? from;
+  return { project: relative(from, project), readable: [...readable, ...folders.map((one) => relative(from, one))] };
 }
 
 function checkRole(whose: string, { entry, command, ports, service, options }: RoleOutline): void {

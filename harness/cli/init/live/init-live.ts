@@ -2,6 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { checkIsolation } from "../../../worlds/live/isolation/availability.ts";
 import { UsageError } from "../../usage.ts";
 import { extendedAppText, type Server } from "../app-text.ts";
 import { isFromInit, usersText, writeGenerated } from "../generated.ts";
@@ -14,6 +15,7 @@ import { findSchemaFile, schemaPaths } from "../survey/schema.ts";
 import { problemOf, tryScenario, withTrialFiles } from "../trial.ts";
 import { readCommand } from "./command.ts";
 import { type Database, findDatabases, findVariables, kinds, usesSqlite } from "./databases.ts";
+import { findHosts } from "./hosts.ts";
 import { commandTexts, type LiveTexts, liveScenarioText, nodeTexts } from "./texts.ts";
 
 interface Job {
@@ -26,7 +28,7 @@ interface Job {
   readonly found: readonly (string | undefined)[];
   /** Why the server must not be started as the app file describes it, unless the user has changed that. */
   readonly risks: readonly string[];
-  /** Printed before the first trial. */
+  /** Printed before the first trial, unless that is isolated. */
   readonly warning?: string;
 }
 
@@ -46,6 +48,21 @@ const otherPaths = [
   "/apispec_1.json",
   "/api-docs/v1/swagger.yaml",
 ];
+
+const asksForIsolation = (text: string): boolean => /^\s*isolation:\s*(?:true|\{)/m.test(text);
+
+/** Whether the app file gets the key `isolation`, and why nothing may be started if this machine has none. */
+function planIsolation(project: string, app: string): { readonly isIsolated: boolean; readonly risks: readonly string[] } {
+  const unavailable = checkIsolation();
+  if (unavailable === undefined) return { isIsolated: true, risks: [] };
+  const { reason, remedy } = unavailable;
+  const first = `isolation, which keeps a run away from your own data: ${reason}, so nothing was started; ${remedy}`;
+  // Only the user removes the key.
+  if (existsSync(join(project, app)) && asksForIsolation(readFileSync(join(project, app), "utf8")))
+    return { isIsolated: true, risks: [first] };
+  const second = `or, before a run without isolation, check that the server and its migrations take every database's address from \`env\` in ${app} and not from files such as .env or alembic.ini, that they change no file that you need, such as an SQLite database, and that they call no real outside service`;
+  return { isIsolated: false, risks: [first, second] };
+}
 
 /** For a server in any language. Without `makesTrial`, nothing is started. @throws UsageError */
 export function initCommand(text: string, project: string, makesTrial: boolean, progress: Progress): Promise<Written> {
@@ -69,13 +86,16 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
       `--command: expected no value for ${overridden}, which must lead to the database that seedquake starts, found one; leave it out`,
       "init",
     );
+  const isolation = planIsolation(project, app);
   const risks = [
+    ...isolation.risks,
     ...(databases.some(({ service }) => service !== "redis") || (databases.length > 0 && !usesSqlite(base))
       ? []
       : [
           `no driver for PostgreSQL, MySQL or MongoDB was found, so the server was not started: requests would change the data that it uses now. Add its database to ${app}. An SQLite file is not set back between tries`,
         ]),
-    ...variables.unaddressed.map(
+    // Under isolation, the app's usual address leads to our server.
+    ...(isolation.isIsolated ? [] : variables.unaddressed).map(
       ({ service, role, port }) =>
         `no variable for the address of ${kinds[service].title} was found, so the server was not started: it would use your own database. Pass it node.address("${role}", ${port}) under \`env\` in ${app}, or remove the role ${role}`,
     ),
@@ -85,7 +105,13 @@ export function initCommand(text: string, project: string, makesTrial: boolean, 
     `server: ${text}${text.includes("{port}") ? "" : ", which must listen on the port in the variable PORT"}`,
     variables.example && `environment: ${variables.example}`,
   ];
-  const texts = commandTexts(base, command, databases, variables);
+  const texts = commandTexts(
+    base,
+    command,
+    databases,
+    variables,
+    isolation.isIsolated ? findHosts(project, base, databases) : undefined,
+  );
   return writeAndTry({ project, name, base, databases, texts, found, risks, warning: outsideCalls }, progress, makesTrial);
 }
 
@@ -98,7 +124,12 @@ export function initLiveNode(server: Server, progress: Progress = () => {}): Pro
     `server: ${survey.entries[0]!.file}, on real processes (--live)`,
     variables.example && `environment: ${variables.example}`,
   ];
-  return writeAndTry({ ...server, databases, texts: nodeTexts(server, databases, variables), found, risks: [] }, progress, true);
+  const { isIsolated, risks } = planIsolation(server.project, filesOf(server.name)[0]);
+  return writeAndTry(
+    { ...server, databases, texts: nodeTexts(server, databases, variables, isIsolated), found, risks },
+    progress,
+    true,
+  );
 }
 
 async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): Promise<Written> {
@@ -116,7 +147,7 @@ async function writeAndTry(job: Job, progress: Progress, makesTrial: boolean): P
   const documentFile = findSchemaFile(base);
   let openapi = documentFile && `../${documentFile}`;
   if (needed.length === 0) {
-    if (job.warning !== undefined) progress(job.warning);
+    if (job.warning !== undefined && !asksForIsolation(own ?? texts.app)) progress(job.warning);
     progress("starting the server and its databases");
     const started = await findServedDocument(job, own ?? texts.app);
     if ("problem" in started) needed.push(started.problem);

@@ -3,12 +3,20 @@
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, beforeEach, expect, it, vi } from "vitest";
 import { writeFiles } from "../../../worlds/app/testing/project.ts";
+import { checkIsolation } from "../../../worlds/live/isolation/availability.ts";
 import { readCodebase } from "../survey/codebase.ts";
 import { readCommand } from "./command.ts";
 import { unsimulatedServices } from "./databases.ts";
 import { initCommand } from "./init-live.ts";
+
+vi.mock("../../../worlds/live/isolation/availability.ts", async (original) => ({
+  ...(await original()),
+  checkIsolation: vi.fn(),
+}));
+const withoutIsolation = () => vi.mocked(checkIsolation).mockReturnValue({ reason: "it is missing", remedy: "install it" });
+beforeEach(() => void vi.mocked(checkIsolation).mockReset());
 
 const root = mkdtempSync(join(tmpdir(), "seedquake-init-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -28,14 +36,16 @@ async function written(command: string, files: Record<string, string>, makesTria
     .replace(/^import .*/, "")
     .replace("export default defineApp", "return ");
   const services = ["postgres", "mysql", "mongodb", "redis"];
-  const { api, ...databases } = new Function(...services, body)(
+  const { isolation, roles } = new Function(...services, body)(
     ...services.map((service) => (options: object) => ({ service, ...options })),
-  ).roles;
+  );
+  const { api, ...databases } = roles;
   const node = { port: () => 1, address: (_role: string, port: number) => `127.0.0.1:${port + 1}` };
   return {
     command: api.command(node),
     env: api.env(node),
     databases,
+    isolation,
     said: lines.join(" ").replace(/\s+/g, " "),
     progress,
     isRunnable,
@@ -90,6 +100,7 @@ it.each([
     "requests would change the data that it uses now",
   ],
 ])("does not start the server of %j", async (files, reason) => {
+  if (reason.includes("your own")) withoutIsolation();
   expect(await written("./server", files, true)).toMatchObject({
     said: expect.stringContaining(reason),
     progress: [],
@@ -98,6 +109,40 @@ it.each([
 });
 
 const python = { "requirements.txt": "psycopg", ".env.example": "HOST=0.0.0.0\nDATABASE_URL=postgres://localhost/mine" };
+
+it("asks for isolation, and leads the project's own addresses to its databases", async () => {
+  const { isolation, databases } = await written("./server", {
+    "requirements.txt": "psycopg redis",
+    "alembic.ini": "sqlalchemy.url = postgresql+psycopg2://me:pw@127.0.0.1:5433/shop",
+    "settings.py":
+      'DATABASES = {"default": {"USER": "me", "PORT": "5434"}}\nCACHE = "redis://sessions/0"\nDB = "postgres://db/shop"',
+    "main.py": "serve(port=8080)",
+    ".env": "A=postgres://me:pw@localhost:5435/shop\nB=postgres://me:pw@secret.example.com/shop\nREDIS_PORT=6390\nPORT=3000",
+  });
+  expect([isolation, databases.db.hosts, databases.cache.hosts]).toEqual([
+    true,
+    ["localhost:5435", "localhost:5433", "localhost:5434"],
+    ["localhost:6390", "sessions:6379"],
+  ]);
+});
+
+it("starts nothing without isolation, and says what to install or check", async () => {
+  withoutIsolation();
+  expect(await written("./server", python, true)).toMatchObject({
+    isolation: undefined,
+    said: expect.stringMatching(/it is missing, so nothing was started; install it.*check that the server and its migrations/),
+    progress: [],
+    isRunnable: false,
+  });
+});
+
+it("does not remove the key on a machine without isolation", async () => {
+  const project = projectOf(python);
+  await initCommand("./server", project, false, () => {});
+  withoutIsolation();
+  await initCommand("./server", project, true, () => {});
+  expect(readFileSync(join(project, "scenarios/shop.app.ts"), "utf8")).toContain("isolation: true");
+});
 
 it("refuses a command that sets the address of a database", async () => {
   await expect(written("DATABASE_URL=postgres://localhost/dev ./server", python)).rejects.toThrow("no value for DATABASE_URL");

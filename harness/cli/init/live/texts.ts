@@ -35,16 +35,27 @@ function fileText(
   head: string,
   api: readonly string[],
   optionsOf: (database: Database) => readonly (string | false | undefined)[],
+  isIsolated: boolean,
 ): string {
   const roles = databases.map((database) => {
     const options = optionsOf(database).filter(Boolean).join(", ");
     return `${database.role}: ${database.service}(${options && `{ ${options} }`}),`;
   });
   const imports = ["defineApp", ...databases.map(({ service }) => service).sort()];
-  return `import { ${imports.join(", ")} } from "seedquake/app";\n\n${head}export default defineApp({\n  roles: {\n${lines([...api, ...roles], 4)}  },\n});\n`;
+  const isolation = isIsolated
+    ? "  // The programs reach only these roles, and what they write to files is discarded.\n  isolation: true,\n"
+    : "";
+  return `import { ${imports.join(", ")} } from "seedquake/app";\n\n${head}export default defineApp({\n${isolation}  roles: {\n${lines([...api, ...roles], 4)}  },\n});\n`;
 }
 
-export function commandTexts(base: Codebase, command: Command, databases: readonly Database[], { values }: Variables): LiveTexts {
+/** `hosts`: given if the run is isolated, by role. */
+export function commandTexts(
+  base: Codebase,
+  command: Command,
+  databases: readonly Database[],
+  { values }: Variables,
+  hosts?: Readonly<Record<string, readonly string[]>>,
+): LiveTexts {
   const expressionOf = (name: string): string | undefined => {
     if (name === "port") return "node.port()";
     const [role, part] = name.split(".");
@@ -72,15 +83,20 @@ export function commandTexts(base: Codebase, command: Command, databases: readon
     "  ports: { http: 8000 },",
     `  command: (node) => ${words(command.words)},`,
     '  cwd: "..",',
-    "  // Of your own environment it gets only PATH. Nothing stops its calls to outside services: point them at a stand-in here.",
+    `  // Of your own environment it gets only PATH.${hosts ? "" : " Nothing stops its calls to outside services: point them at a stand-in here."}`,
     "  env: (node) => ({",
     ...variables,
     "  }),",
     "},",
   ];
-  const app = fileText(databases, "", api, (database) =>
-    isSql(database) ? [tool && `setup: { command: ${words(tool)} }`, sql && `sql: ${paths(sql)}`] : [],
-  );
+  const optionsOf = (database: Database): (string | false | undefined)[] => {
+    const own = hosts?.[database.role] ?? [];
+    return [
+      ...(isSql(database) ? [tool && `setup: { command: ${words(tool)} }`, sql && `sql: ${paths(sql)}`] : []),
+      own.length > 0 && `hosts: ${list(own.map(quoted))}`,
+    ];
+  };
+  const app = fileText(databases, "", api, optionsOf, hosts !== undefined);
   return { app, helpers: new Map(), tables: tool?.join(" ") ?? sql?.join(", ") };
 }
 
@@ -99,6 +115,7 @@ export function nodeTexts(
   { name, base, survey }: Server,
   databases: readonly Database[],
   { values, example }: Variables,
+  isIsolated = false,
 ): LiveTexts {
   const { file, args } = survey.entries[0]!;
   const usesTsx = /\.[cm]?ts$/.test(file) && base.uses("tsx").length > 0;
@@ -135,6 +152,7 @@ const files = ${paths(files)};\n\n`;
       isSql(database) && setup && `setup: ${program(setup, migrations?.args ?? [])}`,
       `hosts: ["localhost:${database.port}"]`,
     ],
+    isIsolated,
   );
   return { app, helpers, tables: migrations?.says };
 }

@@ -1,4 +1,4 @@
-/** The files of an existing project, as far as `init` looks at them. It runs none of its code, and never opens a `.env`. */
+/** The files of an existing project, as far as `init` looks at them. It runs none of its code, and gives no text of a `.env`. */
 
 import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";

@@ -26,10 +26,10 @@ export function dial(port: number, options: net.SocketConstructorOpts = {}): net
 }
 
 /** Listens on a port of loopback, past the guard. 0 chooses a free one. */
-export function serve(server: net.Server, port: number): Promise<number> {
+export function serve(server: net.Server, port: number, host = loopback): Promise<number> {
   return new Promise((done, fail) => {
     server.once("error", fail);
-    (listen as Call).call(server, port, loopback, () => done((server.address() as net.AddressInfo).port));
+    (listen as Call).call(server, port, host, () => done((server.address() as net.AddressInfo).port));
   });
 }
 

@@ -14,6 +14,7 @@ import { liveDatabases } from "../databases/index.ts";
 import { Gate } from "../gate/gate.ts";
 import { dial, serve } from "../inside/guard.ts";
 import type { Whereabouts } from "../inside/routes.ts";
+import { IsolatedNetwork, serviceNodesOf } from "../isolation/network.ts";
 import type { Answer, AppFiles, Cast, NodeNews, Question } from "../orders.ts";
 import type { Child, Launch } from "./child.ts";
 import { DatabaseUse } from "./database-use.ts";
@@ -62,6 +63,11 @@ export class AppRun {
   private readonly sessions = new Map<string, Answer>();
   private readonly databaseUse: DatabaseUse;
   private proxies!: Proxies;
+  /** Only in an isolated run. */
+  private network: IsolatedNetwork | undefined;
+  /** By client: what isolation has refused since its request began. */
+  private readonly refused = new Map<string, () => string | undefined>();
+  private hasUnattributed = false;
   private ports: number[] = [];
   private claimed: ReadonlySet<number> = new Set();
   private control = 0;
@@ -103,10 +109,14 @@ export class AppRun {
       const command = [process.execPath, join(__dirname, "live-client.cjs"), ...args];
       return supervisor.add(id, { command, cwd: folder, env: this.underNode(id, folder, cast.env), talks: "fourth" });
     });
-    for (const group of this.groups()) await Promise.all(group.map((member) => this.startFirst(member)));
+    const refused = this.network?.watch();
+    const withRefusals = (error: Error): Promise<never> =>
+      Promise.reject(new Error([error.message, refused?.()].filter(Boolean).join("; ")));
+    for (const group of this.groups()) await Promise.all(group.map((member) => this.startFirst(member))).catch(withRefusals);
     this.databaseUse.clientsBegin();
     for (const client of clients) void client.start();
-    for (const group of [clients.slice(0, 1), clients.slice(1)]) await Promise.all(group.map((client) => this.prepare(client)));
+    for (const group of [clients.slice(0, 1), clients.slice(1)])
+      await Promise.all(group.map((client) => this.prepare(client))).catch(withRefusals);
   }
 
   /** Starts the process of a node, for the first time or again. */
@@ -126,10 +136,27 @@ export class AppRun {
 
   stopped(id: string): void {
     this.proxies.close(id);
+    if (this.members.get(id)?.hasListened === true) this.network?.stopped(id);
+  }
+
+  writing(id: string): void {
+    if (this.network !== undefined) this.refused.set(id, this.network.watch());
+  }
+
+  /** A response with an error is no finding if isolation has refused a connection during its request. */
+  private withRefusal(news: NodeNews): NodeNews {
+    const sentence = news.kind === "line" && news.text.startsWith('{"id"') ? this.refused.get(news.node)?.() : undefined;
+    if (news.kind !== "line" || sentence === undefined) return news;
+    this.supervisor.tell({ kind: "log", node: news.node, text: `seedquake: ${sentence}` });
+    const answer = JSON.parse(news.text) as { readonly output?: { readonly status?: number; readonly hasErrors?: boolean } };
+    const { output } = answer;
+    if (this.gate === undefined || !(Number(output?.status) >= 500 || output?.hasErrors === true)) return news;
+    return { ...news, text: JSON.stringify({ ...answer, output: { ...output, lacked: sentence } }) };
   }
 
   /** Looks at news of a node before the run gets it. */
-  filter(news: NodeNews, pass: (news: NodeNews) => void): void {
+  filter(given: NodeNews, pass: (news: NodeNews) => void): void {
+    const news = this.withRefusal(given);
     const member = this.members.get(news.node);
     if (news.kind === "line" && /^\{"(?:un)?prepared"/.test(news.text) && !this.sessions.has(news.node))
       this.sessions.set(news.node, JSON.parse(news.text) as Answer);
@@ -155,8 +182,6 @@ export class AppRun {
     const { servers, clients } = this.cast;
     const { roles } = this.app;
     const needs = (role: Role): number => ("command" in role ? 2 * Object.keys(role.ports ?? {}).length : 0) + 4;
-    this.ports = await claimPorts(servers.reduce((sum, { role }) => sum + needs(roles[role]!), 0));
-    this.claimed = new Set(this.ports);
     const underNode = [...servers.filter(({ role }) => "entry" in roles[role]!).map(({ id }) => id), ...clients];
     const setups = servers.filter(({ role }) => `${role} setup` in this.files.entries && "service" in roles[role]!);
     for (const id of [...underNode, ...setups.map(({ id }) => id)])
@@ -167,9 +192,20 @@ export class AppRun {
         .map((id) => [role, id] as const),
     );
     const hostsOf = (role: Role): readonly string[] => ("service" in role ? (role.options as PostgresOptions) : role).hosts ?? [];
-    this.proxies = new Proxies({
+    const own = {
       names: Object.fromEntries([...firsts, ...servers.map(({ id }) => [id, id] as const)]),
       hosts: firsts.flatMap(([role, id]) => hostsOf(roles[role]!).map((host) => [host, id] as const)),
+    };
+    if (this.files.isolation !== undefined) this.network = new IsolatedNetwork(own, serviceNodesOf(this.app, servers));
+    await this.network?.start();
+    const count = servers.reduce((sum, { role }) => sum + needs(roles[role]!), 0);
+    this.ports = await claimPorts(count, this.network?.reservedPorts);
+    this.claimed = new Set(this.ports);
+    const { names, hosts } = this.network?.routes ?? own;
+    this.proxies = new Proxies({
+      names,
+      hosts,
+      endpointsOf: (node, port) => this.network?.endpointsOf(node, port) ?? [],
       links: this.supervisor.links,
       guarded: this.guarded,
       takePort: () => this.takePort(),
@@ -198,12 +234,21 @@ export class AppRun {
     // Looking through /proc takes milliseconds, and many apps connect once for each request.
     const programs = running.filter(({ service }) => service === undefined);
     if (this.gate !== undefined && programs.length === 1) return programs[0]!.child.id;
+    if (localPort === 0) return programs.length === 1 ? programs[0]!.child.id : this.unattributed(programs);
     const pid = diallerAmong(
       running.map(({ child }) => child.pid!),
       remotePort,
       localPort,
     );
     return running.find(({ child }) => child.pid === pid)?.child.id;
+  }
+
+  /** Nothing tells which of several programs has connected to a Unix socket. */
+  private unattributed([first]: readonly Member[]): undefined {
+    if (first === undefined || this.hasUnattributed) return;
+    this.hasUnattributed = true;
+    const text = "seedquake: a program has connected to a database's Unix socket, where network faults do not affect it; use TCP";
+    this.supervisor.tell({ kind: "log", node: first.child.id, text });
   }
 
   private nodes(role?: string): string[] {
@@ -330,8 +375,10 @@ export class AppRun {
     const inputs = createHash("sha256").update(JSON.stringify([files.bundle, role, this.cast.env]));
     const prepared = isCommand ? join(files.kept, `prepared-${inputs.digest("hex").slice(0, 16)}`) : undefined;
     const isPrepared = prepared !== undefined && existsSync(prepared);
+    // Only PostgreSQL's prepared database is rewound, so the workload `api` needs every name to lead there.
+    const keepsNames = this.network !== undefined && !(name === "postgres" && this.gate !== undefined);
     const site = { role, folder, from: files.from, kept: files.kept, real, run, isInspected: this.gate !== undefined, prepared };
-    const service = realServices[name]!(options as never, site);
+    const service = realServices[name]!(options as never, { ...site, keepsNames });
     const { command, owner, farewell, stopSignal } = service;
     const child = supervisor.add(id, { command, cwd: folder, env, owner, farewell, stopSignal });
     const after = async (): Promise<void> => {
@@ -392,6 +439,7 @@ export class AppRun {
       const isOpen = await new Promise((done) => probe.on("connect", () => done(true)).on("error", () => done(false)));
       probe.destroy();
       if (isOpen) return this.open(member, port, real);
+      this.network?.ownFailure();
     }
   }
 

@@ -182,7 +182,8 @@ export class Links {
 
 function abort(socket: Duplex | undefined): void {
   if (socket === undefined || socket.destroyed) return;
-  // A reset fails while a socket connects or shuts down, and on TLS.
-  if (!(socket instanceof Socket) || "encrypted" in socket || socket.connecting || socket.writableEnded) socket.destroy();
+  // A reset fails while a socket connects or shuts down, and on TLS and Unix sockets.
+  const isTcp = socket instanceof Socket && !("encrypted" in socket) && socket.localPort !== undefined;
+  if (!isTcp || socket.connecting || socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();
 }

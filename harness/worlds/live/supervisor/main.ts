@@ -5,7 +5,7 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { Socket } from "node:net";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
@@ -32,10 +32,9 @@ async function begin(supervisor: Supervisor, cast: Cast): Promise<void> {
       void supervisor.add(id, { command, cwd: supervisor.folderOf(id), env, talks: "stdio" }).start();
     return;
   }
-  const files = { ...what, from: resolve(what.from), root: resolve(what.root) };
   // The app's file reads the scenario's variables as its clients do.
   Object.assign(process.env, cast.env);
-  const run = new AppRun(supervisor, await importApp(join(what.kept, what.bundle)), files, cast);
+  const run = new AppRun(supervisor, await importApp(join(what.kept, what.bundle)), what, cast);
   supervisor.hooks = run;
   await run.begin();
 }

@@ -2,6 +2,7 @@
 
 import { accessSync, constants, existsSync, readdirSync, statSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
+import { isolatedVariable } from "../isolation/availability.ts";
 
 /** The package of Debian and Ubuntu, and that of conda-forge. */
 const packages: Readonly<Record<string, readonly [debian: string | undefined, conda: string | undefined]>> = {
@@ -48,7 +49,11 @@ export function findProgram(whose: string, name: string, from: string): string {
   if (isPath) {
     const path = resolve(from, name);
     const todo = existsSync(path) ? `is not executable; run: chmod +x ${path}` : "does not exist; build it, or correct the path";
-    throw new Error(`${whose} needs the program ${name}, and ${path} ${todo}`);
+    const hint =
+      process.env[isolatedVariable] === undefined
+        ? ""
+        : ". If it lies outside the repository, list its folder as in `isolation: { readable: [...] }`";
+    throw new Error(`${whose} needs the program ${name}, and ${path} ${todo}${hint}`);
   }
   const [debian, conda] = Object.hasOwn(packages, name) ? packages[name]! : [];
   const commands = [debian && `sudo apt-get install ${debian}`, conda && `micromamba install -c conda-forge ${conda}`].filter(

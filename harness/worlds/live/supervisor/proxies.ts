@@ -7,18 +7,20 @@ import { renameSync, writeFileSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { serve } from "../inside/guard.ts";
 import type { Routes } from "../inside/routes.ts";
+import { type Endpoint, listenAt } from "../isolation/endpoints.ts";
 import type { Destination, Links } from "./links.ts";
 import type { RealService } from "./services.ts";
 
 /** Below the ports that systems hand out to outgoing connections, so that none is taken while its server is down. */
 const range = { from: 20_000, blocks: 190, size: 64 };
 
-/** Free ports that no other run takes: the run that listens on the first port of a block has all of it. */
-export async function claimPorts(count: number): Promise<number[]> {
+/** Free ports that no other run takes: the run that listens on the first port of a block has all of it. None is `reserved`. */
+export async function claimPorts(count: number, reserved: readonly number[] = []): Promise<number[]> {
   const ports: number[] = [];
   const first = Math.floor(Math.random() * range.blocks);
   for (let i = 0; i < range.blocks && ports.length < count; i++) {
     const start = range.from + ((first + i) % range.blocks) * range.size;
+    if (reserved.some((port) => port >= start && port < start + range.size)) continue;
     if (!(await serve(createServer(), start).catch(() => false))) continue;
     for (let port = start + 1; port < start + range.size; port++) {
       const probe = createServer();
@@ -44,6 +46,8 @@ export interface ProxySetting extends Pick<Routes, "names" | "hosts"> {
   /** The nodes under Node, each with its file of routes. */
   readonly guarded: ReadonlyMap<string, string>;
   takePort(): number;
+  /** In an isolated run: where else this port of the node is reached. */
+  endpointsOf(node: string, port: number): readonly Endpoint[];
   /** The node whose process has opened this connection. */
   diallerOf(socket: Socket): string | undefined;
 }
@@ -69,10 +73,10 @@ export class Proxies {
 
   /** From now on `port` of the node leads to the `real` one. */
   async open(node: string, port: number, real: Destination, service?: RealService): Promise<void> {
-    const { links, guarded, diallerOf } = this.setting;
+    const { links, guarded, diallerOf, endpointsOf } = this.setting;
     this.close(node, port);
     const own: OpenPort = { node, port, servers: [], proxies: new Map() };
-    const listen = (at: number, dialler: (socket: Socket) => string): Promise<number> => {
+    const proxy = (dialler: (socket: Socket) => string): Server => {
       const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         const from = dialler(socket);
         const carry = (plain: Socket): void => links.carry(plain, from, node, real, service?.rewriter());
@@ -81,12 +85,21 @@ export class Proxies {
         else service.acceptTls(socket, carry);
       });
       own.servers.push(server);
-      return serve(server, at);
+      return server;
     };
     const shared = this.shared.get(`${node} ${port}`);
     // A dialler that has died already is on no link.
-    if (shared !== undefined) await listen(shared, (socket) => diallerOf(socket) ?? "");
-    for (const from of guarded.keys()) own.proxies.set(from, await listen(0, () => from));
+    const forPrograms = (): Server => proxy((socket) => diallerOf(socket) ?? "");
+    if (shared !== undefined) await serve(forPrograms(), shared);
+    for (const endpoint of endpointsOf(node, port)) await listenAt(forPrograms(), endpoint);
+    for (const from of guarded.keys())
+      own.proxies.set(
+        from,
+        await serve(
+          proxy(() => from),
+          0,
+        ),
+      );
     this.opened.push(own);
     this.publish();
   }

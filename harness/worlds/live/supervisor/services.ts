@@ -22,6 +22,8 @@ export interface ServiceSite {
   readonly isInspected: boolean;
   /** Given if the role has a setup command: a folder in which the server may keep its data after that, for later runs. */
   readonly prepared: string | undefined;
+  /** Whether a client that names an existing database gets that one, and any other client the prepared one. */
+  readonly keepsNames?: boolean;
   /** Runs a program to its end. @throws when it fails */
   run(command: readonly string[], owner?: number): Promise<void>;
 }
@@ -81,7 +83,7 @@ export function realPostgres({ sql = [], settings = {} }: PostgresOptions, site:
   // Shared memory of other kinds would outlast a killed server.
   const memory = { dynamic_shared_memory_type: "mmap", lc_messages: "C" };
   const client = [psql, "-Xq", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", String(real), "-U", "postgres"];
-  const rewriteLogin = loginRewriter(real);
+  const rewriteLogin = loginRewriter(real, site.keepsNames);
   return {
     port: Number(settings["port"] ?? 5432),
     command: [

@@ -15,6 +15,8 @@ export interface Hooks {
   readonly gate: Gate | undefined;
   start(id: string): Promise<void>;
   stopped(id: string): void;
+  /** Called before a line is written to the node's process. */
+  writing(id: string): void;
   /** Calls `pass` with the news for the run, at once or later. */
   filter(news: NodeNews, pass: (news: NodeNews) => void): void;
 }
@@ -45,8 +47,10 @@ export class Supervisor {
     return folder;
   }
 
-  add(id: string, launch: Launch): Child {
+  /** `onLog` gets each line that the process prints. */
+  add(id: string, launch: Launch, onLog?: (line: string) => void): Child {
     const pass = (news: NodeNews): void => {
+      if (news.kind === "log") onLog?.(news.text);
       // The code that starts an app reports a failed start.
       if (news.kind !== "exit" || news.isDone || this.hasStarted || this.hooks === undefined) this.tell(news);
     };
@@ -114,6 +118,7 @@ export class Supervisor {
     const child = this.child(order.node);
     switch (order.kind) {
       case "write":
+        this.hooks?.writing(child.id);
         return child.write(order.line);
       case "pause":
         return child.signal("SIGSTOP");

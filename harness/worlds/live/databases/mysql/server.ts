@@ -8,6 +8,7 @@ import type { MysqlOptions } from "../../../app/define.ts";
 import { findProgram } from "../../supervisor/programs.ts";
 import { type RealService, type ServiceSite, serverOwner } from "../../supervisor/services.ts";
 import { quote } from "./catalog.ts";
+import { loginRewriter } from "./login.ts";
 
 export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOptions, site: ServiceSite): RealService {
   const { role, folder, from, real, run } = site;
@@ -91,6 +92,6 @@ export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOp
     },
     clientEnv: (host, port) => ({ DATABASE_URL: `mysql://root@${host}:${port}/${encodeURIComponent(database)}` }),
     isReady: /ready for connections/,
-    rewriter: () => (chunk) => chunk,
+    rewriter: site.keepsNames === true ? loginRewriter(real, database) : () => (chunk) => chunk,
   };
 }

@@ -11,8 +11,9 @@ const rolesQuery = `SELECT rolname, rolcanlogin, quote_ident(rolname) FROM pg_ro
 /**
  * As in the simulation, a user whose role the migrations have created keeps it, and any other user is the superuser. The server is asked at
  * each login, because a setup command or a test suite can create a role at any time. Other chunks are returned as they are.
+ * With `keepsNames`, a database that exists is kept in the same way.
  */
-export function loginRewriter(port: number): (chunk: Buffer) => Buffer | Promise<Buffer> {
+export function loginRewriter(port: number, keepsNames = false): (chunk: Buffer) => Buffer | Promise<Buffer> {
   const client = postgresClient(port);
   /** As last read. They are used while the server accepts no connection. */
   let roles = new Set<string>();
@@ -27,6 +28,12 @@ export function loginRewriter(port: number): (chunk: Buffer) => Buffer | Promise
       // The client gets the server's error on its own connection.
     }
     return roles.has(user) ? user : superuser;
+  };
+  const databaseOf = async (name: string): Promise<string> => {
+    if (!keepsNames) return "postgres";
+    // Without the list, the client gets the server's error rather than another database.
+    const [rows] = await client.query("SELECT datname FROM pg_database").catch(() => [[[name]]]);
+    return rows!.some(([one]) => one === name) ? name : "postgres";
   };
   return (chunk) => {
     if (chunk.length < 9 || chunk.readUInt32BE(0) > chunk.length || chunk.readUInt16BE(4) !== 3) return chunk;
@@ -43,6 +50,7 @@ export function loginRewriter(port: number): (chunk: Buffer) => Buffer | Promise
       ]);
     };
     const user = parameter("user");
-    return user === superuser ? rewritten(user, "postgres") : roleOf(user).then((role) => rewritten(role, "postgres"));
+    if (user === superuser && !keepsNames) return rewritten(user, "postgres");
+    return Promise.all([roleOf(user), databaseOf(parameter("database") || user)]).then((names) => rewritten(...names));
   };
 }
