@@ -10,7 +10,7 @@ import { build, type Plugin } from "esbuild";
 import { entries, loaderFile } from "./entries.ts";
 
 /** Loaded from node_modules, and only when they are needed. */
-const external = ["esbuild", "pino", "vitest"];
+const external = ["esbuild", "libpg-query", "pino", "vitest"];
 /** Libraries that most commands never call, each with the one function or method that we call. Loading them takes a sixth of the start-up. */
 const lazy: Readonly<Record<string, string>> = {
   pino: "pino",
@@ -54,7 +54,7 @@ export async function bundleProgram(): Promise<readonly string[]> {
     in: `harness/worlds/live/${path}.ts`,
     out: `live-${name}`,
   }));
-  await build({ ...common, entryPoints, outdir: "dist/bundle", outExtension: { ".js": ".cjs" } });
+  await build({ ...common, entryPoints, external, outdir: "dist/bundle", outExtension: { ".js": ".cjs" } });
   return Object.keys(metafile.inputs);
 }
 

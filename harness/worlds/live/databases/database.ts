@@ -1,7 +1,8 @@
 /** All that the workload `api` needs to know about one kind of database server: its wire protocol, its lock waits and its contents. */
 
 import type { Statement } from "../../../sim/model/trace.ts";
-import type { Store } from "../../app/probe/store.ts";
+import type { Contents, Store } from "../../app/probe/store.ts";
+import type { ServerStore } from "./server-store.ts";
 
 /** Bytes of a client that are sent to the server together. */
 export interface ClientPiece {
@@ -49,11 +50,18 @@ export interface Inspector<Query = unknown, Result = unknown> {
   blockedSessions?(): Promise<readonly number[]>;
   /** Executes a query of the store. Both are JSON. It must reject rather than wait long for a lock. */
   query(query: Query): Promise<Result>;
+  /** The store for a caller in the same process. Use either this one or that of `LiveDatabase`, as they would share one connection. */
+  readonly store: ServerStore<Contents>;
+  /** Closes its connection until it is next needed. PostgreSQL neither drops nor copies a database that has one. */
+  close(): void;
 }
 
 export interface LiveDatabase<Query = unknown, Result = unknown> {
-  /** `port`: the server's real port on 127.0.0.1, for `dial` of inside/guard.ts. */
-  inspect(port: number): Inspector<Query, Result>;
+  /**
+   * `port`: the server's real port on 127.0.0.1, for `dial` of inside/guard.ts. `database`: for PostgreSQL, where a connection sees
+   * only one, by default "postgres". The inspectors of other servers cover all of their databases.
+   */
+  inspect(port: number, database?: string): Inspector<Query, Result>;
   /**
    * Lives in the thread of the run, which is synchronous. `ask` blocks until `Inspector.query` has settled, and returns undefined if that
    * rejected. `Store.changed` is never called, since triggers and cascades do not show on the wire: `read` must find all changes itself.

@@ -1,8 +1,10 @@
 /** A store whose work is all done in the supervisor, next to the connection. The thread of the run only keeps its states. */
 
+import { isDeepStrictEqual } from "node:util";
+import type { Table } from "../../../check/checkers/instruments.ts";
 import type { Contents, Store } from "../../app/probe/store.ts";
 
-/** Like `Store`, but asynchronous. `State` must be JSON. */
+/** Like `Store`, but asynchronous. For `remoteStore`, `State` must be JSON. */
 export interface ServerStore<State extends Contents> {
   read(): Promise<State>;
   restore(state: State): Promise<boolean>;
@@ -28,5 +30,24 @@ export function remoteStore(ask: (call: StoreCall) => Contents | boolean | undef
     read: () => ask({ method: "read" }) as Contents | undefined,
     restore: (state) => ask({ method: "restore", state }) === true,
     shiftSequences: (factor) => void ask({ method: "shiftSequences", factor }),
+  };
+}
+
+/** A table whose rows are those of the last state that was read or restored is the same object, so a comparison can skip it. */
+export function withStableTables<State extends Contents>(store: ServerStore<State>): ServerStore<State> {
+  let last: Contents["tables"] = {};
+  const isSame = (one: Table, other: Table | undefined): boolean => one === other || isDeepStrictEqual(one, other);
+  return {
+    async read() {
+      const state = await store.read();
+      const entries = Object.entries(state.tables).map(([name, table]) => [name, isSame(table, last[name]) ? last[name] : table]);
+      last = Object.fromEntries(entries);
+      return { ...state, tables: last };
+    },
+    restore(state) {
+      last = state.tables;
+      return store.restore(state);
+    },
+    shiftSequences: async (factor) => store.shiftSequences?.(factor),
   };
 }

@@ -6,6 +6,8 @@ import { cut } from "../cut.ts";
 import { letterOf, problemOf, split, stringsOf, valuesAt } from "./wire.ts";
 
 const [longestText, longestValue, longestResult, rowsShown] = [300, 40, 90, 3];
+/** In characters. The pattern that removes them needs memory for each line. */
+const maxLeadingComments = 100_000;
 
 function valueText(value: Buffer | undefined): string {
   if (value === undefined) return "NULL";
@@ -44,6 +46,7 @@ export class StatementReader {
     const [first = "", second = ""] = stringsOf(whole, 2);
     const tidy = (sql: string): string =>
       sql
+        .slice(0, maxLeadingComments)
         .replace(/^(?:\s*--.*\n)+/, "")
         .slice(0, 4 * longestText)
         .replace(/\s+/g, " ")

@@ -17,6 +17,12 @@ export function startup(parameters: Readonly<Record<string, string>>): Buffer {
 
 export const letterOf = (whole: Buffer): string => String.fromCharCode(whole[0]!);
 
+/** The length of the first message in `bytes`. Undefined if it is incomplete. */
+export function messageLength(bytes: Buffer): number | undefined {
+  const length = bytes.length < 5 ? 5 : 1 + Math.max(4, bytes.readInt32BE(1));
+  return length <= bytes.length ? length : undefined;
+}
+
 /** The whole messages at the beginning of `bytes`, and the rest. */
 export function split(bytes: Buffer): [whole: Buffer[], rest: Buffer] {
   const whole: Buffer[] = [];

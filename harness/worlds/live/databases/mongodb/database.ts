@@ -2,17 +2,20 @@
 
 import type { Contents } from "../../../app/probe/store.ts";
 import type { LiveDatabase } from "../database.ts";
-import { callStore, remoteStore, type StoreCall } from "../server-store.ts";
+import { callStore, remoteStore, type StoreCall, withStableTables } from "../server-store.ts";
 import { mongoClient } from "./client.ts";
 import { MongoConversation } from "./conversation.ts";
 import { MongoStore } from "./store.ts";
 
 export const liveMongodb: LiveDatabase<StoreCall, Contents | boolean> = {
   inspect(port) {
-    const store = new MongoStore(mongoClient(port));
+    const client = mongoClient(port);
+    const store = new MongoStore(client);
     return {
       converse: () => new MongoConversation((database, collection) => store.tableName(database, collection)),
       query: (call) => callStore(store, call),
+      store: withStableTables(store),
+      close: client.close,
     };
   },
   store: remoteStore,

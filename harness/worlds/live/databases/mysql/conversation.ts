@@ -2,6 +2,7 @@
 
 import type { ClientPiece, Conversation, Outcome, ServerPiece } from "../database.ts";
 import { Messages } from "../messages.ts";
+import { shapeOf } from "../sql-scanner.ts";
 import { MysqlReader, type MysqlStatement, type Result } from "./statements.ts";
 import { messageLength } from "./wire.ts";
 
@@ -56,12 +57,12 @@ export class MysqlConversation implements Conversation {
   }
 
   private begin({ sql, text, verb }: MysqlStatement): NonNullable<ClientPiece["statement"]> {
+    const shape = shapeOf(sql, "mysql");
     // A driver may send several statements as one, such as "BEGIN; UPDATE ...".
-    const isControl = controlVerbs.includes(verb) && !/;\s*\S|\bselect\b/i.test(sql);
+    const isControl = controlVerbs.includes(verb) && !/;\s*\S|\bselect\b/i.test(shape);
     const tables = isControl ? { reads: [], writes: [] } : this.tablesOf(sql);
     this.running = { ...tables, verb };
-    const shape = sql.replace(/'(?:[^'\\]|\\[\s\S]|'')*'|\b\d+(?:\.\d+)?\b/g, "?");
-    const isPing = verb === "SELECT" && tables.reads.length === 0 && !/\bfrom\b|_lock\b/i.test(sql);
+    const isPing = verb === "SELECT" && tables.reads.length === 0 && !/\bfrom\b|_lock\b/i.test(shape);
     return { description: { language: "sql", verb, text }, shape, touchesData: !isControl && !isPing };
   }
 

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Contents } from "../../../app/probe/store.ts";
 import { installDrivers, lacks, startProxy, startServer } from "../testing/servers.ts";
@@ -116,6 +117,57 @@ describe.skipIf(lacks("mariadbd"))("mysql()", () => {
     expect(await nextIds()).toBe("3");
   });
 
+  it("rewinds random schemas and writes", async () => {
+    const columns = [
+      ["TEXT", "'it''s \\\\ 😀'"],
+      ["FLOAT", "1 / 3"],
+      ["BLOB", "X'00ff'"],
+      ["DATETIME(6)", "'2026-01-01 01:02:03.5'"],
+    ] as const;
+    const table = fc.record({
+      name: fc.constantFrom("line", "`order`", "`a``b`"),
+      key: fc.constantFrom("AUTO_INCREMENT PRIMARY KEY", "DEFAULT NEXTVAL(numbers)"),
+      column: fc.constantFrom(...columns),
+    });
+    const writes = [
+      "INSERT INTO @ () VALUES ()",
+      "UPDATE @ SET v = NULL",
+      "DELETE FROM @ LIMIT 1",
+      "TRUNCATE @",
+      "DO NEXTVAL(numbers)",
+      "DO SETVAL(numbers, 70)",
+      "ALTER SEQUENCE numbers RESTART",
+    ];
+    const sequence = fc.constantFrom("", "START 50 CACHE 5", "INCREMENT -2", "MAXVALUE 3 CYCLE");
+    const statements = fc.array(fc.constantFrom(...writes), { minLength: 1, maxLength: 5 });
+    for (const [options, { name, key, column }, list] of fc.sample(fc.tuple(sequence, table, statements), {
+      seed: 1,
+      numRuns: 15,
+    })) {
+      const create = `DROP DATABASE IF EXISTS random; CREATE DATABASE random; USE random; CREATE SEQUENCE numbers ${options};
+        CREATE TABLE ${name} (id BIGINT ${key}, v ${column[0]}); INSERT INTO ${name} (v) VALUES (${column[1]}), (${column[1]})`;
+      // Only the next values show what the server has in memory, so the expected dump comes from a copy.
+      const dump = `CHECKSUM TABLE ${name}; INSERT INTO ${name} () VALUES () RETURNING id; SELECT NEXTVAL(numbers)`;
+      const expected = String((await query(`${create}; ${dump}`)).slice(-3));
+      await query(create);
+      const state = await read();
+      for (const statement of list) await query(statement.replace("@", name));
+      await inspector.query({ method: "shiftSequences", factor: 1 });
+      expect(await restore(state), `${create}; ${list}`).toBe(true);
+      expect(String(await query(dump)), `${create}; ${list}`).toBe(expected);
+    }
+    await query("DROP DATABASE random; USE shop");
+  });
+
+  it("cannot restore the history of a table, or an index", async () => {
+    await query("CREATE TABLE versioned (n INT) WITH SYSTEM VERSIONING");
+    for (const change of ["INSERT INTO versioned VALUES (1)", "CREATE INDEX added ON users (balance)"]) {
+      const state = await read();
+      await query(change);
+      expect(await restore(state), change).toBe(false);
+    }
+  });
+
   it("cannot restore a changed definition, or a changed table that is too large", async () => {
     await query("CREATE TABLE large AS SELECT seq FROM seq_0_to_20000");
     expect(await restore(start)).toBe(false);
@@ -124,5 +176,7 @@ describe.skipIf(lacks("mariadbd"))("mysql()", () => {
     expect(await restore(state)).toBe(true);
     await query("DELETE FROM large LIMIT 1");
     expect(await restore(state)).toBe(false);
+    await query("TRUNCATE large");
+    expect((await read()).omitted).toEqual({});
   });
 });

@@ -2,7 +2,7 @@
 
 import type { Contents } from "../../../app/probe/store.ts";
 import type { LiveDatabase } from "../database.ts";
-import { callStore, remoteStore, type StoreCall } from "../server-store.ts";
+import { callStore, remoteStore, type StoreCall, withStableTables } from "../server-store.ts";
 import { tablesOf } from "./catalog.ts";
 import { mysqlClient } from "./client.ts";
 import { MysqlConversation } from "./conversation.ts";
@@ -11,7 +11,7 @@ import { MysqlStore } from "./store.ts";
 
 export const liveMysql: LiveDatabase<StoreCall, Contents | boolean> = {
   inspect(port) {
-    const { query } = mysqlClient(port);
+    const { query, close } = mysqlClient(port);
     const store = new MysqlStore(query);
     return {
       converse: () =>
@@ -19,6 +19,8 @@ export const liveMysql: LiveDatabase<StoreCall, Contents | boolean> = {
       refresh: async () => void (await store.refresh()),
       blockedSessions: () => waitingConnections(query),
       query: (call) => callStore(store, call),
+      store: withStableTables(store),
+      close,
     };
   },
   store: remoteStore,

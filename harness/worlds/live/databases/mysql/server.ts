@@ -27,7 +27,7 @@ export function realMysql({ database = "app", sql = [], settings = {} }: MysqlOp
   const common = ["--no-defaults", `--datadir=${data}`, `--tmpdir=${temporary}`, ...storage];
   const all = {
     "character-set-server": "utf8mb4",
-    "max-allowed-packet": "64M",
+    "max-allowed-packet": "256M",
     "max-connections": 500,
     ...settings,
     port: real,

@@ -3,6 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Statement } from "../../../../sim/model/trace.ts";
 import { cut } from "../../../app/databases/cut.ts";
+import { scan } from "../sql-scanner.ts";
 import {
   type BinaryType,
   commands,
@@ -193,7 +194,10 @@ const placeholders = /'(?:[^'\\]|\\.)*'|`[^`]*`|\?/g;
 
 /** The parameters are counted here too, as a client may execute a statement before the server has said how many it has. */
 function toPrepared(sql: string): Prepared {
-  const parameterCount = sql.match(placeholders)?.filter((token) => token === "?").length ?? 0;
+  let parameterCount = 0;
+  scan(sql, "mysql", (_, start) => {
+    if (sql[start] === "?") parameterCount++;
+  });
   return { sql, parameterCount, parameterTypes: [], columnTypes: [] };
 }
 

@@ -1,6 +1,6 @@
 /** seedquake's own connection to a PostgreSQL server that it has started, as the superuser. */
 
-import { letterOf, problemOf, query, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
+import { letterOf, messageLength, problemOf, query, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
 import { type Line, OwnConnection } from "../connection.ts";
 
 /** The rows of each statement. */
@@ -12,16 +12,29 @@ export interface PostgresClient {
   close(): void;
 }
 
-const settings = { user: "postgres", application_name: "seedquake", lock_timeout: "1s", statement_timeout: "0", jit: "off" };
-
-const messageLength = (bytes: Buffer): number | undefined =>
-  bytes.length >= 5 && bytes.length > bytes.readInt32BE(1) ? 1 + bytes.readInt32BE(1) : undefined;
+/** These override what a migration has set for the database or the role. */
+const settings = {
+  user: "postgres",
+  application_name: "seedquake",
+  lock_timeout: "1s",
+  statement_timeout: "0",
+  jit: "off",
+  client_encoding: "UTF8",
+  standard_conforming_strings: "on",
+  extra_float_digits: "1",
+  default_transaction_read_only: "off",
+  max_parallel_workers_per_gather: "0",
+};
 
 /** Returns the server's messages up to ReadyForQuery. */
 async function exchange({ send, receive }: Line, request: Buffer): Promise<Buffer[]> {
   const messages: Buffer[] = [];
   send(request);
-  for (let one = await receive(); letterOf(one) !== "Z"; one = await receive()) messages.push(one);
+  for (let one = await receive(); letterOf(one) !== "Z"; one = await receive()) {
+    // The server closes the connection after this.
+    if (letterOf(one) === "E" && one.includes("\0VFATAL\0")) throw new Error(problemOf(one).text);
+    messages.push(one);
+  }
   return messages;
 }
 

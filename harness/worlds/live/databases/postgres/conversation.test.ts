@@ -1,18 +1,22 @@
 /** How connections to PostgreSQL are cut into statements, and which tables those touch. */
 
-import { expect, it } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 import { letterOf, message, query, split, startup } from "../../../app/databases/postgres/wire.ts";
 import type { ClientPiece } from "../database.ts";
 import { PostgresConversation } from "./conversation.ts";
-import { tablesOf, withoutLiterals } from "./tables.ts";
+import { loadParser } from "./names.ts";
+import { tablesOf } from "./tables.ts";
+
+beforeAll(loadParser);
 
 const catalog = new Map([
   ["wallets", ""],
   ["Entries", ""],
   ["rich", "SELECT * FROM wallets"],
-  ["pay", 'INSERT INTO "Entries" SELECT id FROM rich'],
+  ["call pay", 'INSERT INTO "Entries" SELECT id FROM rich'],
   ["deposits", ""],
-  ["on write deposits", "pay()"],
+  ["on write deposits", "SELECT pay()"],
+  ["call charge", "DECLARE n int; BEGIN SELECT 1 INTO n FROM deposits; EXECUTE 'UPDATE public.wallets SET n = ''a'''; END"],
   ["owners", ""],
   ["on delete owners", "DELETE FROM owners; DELETE FROM wallets"],
 ]);
@@ -43,8 +47,45 @@ it.each([
   ["INSERT INTO owners VALUES (1)", [], ["owners"]],
   ["SELECT pg_advisory_unlock_all(); RESET ALL", [], []],
   ["SELECT oid FROM pg_type", [], []],
+  ["TABLE wallets", ["wallets"], []],
+  ["SELECT $$it's$$ FROM wallets WHERE a = 'b'", ["wallets"], []],
+  ["SELECT E'\\'', owners /* /* a */ FROM owners */ FROM wallets", ["wallets"], []],
+  ["WITH owners AS (SELECT 1), wallets AS (TABLE wallets) SELECT * FROM owners, wallets", ["wallets"], []],
+  [
+    'WITH gone AS (DELETE FROM wallets RETURNING id) INSERT INTO "Entries" SELECT id FROM gone, owners',
+    ["owners"],
+    ["Entries", "wallets"],
+  ],
+  ["SELECT * FROM rich WHERE id IN (SELECT id FROM owners) FOR UPDATE", ["owners"], ["wallets"]],
+  ["MERGE INTO wallets USING owners ON true WHEN MATCHED THEN DO NOTHING", ["owners"], ["wallets"]],
+  ['TRUNCATE wallets, "Entries"', [], ["wallets", "Entries"]],
+  ["COPY wallets TO STDOUT", ["wallets"], []],
+  ["COPY wallets FROM STDIN", [], ["wallets"]],
+  ["SELECT charge()", ["deposits"], ["wallets"]],
+  ["DO $a$ BEGIN PERFORM 1 FROM deposits FOR UPDATE; DELETE FROM owners; END $a$", [], ["owners", "deposits", "wallets"]],
+  ["", [], []],
 ])("finds the tables of %s", (sql, reads, writes) => {
-  expect(tablesOf(withoutLiterals(sql), catalog)).toEqual({ reads, writes });
+  expect(tablesOf(sql, catalog)).toEqual({ reads, writes });
+});
+
+it.each([1_990, 100_000])("finds the tables of an expression with %i levels", (levels) => {
+  expect(tablesOf(`UPDATE wallets SET n = ${"1+".repeat(levels)}(TABLE owners)`, catalog)).toEqual({
+    reads: ["owners"],
+    writes: ["wallets"],
+  });
+});
+
+it("reads a statement of 64 MB that arrives in small chunks", () => {
+  const request = query(`UPDATE wallets SET note = '${"it''s x ".repeat(8 << 20)}' FROM owners`);
+  const conversation = opened();
+  let piece: ClientPiece | undefined;
+  for (let at = 0; at < request.length; at += 4_096) {
+    conversation.fromClient(request.subarray(at, at + 4_096));
+    piece = conversation.next();
+  }
+  expect(piece!.bytes.equals(request)).toBe(true);
+  expect(piece!.statement!.shape).toBe("UPDATE wallets SET note = '' FROM owners");
+  expect(conversation.fromServer(ready)[0]!.outcome).toMatchObject({ reads: ["owners"], writes: ["wallets"] });
 });
 
 it("finds one statement and one outcome wherever the bytes are split", () => {

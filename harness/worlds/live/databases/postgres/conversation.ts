@@ -1,9 +1,11 @@
 /** Cuts a connection to PostgreSQL into statements: a client's messages up to Query, or up to Execute and a Sync that directly follows. */
 
 import { StatementReader } from "../../../app/databases/postgres/statements.ts";
-import { letterOf, message, split, stringsOf } from "../../../app/databases/postgres/wire.ts";
+import { letterOf, message, messageLength, stringsOf } from "../../../app/databases/postgres/wire.ts";
 import type { ClientPiece, Conversation, ServerPiece } from "../database.ts";
-import { type Tables, withoutLiterals } from "./tables.ts";
+import { Messages } from "../messages.ts";
+import { shapeOf } from "../sql-scanner.ts";
+import type { Tables } from "./tables.ts";
 
 const flush = message("H");
 const [tlsRequest, gssRequest] = [80_877_103, 80_877_104];
@@ -14,12 +16,21 @@ function integerOf(value: Buffer): string | undefined {
   return (value.length === 2 || value.length === 4) && value[0]! < 9 ? String(value.readIntBE(0, value.length)) : undefined;
 }
 
+/** The first messages of a client have no letter. */
+function startupLength(bytes: Buffer): number | undefined {
+  return bytes.length < 8 || bytes.length < bytes.readInt32BE(0) ? undefined : Math.max(8, bytes.readInt32BE(0));
+}
+
+type TablesOf = (sql: string, shape: string) => Tables;
+
 export class PostgresConversation implements Conversation {
   session: number | undefined;
-  private readonly tablesOf: (text: string) => Tables;
+  private readonly tablesOf: TablesOf;
+  private readonly onIdle: () => void;
   private readonly reader = new StatementReader(integerOf);
   private phase: "startup" | "negotiation" | "messages" = "startup";
-  private rest: Buffer = Buffer.alloc(0);
+  private readonly asked = new Messages((bytes) => (this.phase === "messages" ? messageLength : startupLength)(bytes));
+  private readonly answered = new Messages(messageLength);
   private readonly queue: Buffer[] = [];
   /** The SQL of prepared statements and of portals, by their names. */
   private readonly prepared = new Map<string, string>();
@@ -31,21 +42,20 @@ export class PostgresConversation implements Conversation {
   /** After an error the server skips all messages until the next Sync. */
   private isSkipping = false;
 
-  /** `tablesOf` is called once for each statement that is executed. */
-  constructor(tablesOf: (text: string) => Tables) {
+  /** `tablesOf` is called once for each statement that is executed, and `onIdle` whenever a transaction has ended. */
+  constructor(tablesOf: TablesOf, onIdle = (): void => {}) {
     this.tablesOf = tablesOf;
+    this.onIdle = onIdle;
   }
 
   fromClient(bytes: Buffer): void {
-    this.rest = this.rest.length === 0 ? bytes : Buffer.concat([this.rest, bytes]);
+    this.asked.add(bytes);
   }
 
   next(): ClientPiece | undefined {
     if (this.phase !== "messages") return this.phase === "startup" ? this.startup() : undefined;
     const { queue, reader } = this;
-    const [whole, rest] = split(this.rest);
-    this.rest = rest;
-    for (const one of whole) queue.push(one);
+    for (const one of this.asked.all()) queue.push(one);
     if (queue.length === 0) return undefined;
     if (this.isCopying) {
       const end = queue.findIndex((one) => "cf".includes(letterOf(one)));
@@ -62,15 +72,15 @@ export class PostgresConversation implements Conversation {
     let sql: string | undefined;
     for (const one of this.isSkipping ? [] : messages) sql = this.read(one) ?? sql;
     if (sql === undefined) return { bytes: Buffer.concat(messages) };
-    const text = withoutLiterals(sql);
-    const tables = this.tablesOf(text);
+    const shape = shapeOf(sql, "postgres");
+    const tables = this.tablesOf(sql, shape);
     this.running = { tables, isSimple: letter === "Q" };
     return {
       // In a pipeline the server would keep its response back until the Sync.
       bytes: Buffer.concat(this.awaitsReady ? messages : [...messages, flush]),
       statement: {
         description: { language: "sql", verb: reader.verb, text: reader.text ?? "" },
-        shape: text.replace(/\b\d+\b/g, "?"),
+        shape,
         touchesData: tables.reads.length + tables.writes.length > 0,
       },
     };
@@ -85,7 +95,9 @@ export class PostgresConversation implements Conversation {
     }
     const pieces: ServerPiece[] = [];
     const messages: Buffer[] = [];
-    for (const one of this.reader.answered(bytes)) {
+    this.answered.add(bytes);
+    for (const one of this.answered.all()) {
+      this.reader.answered(one);
       const letter = letterOf(one);
       const { running, awaitsReady } = this;
       messages.push(one);
@@ -97,6 +109,7 @@ export class PostgresConversation implements Conversation {
       }
       if (letter === "E") [this.isCopying, this.isSkipping] = [false, !awaitsReady];
       if (letter === "Z") [this.awaitsReady, this.isSkipping] = [false, false];
+      if (letter === "Z" && one[5] === "I".charCodeAt(0)) this.onIdle();
       if (running === undefined || !(awaitsReady ? "Z" : "CEsI").includes(letter)) continue;
       this.running = undefined;
       const inTransaction = letter !== "Z" || one[5] !== "I".charCodeAt(0);
@@ -108,15 +121,12 @@ export class PostgresConversation implements Conversation {
     return messages.length === 0 ? pieces : [...pieces, { bytes: Buffer.concat(messages) }];
   }
 
-  /** The first messages of a client have no letter. */
   private startup(): ClientPiece | undefined {
-    const { rest } = this;
-    if (rest.length < 8 || rest.length < rest.readInt32BE(0)) return undefined;
-    const length = Math.max(8, rest.readInt32BE(0));
-    this.rest = rest.subarray(length);
-    this.phase = [tlsRequest, gssRequest].includes(rest.readInt32BE(4)) ? "negotiation" : "messages";
+    const bytes = this.asked.next();
+    if (bytes === undefined) return undefined;
+    this.phase = [tlsRequest, gssRequest].includes(bytes.readInt32BE(4)) ? "negotiation" : "messages";
     this.awaitsReady = this.phase === "messages";
-    return { bytes: rest.subarray(0, length) };
+    return { bytes };
   }
 
   /** Returns the SQL that the message executes, if it does. */

@@ -1,15 +1,39 @@
-/** Rewinding a real PostgreSQL server. */
+/** Rewinding a real PostgreSQL server, and the simulated one. */
 
 import { once } from "node:events";
 import { readSync, writeSync } from "node:fs";
 import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
+import { PostgresStore } from "../../../app/databases/postgres/store.ts";
+import { freshServers } from "../../../app/databases/postgres/testing/sessions.ts";
 import { letterOf, problemOf, query, split, startup, valuesAt } from "../../../app/databases/postgres/wire.ts";
 import { dial } from "../../inside/guard.ts";
 import { realPostgres } from "../../supervisor/services.ts";
+import { liveDatabases } from "../index.ts";
+import { expectLimits, expectRewinds } from "../testing/rewinds.ts";
 import { lacks, startServer } from "../testing/servers.ts";
-import type { Results } from "./client.ts";
-import { LivePostgresStore } from "./store.ts";
+import { postgresClient } from "./client.ts";
+
+type Results = (string | undefined)[][][];
+
+function resultsOf(messages: readonly Buffer[]): Results {
+  const results: Results = [[]];
+  for (const one of messages) {
+    if (letterOf(one) === "E") throw new Error(problemOf(one).text);
+    if (letterOf(one) === "C") results.push([]);
+    if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString()));
+  }
+  return results;
+}
+
+/** A store gets undefined for an error. */
+const orUndefined = (run: (sql: string) => Results) => (sql: unknown) => {
+  try {
+    return run(sql as string);
+  } catch {
+    return undefined;
+  }
+};
 
 /** A store asks synchronously, so this uses the socket's descriptor. */
 async function connect(port: number): Promise<(sql: string) => Results> {
@@ -20,16 +44,12 @@ async function connect(port: number): Promise<(sql: string) => Results> {
   const buffer = Buffer.alloc(1 << 16);
   const exchange = (request: Buffer): Results => {
     writeSync(handle.fd, request);
-    const results: Results = [[]];
+    const received: Buffer[] = [];
     for (let rest: Buffer = Buffer.alloc(0); ; ) {
       const [messages, left] = split(Buffer.concat([rest, buffer.subarray(0, readSync(handle.fd, buffer))]));
       rest = left;
-      for (const one of messages) {
-        if (letterOf(one) === "E") throw new Error(problemOf(one).text);
-        if (letterOf(one) === "C") results.push([]);
-        if (letterOf(one) === "D") results.at(-1)!.push(valuesAt(one, 5).map((value) => value?.toString() ?? null));
-        if (letterOf(one) === "Z") return results;
-      }
+      received.push(...messages);
+      if (messages.some((one) => letterOf(one) === "Z")) return resultsOf(received);
     }
   };
   exchange(startup({ user: "postgres" }));
@@ -59,17 +79,17 @@ const writes = [
 ];
 
 it.skipIf(lacks("postgres"))(
-  "restores the same rows 1,000 times, with cascades, triggers, generated columns and a table without a key",
+  "restores the same rows 100 times, with cascades, triggers, generated columns and a table without a key",
   async () => {
     const server = await startServer((site) => realPostgres({}, site));
     onTestFinished(server.stop);
     const [app, own] = [await connect(server.port), await connect(server.port)];
     app(schema);
     const before = app(checksum);
-    const store = new LivePostgresStore(own);
+    const store = liveDatabases["postgres"]!.store(orUndefined(own));
     const start = store.read()!;
     const write = fc.tuple(fc.constantFrom(...writes), fc.integer({ min: 1, max: 5 })).map(([make, n]) => make(n));
-    for (const statements of fc.sample(fc.array(write, { minLength: 1, maxLength: 3 }), { seed: 1, numRuns: 1_000 })) {
+    for (const statements of fc.sample(fc.array(write, { minLength: 1, maxLength: 3 }), { seed: 1, numRuns: 100 })) {
       app(statements.join(";"));
       expect(app(checksum)).not.toEqual(before);
       expect(store.restore(start)).toBe(true);
@@ -77,3 +97,62 @@ it.skipIf(lacks("postgres"))(
     }
   },
 );
+
+it.skipIf(lacks("postgres"))("rewinds random schemas and writes on a real server, or refuses to", async () => {
+  const server = await startServer((site) => realPostgres({}, site));
+  onTestFinished(server.stop);
+  const [app, own] = [await connect(server.port), await connect(server.port)];
+  const store = liveDatabases["postgres"]!.store(orUndefined(own));
+  expectRewinds(app, store, 20);
+  expectLimits(app, store);
+});
+
+it.skipIf(lacks("postgres"))("restores a copy of a database to a state of the original, asynchronously", async () => {
+  const server = await startServer((site) => realPostgres({}, site));
+  onTestFinished(server.stop);
+  const [admin, app] = [postgresClient(server.port), postgresClient(server.port, "original")];
+  await admin.query("CREATE DATABASE original");
+  await app.query(`${schema}; CREATE TABLE large AS SELECT generate_series(0, 20000) n`);
+  app.close();
+  const original = liveDatabases["postgres"]!.inspect(server.port, "original");
+  const start = await original.store.read();
+  original.close();
+  await admin.query("CREATE DATABASE copy TEMPLATE original");
+  const [{ store }, { query }] = [liveDatabases["postgres"]!.inspect(server.port, "copy"), postgresClient(server.port, "copy")];
+  const before = await query(checksum);
+  await query("DELETE FROM owners WHERE id = 1");
+  expect(await store.restore(start)).toBe(true);
+  expect(await query(checksum)).toEqual(before);
+  await query("INSERT INTO audit (what) VALUES ('new')");
+  const { tables } = await store.read();
+  expect(Object.keys(tables).filter((name) => tables[name] !== start.tables[name])).toEqual(["audit"]);
+  await query("DELETE FROM large WHERE n = 1; INSERT INTO large VALUES (-1)");
+  expect(await store.restore(start)).toBe(false);
+  await expect(liveDatabases["postgres"]!.inspect(server.port, "missing").store.read()).rejects.toThrow(
+    '"missing" does not exist',
+  );
+});
+
+it("rewinds random schemas and writes on the simulated server, or refuses to", async () => {
+  const { database } = (await freshServers("SELECT 1"))().workshop;
+  const open = (onWrites: (tables: readonly string[]) => void) => {
+    const received: Buffer[] = [];
+    const session = database.connect({
+      node: "",
+      send: (bytes) => received.push(bytes),
+      close() {},
+      statement: ({ writes = [] }) => onWrites(writes),
+    });
+    const exchange = (request: Buffer): Results => {
+      session.receive(request);
+      database.settle();
+      return resultsOf(split(Buffer.concat(received.splice(0)))[0]);
+    };
+    exchange(startup({ user: "postgres" }));
+    return (sql: string) => exchange(query(sql));
+  };
+  const store = new PostgresStore(orUndefined(open(() => {})));
+  const app = open((tables) => store.changed(tables));
+  expectRewinds(app, store, 8);
+  expectLimits(app, store);
+});

@@ -1,56 +1,41 @@
-/** The store of a real PostgreSQL server. It finds the tables that have changed by the transaction ids of their rows. */
+/** The store of a PostgreSQL database, for a caller that runs queries asynchronously. */
 
-import { type Ask, PostgresStore } from "../../../app/databases/postgres/store.ts";
+import type { Queries } from "../../../app/databases/postgres/store-catalog.ts";
+import { type State, StoreQueries } from "../../../app/databases/postgres/store-queries.ts";
+import type { ServerStore } from "../server-store.ts";
 import type { Results } from "./client.ts";
 
-type State = NonNullable<ReturnType<PostgresStore["read"]>>;
+/** Results arrive as JSON, which has no undefined. */
+export const withoutNulls = (results: Results | undefined): (string | undefined)[][][] | undefined =>
+  results?.map((rows) => rows.map((row) => row.map((value) => value ?? undefined)));
 
-/** Every insert and update gives a row a new xmin, and every delete changes the count. */
-const version = "count(*) || ' ' || coalesce(sum(xmin::text::bigint), 0)";
-const userTables = "pg_class WHERE relkind = 'r' AND oid >= 16384 AND relpersistence <> 't'";
-const schemaQuery = `SELECT ${version} FROM pg_attribute WHERE attrelid = ANY (ARRAY(SELECT oid FROM ${userTables}))`;
-
-export class LivePostgresStore extends PostgresStore {
-  private readonly query: Ask;
-  private latest: State | undefined;
-  private schema: string | undefined;
-  private tables: readonly { readonly quoted: string; readonly name: string; version?: string | undefined }[] = [];
-
-  constructor(ask: (sql: string) => Results | undefined) {
-    const query: Ask = (sql) => ask(sql)?.map((rows) => rows.map((row) => row.map((value) => value ?? undefined)));
-    super(query);
-    this.query = query;
-  }
-
-  override read(): State | undefined {
-    this.latest = this.findChanges() || (this.readSchema() && this.findChanges()) ? super.read() : undefined;
-    return this.latest;
-  }
-
-  /** Deleting the same rows again gives a table the version that it had before, so that of a restored table is forgotten. */
-  override restore(target: State): boolean {
-    const isRestored = super.restore(target);
-    for (const table of this.tables)
-      if (this.latest?.rows.get(table.quoted) !== target.rows.get(table.quoted)) table.version = undefined;
-    return isRestored;
-  }
-
-  /** False if the schema has changed, or the server cannot be read. */
-  private findChanges(): boolean {
-    const selects = this.tables.map(({ quoted }) => `SELECT ${version} FROM ONLY ${quoted}`);
-    const [schema, ...versions] = this.query([schemaQuery, ...selects].join(";"))?.flat(2) ?? [];
-    if (schema === undefined || schema !== this.schema) return false;
-    this.changed(this.tables.filter((table, i) => table.version !== versions[i]).map(({ name }) => name));
-    this.tables = this.tables.map((table, i) => ({ ...table, version: versions[i] }));
-    return true;
-  }
-
-  private readSchema(): boolean {
-    const [schema, tables] = this.query(`${schemaQuery}; SELECT oid::regclass, relname FROM ${userTables}`) ?? [];
-    if (tables === undefined) return false;
-    this.schema = schema![0]![0];
-    this.tables = tables.map(([quoted, name]) => ({ quoted: quoted!, name: name! }));
-    this.changed();
-    return true;
-  }
+/**
+ * `query` needs a superuser's session of its own, outside any transaction, because the store prepares a statement there. `restore` also takes
+ * a state that another store has read from a copy of the database. `read` throws the server's error if it cannot be read.
+ */
+export function postgresStore(query: (sql: string) => Promise<Results>): ServerStore<State> {
+  const store = new StoreQueries(true);
+  let last: Promise<unknown> = Promise.resolve();
+  let failure: unknown;
+  const ask = (sql: string): Promise<Results | undefined> =>
+    query(sql).catch((error: unknown) => {
+      failure = error;
+      return undefined;
+    });
+  /** One call at a time, as they share what the store knows. */
+  const run = <Value>(queries: Queries<Value>): Promise<Value> => {
+    const result = last.then(async () => {
+      failure = undefined;
+      let step = queries.next();
+      while (!step.done) step = queries.next(withoutNulls(await ask(step.value)));
+      return step.value;
+    });
+    last = result.catch(() => {});
+    return result;
+  };
+  return {
+    read: async () => (await run(store.read())) ?? Promise.reject(failure ?? new Error("the schema changed while it was read")),
+    restore: (state) => run(store.restore(state)),
+    shiftSequences: (factor) => run(store.shiftSequences(factor)),
+  };
 }

@@ -3,11 +3,12 @@
 import { cut } from "../../../app/databases/cut.ts";
 import { encode, RequestReader } from "../../../app/databases/redis/resp.ts";
 import { textOf } from "../../../app/databases/redis/tables.ts";
+import type { Contents } from "../../../app/probe/store.ts";
 import { OwnConnection } from "../connection.ts";
 import type { ClientPiece, Conversation, Inspector, Outcome, ServerPiece } from "../database.ts";
-import { replyAt, replyLength, type Value } from "./replies.ts";
-
-export type Commands = readonly (readonly string[])[];
+import { type ServerStore, withStableTables } from "../server-store.ts";
+import { type Commands, replyAt, replyLength, type Value } from "./replies.ts";
+import { redisStore } from "./store.ts";
 
 /** After these, replies no longer answer commands one by one. */
 const endsPairing = /^(?:[PS]?SUBSCRIBE|MONITOR|CLIENT REPLY)\b/i;
@@ -73,6 +74,7 @@ class RedisConversation implements Conversation {
 }
 
 export class RedisInspector implements Inspector<Commands, Value[]> {
+  readonly store: ServerStore<Contents> = withStableTables(redisStore((commands) => this.query(commands)));
   private readonly connection: OwnConnection;
 
   constructor(port: number) {
@@ -81,6 +83,10 @@ export class RedisInspector implements Inspector<Commands, Value[]> {
 
   converse(): Conversation {
     return new RedisConversation();
+  }
+
+  close(): void {
+    this.connection.close();
   }
 
   query(commands: Commands): Promise<Value[]> {

@@ -3,6 +3,8 @@
 /** A map is a flat list of its keys and values. */
 export type Value = string | null | readonly Value[];
 
+export type Commands = readonly (readonly string[])[];
+
 export interface Reply {
   /** The character with which it begins: "-" for an error, ">" for a message that answers no command. */
   readonly type: string;

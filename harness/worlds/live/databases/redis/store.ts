@@ -2,8 +2,8 @@
 
 import { KeyTables, parseText, textOf } from "../../../app/databases/redis/tables.ts";
 import type { Contents, Store } from "../../../app/probe/store.ts";
-import type { Commands } from "./inspector.ts";
-import type { Value } from "./replies.ts";
+import type { ServerStore } from "../server-store.ts";
+import type { Commands, Value } from "./replies.ts";
 
 /** `ttlMs` is negative for a key that does not expire. */
 type Entry = readonly [database: string, key: string, type: string, ttlMs: string, dump: string, contents: Value];
@@ -26,6 +26,7 @@ for database = 0, 15 do
   end
 end
 return entries`;
+const readCommands = [["EVAL", readScript, "0"]];
 
 export class LiveRedisStore implements Store<State> {
   private readonly ask: (commands: Commands) => Value[] | undefined;
@@ -35,20 +36,36 @@ export class LiveRedisStore implements Store<State> {
   }
 
   read(): State | undefined {
-    const entries = this.ask([["EVAL", readScript, "0"]])?.[0] as readonly Entry[] | undefined;
-    if (entries === undefined) return undefined;
-    const keys = new KeyTables();
-    for (const [, key, type, ttlMs, , contents] of entries) keys.add(key, Number(ttlMs) >= 0, () => contentsOf(type, contents));
-    return { ...keys, entries };
+    const replies = this.ask(readCommands);
+    return replies && stateOf(replies);
   }
 
-  restore({ entries }: State): boolean {
-    const commands = entries.flatMap(([database, key, , ttlMs, dump]) => [
-      ["SELECT", database],
-      ["RESTORE", key, Number(ttlMs) < 0 ? "0" : String(Number(ttlMs) + 1), dump],
-    ]);
-    return this.ask([["MULTI"], ["FLUSHALL"], ...commands, ["EXEC"]]) !== undefined;
+  restore(state: State): boolean {
+    return this.ask(restoreCommands(state)) !== undefined;
   }
+}
+
+/** The same store, for a caller that sends commands asynchronously. Its methods throw the server's error. */
+export function redisStore(query: (commands: Commands) => Promise<Value[]>): ServerStore<State> {
+  return {
+    read: async () => stateOf(await query(readCommands)),
+    restore: (state) => query(restoreCommands(state)).then(() => true),
+  };
+}
+
+function stateOf(replies: readonly Value[]): State {
+  const entries = replies[0] as readonly Entry[];
+  const keys = new KeyTables();
+  for (const [, key, type, ttlMs, , contents] of entries) keys.add(key, Number(ttlMs) >= 0, () => contentsOf(type, contents));
+  return { ...keys, entries };
+}
+
+function restoreCommands({ entries }: State): Commands {
+  const commands = entries.flatMap(([database, key, , ttlMs, dump]) => [
+    ["SELECT", database],
+    ["RESTORE", key, Number(ttlMs) < 0 ? "0" : String(Number(ttlMs) + 1), dump],
+  ]);
+  return [["MULTI"], ["FLUSHALL"], ...commands, ["EXEC"]];
 }
 
 function dataOf(value: Value): unknown {
