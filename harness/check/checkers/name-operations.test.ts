@@ -5,7 +5,7 @@ import type { Op } from "./recording.ts";
 const op = (client: string, f: string, value?: unknown, output?: unknown) =>
   ({ client, input: { f, value }, output, outcome: "ok" }) as const;
 const describe = ({ f, value }: Op, result: unknown): string =>
-  result === undefined ? `${f} ${value}` : `${f} -> ${JSON.stringify(result)}`;
+  result === undefined ? `${f} ${value}${value === 5 ? " -> ok" : ""}` : `${f} -> ${JSON.stringify(result)}`;
 
 it.each([
   ["T1 read 32, but the additions give 40.", [op("c1", "read", undefined, 32)], "c1 read 32, but the additions give 40."],

@@ -30,7 +30,7 @@ export function nameOperations(
     mentioned.add(index);
     if (operations.some((other) => other !== operation && other.client === client && other.input.f === input.f)) return quoted;
     if (!isFirst) return `${client}'s ${input.f}`;
-    const values = wordsIn(description).slice(1);
+    const values = wordsIn(description.replace(/ -> ok$/, "")).slice(1);
     return index === 0 && values.length > 0 && values.every((value) => present.has(value)) ? client : quoted;
   });
 }

@@ -49,14 +49,13 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
     };
   }, [view]);
   const opened = useMemo(() => readAddress(location.hash), [page]);
-  const [isWhole, setWhole] = useState(cause === undefined);
   const steps = useMemo(
     () =>
-      ((isWhole ? story?.steps : cause?.steps) ?? []).map(
+      ((cause ?? story)?.steps ?? []).map(
         (step): StoryStep =>
           step.weight === "violation" && diagram?.violation !== undefined ? { ...step, n: diagram.violation } : step,
       ),
-    [page, isWhole],
+    [page],
   );
   const [cursor, setCursor] = useState(() => opened?.event ?? diagram?.violation ?? steps.at(-1)?.n ?? 0);
   const [pinned, setPinned] = useState(false);
@@ -173,15 +172,7 @@ export function RunView({ page, theme }: { readonly page: RunPage; readonly them
       {page.dashboard?.scores !== undefined && dashboard}
       {view !== undefined && axes !== undefined && (
         <div class="split">
-          <StorySection
-            page={page}
-            steps={steps}
-            cursor={cursor}
-            isWhole={isWhole}
-            isDisputed={isDisputed}
-            onWhole={setWhole}
-            onStep={step}
-          />
+          <StorySection page={page} steps={steps} cursor={cursor} isDisputed={isDisputed} onStep={step} />
           <DiagramSection
             view={view}
             left={diagram!.left}

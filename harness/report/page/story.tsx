@@ -1,4 +1,4 @@
-/** What happened, step by step: the few events that led to the violation, or all that matter. Choosing one shows it in the diagram. */
+/** What happened, step by step: the events that led to the violation, or the outline of a run without one. Choosing one shows it in the diagram. */
 
 import type { JSX } from "preact";
 import type { RunPage, StoryStep } from "../html/model.ts";
@@ -10,20 +10,18 @@ interface Props {
   readonly steps: readonly StoryStep[];
   /** The selected record. */
   readonly cursor: number;
-  readonly isWhole: boolean;
   /** Whether a record belongs to one of the operations that contradict each other. */
   readonly isDisputed: (n: number) => boolean;
-  readonly onWhole: (isWhole: boolean) => void;
   readonly onStep: (n: number) => void;
 }
 
 const words = { violation: "violation", fault: "fault", operation: "client", fact: "node", message: "message" } as const;
 
-export function StorySection({ page, steps, cursor, isWhole, isDisputed, onWhole, onStep }: Props): JSX.Element {
+export function StorySection({ page, steps, cursor, isDisputed, onStep }: Props): JSX.Element {
   const { story, cause } = page;
   return (
     <section id="story" aria-labelledby="story-title">
-      <h2 id="story-title">{cause === undefined || isWhole ? "What happened" : "What led to it"}</h2>
+      <h2 id="story-title">{cause === undefined ? "What happened" : "What led to it"}</h2>
       <ol class="steps">
         {steps.map((step, i) => (
           <Step
@@ -36,12 +34,9 @@ export function StorySection({ page, steps, cursor, isWhole, isDisputed, onWhole
           />
         ))}
       </ol>
-      {cause !== undefined && (
-        <button type="button" class="link" onClick={() => onWhole(!isWhole)}>
-          {isWhole ? "only what led to it" : "everything that happened"}
-        </button>
+      {story !== undefined && cause === undefined && story.left > 0 && (
+        <p class="faint">{story.left} more events are in the diagram.</p>
       )}
-      {story !== undefined && isWhole && story.left > 0 && <p class="faint">{story.left} more events are in the diagram.</p>}
       {cause?.nearest !== undefined && <p>{cause.nearest}</p>}
       {cause?.rows !== undefined && (
         <>
