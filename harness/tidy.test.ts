@@ -52,6 +52,7 @@ const lower = [
   "worlds",
   "alerts/monitoring",
   "workloads",
+  "races",
   "check/checkers",
   "faults",
   "check",
@@ -77,16 +78,17 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   faults: ["sim", "text", "protocol.ts"],
   "check/checkers": ["check", "sim", "text", "protocol.ts"],
   "alerts/monitoring": ["check/checkers", "alerts/promql", "sim", "text", "protocol.ts"],
-  workloads: ["check/checkers", "check", "sim/model/trace.ts", "text", "protocol.ts"],
+  races: ["check/checkers", "check", "sim/model/trace.ts", "text", "protocol.ts"],
+  workloads: ["races", "check/checkers", "check", "sim/model/trace.ts", "text", "protocol.ts"],
   // A world takes a loaded scenario, which is plain data, and the loader asks the world which faults it offers.
   worlds: ["scenario/scenario.ts", "alerts/monitoring", "workloads", "check/checkers", "faults", "sim", "text", "protocol.ts"],
   scenario: lower,
   "worlds/app": [
     "worlds",
     "check/checkers/recording.ts",
-    "workloads/api/http.ts",
-    "workloads/api/graphql.ts",
-    "workloads/api/harm.ts",
+    "races/http.ts",
+    "races/graphql.ts",
+    "races/harm.ts",
     "check/checkers/instruments.ts",
     "alerts/monitoring",
     "sim",
@@ -335,9 +337,9 @@ describe("the source tree", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("has at most 14 folders in harness/", () => {
+  it("has at most 15 folders in harness/", () => {
     const folders = readdirSync(join(root, "harness"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    expect(folders.length).toBeLessThanOrEqual(14);
+    expect(folders.length).toBeLessThanOrEqual(15);
   });
 
   it("keeps about twenty files side by side", () => {

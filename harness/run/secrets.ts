@@ -4,12 +4,12 @@
  */
 
 import { CodedError } from "../codes.ts";
+import { credentialsOf } from "../races/requests/credentials.ts";
+import type { Recording } from "../races/requests/har.ts";
 import { worldOf } from "../scenario/catalogue.ts";
 import { type Catalogue, protocolOf } from "../scenario/index.ts";
 import type { Plan, Scenario } from "../scenario/scenario.ts";
 import { type Mask, Secrets } from "../text/secrets.ts";
-import { credentialsOf } from "../workloads/api/requests/credentials.ts";
-import type { Recording } from "../workloads/api/requests/har.ts";
 
 /** A counterexample refers to a secret that no longer exists. */
 export class SecretError extends CodedError {}

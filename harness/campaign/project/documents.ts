@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { TextDecoding } from "../../check/formats/bytes.ts";
+import { readRecording } from "../../races/requests/har.ts";
+import { maxNesting, whyNoOpenApi } from "../../races/requests/openapi.ts";
 import { readYaml } from "../../scenario/text/yaml.ts";
-import { readRecording } from "../../workloads/api/requests/har.ts";
-import { maxNesting, whyNoOpenApi } from "../../workloads/api/requests/openapi.ts";
 
 /** The message is a whole sentence that begins with the file. */
 export class DocumentError extends Error {}

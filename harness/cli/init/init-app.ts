@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { CodedError } from "../../codes.ts";
-import { isListed } from "../../workloads/api/settings.ts";
+import { isListed } from "../../races/settings.ts";
 import type { Observation } from "../../worlds/app/diagnostics/observations.ts";
 import { isUserError } from "../user-errors.ts";
 import { appText, type Cases, extendedAppText, helperTexts, type Server, scenarioText } from "./app-text.ts";

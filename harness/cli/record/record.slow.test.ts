@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type Recording, readRecording } from "../../workloads/api/requests/har.ts";
+import { type Recording, readRecording } from "../../races/requests/har.ts";
 import { project } from "../../worlds/live/testing/project.ts";
 
 const { folder, start, read, write } = project();

@@ -7,10 +7,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { correct, writeApp } from "../../workloads/api/testing/apps.ts";
-import { correctWithDatabase } from "../../workloads/api/testing/database-apps.ts";
-import { initialised, tryProject } from "../../workloads/api/testing/projects.ts";
-import { usual } from "../../workloads/api/testing/usual-apps.ts";
+import { correct, writeApp } from "../../races/testing/apps.ts";
+import { correctWithDatabase } from "../../races/testing/database-apps.ts";
+import { initialised, tryProject } from "../../races/testing/projects.ts";
+import { usual } from "../../races/testing/usual-apps.ts";
 import { installPackages, type Mistake, mistakes } from "../../worlds/app/testing/mistakes/projects.ts";
 
 const [only, ...names] = process.argv.slice(2);

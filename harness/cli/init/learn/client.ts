@@ -3,13 +3,13 @@
 import { stripVTControlCharacters } from "node:util";
 import { runInNewContext } from "node:vm";
 import type { Stage } from "../../../check/checkers/reruns.ts";
+import { isRecord } from "../../../races/call.ts";
+import { type Answer, type Command, type Sent, withCookies } from "../../../races/http.ts";
+import { wordOf } from "../../../races/requests/values.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
 import { record } from "../../../run/simulate.ts";
 import type { Statement, TraceRecord } from "../../../sim/model/trace.ts";
-import { isRecord } from "../../../workloads/api/call.ts";
-import { type Answer, type Command, type Sent, withCookies } from "../../../workloads/api/http.ts";
-import { wordOf } from "../../../workloads/api/requests/values.ts";
 import { inMacrotask } from "../../../worlds/app/drain.ts";
 import { tableOfKey } from "../../../worlds/app/probe/activities.ts";
 import { fieldsNamedIn, messagesOf } from "./messages.ts";

@@ -1,6 +1,6 @@
 /** Takes a request's fields and their types from the table that it writes. A handler that passes its body to an ORM reads no field by name. */
 
-import { nounOf, wordsOf } from "../../../workloads/api/names.ts";
+import { nounOf, wordsOf } from "../../../races/names.ts";
 import type { Exchange } from "./client.ts";
 import type { Column, Database } from "./database.ts";
 import {

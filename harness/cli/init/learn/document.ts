@@ -2,8 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { Document, isMap, isScalar, LineCounter, type Node, parseDocument, visit } from "yaml";
-import { looksVolatile, wordsOf } from "../../../workloads/api/names.ts";
-import type { Schema } from "../../../workloads/api/requests/openapi.ts";
+import { looksVolatile, wordsOf } from "../../../races/names.ts";
+import type { Schema } from "../../../races/requests/openapi.ts";
 import { activeChildren, type Field, isIdentity, isPassword, omit, unlinked } from "./fields.ts";
 import type { Attempt, Operation } from "./operation.ts";
 

@@ -1,6 +1,6 @@
 /** The course of learning: operations are listed, tried without a session, and then learned in rounds as a signed-in user. */
 
-import type { Endpoint } from "../../../workloads/api/requests/openapi.ts";
+import type { Endpoint } from "../../../races/requests/openapi.ts";
 import { AccountFinder, checksPassword, hasPassword, type Resources } from "./account/find.ts";
 import { type Login, type SignedIn, signIn } from "./account/login.ts";
 import { type Client, type Host, isDenied, isOk } from "./client.ts";

@@ -1,9 +1,9 @@
 /** The fields of a request, each with the values that are worth trying, the likeliest first. */
 
-import { isRecord } from "../../../workloads/api/call.ts";
-import { wordsOf } from "../../../workloads/api/names.ts";
-import { type Schema, type Slot, typeOf } from "../../../workloads/api/requests/openapi.ts";
-import { isPassword as isPasswordSlot, listedValues, numbersFor, textFor } from "../../../workloads/api/requests/values.ts";
+import { isRecord } from "../../../races/call.ts";
+import { wordsOf } from "../../../races/names.ts";
+import { type Schema, type Slot, typeOf } from "../../../races/requests/openapi.ts";
+import { isPassword as isPasswordSlot, listedValues, numbersFor, textFor } from "../../../races/requests/values.ts";
 import type { Place } from "./observe/tracking.ts";
 
 export type Choice =

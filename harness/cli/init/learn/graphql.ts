@@ -1,6 +1,6 @@
 /** Makes an operation of each query and mutation that a GraphQL endpoint lists by introspection. */
 
-import type { Schema } from "../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../races/requests/openapi.ts";
 import type { Client, Exchange } from "./client.ts";
 import { constant, state } from "./fields.ts";
 import { introspectionName } from "./observe/routers/graphql.ts";

@@ -3,10 +3,10 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { parse } from "yaml";
+import { type Api, readOpenApi, whyNoOpenApi } from "../../../races/requests/openapi.ts";
 import { count } from "../../../report/words/text.ts";
 import { prepare } from "../../../run/prepare.ts";
 import type { Prepared } from "../../../run/prepared.ts";
-import { type Api, readOpenApi, whyNoOpenApi } from "../../../workloads/api/requests/openapi.ts";
 import { loadNamed } from "../../open-scenario.ts";
 import { readCodebase } from "../survey/codebase.ts";
 import type { Login } from "./account/login.ts";

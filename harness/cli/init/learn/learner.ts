@@ -1,6 +1,6 @@
 /** Learns one operation at a time in a run: finds a request that works, and then the smallest one. */
 
-import { withoutVolatile, wordsOf } from "../../../workloads/api/names.ts";
+import { withoutVolatile, wordsOf } from "../../../races/names.ts";
 import { type Client, type Exchange, isDenied, isOk, newSession, type Session } from "./client.ts";
 import { applyColumns } from "./columns.ts";
 import { Database } from "./database.ts";

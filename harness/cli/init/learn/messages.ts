@@ -1,7 +1,7 @@
 /** Reads error messages: which fields they name, and what they ask for. This is the last resort, as messages also mislead. */
 
-import { type Answer, isRecord } from "../../../workloads/api/call.ts";
-import { wordsOf, wordsOfPage } from "../../../workloads/api/names.ts";
+import { type Answer, isRecord } from "../../../races/call.ts";
+import { wordsOf, wordsOfPage } from "../../../races/names.ts";
 import { array, type Choice, constant, generated, hostName, object, omit } from "./fields.ts";
 
 const generic =

@@ -1,9 +1,9 @@
 /** An operation while it is learned: where it comes from, and how its present choices become a request. */
 
-import { isRead as isReadByName } from "../../../workloads/api/call.ts";
-import type { Sent } from "../../../workloads/api/http.ts";
-import { nounOf, nounOfPath, wordsOf } from "../../../workloads/api/names.ts";
-import type { Endpoint, Schema, Slot } from "../../../workloads/api/requests/openapi.ts";
+import { isRead as isReadByName } from "../../../races/call.ts";
+import type { Sent } from "../../../races/http.ts";
+import { nounOf, nounOfPath, wordsOf } from "../../../races/names.ts";
+import type { Endpoint, Schema, Slot } from "../../../races/requests/openapi.ts";
 import type { Exchange } from "./client.ts";
 import {
   activeChildren,

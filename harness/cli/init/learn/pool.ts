@@ -1,7 +1,7 @@
 /** The values that responses of one run have shown, and which of them fit a field. */
 
-import { isRecord } from "../../../workloads/api/call.ts";
-import { nounOf, wordsOf } from "../../../workloads/api/names.ts";
+import { isRecord } from "../../../races/call.ts";
+import { nounOf, wordsOf } from "../../../races/names.ts";
 import type { Field } from "./fields.ts";
 
 export type Scalar = string | number | boolean;

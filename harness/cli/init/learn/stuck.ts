@@ -1,8 +1,8 @@
 /** Lists the writes that do not work, those that block the most others first, each with the place to edit. */
 
+import { wordsOf, wordsOfPage } from "../../../races/names.ts";
 import { count } from "../../../report/words/text.ts";
 import { cut } from "../../../text/data.ts";
-import { wordsOf, wordsOfPage } from "../../../workloads/api/names.ts";
 import { checksPassword, hasPassword, soundsLikeLogIn, soundsLikeSignUp } from "./account/find.ts";
 import { isDenied } from "./client.ts";
 import { type Field, isIdentity } from "./fields.ts";

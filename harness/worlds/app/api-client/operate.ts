@@ -1,7 +1,7 @@
 /** What a client does for an operation of the workload `api`: it sends a request, or runs a flow and records what that sends. */
 
-import { hasGraphqlErrors } from "../../../workloads/api/graphql.ts";
-import { type Answer, type Command, type Sent, withCookies } from "../../../workloads/api/http.ts";
+import { hasGraphqlErrors } from "../../../races/graphql.ts";
+import { type Answer, type Command, type Sent, withCookies } from "../../../races/http.ts";
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
 import { lastNotice } from "../diagnostics/notices.ts";

@@ -3,7 +3,7 @@
  * As requests, they are recorded and repeated like all others.
  */
 
-import type { Answer, Sent } from "../../../workloads/api/http.ts";
+import type { Answer, Sent } from "../../../races/http.ts";
 import { letterOf, message, problemOf, query, split, startup, valuesAt } from "../databases/postgres/wire.ts";
 import { builtinOf, recordPort } from "../stubs/record.ts";
 import type { ClientProcess } from "./client-process.ts";

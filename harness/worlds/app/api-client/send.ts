@@ -1,7 +1,7 @@
 /** Sends one HTTP request of the workload `api` from a client's process, and gives its answer as plain data. */
 
 import type * as Http from "node:http";
-import { type Answer, hiddenFieldsOf, type Sent } from "../../../workloads/api/http.ts";
+import { type Answer, hiddenFieldsOf, type Sent } from "../../../races/http.ts";
 import type { ClientProcess } from "./client-process.ts";
 import { answerForRole } from "./role-requests.ts";
 

@@ -1,6 +1,6 @@
 /** Gets the test users an account: by signing up, with verification if need be, or from the accounts that the app starts with. */
 
-import type { Sent } from "../../../../workloads/api/http.ts";
+import type { Sent } from "../../../../races/http.ts";
 import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts";
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
 import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";

@@ -1,8 +1,8 @@
 /** Writes the function `login` of an app file. */
 
-import { isRecord } from "../../../../workloads/api/call.ts";
-import type { Sent } from "../../../../workloads/api/http.ts";
-import { wordOf } from "../../../../workloads/api/requests/values.ts";
+import { isRecord } from "../../../../races/call.ts";
+import type { Sent } from "../../../../races/http.ts";
+import { wordOf } from "../../../../races/requests/values.ts";
 import { leavesOf } from "../pool.ts";
 import { grantingIndex, type Login, type Step, users } from "./login.ts";
 

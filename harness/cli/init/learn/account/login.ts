@@ -1,6 +1,6 @@
 /** The steps by which the test users get a session, and how they are performed while requests are learned. */
 
-import type { Sent } from "../../../../workloads/api/http.ts";
+import type { Sent } from "../../../../races/http.ts";
 import { type Client, type Exchange, newSession, type Session } from "../client.ts";
 import type { Operation } from "../operation.ts";
 

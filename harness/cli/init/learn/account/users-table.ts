@@ -1,7 +1,7 @@
 /** Proposes SQL that marks the test users as verified, or the first of them as an administrator. */
 
-import type { Sent } from "../../../../workloads/api/http.ts";
-import { nounOf, wordsOf } from "../../../../workloads/api/names.ts";
+import type { Sent } from "../../../../races/http.ts";
+import { nounOf, wordsOf } from "../../../../races/names.ts";
 import type { Client, Exchange } from "../client.ts";
 import { Database, identifier, literal } from "../database.ts";
 import { leavesOf } from "../pool.ts";

@@ -1,6 +1,6 @@
 /** The interface between the observer and the adapters of frameworks and validators, and helpers for patching a package. */
 
-import type { Schema } from "../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../races/requests/openapi.ts";
 
 /** A route in its router's own notation. The method "ALL" stands for any method. */
 export interface RawRoute {

@@ -1,7 +1,7 @@
 /** Records which parts of one request the app reads and validates, by handing it proxies of the parsed body, query and headers. */
 
-import { isRecord } from "../../../../workloads/api/call.ts";
-import type { Schema } from "../../../../workloads/api/requests/openapi.ts";
+import { isRecord } from "../../../../races/call.ts";
+import type { Schema } from "../../../../races/requests/openapi.ts";
 import { callingFile } from "../../../../worlds/app/places.ts";
 
 /** A place in a request, such as ["body", "user", "email"] or ["query", "page"]. An item of a list is "0". */

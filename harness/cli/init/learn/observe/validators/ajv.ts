@@ -1,6 +1,6 @@
 /** Reports the JSON Schemas that ajv checks, as in Fastify and Feathers. */
 
-import type { Schema } from "../../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../../races/requests/openapi.ts";
 import { type Adapter, prototypeOf, wrap } from "../adapter.ts";
 
 interface Ajv {

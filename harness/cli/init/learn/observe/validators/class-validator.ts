@@ -1,6 +1,6 @@
 /** Describes the classes that class-validator checks as JSON Schema, as in NestJS. */
 
-import type { Schema } from "../../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../../races/requests/openapi.ts";
 import { type Adapter, before, objectSchema, prototypeOf, type Reporter, ruleSchema, wrap } from "../adapter.ts";
 
 interface Rule {

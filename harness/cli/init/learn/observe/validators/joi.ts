@@ -1,6 +1,6 @@
 /** Describes the schemas of joi as JSON Schema. */
 
-import type { Schema } from "../../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../../races/requests/openapi.ts";
 import { type Adapter, before, objectSchema, ruleSchema } from "../adapter.ts";
 
 interface Description {

@@ -1,6 +1,6 @@
 /** Describes the schemas of valibot as JSON Schema. */
 
-import type { Schema } from "../../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../../races/requests/openapi.ts";
 import { type Adapter, before, objectSchema, ruleSchema, wrap, writableExports } from "../adapter.ts";
 
 interface Valibot {

@@ -1,6 +1,6 @@
 /** Describes the schemas of yup as JSON Schema. */
 
-import type { Schema } from "../../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../../races/requests/openapi.ts";
 import { type Adapter, before, objectSchema, prototypeOf, ruleSchema } from "../adapter.ts";
 
 type Test = { readonly name?: string; readonly params?: object };

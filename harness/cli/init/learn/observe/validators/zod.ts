@@ -1,7 +1,7 @@
 /** Describes the schemas of zod 3 and 4 as JSON Schema. */
 
 import { z } from "zod";
-import type { Schema } from "../../../../../workloads/api/requests/openapi.ts";
+import type { Schema } from "../../../../../races/requests/openapi.ts";
 import { type Adapter, before, objectSchema, prototypeOf, ruleSchema, writableExports } from "../adapter.ts";
 
 interface Zod3 {

@@ -1,0 +1,143 @@
+/** A request as a plan holds it, its answer, and the references by which it uses parts of earlier answers. */
+
+import type { Preemption } from "../check/checkers/instruments.ts";
+import type { Op } from "../check/checkers/recording.ts";
+import { cut, formatData, visible } from "../text/data.ts";
+import type { Answer, Sent } from "./http.ts";
+import { inSteadyOrder, wordsOfPage } from "./names.ts";
+
+/**
+ * A text in `url`, `headers` or the body may refer to an earlier answer: "{{o3.order.id}}" is a field of the body that o3 got, "{{o3:etag}}" a
+ * header, and "{{o3:location}}" the last part of that path.
+ */
+export interface Call extends Sent, Op {
+  /** Whose cookies and log-in it carries. */
+  readonly user?: string;
+  /** Requests of one group overlap. Any other waits for all before it. */
+  readonly group?: number;
+  /** In a group whose interleaving is planned: where this request is held. The first request of the group runs first. */
+  readonly preempt?: readonly Preemption[];
+  /** It is sent after settling. */
+  readonly last?: true;
+  /** Which of the first role's nodes gets it, from 0. */
+  readonly server?: number;
+  /** The headers that its user's later requests carry. "o0" refers to its own answer. */
+  readonly grants?: Readonly<Record<string, string>>;
+  /** It is a log-in, and is sent again when its session has ended. */
+  readonly renews?: true;
+}
+
+export type { Answer };
+
+export type Scalar = string | number | boolean;
+
+export const isSuccess = (answer: Answer | undefined): boolean =>
+  answer !== undefined && answer.status < 400 && answer.hasErrors !== true;
+/** 501 and 503 are no mistakes, and neither is what fails for want of something that the simulation lacks. */
+export const isServerError = (answer: Answer | undefined): boolean =>
+  answer !== undefined && answer.status >= 500 && ![501, 503].includes(answer.status) && answer.lacked === undefined;
+/** An app may refuse for one reason when it checks and for another when it writes, and say "created" of what it found. 0: no response. */
+export function outcomeClassOf(answer: Answer | undefined): number {
+  if (answer === undefined) return 0;
+  return answer.status >= 500 ? 500 : !isSuccess(answer) ? 400 : answer.status === 201 ? 200 : answer.status;
+}
+/** A GET whose path gives an order, as "/add-job" and "/items/{id}/delete" do, is a write. */
+const order =
+  /\/(?:add|create|delete|remove|set|toggle|increment|decrement|enqueue|cancel|redeem)(?:[-_A-Z][\w-]*)?(?:\/\{[^}]*\})*\/?$/;
+export const isRead = ({ f }: { readonly f: string }): boolean =>
+  (/^(?:GET|HEAD) /.test(f) && !order.test(f)) || f.includes("#query.");
+/** An operation as messages name it: "POST /orders", or "mutation addItem" in GraphQL. */
+export const nameOf = (f: string): string => f.replace(/^.*#(query|mutation)\./, "$1 ");
+export const pathOf = ({ f }: { readonly f: string }): string => f.slice(f.indexOf(" ") + 1);
+export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+const reference = /\{\{(o\d+)([.:][^{}]*)?\}\}/g;
+
+/** `place`: ".order.id", ":etag", or "" for the whole body. */
+export const referenceTo = (id: string, place: string): string => `{{${id}${place}}}`;
+
+/** What a request takes from other answers: their ids, each with the place. */
+export function referencesIn({ url, headers, body, form, text }: Call): (readonly [id: string, place: string])[] {
+  return [...JSON.stringify([url, headers, body, form, text]).matchAll(reference)].map(([, id, place = ""]) => [id!, place]);
+}
+
+/** The request with each reference led to another operation. */
+export function redirected(call: Call, to: (id: string) => string): Call {
+  const change = (all: string, id: string, place = ""): string => (id === "o0" ? all : referenceTo(to(id), place));
+  return JSON.parse(JSON.stringify(call).replace(reference, change)) as Call;
+}
+
+/** The value at a place. A number in it counts the items of a list in an order that does not depend on the app's. */
+export function valueAt({ body, headers }: Answer, place: string): Scalar | undefined {
+  if (place === ":location") return /([^/?]+)\/?(?:\?.*)?$/.exec(headers?.["location"] ?? "")?.[1];
+  if (place.startsWith(":")) return headers?.[place.slice(1)];
+  let value = body;
+  for (const step of place.split(".").slice(1)) {
+    if (Array.isArray(value)) value = inSteadyOrder(value)[Number(step)];
+    else value = isRecord(value) && Object.hasOwn(value, step) ? value[step] : undefined;
+  }
+  return typeof value === "object" ? undefined : (value as Scalar | undefined);
+}
+
+/** The data with the values that it refers to. Undefined if one of them is missing. */
+export function filledIn<T>(data: T, answerOf: (id: string) => Answer | undefined): T | undefined {
+  let isWhole = true;
+  const find = (id: string, place = ""): Scalar => {
+    const answer = answerOf(id);
+    const value = isSuccess(answer) ? valueAt(answer!, place) : undefined;
+    if (value === undefined) isWhole = false;
+    return value ?? "";
+  };
+  const fill = (value: unknown, key: string, depth: number): unknown => {
+    if (Array.isArray(value)) return value.map((item) => fill(item, key, depth + 1));
+    if (isRecord(value)) {
+      const own = ([name, field]: [string, unknown]) => [
+        name,
+        depth === 0 && name === "grants" ? field : fill(field, depth === 0 ? name : key, depth + 1),
+      ];
+      return Object.fromEntries(Object.entries(value).map(own));
+    }
+    if (typeof value !== "string") return value;
+    const [only] = value.matchAll(reference);
+    if (key === "body" && only?.[0] === value) return find(only[1]!, only[2]);
+    return value.replace(reference, (_, id: string, place) => (key === "url" ? encodeURIComponent : String)(find(id, place)));
+  };
+  const filled = fill(data, "", 0) as T;
+  return isWhole ? filled : undefined;
+}
+
+export const isIdempotencyKey = (name: string): boolean => /idempoten/i.test(name);
+
+export function idempotencyKeyOf({ headers, body }: Call): unknown {
+  return [...Object.entries(headers ?? {}), ...Object.entries(isRecord(body) ? body : {})].find(([name]) =>
+    isIdempotencyKey(name),
+  )?.[1];
+}
+
+/** Whether two requests are the same, and have an idempotency key. */
+export function isRepetition(one: Call, other: Call): boolean {
+  const textOf = ({ group: _, server: __, preempt: ___, ...call }: Call): string => JSON.stringify(call);
+  return idempotencyKeyOf(one) !== undefined && textOf(one) === textOf(other);
+}
+
+/** "POST /orders/7/pay {amount: 5} as ann". */
+export function describeCall(call: Call, width = 90): string {
+  const isGraphql = call.f.includes("#");
+  const payload = isGraphql && isRecord(call.body) ? call.body["variables"] : (call.body ?? call.form ?? call.text);
+  const key = idempotencyKeyOf({ ...call, body: undefined });
+  return [
+    isGraphql ? visible(nameOf(call.f)) : `${call.f.split(" ")[0]} ${visible(String(call.url ?? ""))}`,
+    ...(payload === undefined ? [] : [cut(formatData(payload), width)]),
+    ...(key === undefined ? [] : [`with the key ${formatData(key)}`]),
+    ...(call.user === undefined ? [] : [`as ${visible(call.user)}`]),
+  ].join(" ");
+}
+
+/** "201 {id: 7}". */
+export function describeAnswer({ status, body, lacked }: Answer, width = 120): string {
+  if (lacked !== undefined) return `${status}, as ${lacked}`;
+  return body === undefined
+    ? String(status)
+    : `${status} ${cut(formatData(typeof body === "string" ? wordsOfPage(body) : body), width)}`;
+}

@@ -1,0 +1,101 @@
+/**
+ * as-if-serial: the app is its own specification. A run must give the responses, and leave the state, of some ordering in which the same
+ * app takes its requests one at a time.
+ */
+
+import type { Checker, Finding } from "../../check/checkers/checker.ts";
+import type { Recording } from "../../check/checkers/recording.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import { Evidence } from "../compare/generated-values.ts";
+import { scriptOf } from "../runner/script.ts";
+import { Lab } from "../runner/scripted-runner.ts";
+import { executionOf, isScheduled } from "../runner/sequence.ts";
+import { type SearchResult, searchOf } from "../search/search.ts";
+import type { Settings } from "../settings.ts";
+import { describeTolerated, explanationOf } from "./explanation.ts";
+import { type Observed, observe, withoutExempt } from "./observed.ts";
+import { Judge } from "./serial-checker.ts";
+import { asIfSerialName, describeVerdict, violationOf } from "./verdicts.ts";
+
+export const asIfSerial: Checker = {
+  name: asIfSerialName,
+  demands: "Requests give the responses, and leave the state, of some ordering in which the same app takes them one at a time.",
+  judge(recording, reruns) {
+    if (reruns === undefined)
+      return {
+        verdict: "unknown",
+        code: "too-hard-to-check",
+        sentence: "as-if-serial needs the app, and cannot judge a history alone",
+      };
+    const search = reruns.isDrawn ? searchOf(reruns) : undefined;
+    const about = { notes: search?.notes ?? [], ...(search && { coverage: search.coverage }) };
+    if (search !== undefined && reruns.operations.length === 0) {
+      const [why, ...notes] = search.notes;
+      return {
+        ...about,
+        verdict: "unknown",
+        code: "not-answered",
+        sentence: `no request that changes something succeeded${why === undefined ? "" : `; ${why}`}`,
+        notes,
+      };
+    }
+    // The contract and liveness speak of a run that did not come to its end.
+    if (recording.settled === undefined || recording.settled.unanswered.length > 0) return { ...about, verdict: "valid" };
+    const key = JSON.stringify(["verdict", recording.digest, reruns.operations, reruns.isDrawn]);
+    const { finding, core } = reruns.keep(key, () => judgeRun(recording, reruns, search));
+    const places = core.map((id) => recording.history.findIndex((one) => one.id === id));
+    return {
+      ...about,
+      ...finding,
+      notes: [...about.notes, ...(finding.notes ?? [])],
+      ...(places.length > 0 && { evidence: () => ({ culprit: places.at(-1)!, core: places }) }),
+    };
+  },
+};
+
+export function observedIn(recording: Recording, reruns: Reruns): Observed {
+  return observe(reruns.operations, executionOf(recording, reruns.firstFaultUs(recording)));
+}
+
+/** `core`: the ids in the history of the operations that show a violation. */
+function judgeRun(
+  recording: Recording,
+  reruns: Reruns,
+  search: SearchResult | undefined,
+): { readonly finding: Finding; readonly core: readonly string[] } {
+  const settings = reruns.settings as Settings;
+  const { operations } = reruns;
+  // A finding is judged without what the search has learned, as its replay will be.
+  const learned = isScheduled(operations) ? undefined : search;
+  const lab = new Lab(reruns, search?.rewinds);
+  const evidence = new Evidence(learned?.rules);
+  const judge = new Judge(lab, evidence, { isThorough: true, checksRewinding: search === undefined });
+  const observed = withoutExempt(observedIn(recording, reruns), settings);
+  const verdict = lab.run(
+    judge.judge(observed, function* () {
+      const execution = yield () => observedIn(reruns.again(scriptOf(settings, operations, true)), reruns).execution;
+      return withoutExempt(observe(operations, execution), settings);
+    }),
+  );
+  const known = new Set(search?.rules.map(([place]) => place));
+  const notes = [
+    ...new Evidence(search?.rules).notes(),
+    ...new Evidence([...evidence.rules].filter(([place]) => !known.has(place))).notes(),
+  ];
+  if (verdict.kind === "explained")
+    return {
+      finding: { verdict: "valid", notes: [...notes, ...verdict.by.tolerated.map((one) => describeTolerated(observed, one))] },
+      core: [],
+    };
+  const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
+  if (explanation === undefined) {
+    const code = verdict.kind === "too-many-orderings" ? "too-hard-to-check" : "differs-from-itself";
+    return { finding: { verdict: "unknown", code, sentence: describeVerdict(verdict), notes }, core: [] };
+  }
+  const { culprits, witness } = explanation;
+  const core = [...culprits.filter((one) => one !== witness), ...(witness === undefined ? [] : [witness])];
+  return {
+    finding: { verdict: "invalid", violation: violationOf(observed, explanation), notes },
+    core: core.map(({ operation }) => operation.id),
+  };
+}

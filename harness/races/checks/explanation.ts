@@ -1,0 +1,211 @@
+/** Says why no ordering explains an execution: which requests overlapped or were interrupted, what was found, and what any ordering gives. */
+
+import { countOf } from "../../text/count.ts";
+import { cut, formatData } from "../../text/data.ts";
+import { type Call, describeCall, isRecord, isSuccess, nameOf } from "../call.ts";
+import { type Difference, placeOf } from "../compare/generated-values.ts";
+import { type Asked, hasFault, type Observed, overlaps } from "./observed.ts";
+import { type Pattern, patternOf, remedies, remedyForRedis } from "./patterns.ts";
+import type { Attempt } from "./serial-checker.ts";
+
+export interface Explanation {
+  readonly sentence: string;
+  /** Equal for violations of one operation. */
+  readonly code: string;
+  /** The requests that are to blame, and the one whose response shows it, if any does. */
+  readonly culprits: readonly Asked[];
+  readonly witness: Asked | undefined;
+  readonly pattern: Pattern | undefined;
+  /** The rows that differ from the closest serial ordering, one line each. */
+  readonly rows: readonly string[];
+  readonly remedy: string | undefined;
+}
+
+const maxValues = 3;
+const maxRows = 5;
+
+/** A sentence names several requests, so their UUIDs are shortened. The story has them whole. */
+const said = ({ operation }: Asked): string =>
+  describeCall(operation.input as Call, 60).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi, "$1~$2");
+const got = ({ answer }: Asked): string =>
+  answer === undefined ? "no response" : answer.hasErrors === true ? "errors" : String(answer.status);
+const shown = (value: unknown, width = 60): string => (value === undefined ? "nothing" : cut(formatData(value), width));
+const listed = (texts: readonly string[], word = "and"): string =>
+  texts.length < 2 ? texts.join() : `${texts.slice(0, -1).join(", ")} ${word} ${texts.at(-1)}`;
+
+/** Two long texts from shortly before the place where they differ. */
+function excerpt(value: unknown, other: unknown): unknown {
+  if (typeof value !== "string" || typeof other !== "string" || value.length <= 60) return value;
+  const at = [...value].findIndex((letter, i) => letter !== other[i]);
+  const from = Math.max(0, (at < 0 ? value.length : at) - 25);
+  return from === 0 ? value : `...${value.slice(from)}`;
+}
+
+/** "balance 5", "2 items in orders", "404". */
+function valueText(difference: Difference, side: "found" | "expected", isNamed = true): string {
+  const { kind, field, store, found, expected } = difference;
+  const value = excerpt(difference[side], side === "found" ? expected : found);
+  if (kind !== "length") return kind === "status" || field === "" || !isNamed ? shown(value) : `${field} ${shown(value)}`;
+  if (field === "" && store !== undefined) return countOf(Number(value), { sql: "row", command: "key", call: "call" }[store]);
+  return `${countOf(Number(value), "item")}${field === "" || !isNamed ? "" : ` in ${field}`}`;
+}
+
+/** "both requests POST /users {name: ann} got 201", "PUT /a got 200 and DELETE /a got 204 at the same time". */
+function together(group: readonly Asked[]): string {
+  const [first] = group as [Asked];
+  if (group.length === 1) return `${said(first)} got ${got(first)}`;
+  if (!group.every((one) => got(one) === got(first)))
+    return `${listed(group.map((one) => `${said(one)} got ${got(one)}`))} at the same time`;
+  const all = group.length === 2 ? "both" : `all ${group.length}`;
+  if (group.every((one) => said(one) === said(first))) return `${all} requests ${said(first)} got ${got(first)}`;
+  return `${listed(group.map(said))} ${group.length === 2 ? "both" : "all"} got ${got(first)}`;
+}
+
+/** The row as it was found and as it should be. */
+function rowLines({ execution }: Observed, difference: Difference): string[] {
+  const { source, field } = difference;
+  if (difference.store === undefined) return [];
+  if (difference.kind === "length" && field === "")
+    return [
+      ...difference.extra.map((row) => `${source}: extra ${shown(row, 100)}`),
+      ...difference.missing.map((row) => `${source}: missing ${shown(row, 100)}`),
+    ];
+  const item = difference.kind === "value" && isRecord(difference.item) ? difference.item : {};
+  const key = execution.state?.tables[source]?.key ?? Object.keys(item)[0];
+  const row = key === undefined || key === field ? "" : ` {${key}: ${shown(item[key], 40)}}`;
+  // It refers to a row that differs, which has a line of its own.
+  if (difference.found === difference.expected) return [];
+  return [`${source}${row}: ${valueText(difference, "found")}, expected ${valueText(difference, "expected", false)}`];
+}
+
+/** The requests that are to blame: a group that overlapped, or else one that a fault met. Among several, those that touched what differs. */
+function culpritsOf(observed: Observed, differences: readonly Difference[], witness: Asked | undefined): Asked[] {
+  const { requests, execution } = observed;
+  const groupOf = (one: Asked): Asked[] => requests.filter((other) => other === one || overlaps(one, other));
+  if (witness !== undefined && witness.fate !== "last" && groupOf(witness).length > 1) return groupOf(witness);
+  const partsOf = ({ operation }: Asked): string[] => String(operation.input["url"]).split("/");
+  const nearness = (one: Asked): number =>
+    10 *
+      Number(
+        execution.activities
+          .get(one.id)
+          ?.steps.some(({ writes }) => differences.some(({ source }) => writes.includes(source))) === true,
+      ) +
+    (witness === undefined ? 0 : partsOf(one).filter((part, i) => i > 0 && part === partsOf(witness)[i]).length);
+  const nearest = (all: readonly Asked[]): Asked | undefined => all.toSorted((a, b) => nearness(a) - nearness(b)).at(-1);
+  const isWrite = (one: Asked): boolean =>
+    one.fate !== "read" ||
+    (groupOf(one).length > 1 &&
+      groupOf(one).every(
+        ({ id, fate }) => fate === "read" && execution.activities.get(id)?.steps.some(({ commits }) => commits),
+      ));
+  const earlier = requests.filter((one) => isWrite(one) && one.fromUs <= (witness?.guessUs ?? Number.POSITIVE_INFINITY));
+  const lost = nearest(earlier.filter(({ fate }) => fate === "lost"));
+  if (lost !== undefined && hasFault(observed)) return [lost];
+  const raced = earlier.filter((one) => groupOf(one).length > 1);
+  const racer =
+    nearest(raced.filter((one) => groupOf(one).filter(({ answer }) => isSuccess(answer)).length > 1)) ??
+    (hasFault(observed) ? undefined : nearest(raced));
+  if (racer !== undefined) return groupOf(racer);
+  const write = hasFault(observed) ? (nearest(earlier.filter((one) => one !== witness)) ?? witness) : undefined;
+  return write === undefined ? [] : [write];
+}
+
+/** Undefined if nothing overlapped and no fault had an effect: then the execution is itself a serial one, and the app differs from itself. */
+export function explanationOf(observed: Observed, attempts: readonly Attempt[]): Explanation | undefined {
+  const { differences } = attempts[0]!;
+  const difference = differences[0]!;
+  const requestOf = (one: Difference): Asked | undefined =>
+    one.store === undefined ? [...observed.requests, ...observed.last].find(({ id }) => id === one.id) : undefined;
+  const witness = requestOf(difference);
+  const culprits = culpritsOf(observed, differences, witness);
+  const [first] = culprits;
+  if (first === undefined) return undefined;
+
+  /** "GET /a gives 5", "the table a has 2 rows". */
+  const finding = (one: Difference): string => {
+    const request = requestOf(one);
+    if (request !== undefined) return `${said(request)} ${one.kind === "status" ? "gets" : "gives"} ${valueText(one, "found")}`;
+    const subject = { sql: `the table ${one.source} has`, command: `${one.source} has`, call: `${one.source} got` }[one.store!];
+    return `${subject} ${valueText(one, "found")}`;
+  };
+  const values = attempts.flatMap((attempt) =>
+    attempt.differences
+      .filter((one) => placeOf(one) === placeOf(difference) && one.kind === difference.kind && requestOf(one) === witness)
+      .slice(0, 1),
+  );
+  const expected = listed([...new Set(values.map((one) => valueText(one, "expected", false)))].slice(0, maxValues), "or");
+  const verb =
+    witness === undefined ? (difference.store === "call" ? "gets" : "has") : difference.kind === "status" ? "gets" : "gives";
+  const applied = attempts.find(({ order }) => order.includes(first))?.differences[0];
+  const omitted = attempts.find(({ order }) => !order.includes(first))?.differences[0];
+  let sentence: string;
+  if (witness !== undefined && culprits.length > 1 && culprits.includes(witness)) {
+    const isAlike = culprits.every((one) => got(one) === got(witness) && one.call.f === witness.call.f);
+    const which = isAlike ? (culprits.length === 2 ? "the second" : "one") : said(witness);
+    const flag = difference.kind === "status" ? "" : ` with ${valueText(difference, "found")}`;
+    const status = difference.expected === difference.found ? "errors" : expected;
+    sentence = `${together(culprits)}${flag}; one after the other, ${which} gets ${difference.kind === "status" ? status : valueText(difference, "expected")}`;
+  } else if (
+    culprits.length === 1 &&
+    first.fate === "lost" &&
+    applied !== undefined &&
+    omitted !== undefined &&
+    applied.expected !== omitted.expected
+  ) {
+    const unlike = (one: Difference, how: string): string =>
+      `${finding(one)}, not ${valueText(one, "expected", false)} as ${how}`;
+    sentence = `${together(culprits)}, and was partially applied: ${unlike(applied, "with it")}; ${unlike(omitted, "without it")}`;
+  } else {
+    const how =
+      culprits.length === 1 ? "without faults" : `one after the other${hasFault(observed) ? " and without faults" : ""}`;
+    sentence = `${together(culprits)}, and ${culprits.length === 1 ? "after the faults" : "then"} ${finding(difference)}; ${how}, it ${verb} ${expected}`;
+  }
+  const pattern = patternOf(observed, culprits, differences);
+  const steps = culprits.flatMap(({ id }) => observed.execution.activities.get(id)?.steps ?? []);
+  const usesSql = steps.some(({ kind }) => kind === "sql") || pattern === "repeated side effect" || pattern === "stale cache";
+  const remedy = pattern && (usesSql ? remedies[pattern] : remedyForRedis);
+  const exempt =
+    culprits.length === 1 && first.fate === "lost"
+      ? `if the app compensates for interrupted requests, as a saga does, write exempt: [${JSON.stringify(first.call.f)}]`
+      : undefined;
+  return {
+    sentence: pattern === undefined ? sentence : `${pattern}: ${sentence}`,
+    code: (witness !== undefined && culprits.includes(witness)
+      ? witness
+      : (culprits.find(({ fate }) => fate !== "read") ?? first)
+    ).call.f,
+    culprits,
+    witness,
+    pattern,
+    rows: differences.flatMap((one) => rowLines(observed, one)).slice(0, maxRows),
+    remedy: [remedy, exempt].filter((text) => text !== undefined).join("; ") || undefined,
+  };
+}
+
+export function describeUnsteady(difference: Difference): string {
+  const { source, field, kind, store } = difference;
+  const what =
+    kind === "status"
+      ? "the status"
+      : field === ""
+        ? store === undefined
+          ? "the body"
+          : "the number of rows"
+        : `the field ${field}`;
+  const todo =
+    store === undefined && field === ""
+      ? `list "${source}" under \`skip\``
+      : `write ignore: [${field === "" ? JSON.stringify(source) : field}]`;
+  const values = `${valueText(difference, "found", false)}, ${valueText(difference, "expected", false)}`;
+  return `${what} of ${nameOf(source)} differs between two runs of the same requests in the same order (${values}), so no ordering can be ruled out; if that is intended, ${todo}`;
+}
+
+/** The warning about a difference that a correct app may have too. */
+export function describeTolerated(observed: Observed, { source, store, kind, found, expected }: Difference): string {
+  if (store !== "call") return `a request that was refused because of a conflict left data in ${source}; that is not judged`;
+  const how = kind !== "length" ? "had other contents" : found > expected ? "was made more often" : "was made less often";
+  if (!hasFault(observed))
+    return `the call ${source} ${how} than in any serial ordering, apparently as part of a compensation; that is not judged`;
+  return `after a fault, the call ${source} ${how} than without it; write side-effects: exactly-once to make that a violation`;
+}

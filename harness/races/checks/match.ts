@@ -1,0 +1,118 @@
+/** Whether a serial execution explains the observed one: the outcomes of its writes, its final responses, and what it left behind. */
+
+import type { Activity } from "../../check/checkers/instruments.ts";
+import { type Answer, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
+import type { Comparer } from "../compare/comparer.ts";
+import type { Difference } from "../compare/generated-values.ts";
+import { scalarsOf } from "../compare/values.ts";
+import { type Execution, responseTo } from "../runner/sequence.ts";
+import type { Settings } from "../settings.ts";
+import { type Asked, hasFault, isAsked, type Observed, overlaps, type Step } from "./observed.ts";
+
+export interface Mismatch {
+  /** Those in the outcome of a write come first. Empty if the serial execution explains the observed one. */
+  readonly differences: readonly Difference[];
+  /** Differences that a correct app may have too. They are reported as warnings. */
+  readonly tolerated: readonly Difference[];
+  /** How many steps of the ordering it took to show; undefined if it showed only afterwards. */
+  readonly steps: number | undefined;
+}
+
+export function mismatchOf(
+  observed: Observed,
+  order: readonly Step[],
+  serial: Execution,
+  comparer: Comparer,
+  settings: Settings,
+): Mismatch {
+  const outcomes = order.map((step) =>
+    isAsked(step) ? differencesOfOutcome(observed, step, serial).filter((one) => !comparer.isListedAsIgnored(one)) : [],
+  );
+  const first = outcomes.findIndex(({ length }) => length > 0);
+  const calls = new Map([...observed.requests, ...observed.last].map(({ id, call }) => [id, call]));
+  const mayHaveGaps = observed.requests.some(({ fate, answer }) => fate !== "read" && !isSuccess(answer));
+  const left = comparer.differences(observed.execution, serial, calls, mayHaveGaps);
+  const isTolerated = toleranceOf(observed, serial, left, settings);
+  return {
+    differences: [...(outcomes[first] ?? []), ...left.filter((one) => !isTolerated(one))],
+    tolerated: left.filter(isTolerated),
+    steps: first < 0 ? undefined : first + 1,
+  };
+}
+
+/** Before settling only the outcome of a write counts, since the rest of its response may have been read after another request went on. */
+function differencesOfOutcome(observed: Observed, asked: Asked, serial: Execution): Difference[] {
+  const { id, call, fate, answer: found } = asked;
+  const expected = responseTo(serial, id);
+  const status: Difference[] = [
+    { id, source: call.f, kind: "status", field: "", found: found?.status, expected: expected?.status },
+  ];
+  if (fate === "read") return [];
+  if (fate === "lost" || (fate === "refused" && !isSuccess(expected))) return serial.attempts.has(id) ? [] : status;
+  // To delete what another request has just deleted does no harm, and many apps say that they did.
+  const isDeletedTwice =
+    call.f.startsWith("DELETE ") &&
+    isSuccess(found) &&
+    (expected?.status === 404 || expected?.status === 410) &&
+    observed.requests.some((other) => other.call.f.startsWith("DELETE ") && overlaps(asked, other));
+  if (isDeletedTwice) return [];
+  if (outcomeClassOf(found) !== outcomeClassOf(expected)) return status;
+  if (!isSuccess(found)) return [];
+  return flagsThatDiffer(found!, expected!)
+    .filter((field) => isOutcomeFlag(field, observed, asked, serial))
+    .map((field) => {
+      const value = (found!.body as Record<string, boolean>)[field];
+      return { id, source: call.f, kind: "value", field, found: value, expected: !value };
+    });
+}
+
+function flagsThatDiffer({ body: found }: Answer, { body: expected }: Answer): string[] {
+  if (!isRecord(found) || !isRecord(expected)) return [];
+  return Object.keys(found).filter(
+    (name) => typeof found[name] === "boolean" && found[name] === !expected[name] && typeof expected[name] === "boolean",
+  );
+}
+
+/**
+ * Whether a boolean in a response says what came of the request, as in `{ ok: false }`, and does not just show the state. The evidence is
+ * that the request changed a database in one execution and not in the other, or, without a database, that no final read has the field.
+ */
+function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: Asked, serial: Execution): boolean {
+  const commits = (activity: Activity | undefined): boolean => activity?.steps.some((step) => step.commits) === true;
+  if (serial.state?.hasDatabase === true) return commits(execution.activities.get(id)) !== commits(serial.activities.get(id));
+  return !last.some(
+    ({ call, answer }) =>
+      call.f !== serial.attempts.get(id)?.input.f &&
+      [...scalarsOf(answer?.body).keys()].some((path) => path.split(".").at(-1) === field),
+  );
+}
+
+/** The exceptions from "what is left behind must be the same". None applies to a response. */
+function toleranceOf(
+  observed: Observed,
+  serial: Execution,
+  differences: readonly Difference[],
+  settings: Settings,
+): (difference: Difference) => boolean {
+  const isAddedRow = (one: Difference): boolean => one.kind === "length" && one.field === "" && one.found > one.expected;
+  // A request that only a conflict makes the app refuse has no serial counterpart that would show what such a refusal leaves.
+  const refused = observed.requests.filter(({ id, fate }) => fate === "refused" && !serial.attempts.has(id));
+  const writtenByRefused = new Set(
+    refused.flatMap(
+      ({ id }) => observed.execution.activities.get(id)?.steps.flatMap(({ commits, writes }) => (commits ? writes : [])) ?? [],
+    ),
+  );
+  // A call to an endpoint that no serial execution calls undoes the others, as a refund does.
+  const isCompensated =
+    differences.some((one) => one.store === "call" && isAddedRow(one) && one.expected === 0) &&
+    observed.requests.some(({ fate, answer }) => fate !== "read" && !isSuccess(answer));
+  return (one) => {
+    if (one.store === undefined) return false;
+    if (one.store === "call")
+      return (
+        (hasFault(observed) && settings["side-effects"] !== "exactly-once") ||
+        (isCompensated && differences.filter(({ store }) => store === "call").length > 1)
+      );
+    return writtenByRefused.has(one.source) && (one.store === "command" || isAddedRow(one));
+  };
+}

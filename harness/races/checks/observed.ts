@@ -1,0 +1,155 @@
+/** What an execution showed: each request with its response and the time in which it can have taken effect, and the restarts. */
+
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
+import type { PlannedOperation } from "../../check/checkers/reruns.ts";
+import type { NodeId } from "../../protocol.ts";
+import { type Answer, type Call, isRead, isRecord, isSuccess, referencesIn } from "../call.ts";
+import { answerOf, type Course, callOf, type Execution, type Move } from "../runner/sequence.ts";
+import { isListed, type Settings } from "../settings.ts";
+import type { Event } from "./orderings.ts";
+
+export interface Asked extends Event {
+  /** In the plan, with the references that the plan has. */
+  readonly id: string;
+  readonly call: Call;
+  readonly operation: RecordedOperation;
+  readonly answer: Answer | undefined;
+  /**
+   * "answered": it happened, with this outcome. "read": its response is not judged. "refused": it did not happen, but may have used
+   * something up. "lost": it was applied completely, at any later time, or not at all. "last": it was sent after settling.
+   */
+  readonly fate: "answered" | "read" | "refused" | "lost" | "last";
+}
+
+export interface Restart extends Event {
+  readonly node: NodeId;
+}
+
+export type Step = Asked | Restart;
+
+export interface Observed {
+  readonly execution: Execution;
+  readonly requests: readonly Asked[];
+  readonly restarts: readonly Restart[];
+  readonly last: readonly Asked[];
+}
+
+export const isAsked = (step: Step): step is Asked => "call" in step;
+export const hasFault = ({ execution }: Observed): boolean => Number.isFinite(execution.firstFaultUs);
+
+/** The statuses by which an app says "not now". */
+const isRefusal = (status: number): boolean => [408, 409, 412, 423, 425, 429, 503].includes(status);
+
+/** Whether a response can be the way in which an app says that it has failed. A form is sent back with a redirect, and some apps answer 200 with a flag. */
+function mayBeFailure(answer: Answer, hasCommitted: boolean): boolean {
+  const hasFlag = isRecord(answer.body) && Object.values(answer.body).includes(false);
+  return (
+    answer.status >= 300 || !isSuccess(answer) || (hasFlag && !hasCommitted && Object.keys(answer.body as object).length <= 3)
+  );
+}
+
+/** After a fault, a 400 or a 503 may stand for a commit whose response was lost, and a failed look-up may show as 401 or 404. */
+function fateOf(call: Call, answer: Answer | undefined, isAfterFault: boolean, hasCommitted: boolean): Asked["fate"] {
+  if (call.last === true) return "last";
+  if (isRead(call)) return "read";
+  if (answer === undefined) return "lost";
+  if ([400, 503].includes(answer.status) || answer.hasErrors === true ? isAfterFault : answer.status >= 500) return "lost";
+  return isRefusal(answer.status) || (isAfterFault && mayBeFailure(answer, hasCommitted)) ? "refused" : "answered";
+}
+
+/** When the client stopped waiting for the operation, in microseconds of simulated time. */
+export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
+
+/** The requests of a schedule always do, since one may be held in work that follows its response. */
+export function overlaps(a: Asked, b: Asked): boolean {
+  if (a === b) return false;
+  if (a.call.preempt !== undefined && b.call.preempt !== undefined) return true;
+  return a.operation.invokedAtUs <= endOf(b.operation) && b.operation.invokedAtUs <= endOf(a.operation);
+}
+
+export function observe(operations: readonly PlannedOperation[], execution: Execution): Observed {
+  const { attempts, activities, firstFaultUs } = execution;
+  const needed = new Set(operations.flatMap((one) => referencesIn(callOf(one)).map(([id]) => id)));
+  const sent = operations.flatMap((one): Asked[] => {
+    const operation = attempts.get(one.id);
+    if (operation === undefined || operation.outcome === "fail") return [];
+    const call = callOf(one);
+    const answer = answerOf(operation);
+    const status = answer?.status ?? 500;
+    const fate = fateOf(
+      call,
+      answer,
+      endOf(operation) >= firstFaultUs,
+      activities.get(one.id)?.steps.some(({ commits }) => commits) === true,
+    );
+    // After a 202, no request but those of its group is sent before the app has settled.
+    const mayGoOn = status === 202 || call.preempt !== undefined;
+    const awaited = operations.filter((other) => other === one || (mayGoOn && callOf(other).group === (call.group ?? -1)));
+    const untilUs =
+      fate === "lost" && status >= 500
+        ? Number.POSITIVE_INFINITY
+        : Math.max(...awaited.map(({ id }) => endOf(attempts.get(id) ?? operation)));
+    const isOptional = fate === "lost" || fate === "refused" || (fate === "read" && status >= 500);
+    const times = { fromUs: operation.invokedAtUs, untilUs, guessUs: endOf(operation) };
+    return [
+      {
+        id: one.id,
+        call,
+        operation,
+        answer,
+        fate,
+        ...times,
+        isOptional,
+        isLikely: fate === "refused" && (status < 400 || status === 409),
+      },
+    ];
+  });
+  const early = sent.filter(({ fate }) => fate !== "last");
+  const requests = early.map((asked): Asked => {
+    if (asked.fate !== "read" || asked.isOptional || needed.has(asked.id)) return asked;
+    if (early.some((other) => other.fate !== "read" && overlaps(asked, other)))
+      return { ...asked, isOptional: true, isLikely: true };
+    // Reads that overlap only each other need no other ordering.
+    const atUs = asked.fromUs + early.indexOf(asked) / early.length;
+    return { ...asked, fromUs: atUs, untilUs: atUs, guessUs: atUs };
+  });
+  const all = execution.restarts;
+  const isBetween = (fromUs: number, untilUs: number): boolean =>
+    early.some(({ operation }) => operation.invokedAtUs < untilUs && endOf(operation) > fromUs);
+  // A second restart changes nothing unless a request came in between.
+  const restarts = all
+    .filter(({ node, atUs }, i) => isBetween(all.slice(0, i).findLast((other) => other.node === node)?.atUs ?? 0, atUs))
+    .map(({ node, atUs }) => ({ node, fromUs: atUs, untilUs: atUs, guessUs: atUs, isOptional: false }));
+  return { execution, requests, restarts, last: sent.filter(({ fate }) => fate === "last") };
+}
+
+/** Nothing is known of the state once an operation that need not be atomic has been interrupted. */
+export function withoutExempt(observed: Observed, { exempt }: Settings): Observed {
+  const { execution, requests, restarts } = observed;
+  const isBroken = (one: Asked): boolean =>
+    one.fate === "lost" || one.answer?.status === 503 || requests.some((other) => overlaps(one, other));
+  const first = requests.find((one) => isListed(exempt, one.call.f) && isBroken(one));
+  if (first === undefined) return observed;
+  const isBefore = ({ guessUs }: Event): boolean => guessUs < first.fromUs;
+  return {
+    execution: { ...execution, state: undefined },
+    requests: requests.filter((one) => isBefore(one) && one.call.group !== (first.call.group ?? -1)),
+    restarts: restarts.filter(isBefore),
+    last: [],
+  };
+}
+
+/** The course in which the app takes these requests one at a time. */
+export function serialCourse(order: readonly Step[], last: readonly Asked[]): Course {
+  const sendingOf = ({ id, call, operation, fate }: Asked) => ({
+    id,
+    call,
+    host: String(operation.input["host"]),
+    ...(fate === "lost" && { isUnheard: true }),
+    ...(fate === "refused" && { mayBeRefused: true }),
+  });
+  return {
+    moves: order.map((step): Move => (isAsked(step) ? sendingOf(step) : { restart: step.node })),
+    last: last.map(sendingOf),
+  };
+}

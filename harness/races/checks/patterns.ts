@@ -1,0 +1,77 @@
+/** Names the pattern of a race from the steps of its requests, with the usual remedy. */
+
+import type { Step } from "../../check/checkers/instruments.ts";
+import { isRead } from "../call.ts";
+import type { Difference } from "../compare/generated-values.ts";
+import type { Asked, Observed } from "./observed.ts";
+
+export const remedies = {
+  "lost update":
+    "compute the new value in the UPDATE itself, or lock the row when it is read (SELECT ... FOR UPDATE), or check a version",
+  "check then update": "put the condition into the UPDATE and check how many rows it changed, or lock the row when it is read",
+  "check then insert": "add a unique constraint or a foreign key and handle its error, or lock the parent row before the check",
+  "write skew": "lock a row that both requests depend on, or use a serializable transaction with retries",
+  "partial write": "make the writes in one transaction",
+  "repeated side effect": "claim the work with a conditional write before the call, or send an idempotency key",
+  "stale cache": "invalidate after the commit, and fill the cache only if nothing has changed since the read",
+} as const;
+
+export type Pattern = keyof typeof remedies;
+
+/** The usual remedy where no SQL is involved. */
+export const remedyForRedis = "use one atomic command, a Lua script, or WATCH with MULTI";
+
+/** `culprits`: the requests that overlapped, or the one that was interrupted. Undefined where the steps show no pattern. */
+export function patternOf(
+  { execution }: Observed,
+  culprits: readonly Asked[],
+  differences: readonly Difference[],
+): Pattern | undefined {
+  const stepsOf = ({ id }: Asked): readonly Step[] => execution.activities.get(id)?.steps ?? [];
+  const inTables = differences.filter(({ store }) => store === "sql" || store === "command");
+  const hasExtra = (one: Difference): boolean => one.kind === "length" && one.found > one.expected;
+  if (differences.some((one) => one.store === "call" && hasExtra(one))) return "repeated side effect";
+  if (culprits.length === 1) {
+    const commits = stepsOf(culprits[0]!).filter((step) => step.commits);
+    if (new Set(commits.map(({ text }) => text)).size < commits.length) return "repeated side effect";
+    return culprits[0]!.fate === "lost" && commits.length > 0 ? "partial write" : undefined;
+  }
+  if (culprits.some(({ call }) => isRead(call)))
+    return inTables.every(({ store }) => store !== "sql") ? "stale cache" : undefined;
+  /** The first write of a request that comes after one of its reads. */
+  const decided = culprits.map(stepsOf).flatMap((steps) => {
+    const read = steps.findIndex((step) => step.reads.length > 0);
+    const writes =
+      read < 0
+        ? []
+        : steps.slice(read + 1).filter((step) => step.writes.length > 0 && step.verb !== "COMMIT" && step.verb !== "SELECT");
+    return writes.length === 0 ? [] : [{ reads: new Set(steps.flatMap((step) => step.reads)), writes }];
+  });
+  if (decided.length === 0) return undefined;
+  const wrote = (table: string, isInsert: boolean): typeof decided =>
+    decided.filter(({ reads, writes }) =>
+      writes.some(
+        (step) => step.writes.includes(table) && (step.verb === "INSERT") === isInsert && (isInsert || reads.has(table)),
+      ),
+    );
+  const isSameTarget = culprits.every(({ operation }) => operation.input["url"] === culprits[0]!.operation.input["url"]);
+  const hasOtherOutcome = differences.some((one) => one.store === undefined && culprits.some(({ id }) => id === one.id));
+  const added = inTables.find(
+    (one) => hasExtra(one) && one.field === "" && one.store === "sql" && wrote(one.source, true).length > 0,
+  );
+  const updatesWhatItRead = decided.filter(({ reads, writes }) =>
+    writes.some((step) => step.verb !== "INSERT" && step.writes.some((table) => reads.has(table))),
+  );
+  const bothPassedCheck = hasOtherOutcome && updatesWhatItRead.length > 1 && !inTables.every(({ kind }) => kind === "length");
+  if (
+    added !== undefined &&
+    !bothPassedCheck &&
+    (wrote(added.source, true).some(({ reads }) => reads.has(added.source)) || updatesWhatItRead.length < 2)
+  )
+    return "check then insert";
+  if (updatesWhatItRead.length === 0) return undefined;
+  if (!hasOtherOutcome)
+    return added === undefined || inTables.some(({ kind }) => kind === "value") ? "lost update" : "check then update";
+  const changesOtherRows = inTables.length > 0 && !isSameTarget && culprits.every(({ call }) => call.f === culprits[0]!.call.f);
+  return changesOtherRows ? "write skew" : "check then update";
+}

@@ -1,0 +1,40 @@
+/** Finds out whether restoring an app's databases is enough to restore its state. */
+
+import { type Difference, mayBeGenerated, placeOf, rawDifferences } from "../compare/generated-values.ts";
+import { areEqualBy, timeOf } from "../compare/rules.ts";
+import type { Scalar } from "../compare/values.ts";
+import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import type { Course, Execution } from "../runner/sequence.ts";
+
+/** Whether a difference may come from state in memory. Times, tokens and other ids that are texts do not show any. */
+function maySignifyState(difference: Difference): boolean {
+  const { found, expected } = difference as { readonly found: Scalar; readonly expected: Scalar };
+  if (!mayBeGenerated(difference)) return true;
+  if (timeOf(found) !== undefined && timeOf(expected) !== undefined) return false;
+  if (typeof found === "number" || /^[\d.]+$/.test(String(found))) return true;
+  return /\s/.test(String(found)) && !areEqualBy({ kind: "stamped" }, found, expected, undefined);
+}
+
+/**
+ * Executes the course after a start, and again after a rewind. What differs between the two, and not between two starts, lives in memory
+ * or in a file: the lab then stops rewinding, and that difference is returned. `afterStart`: the first of these, if it has been made.
+ * `logInLength`: how many requests at its beginning log in. The rest is then repeated in the same session too, as a search does.
+ */
+export function* checkRewinding(
+  lab: Lab,
+  course: Course,
+  afterStart?: Execution,
+  logInLength = 0,
+): Experiment<Difference | undefined> {
+  const first = afterStart ?? (yield* execute(course, { bootSeed: 1 }));
+  if (first.state?.hasDatabase === false) lab.rewinds = false;
+  if (!lab.rewinds || first.stop !== undefined) return undefined;
+  const repeats = [yield* execute(course, { repeatsSetUp: true })];
+  if (logInLength > 0) repeats.push(yield* execute(course, { repeatsSetUp: true, keeps: logInLength }));
+  const suspects = repeats.flatMap((again) => rawDifferences(first, again, true)).filter(maySignifyState);
+  if (suspects.length === 0) return undefined;
+  const random = new Set(rawDifferences(first, yield* execute(course, { bootSeed: 2 }), true).map(placeOf));
+  const kept = suspects.find((one) => !random.has(placeOf(one)));
+  if (kept !== undefined) lab.rewinds = false;
+  return kept;
+}

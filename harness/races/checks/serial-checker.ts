@@ -1,0 +1,279 @@
+/**
+ * Searches for an ordering in which the app, taking one request at a time, gives the outcome of an execution (Burckhardt et al., Line-Up,
+ * PLDI 2010). Every doubt ends as "unknown", never as a violation.
+ */
+
+import { isRead } from "../call.ts";
+import { Comparer } from "../compare/comparer.ts";
+import { type Difference, type Evidence, placeOf, rawDifferences } from "../compare/generated-values.ts";
+import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import { type Course, type Execution, type Manner, type Pace, responseTo } from "../runner/sequence.ts";
+import { staleForUs } from "../settings.ts";
+import { type Mismatch, mismatchOf } from "./match.ts";
+import { isAsked, type Observed, overlaps, type Step, serialCourse } from "./observed.ts";
+import { ordersOf } from "./orderings.ts";
+import { whyNoVerdict } from "./real-processes.ts";
+import { checkRewinding } from "./rewinding.ts";
+
+/** An ordering, with what came of it. */
+export interface Attempt extends Mismatch {
+  readonly order: readonly Step[];
+  readonly serial: Execution;
+}
+
+export type Verdict =
+  | { readonly kind: "explained"; readonly by: Attempt }
+  /** `attempts`: the closest first. */
+  | { readonly kind: "violated"; readonly attempts: readonly Attempt[] }
+  | { readonly kind: "too-many-orderings" }
+  | { readonly kind: "disturbed"; readonly reason: string }
+  | { readonly kind: "unsteady"; readonly difference: Difference }
+  | { readonly kind: "fails-serially"; readonly attempt: Attempt };
+
+/** For one verdict: serial executions, and beginnings of orderings that are looked at. */
+export const budget = { executions: 100, prefixes: 300_000 } as const;
+/** Orderings without restarts are cheaper, so this many of them come first. */
+const maxWithoutRestarts = 6;
+
+interface Search {
+  readonly explanation?: Attempt | undefined;
+  readonly attempts: readonly Attempt[];
+  /** The budget ended before all orderings were tried. */
+  readonly isOpen: boolean;
+}
+
+const keyOf = (steps: readonly Step[]): string =>
+  steps.map((step) => (isAsked(step) ? step.id : `${step.node}@${step.fromUs}`)).join();
+
+export interface JudgeOptions {
+  /** Whether it is still unknown if rewinding works for this app. The judge then finds out before it trusts a rewind. */
+  readonly checksRewinding?: boolean;
+  /** Whether rare chance is ruled out before a violation is stated. That takes several executions. */
+  readonly isThorough: boolean;
+}
+
+/** Judges executions of the same requests. It keeps the serial executions that it has made. */
+export class Judge {
+  readonly comparer: Comparer;
+  private readonly lab: Lab;
+  private readonly evidence: Evidence;
+  private readonly options: JudgeOptions;
+  private readonly executions: Map<string, Execution>;
+  /** The places whose differences have led to a variation already. */
+  private readonly examined = new Set<string>();
+  private readonly learned = new WeakMap<Execution, readonly Difference[]>();
+  private isRewindingKnown: boolean;
+  private left = { executions: 0, prefixes: 0 };
+
+  constructor(lab: Lab, evidence: Evidence, options: JudgeOptions, executions = new Map<string, Execution>()) {
+    this.executions = executions;
+    this.lab = lab;
+    this.evidence = evidence;
+    this.options = options;
+    this.comparer = new Comparer(lab.settings, evidence);
+    this.isRewindingKnown = options.checksRewinding !== true;
+  }
+
+  /** A thorough judge. Where each execution needs a start, it begins with the serial executions of this one. */
+  thorough(): Judge {
+    return new Judge(this.lab, this.evidence, { isThorough: true }, this.lab.rewinds ? undefined : this.executions);
+  }
+
+  /** Each course is executed once in each manner. */
+  *execution(course: Course, manner: Manner = {}): Experiment<Execution> {
+    const key = JSON.stringify([course, { ...manner, pace: manner.pace ?? "usual" }], (name, value) =>
+      name === "client" || name === "host" ? undefined : value,
+    );
+    const known = this.executions.get(key) ?? (yield* execute(course, manner));
+    if (!this.executions.has(key)) this.left.executions--;
+    this.executions.set(key, known);
+    return known;
+  }
+
+  /** `patiently`: makes the observed execution again, with a long wait before the final requests. */
+  *judge(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
+    const { settings } = this.lab;
+    const early = whyNoVerdict(observed.execution, false, settings);
+    if (early !== undefined) return { kind: "disturbed", reason: early };
+    const verdict = yield* this.compare(observed, patiently);
+    const serial = verdict.kind === "explained" ? [verdict.by] : verdict.kind === "violated" ? verdict.attempts : [];
+    const reason = [observed.execution, ...serial.map((attempt) => attempt.serial)]
+      .map((execution) => whyNoVerdict(execution, verdict.kind === "explained", settings))
+      .find((one) => one !== undefined);
+    return reason === undefined ? verdict : { kind: "disturbed", reason };
+  }
+
+  private *compare(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
+    this.left = { ...budget };
+    let usual = yield* this.search(observed, "usual");
+    if (usual.explanation === undefined && !usual.isOpen) {
+      // A place may be generated only in an ordering that has not been varied yet.
+      for (const attempt of usual.attempts.slice(0, 4)) yield* this.learnFrom(observed, attempt, "usual");
+      usual = yield* this.search(observed, "usual");
+    }
+    if (usual.explanation !== undefined) return { kind: "explained", by: usual.explanation };
+    if (usual.isOpen) return { kind: "too-many-orderings" };
+    const closest = usual.attempts[0]!;
+    const failed = usual.attempts.find((attempt) => failsSerially(observed, attempt));
+    if (failed !== undefined) return { kind: "fails-serially", attempt: failed };
+    const searches = yield* this.searchAtOtherPaces(observed, closest, patiently);
+    const explanation = searches.find((search) => search.explanation !== undefined)?.explanation;
+    if (explanation !== undefined) return { kind: "explained", by: explanation };
+    if (searches.some(({ isOpen }) => isOpen)) return { kind: "too-many-orderings" };
+    yield* this.findWritesOfReads(observed, usual.attempts);
+    const difference = yield* this.findChance(observed, usual.attempts);
+    if (difference !== undefined) return { kind: "unsteady", difference };
+    const final = yield* this.search(observed, "usual");
+    return final.explanation === undefined
+      ? { kind: "violated", attempts: final.attempts }
+      : { kind: "explained", by: final.explanation };
+  }
+
+  /** Tries all orderings at one pace, the likeliest first. */
+  private *search(observed: Observed, pace: Pace): Experiment<Search> {
+    const tried: Pick<Attempt, "order" | "serial">[] = [];
+    const dead: string[] = [];
+    const isOver = (): boolean => this.left.executions <= 0 || this.left.prefixes <= 0;
+    const isDead = (prefix: readonly Step[]): boolean => {
+      this.left.prefixes--;
+      const key = `${keyOf(prefix)},`;
+      return isOver() || dead.some((other) => key.startsWith(other));
+    };
+    const attemptOf = ({ order, serial }: (typeof tried)[number]): Attempt => ({
+      order,
+      serial,
+      ...mismatchOf(observed, order, serial, this.comparer, this.lab.settings),
+    });
+    for (const order of orderingsOf(observed, isDead)) {
+      const course = serialCourse(order, observed.last);
+      const serial = yield* this.execution(course, { pace });
+      let attempt = attemptOf({ order, serial });
+      if (attempt.differences.length > 0 && !this.isRewindingKnown) {
+        this.isRewindingKnown = true;
+        yield* checkRewinding(this.lab, course, serial);
+      }
+      const places =
+        attempt.steps === undefined ? attempt.differences.map(placeOf).filter((place) => !this.examined.has(place)) : [];
+      if (places.length > 0) {
+        for (const place of places) this.examined.add(place);
+        yield* this.learnFrom(observed, attempt, pace);
+        attempt = attemptOf(attempt);
+      }
+      if (attempt.differences.length === 0 && serial.stop === undefined)
+        return { explanation: attempt, attempts: [], isOpen: false };
+      tried.push(attempt);
+      if (attempt.steps !== undefined) dead.push(`${keyOf(order.slice(0, attempt.steps))},`);
+    }
+    // What was learned from later orderings holds for the earlier ones too.
+    const attempts = tried.map(attemptOf).sort((a, b) => distanceOf(a) - distanceOf(b));
+    const explanation = attempts.find(({ differences, serial }) => differences.length === 0 && serial.stop === undefined);
+    return { explanation, attempts, isOpen: isOver() };
+  }
+
+  /** Returns what differs from itself in this ordering, and is more than a generated value. */
+  private *learnFrom(
+    { last }: Observed,
+    { order, serial }: Attempt,
+    pace: Pace,
+    variation = 1,
+  ): Experiment<readonly Difference[]> {
+    const varied = yield* this.execution(serialCourse(order, last), { pace, variation });
+    if (serial.stop !== undefined || varied.stop !== undefined) return [];
+    const unsteady =
+      this.learned.get(varied) ?? this.evidence.learn(serial, varied, (one) => this.comparer.isListedAsIgnored(one));
+    this.learned.set(varied, unsteady);
+    return unsteady;
+  }
+
+  /** A cache may be stale until it expires, and work in the background may come before or after the next request. */
+  private *searchAtOtherPaces(observed: Observed, closest: Attempt, patiently: () => Experiment<Observed>): Experiment<Search[]> {
+    const calls = new Map(observed.last.map(({ id, call }) => [id, call]));
+    const differ = (one: Execution, other: Execution): boolean => this.comparer.differences(one, other, calls, false).length > 0;
+    const hasQueue = observed.requests.some(({ answer }) => answer?.status === 202);
+    const searches: Search[] = [];
+    let late = observed;
+    if ((hasQueue || closest.steps === undefined) && staleForUs(this.lab.settings) > 0) {
+      const again = yield* patiently();
+      if (again.execution.stop === undefined && (hasQueue || differ(again.execution, observed.execution))) late = again;
+    }
+    if (late !== observed) searches.push(yield* this.search(late, "usual"));
+    for (const pace of ["hasty", "patient"] as const) {
+      if (searches.some(({ explanation }) => explanation !== undefined)) break;
+      const serial = yield* this.execution(serialCourse(closest.order, observed.last), { pace });
+      const hasOtherOutcome = rawDifferences(closest.serial, serial).some(({ kind }) => kind === "status");
+      const matters = hasOtherOutcome || differ(serial, closest.serial) || (pace === "hasty" ? hasQueue : late !== observed);
+      if (matters) searches.push(yield* this.search(pace === "patient" ? late : observed, pace));
+    }
+    return searches;
+  }
+
+  /**
+   * Where only tables differ, they may hold a cache that reads fill in some states only, such as a snapshot of every nth event. So the
+   * final reads are also sent before each of the overlapping writes.
+   */
+  private *findWritesOfReads({ requests, last }: Observed, attempts: readonly Attempt[]): Experiment<void> {
+    const { order = [] } = attempts.find(({ differences }) => differences.every(({ store }) => store === "sql")) ?? {};
+    const overlapping = requests.filter((one) => requests.some((other) => overlaps(one, other)));
+    const reads = last.filter(({ call }) => isRead(call));
+    if (reads.length === 0 || overlapping.some(({ call }) => isRead(call))) return;
+    for (const [i, step] of order.entries()) {
+      if (isAsked(step) && overlapping.includes(step))
+        this.comparer.noteWritesOfReads(yield* this.execution(serialCourse(order.slice(0, i), reads)));
+    }
+  }
+
+  /** A difference between two executions of one ordering that rules out a verdict. Generated values that it finds are learned. */
+  private *findChance(observed: Observed, attempts: readonly Attempt[]): Experiment<Difference | undefined> {
+    const closest = attempts[0]!;
+    const mayBeChance = this.options.isThorough && closest.serial.usesRandom === true;
+    for (const variation of mayBeChance ? [1, 2, 3, 4] : this.options.isThorough ? [1, 2] : [1]) {
+      const [unsteady] = yield* this.learnFrom(observed, closest, "usual", variation);
+      if (unsteady !== undefined) return unsteady;
+    }
+    const blamed = new Set(attempts.flatMap(({ differences }) => differences.map(placeOf)));
+    const calls = new Map(observed.last.map(({ id, call }) => [id, call]));
+    for (const random of mayBeChance ? (["low", "high"] as const) : []) {
+      const serial = yield* this.execution(serialCourse(closest.order, observed.last), { random });
+      // An app whose ids come from Math.random may fail when they are all alike.
+      if (serial.stop !== undefined) continue;
+      const statuses = rawDifferences(closest.serial, serial).filter(
+        ({ kind, expected }) => kind === "status" && Number(expected) < 500,
+      );
+      const difference = [...statuses, ...this.comparer.differences(closest.serial, serial, calls, false)].find((one) =>
+        blamed.has(placeOf(one)),
+      );
+      if (
+        difference !== undefined &&
+        !rawDifferences(closest.serial, serial).some(({ kind, expected }) => kind === "status" && expected === 500)
+      )
+        return difference;
+    }
+    return undefined;
+  }
+}
+
+function* orderingsOf(
+  { requests, restarts }: Observed,
+  isDead: (prefix: readonly Step[]) => boolean,
+): Generator<readonly Step[]> {
+  const plain = ordersOf<Step>(requests, isDead);
+  for (let i = 0; i < maxWithoutRestarts && restarts.length > 0; i++) {
+    const { value, done } = plain.next();
+    if (done !== true) yield value;
+  }
+  yield* ordersOf<Step>([...requests, ...restarts], isDead);
+}
+
+/** An ordering that gives all outcomes is closer than one that does not, and among equals the one with fewer differences is. */
+function distanceOf({ order, steps, differences }: Attempt): number {
+  return (steps === undefined ? 0 : 1e6 * (1 + order.length - steps)) + differences.length;
+}
+
+/** Whether the serial execution broke down where it differs, so that it rules nothing out. */
+function failsSerially({ requests, last }: Observed, { serial, differences: [first] }: Attempt): boolean {
+  if (serial.stop !== undefined) return true;
+  const asked = [...requests, ...last].find(({ id }) => first?.kind === "status" && id === first.id);
+  if (asked === undefined || !serial.attempts.has(asked.id)) return false;
+  const answer = responseTo(serial, asked.id);
+  return answer === undefined || (answer.status === 429 && !requests.some((other) => overlaps(asked, other)));
+}

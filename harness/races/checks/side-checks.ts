@@ -1,0 +1,130 @@
+/** The checks that come with as-if-serial: no 5xx without a fault, and one effect for one idempotency key. */
+
+import { type Checker, type Finding, valid } from "../../check/checkers/checker.ts";
+import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import { cut, formatData } from "../../text/data.ts";
+import {
+  type Call,
+  describeAnswer,
+  describeCall,
+  idempotencyKeyOf,
+  isRead,
+  isRepetition,
+  isServerError,
+  isSuccess,
+  redirected,
+} from "../call.ts";
+import { Comparer } from "../compare/comparer.ts";
+import { type Difference, Evidence } from "../compare/generated-values.ts";
+import { type Experiment, execute, Lab } from "../runner/scripted-runner.ts";
+import { answerOf, type Course, responseTo } from "../runner/sequence.ts";
+import type { Settings } from "../settings.ts";
+import { asIfSerial, observedIn } from "./as-if-serial.ts";
+import { type Asked, overlaps, serialCourse } from "./observed.ts";
+
+type Found = { readonly sentence: string; readonly operations: readonly RecordedOperation[] } | undefined;
+
+/** The last of the operations that `find` returns is the one whose answer is wrong. */
+export function sideCheck(
+  name: string,
+  demands: string,
+  allowedAs: NonNullable<Settings["allow"]>[number],
+  find: (recording: Recording, reruns: Reruns) => Found | { readonly notes: readonly string[] },
+): Checker {
+  const judge = (recording: Recording, reruns?: Reruns): Finding => {
+    const found =
+      reruns === undefined || (reruns.settings as Settings).allow?.includes(allowedAs) ? undefined : find(recording, reruns);
+    if (found === undefined) return valid;
+    if ("notes" in found) return { verdict: "valid", notes: found.notes };
+    const { input, returnedAtUs } = found.operations.at(-1)!;
+    const core = found.operations.map((operation) => recording.history.indexOf(operation));
+    return {
+      verdict: "invalid",
+      violation: { family: "checker", check: name, sentence: found.sentence, code: input.f, atUs: returnedAtUs },
+      evidence: () => ({ core, culprit: core.at(-1)! }),
+    };
+  };
+  return { name, demands, comesWith: asIfSerial.name, judge };
+}
+
+export const said = ({ input }: RecordedOperation): string => describeCall(input as Call, 60);
+
+export const noServerErrors = sideCheck(
+  "no-server-errors",
+  "No request gets a 5xx other than 501 or 503 before the first fault.",
+  "server-errors",
+  (recording, reruns) => {
+    const { execution, requests } = observedIn(recording, reruns);
+    const failed = recording.history.find((one) => one.returnedAtUs < execution.firstFaultUs && isServerError(answerOf(one)));
+    if (failed === undefined) return undefined;
+    const what = `${said(failed)} got ${describeAnswer(answerOf(failed)!, 80)}`;
+    const asked = requests.find(({ operation }) => operation === failed);
+    const beside = asked === undefined ? [] : requests.filter((other) => overlaps(asked, other));
+    if (beside.length === 0)
+      return { sentence: `${what}, although there was no fault and no other request in progress`, operations: [failed] };
+    const before = requests.filter((one) => one !== asked && !beside.includes(one) && one.fromUs < asked!.fromUs);
+    const failsAfter = (others: readonly Asked[]): boolean => {
+      const course = serialCourse([...before, ...others, asked!], []);
+      return reruns.keep(JSON.stringify(["5xx", course]), () =>
+        isServerError(responseTo(new Lab(reruns, false).run(execute(course)), asked!.id)),
+      );
+    };
+    // It has collided with the request that is most like it.
+    const likeness = ({ operation: { input } }: Asked): number =>
+      ["f", "url", "body", "form", "text"].filter((field) => JSON.stringify(input[field]) === JSON.stringify(failed.input[field]))
+        .length;
+    const partner = beside.reduce((best, one) => (likeness(one) > likeness(best) ? one : best));
+    const name = said(partner.operation) === said(failed) ? "the same request" : said(partner.operation);
+    const how = failsAfter([partner])
+      ? `after ${name}, also when they are sent one at a time`
+      : `while ${name} was in progress, although there was no fault`;
+    return { sentence: `${what} ${how}`, operations: [partner.operation, failed] };
+  },
+);
+
+export const idempotent = sideCheck(
+  "idempotent",
+  "A request that is repeated with its idempotency key has no further effect.",
+  "repeated-effects",
+  (recording, reruns) => {
+    const observed = observedIn(recording, reruns);
+    const done = observed.requests
+      .filter(({ answer, fate }) => fate === "read" || isSuccess(answer))
+      .sort((a, b) => a.guessUs - b.guessUs);
+    const firstOf = (call: Call) => done.find((other) => isRepetition(other.call, call))!;
+    const repeat = done.find((one) => !isRead(one.call) && idempotencyKeyOf(one.call) !== undefined && firstOf(one.call) !== one);
+    if (repeat === undefined || recording.settled === undefined) return undefined;
+    // What builds on the response to the repetition takes the first response instead, or it would be missing together with it.
+    const first = firstOf(repeat.call);
+    const relinked = (one: Asked): Asked => ({ ...one, call: redirected(one.call, (id) => (id === repeat.id ? first.id : id)) });
+    const reads = observed.last.filter(({ call }) => isRead(call)).map(relinked);
+    const twice = serialCourse(done.map(relinked), reads);
+    const once = serialCourse(done.filter((one) => one !== repeat).map(relinked), reads);
+    const lab = new Lab(reruns, false);
+    const effect = lab.run(effectOfRepetition(lab, twice, once));
+    if (effect === undefined) return undefined;
+    const { field, kind, found, expected } = effect;
+    const read = reads.find(({ id }) => effect.store === undefined && id === effect.id)!;
+    const what = kind === "length" ? `${found} items` : `${field === "" ? "" : `${field} `}${cut(formatData(found), 60)}`;
+    return {
+      sentence: `${said(repeat.operation)} takes effect again when it is repeated: ${said(read.operation)} then gives ${what}, and without the repetition ${cut(formatData(expected), 60)}`,
+      operations: [first.operation, repeat.operation, read.operation],
+    };
+  },
+);
+
+/** What the final reads show of the repetition, apart from values that differ between two executions anyway. */
+function* effectOfRepetition(lab: Lab, twice: Course, once: Course): Experiment<Difference | undefined> {
+  const evidence = new Evidence();
+  const comparer = new Comparer(lab.settings, evidence);
+  const calls = new Map(once.last.map(({ id, call }) => [id, call]));
+  const repeated = yield* execute(twice);
+  const plain = yield* execute(once);
+  const effects = (): Difference[] => (plain.stop === undefined ? comparer.differencesOfReads(repeated, plain, calls) : []);
+  for (let variation = 1; variation <= 4 && effects().length > 0; variation++) {
+    const unsteady = evidence.learn(plain, yield* execute(once, { variation }), (one) => comparer.isListedAsIgnored(one));
+    if (unsteady.length > 0) return undefined;
+  }
+  return effects()[0];
+}

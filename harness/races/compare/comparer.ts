@@ -1,0 +1,140 @@
+/** Compares what an execution left behind with what a serial one left: the final responses, the databases and the outgoing calls. */
+
+import type { Snapshot } from "../../check/checkers/instruments.ts";
+import { type Call, isRead, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
+import { type Execution, responseTo } from "../runner/sequence.ts";
+import { isListed, isNamed, type Settings } from "../settings.ts";
+import { duplicatesInResponses, duplicatesInTables } from "./duplicates.ts";
+import { type Difference, type Evidence, familyOf, placeOf, spanOf } from "./generated-values.ts";
+import { renumberingOf } from "./renumbering.ts";
+import { areEqualBy } from "./rules.ts";
+import { differencesOfTables, rowsOf } from "./tables.ts";
+import { differencesBetween, type Equality, isScalar, type Scalar, strictEquality } from "./values.ts";
+
+export class Comparer {
+  /** The places in databases that the final reads have changed, such as a cache or the time of the last visit. They are not compared. */
+  readonly writtenByReads = new Set<string>();
+  private readonly settings: Settings;
+  private readonly evidence: Evidence;
+  private readonly seen = new WeakSet<Execution>();
+
+  constructor(settings: Settings, evidence: Evidence) {
+    this.settings = settings;
+    this.evidence = evidence;
+  }
+
+  /** Whether the user has listed the field, a field around it, or its table under `ignore`. */
+  isListedAsIgnored({ source, field }: Pick<Difference, "source" | "field">): boolean {
+    const names = field === "" ? [] : field.split(".");
+    const paths = [source, ...names.map((_, i) => [source, ...names.slice(0, i + 1)].join("."))];
+    return paths.some((path) => isNamed(this.settings.ignore, path));
+  }
+
+  /** Only the final reads. `calls`: by id. */
+  differencesOfReads(found: Execution, expected: Execution, calls: ReadonlyMap<string, Call>): Difference[] {
+    return [...calls].flatMap(([id, call]): Difference[] => {
+      const own = responseTo(found, id);
+      const other = responseTo(expected, id);
+      if (call.last !== true || own === undefined || own.status === 429 || (!isRead(call) && own.status >= 500)) return [];
+      // It names something that only a response of the other execution showed.
+      if (isRead(call) && expected.stop === undefined && !expected.attempts.has(id)) return [];
+      const source = call.f;
+      if (outcomeClassOf(own) !== outcomeClassOf(other))
+        return [{ id, source, kind: "status", field: "", found: own.status, expected: other?.status }];
+      if (!isSuccess(own)) return [];
+      return differencesBetween(own.body, other!.body, this.equalityOf(source, found, expected)).map((one) => ({
+        ...one,
+        id,
+        source,
+      }));
+    });
+  }
+
+  /** Those in responses come first. `mayHaveGaps`: a request was lost or refused, and may have used up an id. */
+  differences(found: Execution, expected: Execution, calls: ReadonlyMap<string, Call>, mayHaveGaps: boolean): Difference[] {
+    for (const execution of [found, expected]) this.noteWritesOfReads(execution);
+    const inTables =
+      found.state && expected.state
+        ? differencesOfTables(found.state, expected.state, (table) => this.equalityOf(table, found, expected))
+        : [];
+    // A reference differs as soon as the row that it leads to does, so it explains least.
+    const isReference = (one: Difference): number => Number(this.evidence.rules.get(placeOf(one))?.kind === "reference");
+    const isRenumbered = renumberingOf(found, expected, calls, mayHaveGaps);
+    const differences = [
+      ...this.differencesOfReads(found, expected, calls),
+      ...inTables.sort((a, b) => isReference(a) - isReference(b)),
+    ].filter((one) => !isRenumbered(one));
+    if (differences.length > 0) return differences;
+    return [...duplicatesInTables(found, expected, this.evidence), ...duplicatesInResponses(found, expected, calls)].filter(
+      ({ source, field }) => !this.isIgnored(source, field) && !this.isIgnored(source, ""),
+    );
+  }
+
+  /** Adds what the final reads of this execution have changed to `writtenByReads`. */
+  noteWritesOfReads(execution: Execution): void {
+    const { state, stateAfterReads } = execution;
+    if (state === undefined || stateAfterReads === undefined || this.seen.has(execution)) return;
+    this.seen.add(execution);
+    for (const one of differencesOfTables(stateAfterReads, state, () => strictEquality)) this.writtenByReads.add(placeOf(one));
+  }
+
+  private isIgnored(source: string, field: string): boolean {
+    const place = placeOf({ source, field });
+    return (
+      this.writtenByReads.has(place) ||
+      [place, familyOf(source)].some((one) => this.evidence.rules.get(one)?.kind === "ignored") ||
+      this.isListedAsIgnored({ source, field })
+    );
+  }
+
+  private equalityOf(source: string, found: Execution, expected: Execution): Equality {
+    const { ordered } = this.settings;
+    const hasRealClock = found.state?.hasRealClock === true;
+    const spans = Number.isFinite(found.firstFaultUs) ? undefined : ([spanOf(found), spanOf(expected)] as const);
+    return {
+      isIgnored: (field) => this.isIgnored(source, field),
+      isOrdered: (field) =>
+        !Object.hasOwn(found.state?.tables ?? {}, source) &&
+        (isNamed(ordered, field) || (field === "" && isListed(ordered, source))),
+      areEqual: (field, own, other) => {
+        const rule = this.evidence.rules.get(placeOf({ source, field }));
+        if (rule === undefined && hasRealClock && typeof own === "string" && Number.isNaN(Number(own)))
+          return areEqualBy({ kind: "time" }, own, other, spans);
+        if (rule?.kind !== "reference" || own == null || other == null) return areEqualBy(rule, own, other, spans);
+        return this.contentsOf(found.state!, rule.table, own) === this.contentsOf(expected.state!, rule.table, other);
+      },
+    };
+  }
+
+  /** The columns of the row with this key that are compared exactly; undefined if there is no such row. */
+  private contentsOf({ tables }: Snapshot, name: string, key: Scalar): string | undefined {
+    const table = tables[name];
+    if (table === undefined || this.isIgnored(name, "")) return "";
+    let index = indexes.get(table);
+    if (index === undefined) {
+      index = new Map(
+        rowsOf(table)
+          .filter(isRecord)
+          .map((row) => [String(row[table.key!]), row]),
+      );
+      indexes.set(table, index);
+    }
+    const row = index.get(String(key));
+    const isExact = ([field, value]: [string, unknown]): boolean =>
+      isScalar(value) &&
+      !/^[[{]/.test(String(value)) &&
+      !this.isIgnored(name, field) &&
+      !this.evidence.rules.has(placeOf({ source: name, field }));
+    return (
+      row &&
+      JSON.stringify(
+        Object.entries(row)
+          .filter(isExact)
+          .map(([, value]) => (typeof value === "number" ? value.toPrecision(11) : value)),
+      )
+    );
+  }
+}
+
+/** The rows of a table by their keys. */
+const indexes = new WeakMap<object, Map<string, Readonly<Record<string, unknown>>>>();

@@ -1,0 +1,28 @@
+/** Correct apps whose answers depend on time, chance and faults: as-if-serial must explain every run. `npm run bench:api` takes more seeds. */
+
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { runOnce } from "../run/simulate.ts";
+import { inMacrotask } from "../worlds/app/drain.ts";
+import { prepareFile } from "../worlds/app/testing/project.ts";
+import { correct, writeApp } from "./testing/apps.ts";
+import { usual } from "./testing/usual-apps.ts";
+
+const root = mkdtempSync(join(tmpdir(), "api-"));
+symlinkSync(join(import.meta.dirname, "../../node_modules"), join(root, "node_modules"), "junction");
+afterAll(() => rmSync(root, { recursive: true }));
+
+it.each(Object.entries({ ...correct, ...usual }))("an app with %s holds", { timeout: 600_000 }, async (_name, app) => {
+  const prepared = await prepareFile(writeApp(mkdtempSync(join(root, "app-")), app));
+  let answered = 0;
+  for (let seed = 1; seed <= 3; seed++) {
+    const { verdict, violation, unknown, operations, notes = [] } = await inMacrotask(() => runOnce(prepared, seed));
+    expect(`${seed}: ${violation?.sentence ?? unknown ?? verdict}`).toBe(`${seed}: valid`);
+    answered += operations.ok;
+    expect(notes.filter((note) => note.includes("never succeeded"))).toEqual([]);
+  }
+  // A kill may leave a single run with few answers.
+  expect(answered).toBeGreaterThan(5);
+});

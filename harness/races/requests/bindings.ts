@@ -1,0 +1,305 @@
+/** The ways to fill in an operation of a schema: for each slot, where its value may come from, the likeliest source first. */
+
+import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
+import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
+import type { Added, Draft, Making, Recipe, Request, Thing } from "./builder.ts";
+import type { Endpoint, Slot } from "./openapi.ts";
+import { hasNoun, type Kind, kindOf, type Offer } from "./outputs.ts";
+import { isNumeric, isPassword, listedValues, nearestAllowed, numbersFor, slotType, textFor } from "./values.ts";
+
+/** Where values of one kind can be had. */
+export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & { readonly type: string } & (
+    | { readonly from: "answer"; readonly recipe: Recipe; readonly place: string; readonly skips?: number }
+    | { readonly from: "request"; readonly recipe: Recipe }
+    /** The app has these from the start. With a recipe, they differ from run to run, and are the places in that read's answer. */
+    | { readonly from: "start"; readonly values: readonly unknown[]; readonly recipe?: Recipe }
+  );
+
+/** "word": a text that differs from request to request. "usual": the example, or a value that stays the same. */
+export type Source =
+  | Supply
+  | { readonly from: "word" | "usual" | "nowhere" }
+  | { readonly from: "list"; readonly value: unknown };
+
+/** What is known of the app while ways are tried. */
+export interface Knowledge {
+  readonly supplies: readonly Supply[];
+  /** The nouns of the things that paths name. */
+  readonly nouns: ReadonlySet<string>;
+  /** Amounts in the app's first answers and in the examples. */
+  readonly amounts: readonly number[];
+}
+
+const isSupply = (source: Source): source is Supply => "field" in source;
+const mostLinks = 3;
+const mostWays = 10;
+const mostLooks = 6;
+
+const prose =
+  /^(?:name|username|title|email|mail|login|handle|nickname|text|description|body|note|content|message|comment|label|subject|url|bio|value)$/;
+const usualKeys = /^(?:id|uuid|slug|code|sku|key|name|username|number)$/;
+const party =
+  /^(?:from|to|source|target|sender|recipient|receiver|destination|payer|payee|owner|author|assignee|buyer|seller|parent)$/;
+
+export function kindOfSlot({ f }: Endpoint, { in: place, name }: Slot): Kind {
+  const path = pathOf({ f });
+  return kindOf(name, nounOfPath(place === "path" ? path.slice(0, path.indexOf(`{${name}}`)) : path));
+}
+
+/** How well a supply fits a slot, from 0. A number is only taken from a thing of the right kind, since any id may fit by chance. */
+function scoreOf(endpoint: Endpoint, slot: Slot, supply: Supply, nouns: ReadonlySet<string>): number {
+  const { noun, field } = kindOfSlot(endpoint, slot);
+  const words = wordsOf(slot.name);
+  const isKey = usualKeys.test(supply.field);
+  if (isNumeric(slot) && supply.type !== "number") return 0;
+  if (supply.type === "boolean" || supply.recipe?.f === endpoint.f) return 0;
+  if (/^if-match$/i.test(slot.name)) return supply.field === "etag" && hasNoun(supply, noun) ? 9 : 0;
+  const own = supply.isForeign ? -3 : supply.from === "request" ? -1 : 0;
+  if (supply.field === field && hasNoun(supply, noun)) return 9 + own;
+  // "product", "couponCode" or "fromAccount" names a thing by one of its keys.
+  if (isKey && words.some((word) => hasNoun(supply, nounOf(word)))) {
+    if (supply.field === field) return 9 + own;
+    return field === "id" && supply.field !== "uuid" ? 2 : (supply.field === "id" ? 8 : 7) + own;
+  }
+  if (supply.field === field && field !== "id" && supply.type === "string") return 6 + own;
+  if (slot.in === "path" && isKey && hasNoun(supply, noun)) return 4 + own;
+  if (supply.field !== "id" || supply.isForeign) return 0;
+  if (words.some((word) => party.test(word))) return nouns.has(supply.noun) ? 5 : 3;
+  // An action such as POST /checkout answers with the id of a thing that has another name.
+  return field === "id" && !nouns.has(supply.noun) && supply.from === "answer" ? 2 : 0;
+}
+
+function sourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: Knowledge): Source[] {
+  const [word, usual] = [{ from: "word" }, { from: "usual" }] as const;
+  if (listedValues(slot) !== undefined || isPassword(slot) || slotType(slot) === "object") return [usual];
+  if (isIdempotencyKey(slot.name)) return [word];
+  const { noun, field } = kindOfSlot(endpoint, slot);
+  const fitting = supplies
+    .map((supply) => ({ supply, score: scoreOf(endpoint, slot, supply, nouns) }))
+    .filter(({ score }) => score > 0);
+  const links = fitting
+    .sort((a, b) => b.score - a.score)
+    .slice(0, mostLinks)
+    .map(({ supply }) => supply);
+  const words = wordsOf(slot.name);
+  const isOwnField = slot.in === "body" && noun === nounOfPath(pathOf(endpoint));
+  const isKey = isIdName(slot.name) || field === "sku";
+  const namesThing = words.some(
+    (one) => party.test(one) || (nouns.has(nounOf(one)) && nounOf(one) !== nounOfPath(pathOf(endpoint))),
+  );
+  const isNew = isOwnField && endpoint.f.startsWith("POST ") && links.every((link) => hasNoun(link, noun));
+  // A client may choose the name under which it stores something.
+  const isChosen =
+    slot.in === "path" && links.length === 0 && /^P/.test(endpoint.f) && endpoint.f.endsWith(`{${slot.name}}`) && field !== "id";
+  if (isChosen) return [word, usual];
+  if (slot.in === "path" || field === "version" || /^if-match$/i.test(slot.name)) return [...links, usual];
+  if (slot.in === "body" && field === "id" && isOwnField && !slot.isRequired) return [{ from: "nowhere" }];
+  if ((isKey && !isNew) || (namesThing && (links.length > 0 || isKey)))
+    return [...links, slot.isRequired ? usual : { from: "nowhere" }, usual];
+  if (isNumeric(slot)) return isKey ? [word] : [usual, ...links.filter(({ field }) => field === "id")];
+  const isOwn =
+    slot.in === "body" &&
+    (prose.test(words.at(-1) ?? "") || isKey || slot.example === undefined || /date/.test(slot.schema.format ?? ""));
+  if (isOwn) return [word, ...links, ...(slot.example === undefined ? [] : [usual])];
+  return slot.example === undefined ? [...links, usual] : [usual, ...links, word];
+}
+
+/** Choices of a source for every slot, in the order in which they are worth a try. */
+export function waysOf(endpoint: Endpoint, knowledge: Knowledge): Source[][] {
+  const all = endpoint.slots.map((slot) => sourcesOf(endpoint, slot, knowledge));
+  const first = all.map((sources) => sources[0]!);
+  const at = (rank: number, which: (i: number) => boolean): Source[] =>
+    all.map((sources, i) => (which(i) ? (sources[rank] ?? sources.at(-1)!) : sources[0]!));
+  const bare = (way: readonly Source[]): Source[] =>
+    way.map((source, i) => (endpoint.slots[i]!.isRequired ? source : { from: "nowhere" }));
+  const linked = [1, 2, 3].map((rank) => at(rank, (i) => isSupply(first[i]!)));
+  const single = [1, 2].flatMap((rank) => all.map((_, changed) => at(rank, (i) => i === changed)));
+  const ways: Source[][] = [];
+  for (const way of [first, linked[0]!, bare(first), at(1, () => true), ...linked, ...single, bare(linked[0]!)]) {
+    const isSame = (other: readonly Source[]): boolean =>
+      other.every((source, i) => source === way[i] || (!isSupply(source) && source.from === way[i]!.from));
+    if (!ways.some(isSame)) ways.push(way);
+  }
+  return ways.slice(0, mostWays);
+}
+
+/** Which things a way works on: those that the app has from the start, or those that requests create. */
+export const originOf = (way: readonly Source[]): string =>
+  [...new Set(way.filter(isSupply).map(({ from }) => from === "start"))].sort().join();
+
+/** Whether the way names a thing by an example, and not by what the app has shown. */
+export function hasLiteralId({ slots }: Endpoint, way: readonly Source[]): boolean {
+  return slots.some(
+    (slot, i) =>
+      way[i]!.from === "usual" &&
+      listedValues(slot) === undefined &&
+      (slot.in === "path" || /^u?u?ids?$/.test(wordsOf(slot.name).at(-1) ?? "")),
+  );
+}
+
+/** The way with each other value of the first fields whose values the schema lists. */
+export function valueVariantsOf({ slots }: Endpoint, way: readonly Source[]): Source[][] {
+  const listed = slots.flatMap((slot, i) => (way[i]!.from === "usual" && (listedValues(slot)?.length ?? 0) > 1 ? [i] : []));
+  return listed.slice(0, 2).flatMap((i) =>
+    listedValues(slots[i]!)!
+      .slice(1, 4)
+      .map((value) => way.with(i, { from: "list", value })),
+  );
+}
+
+/** The way with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */
+export function otherTargetsOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge): Source[][] {
+  const i = endpoint.slots.findLastIndex((slot) => slot.in === "path");
+  const own = way[i];
+  if (own === undefined || !isSupply(own)) return [];
+  const { noun } = kindOfSlot(endpoint, endpoint.slots[i]!);
+  const others = sourcesOf(endpoint, endpoint.slots[i]!, knowledge).filter(
+    (one) =>
+      isSupply(one) &&
+      one.from === "answer" &&
+      one.recipe !== own.recipe &&
+      !isRead(one.recipe) &&
+      one.field === own.field &&
+      hasNoun(one, noun) &&
+      one.place.includes(".0"),
+  );
+  return others.slice(0, 1).map((source) => way.with(i, source));
+}
+
+export const isWay = (recipe: Recipe): recipe is Way => "endpoint" in recipe;
+
+export interface Way extends Recipe {
+  readonly endpoint: Endpoint;
+  readonly way: readonly Source[];
+  /** What its answer offered. */
+  offers: readonly Offer[];
+}
+
+export function recipeOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge, base?: Recipe): Way {
+  const recipe: Way = {
+    ...(base && { base }),
+    f: endpoint.f,
+    endpoint,
+    way,
+    sources: way.flatMap((source) => (isSupply(source) && source.recipe !== undefined ? [source.recipe] : [])),
+    after: [],
+    offers: [],
+    make: (making) => requestOf(endpoint, valuesOf(endpoint, way, making, knowledge), way),
+    shows: (id) =>
+      (isRead(endpoint) ? [] : recipe.offers)
+        .filter((offer) => isIdName(offer.field) && !offer.isForeign && !/\.[1-9]/.test(offer.place))
+        .flatMap(({ noun, aliases, field, place }) =>
+          [noun, ...aliases].map((one) => ({ noun: one, field, value: referenceTo(id, place) })),
+        ),
+    lookAt: (draft, _user, isEarly) => looksOf(endpoint, way, isEarly ? draft.current : draft.all, draft, knowledge),
+  };
+  return recipe;
+}
+
+function valuesOf(endpoint: Endpoint, way: readonly Source[], making: Making, knowledge: Knowledge): unknown[] {
+  const { pick, fields, isReversed } = making;
+  const optional = endpoint.slots.filter((slot, i) => slot.in === "body" && !slot.isRequired && way[i]!.from !== "nowhere");
+  const left = fields === undefined || optional.length < 2 ? [] : fields === "first" ? optional.slice(1) : optional.slice(0, 1);
+  return endpoint.slots.map((slot, i) => {
+    const source = way[i]!;
+    if (source.from === "nowhere" || left.includes(slot)) return undefined;
+    if (source.from === "list") return source.value;
+    if (!isSupply(source)) return ownValue(slot, source.from, making, knowledge);
+    const mayBeContent =
+      slot.in === "body" && source.type === "string" && !usualKeys.test(source.field) && !isIdName(source.field);
+    if (making.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", making, knowledge);
+    // Two slots with one source, such as "from" and "to", get different things.
+    const nth = way.filter(
+      (other, j) => (isReversed === true ? j > i : j < i) && other === source && endpoint.slots[j]!.name !== slot.name,
+    ).length;
+    if (source.from === "answer") return referenceTo(making.use(source.recipe, nth + (source.skips ?? 0)).id, source.place);
+    if (source.from === "request")
+      return making.use(source.recipe, nth).things.findLast(({ field }) => field === source.field)?.value;
+    const value = source.values[(pick + nth) % source.values.length];
+    return source.recipe === undefined ? value : referenceTo(making.use(source.recipe, 0).id, String(value));
+  });
+}
+
+/** Whether a number in this slot is an amount, which may be varied. */
+export const isAmount = (slot: Slot): boolean =>
+  slot.in === "body" &&
+  isNumeric(slot) &&
+  listedValues(slot) === undefined &&
+  !isIdName(slot.name) &&
+  !wordsOf(slot.name).some((word) => party.test(word));
+
+function ownValue(
+  slot: Slot,
+  from: Source["from"],
+  { word, amount, hasOwnValues }: Pick<Making, "word" | "amount" | "hasOwnValues">,
+  { amounts }: Knowledge,
+): unknown {
+  const listed = listedValues(slot);
+  if (listed !== undefined) return listed[0];
+  if (slotType(slot) === "object") return slot.example ?? {};
+  const isVaried = hasOwnValues === true && slot.in === "body" && !isPassword(slot);
+  if (!isNumeric(slot)) return textFor(slot, from === "word" || isVaried ? word : undefined);
+  const numbers = numbersFor(slot, amounts);
+  if (isVaried && isAmount(slot)) return nearestAllowed(slot, numbers[0]! + 1);
+  if (from === "word") return numbers[0]! + word;
+  return isAmount(slot) && amount !== undefined ? nearestAllowed(slot, amount) : numbers[0];
+}
+
+function requestOf(endpoint: Endpoint, values: readonly unknown[], way: readonly Source[]): Request {
+  const inUrl = (value: unknown): string => (/^\{\{o\d/.test(String(value)) ? String(value) : encodeURIComponent(String(value)));
+  let url = pathOf(endpoint).replace(/#.*/, "");
+  const [query, things]: [string[], Thing[]] = [[], []];
+  const headers: Record<string, string> = {};
+  const holder: { body?: unknown } = {};
+  for (const [i, slot] of endpoint.slots.entries()) {
+    const [value, source] = [values[i], way[i]!];
+    if (value === undefined) continue;
+    if (slot.in === "path") url = url.replace(`{${slot.name}}`, () => inUrl(value));
+    else if (slot.in === "query") query.push(`${encodeURIComponent(slot.name)}=${inUrl(value)}`);
+    else if (slot.in === "header") headers[slot.name.toLowerCase()] = String(value);
+    else setAt(holder, ["body", ...slot.path], value);
+    const { noun, field } = isSupply(source) ? source : kindOfSlot(endpoint, slot);
+    things.push({ noun, field, value }, { ...kindOfSlot(endpoint, slot), value });
+  }
+  const payload =
+    typeof endpoint.body !== "string"
+      ? {}
+      : { [endpoint.body]: endpoint.body === "text" ? String(holder.body) : (holder.body ?? {}) };
+  if (endpoint.body === "text") headers["content-type"] = "text/plain";
+  const call = {
+    f: endpoint.f,
+    url: query.length === 0 ? url : `${url}?${query.join("&")}`,
+    ...(Object.keys(headers).length > 0 && { headers }),
+    ...payload,
+  };
+  return { call, things };
+}
+
+function setAt(holder: object, [step, ...rest]: Slot["path"], value: unknown): void {
+  const fields = holder as Record<string | number, unknown>;
+  if (step === "__proto__") return;
+  if (rest.length === 0) fields[step!] = value;
+  else {
+    if (!Object.hasOwn(fields, step!)) fields[step!] = typeof rest[0] === "number" ? [] : {};
+    setAt(fields[step!] as object, rest, value);
+  }
+}
+
+/** The read for each thing of its slots' kinds that the draft has touched, the latest first. */
+function looksOf(endpoint: Endpoint, way: readonly Source[], made: readonly Added[], draft: Draft, knowledge: Knowledge): Call[] {
+  const things = [...draft.coming, ...made.flatMap((added) => (isRead(added.call) ? [] : added.things.toReversed())).reverse()];
+  let rows: unknown[][] = [[]];
+  for (const [i, slot] of endpoint.slots.entries()) {
+    const source = way[i]!;
+    const kinds = [kindOfSlot(endpoint, slot), ...(isSupply(source) ? [source] : [])];
+    const named = things.filter((thing) =>
+      kinds.some(({ noun, field }) => thing.field === field && (thing.noun === noun || !isIdName(field))),
+    );
+    const own = source.from === "start" && source.recipe === undefined ? [source.values[draft.pick % source.values.length]] : [];
+    const fallback = isSupply(source) ? own : [ownValue(slot, "usual", { word: 0 }, knowledge)];
+    const values =
+      source.from === "nowhere" ? [undefined] : named.length > 0 ? [...new Set(named.map(({ value }) => value))] : fallback;
+    rows = rows.flatMap((row) => values.map((value) => [...row, value])).slice(0, mostLooks);
+  }
+  return rows.map((row) => requestOf(endpoint, row, way).call);
+}

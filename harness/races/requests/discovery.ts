@@ -1,0 +1,199 @@
+/** Finds out which requests an app takes, and what each reads and writes: from its schema, its flows, and a browser's recording. */
+
+import type { Activity } from "../../check/checkers/instruments.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import { describeAnswer, describeCall, isRead, isServerError, isSuccess } from "../call.ts";
+import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import { isListed } from "../settings.ts";
+import { type LogIn, type Recipe, users } from "./builder.ts";
+import { readApi } from "./document.ts";
+import { explore } from "./explore.ts";
+import { reachDatabase } from "./first-contact.ts";
+import { findState, record } from "./flows.ts";
+import { describeRecording, omittedWritesOf, type Recording, withBasePath } from "./har.ts";
+import { type Limit, limitOf } from "./limits.ts";
+import { findLogin, isLogin } from "./login.ts";
+import { knowledgeOf } from "./producers.ts";
+import { recipesOf, type Takes, withAuthorization } from "./recorded.ts";
+import { activityOf, describeFailure, type Trial, Trials } from "./trials.ts";
+
+/** A recipe that has succeeded. */
+export interface Known {
+  readonly recipe: Recipe;
+  readonly activity: Activity;
+  readonly limit: Limit | undefined;
+}
+
+export interface Survey {
+  readonly known: readonly Known[];
+  /** By operation: why it never succeeded. */
+  readonly unreached: ReadonlyMap<string, string>;
+  /** The operations that the scenario lists under `skip`. */
+  readonly skipped: ReadonlySet<string>;
+  /** The operations by which users sign up and log in. */
+  readonly authentication: ReadonlySet<string>;
+  /** The trials of operations that only ever met with a 5xx or a crash. */
+  readonly broken: readonly Trial[];
+  readonly trials: Trials;
+  readonly notes: readonly string[];
+}
+
+/** Reads whose responses are about the server, and not about its data. */
+const aboutTheServer =
+  /^GET (?:\/[^/{]+){0,2}\/(?:_?health\w*|ready\w*|live\w*|metrics|ping|docs?(?:-json)?|openapi(?:\.\w+)?|swagger[\w.-]*)(?:\/\w+)?$/;
+
+/** The work that exploring may take, in the lab's unit: in all, and for each operation. */
+const allowance = { base: 600, perOperation: 25 } as const;
+
+export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
+  const { settings } = lab;
+  const trials = new Trials(lab);
+  const notes: string[] = [];
+  const successes: Trial[] = [];
+  const failures = new Map<string, Trial | string>();
+  const skipped = new Set<string>();
+  const authentication = new Set<string>();
+  const aboutServer = new Set<string>();
+  const isWanted = ({ f }: { readonly f: string }): boolean => {
+    if (isListed(settings.skip, f)) skipped.add(f);
+    else if (aboutTheServer.test(f)) aboutServer.add(f);
+    return !skipped.has(f) && !aboutServer.has(f);
+  };
+
+  const listed = yield* execute({ moves: [{ id: "list-flows", command: { kind: "list-flows" } }], last: [] }, { isTrial: true });
+  // The run of each seed says why an app does not start.
+  if (listed.stop !== undefined) return { known: [], unreached: new Map(), skipped, authentication, broken: [], trials, notes };
+  const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
+    readonly flows: readonly string[];
+    readonly hasLogin: boolean;
+  };
+  const read = yield* readApi(reruns);
+  if (typeof read === "string") notes.push(read);
+  const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
+  const knowledge = knowledgeOf(api?.endpoints ?? []);
+  if (lab.isLive) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
+
+  const recordings: Takes[] = [];
+  let logIns: Takes = new Map();
+  for (const [i, flow] of (own.flows.length === 0 && own.hasLogin ? [undefined] : own.flows).entries()) {
+    const recorded = yield* record(own.hasLogin, flow);
+    if (i === 0) logIns = recorded.logIns;
+    if (flow !== undefined) recordings.push(recorded.takes);
+    notes.push(...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns)));
+  }
+  const loginSteps = recipesOf(logIns).map((recipe, i) =>
+    isSuccess(logIns.get(users[0])!.exchanges[i]!.answer) ? recipe : undefined,
+  );
+  const login = own.hasLogin || api === undefined ? undefined : yield* findLogin(api, trials, knowledge);
+  trials.logIn = login?.logIn ?? recordedLogIn(loginSteps, logIns);
+  trials.user = own.hasLogin || own.flows.length > 0 || login !== undefined ? users[0] : undefined;
+  for (const recipe of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.recipe)])
+    if (recipe !== undefined) authentication.add(recipe.f);
+
+  function* addRecorded(takes: Takes, known: typeof loginSteps): Experiment<void> {
+    const [first] = takes.values();
+    const failed = new Set<Recipe>();
+    for (const [i, recipe] of recipesOf(takes, known, isWanted).entries()) {
+      const { request, answer } = first!.exchanges[i]!;
+      if (i < known.length || !isWanted(recipe ?? request)) continue;
+      const trial = recipe && (yield* findState(trials, recipe, failed));
+      if (trial?.succeeded === true) successes.push(trial);
+      else
+        failures.set(
+          (recipe ?? request).f,
+          trial ?? `${describeCall(request)} got ${describeAnswer(answer)}, and builds on a request that is not sent`,
+        );
+      if (trial?.succeeded === false) failed.add(recipe!);
+    }
+  }
+  for (const takes of recordings) yield* addRecorded(takes, loginSteps);
+  if (settings.har !== undefined) {
+    const recording = reruns.document(settings.har) as Recording;
+    const exchanges = withAuthorization(withBasePath(recording.exchanges, settings.base));
+    notes.push(...describeRecording(recording, settings.har));
+    for (const f of omittedWritesOf(recording)) if (isWanted({ f })) failures.set(f, `it is left out of ${settings.har}`);
+    for (const { request } of exchanges) if (isLogin(request)) authentication.add(request.f);
+    yield* addRecorded(new Map([[undefined, { exchanges }]]), []);
+    if (successes.length === 0 && settings.base === undefined && recording.exchanges.some(({ isRelative }) => isRelative))
+      notes.push(
+        `the URLs of ${settings.har} start with a variable that has no value; if it includes a path such as /api, set \`base\``,
+      );
+  }
+
+  if (api !== undefined) {
+    trials.allow(allowance.base + allowance.perOperation * api.endpoints.length);
+    for (const { f, body } of api.endpoints)
+      failures.set(
+        f,
+        typeof body === "object"
+          ? `its body is ${body.unsupported}, which is not generated`
+          : "the budget for exploring ended before it was tried",
+      );
+    const explored = yield* explore(
+      trials,
+      api.endpoints.filter(({ body }) => typeof body !== "object"),
+      knowledge,
+      login?.steps ?? [],
+    );
+    successes.push(...explored.successes);
+    for (const [f, trial] of explored.failures) failures.set(f, trial);
+    if (own.hasLogin) for (const endpoint of api.endpoints.filter(isLogin)) authentication.add(endpoint.f);
+  }
+  if (settings.openapi === undefined && settings.har === undefined && own.flows.length === 0)
+    notes.push("the workload api has no requests to send; give it `openapi` or `har`, or write `flows` in the app's file");
+
+  trials.allow(allowance.base + allowance.perOperation * successes.length);
+  const known: Known[] = [];
+  for (const trial of successes) {
+    const { recipe } = trial.added;
+    const mayHaveLimit =
+      !isRead(recipe) &&
+      !recipe.f.startsWith("DELETE ") &&
+      recipe.base === undefined &&
+      !authentication.has(recipe.f) &&
+      !trials.isExhausted;
+    known.push({
+      recipe,
+      activity: activityOf(trial),
+      limit: mayHaveLimit ? yield* limitOf(trials, recipe, knowledge.amounts) : undefined,
+    });
+    failures.delete(recipe.f);
+  }
+  if (aboutServer.size > 0)
+    notes.push(`not sent, because they describe the server and not its data: ${[...aboutServer].join(", ")}`);
+  const operations = [...known.map(({ recipe }) => recipe.f), ...failures.keys(), ...skipped];
+  for (const setting of ["exempt", "skip"] as const)
+    for (const pattern of settings[setting] ?? [])
+      if (!operations.some((f) => isListed([pattern], f))) notes.push(`"${pattern}" under \`${setting}\` names no operation`);
+  const tried = [...failures.values()].filter((one) => typeof one !== "string");
+  return {
+    known,
+    unreached: new Map([...failures].map(([f, why]) => [f, typeof why === "string" ? why : describeFailure(why)])),
+    skipped,
+    authentication,
+    broken: tried.filter(({ answer, execution }) => isServerError(answer) || execution.stop?.isCrash === true),
+    trials,
+    notes,
+  };
+}
+
+function errorsOf(logIns: Takes): string[] {
+  const { error } = (logIns.get(users[0]) ?? {}) as { readonly error?: string };
+  return error === undefined ? [] : [`the log-in threw: ${error}`];
+}
+
+/** A recorded request may name another user by a literal, so the second user is always there. */
+function recordedLogIn(steps: readonly (Recipe | undefined)[], logIns: Takes): LogIn {
+  // A step may succeed only for the first user, as the creation of an account that all of them share does.
+  const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.answer.status ?? 0) >= 400);
+  for (const step of steps) if (step !== undefined) step.after = step.after.filter((one) => !shared.includes(one));
+  return (draft, nth) => {
+    const user = users[nth]!;
+    if (shared.some((step) => step !== undefined)) draft.logIn(users[0]);
+    for (const step of steps)
+      if (step !== undefined && (nth === 0 || !shared.includes(step)))
+        draft.add(step, user, draft.make(step, user, { word: nth }));
+    if (steps.length === 0) draft.grants.set(user, logIns.get(user)?.grants ?? {});
+    draft.logIn(users[1]);
+  };
+}

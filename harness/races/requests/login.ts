@@ -1,0 +1,152 @@
+/** Finds in a schema how a user signs up and logs in, and how the token is sent. */
+
+import { type Call, isRead, referenceTo } from "../call.ts";
+import type { Experiment } from "../runner/scripted-runner.ts";
+import { type Knowledge, kindOfSlot, recipeOf, type Source, type Way, waysOf } from "./bindings.ts";
+import { Draft, type LogIn } from "./builder.ts";
+import type { Api, Endpoint } from "./openapi.ts";
+import { offersOf } from "./outputs.ts";
+import type { Trial, Trials } from "./trials.ts";
+import { isPassword, wordOf } from "./values.ts";
+
+type Named = Pick<Endpoint, "f">;
+
+export const isLogin = ({ f }: Named): boolean =>
+  /^POST [^{]*[/.](?:log[-_]?in|sign[-_]?in|sessions?|(?:(?:access|auth)[-_]?)?tokens?|auth|authenticate|authentication|jwt)(?:\/(?:email|local|password|create|obtain|pair))?\/?$/i.test(
+    f,
+  );
+const isSignUp = ({ f }: Named): boolean =>
+  /^POST [^{]*[/.](?:register|registrations?|sign[-_]?up|users?|accounts?|customers|members)(?:\/email)?\/?$/i.test(f);
+
+/** Operations that end or replace the session of their user. */
+export const isAboutSessions = ({ f }: Named): boolean => /\/(?:log[-_]?out|sign[-_]?out|refresh(?:[-_]?tokens?)?)\/?$/i.test(f);
+
+export interface Login {
+  readonly logIn: LogIn;
+  /** The successful trials of the sign-up and of the log-in, as far as the app has them. */
+  readonly steps: readonly Trial[];
+}
+
+/** The user of the trials, who has no log-in of their own. */
+const visitor = "visitor";
+
+function* firstSuccess(trials: Trials, ways: readonly Way[]): Experiment<Trial | undefined> {
+  for (const way of ways) {
+    const draft = new Draft();
+    draft.send(way, visitor);
+    const trial = yield* trials.send(draft);
+    if (trial.succeeded) return trial;
+  }
+  return undefined;
+}
+
+/** Where in its response a request has a token. */
+function tokenOf({ added, answer }: Trial): string | undefined {
+  const offers = offersOf(added.call.f, answer!).filter(
+    ({ value, place }) => typeof value === "string" && !/refresh|csrf|xsrf|type/i.test(place),
+  );
+  const isToken = ({ place }: (typeof offers)[number]): boolean =>
+    /token|jwt|api_?key|:authorization/i.test(place.split(".").at(-1)!);
+  return (offers.find(isToken) ?? offers.find(({ place }) => /session(?:_?id)?$/i.test(place)))?.place;
+}
+
+/** The log-in with the values that the sign-up sent. `nameAs`: the field of the sign-up that serves as the user's name. */
+function asSignedUp(endpoint: Endpoint, { added }: Trial, nameAs?: string): Source[] {
+  return endpoint.slots.map((slot): Source => {
+    const wanted = kindOfSlot(endpoint, slot).field;
+    const isName = /^(?:username|login|identifier|user|name)$/.test(wanted);
+    const sent = added.things.find(({ field }) => field === (isName ? (nameAs ?? wanted) : wanted));
+    if (sent === undefined) return { from: slot.isRequired || isPassword(slot) ? "usual" : "nowhere" };
+    return {
+      from: "request",
+      recipe: added.recipe,
+      noun: sent.noun,
+      field: sent.field,
+      aliases: [],
+      isForeign: false,
+      type: "string",
+    };
+  });
+}
+
+/** Undefined if the schema shows no way that gives a token or a cookie. */
+export function* findLogin(api: Api, trials: Trials, knowledge: Knowledge): Experiment<Login | undefined> {
+  const { endpoints } = api;
+  const likeliest = (endpoint: Endpoint, count: number): Way[] =>
+    waysOf(endpoint, knowledge)
+      .slice(0, count)
+      .map((way) => recipeOf(endpoint, way, knowledge));
+  const withoutPassword = (endpoint: Endpoint): number => (endpoint.slots.some(isPassword) ? 0 : 1);
+  const signUps = endpoints.filter(isSignUp).sort((a, b) => withoutPassword(a) - withoutPassword(b));
+  const signedUp = yield* firstSuccess(
+    trials,
+    signUps.slice(0, 2).flatMap((one) => likeliest(one, 3)),
+  );
+  const waysToLogIn = (endpoint: Endpoint): Way[] => [
+    ...(signedUp === undefined
+      ? []
+      : [undefined, "email"].map((nameAs) => recipeOf(endpoint, asSignedUp(endpoint, signedUp, nameAs), knowledge))),
+    ...likeliest(endpoint, 1),
+    asExample(endpoint, knowledge),
+  ];
+  const loggedIn = yield* firstSuccess(trials, endpoints.filter(isLogin).slice(0, 2).flatMap(waysToLogIn));
+  const granting = [loggedIn, signedUp].find(
+    (trial) => trial !== undefined && (tokenOf(trial) !== undefined || trial.answer!.cookies !== undefined),
+  );
+  if (granting === undefined) return undefined;
+  const grants = yield* findGrants(api, trials, knowledge, granting);
+  const steps = [signedUp, granting === loggedIn ? loggedIn : undefined].filter((trial) => trial !== undefined);
+  const logIn: LogIn = (draft, nth) => {
+    for (const step of steps) {
+      const { recipe } = step.added;
+      const { call, things } = draft.make(recipe, wordOf(nth), { word: nth });
+      const more = { ...(step === granting && { grants }), ...(step === loggedIn && ({ renews: true } as const)) };
+      draft.add(recipe, wordOf(nth), { call: { ...call, ...more }, things });
+    }
+  };
+  return { logIn, steps };
+}
+
+const asExample = (endpoint: Endpoint, knowledge: Knowledge): Way =>
+  recipeOf(
+    endpoint,
+    endpoint.slots.map(() => ({ from: "usual" })),
+    knowledge,
+  );
+
+/** The headers that carry the token: the first of the usual forms with which a protected operation no longer refuses. */
+function* findGrants(
+  { endpoints, keyHeaders }: Api,
+  trials: Trials,
+  knowledge: Knowledge,
+  granting: Trial,
+): Experiment<Readonly<Record<string, string>>> {
+  const place = tokenOf(granting);
+  if (place === undefined) return {};
+  const forms = (id: string): Readonly<Record<string, string>>[] => [
+    ...keyHeaders.map((name) => ({ [name]: referenceTo(id, place) })),
+    ...["Bearer ", "Token ", ""].map((scheme) => ({ authorization: scheme + referenceTo(id, place) })),
+  ];
+  function* isRefused(call: Call, form?: number): Experiment<boolean> {
+    const draft = new Draft();
+    const { id, recipe } = draft.send(granting.added.recipe, visitor);
+    draft.add(recipe, undefined, {
+      call: { ...call, headers: { ...call.headers, ...(form !== undefined && forms(id)[form]) } },
+      things: [],
+    });
+    const status = (yield* trials.send(draft)).answer?.status;
+    return status === 401 || status === 403;
+  }
+  const probes = endpoints
+    .filter((one) => !one.f.includes("{") && !isAboutSessions(one) && !isLogin(one) && !one.f.startsWith("DELETE "))
+    .sort((a, b) => Number(isRead(b)) - Number(isRead(a)))
+    .slice(0, 12);
+  let protectedCount = 0;
+  for (const endpoint of probes) {
+    const { call } = new Draft().make(asExample(endpoint, knowledge), undefined, { word: 0 });
+    if (!(yield* isRefused(call))) continue;
+    for (const [form, headers] of forms("o0").entries()) if (!(yield* isRefused(call, form))) return headers;
+    if (++protectedCount === 3) break;
+  }
+  return forms("o0")[0]!;
+}

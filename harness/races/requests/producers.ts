@@ -1,0 +1,82 @@
+/** Collects the values that requests can be filled in with: what the app has from the start, and what successful requests create. */
+
+import { isRead, pathOf } from "../call.ts";
+import { isIdName, looksVolatile } from "../names.ts";
+import { isAmount, type Knowledge, kindOfSlot, type Supply, type Way } from "./bindings.ts";
+import type { Recipe } from "./builder.ts";
+import type { Endpoint } from "./openapi.ts";
+import { nounsOf, type Offer } from "./outputs.ts";
+import { isNumeric } from "./values.ts";
+
+const maxAmounts = 6;
+
+export type OpenKnowledge = Knowledge & { readonly supplies: Supply[]; readonly amounts: number[] };
+
+export function knowledgeOf(endpoints: readonly Endpoint[]): OpenKnowledge {
+  const examples = endpoints.flatMap(({ slots }) => slots.filter(isAmount).map(({ example }) => example));
+  const amounts = new Set(examples.filter((value): value is number => typeof value === "number" && value > 0));
+  return { supplies: [], nouns: nounsOf(endpoints.map(pathOf)), amounts: [...amounts].slice(0, maxAmounts / 2) };
+}
+
+const typeOfOffer = ({ value }: Offer): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
+
+export function suppliesOf(recipe: Way): Supply[] {
+  const { endpoint, way, offers } = recipe;
+  if (recipe.f.startsWith("DELETE ")) return [];
+  const firsts = offers.filter(({ place }) => !/\.[1-9]/.test(place));
+  const answers = (one: Offer, skips = 0): Supply => ({ ...one, type: typeOfOffer(one), from: "answer", recipe, skips });
+  // A read supplies what belongs to one thing, such as its version or the ids of its parts.
+  if (isRead(recipe)) {
+    const parts = firsts.filter(
+      ({ field, place }) => /^(?:version|etag)$/.test(field) || (isIdName(field) && place.includes(".0")),
+    );
+    return recipe.sources.length + recipe.after.length === 0 && !recipe.f.includes("{")
+      ? []
+      : parts.map((one) => ({ ...answers(one), isForeign: true }));
+  }
+  const sent = endpoint.slots.flatMap((slot, i): Supply[] => {
+    const kind = kindOfSlot(endpoint, slot);
+    if (way[i]!.from !== "word" || firsts.some(({ field }) => field === kind.field)) return [];
+    return [{ ...kind, aliases: [], isForeign: false, type: isNumeric(slot) ? "number" : "string", from: "request", recipe }];
+  });
+  const sentFields = endpoint.slots.filter((_, i) => way[i]!.from === "word").map((slot) => kindOfSlot(endpoint, slot).field);
+  // The second user's name is needed where nobody may name himself, as in following.
+  const isSignUp = /user|regist|sign-?up/i.test(recipe.f);
+  const others = isSignUp
+    ? firsts.filter(({ field }) => field === "id" || sentFields.includes(field)).map((one) => answers(one, 1))
+    : [];
+  return [...firsts.map((one) => answers(one)), ...others, ...sent];
+}
+
+/** Notes what a read shows before any write. `isSteady`: its ids are the same in every run, unless they look random. */
+export function noteStart(
+  { supplies, amounts }: OpenKnowledge,
+  offers: readonly Offer[],
+  recipe: Recipe,
+  isSteady: boolean,
+): void {
+  const kinds = new Map<string, Offer[]>();
+  for (const offer of offers) {
+    const { value, field, place } = offer;
+    const isAmountLike = /^\d+(?:\.\d+)?$/.test(String(value)) && Number(value) > 0 && !isIdName(field) && !looksVolatile(value);
+    if (
+      isAmountLike &&
+      !/price|cost|page|year|version/.test(field) &&
+      amounts.length < maxAmounts &&
+      !amounts.includes(Number(value))
+    )
+      amounts.push(Number(value));
+    const key = place.replace(/\.\d+/g, "");
+    if (!place.startsWith(":")) kinds.set(key, [...(kinds.get(key) ?? []), offer]);
+  }
+  if (recipe.f.includes("{")) return;
+  for (const all of kinds.values()) {
+    const own = all.filter((offer, i) => all.findIndex(({ value }) => value === offer.value) === i);
+    const { noun, field, aliases, isForeign } = own[0]!;
+    const where =
+      isSteady && !own.some(({ value }) => looksVolatile(value))
+        ? { values: own.map(({ value }) => value) }
+        : { values: own.map(({ place }) => place), recipe };
+    supplies.push({ noun, field, aliases, isForeign, type: typeOfOffer(own[0]!), from: "start", ...where });
+  }
+}

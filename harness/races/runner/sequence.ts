@@ -1,0 +1,136 @@
+/** A course is what one try sends, and an execution is what came of it. Both the race finder and the checker work with these. */
+
+import type { Activity, Preemption, Snapshot, Variation } from "../../check/checkers/instruments.ts";
+import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
+import type { PlannedOperation } from "../../check/checkers/reruns.ts";
+import type { NodeId } from "../../protocol.ts";
+import type { Answer, Call } from "../call.ts";
+import type { Command } from "../http.ts";
+import { plannedId, type Sending } from "./session.ts";
+
+/** One request, several that are interleaved by their preemptions, the restart of a node, or a command to the client. */
+export type Move =
+  | (Sending & { readonly mayBeRefused?: boolean })
+  | { readonly group: readonly Sending[]; readonly preemptions: readonly (readonly Preemption[])[] }
+  | { readonly restart: NodeId }
+  | { readonly id: string; readonly command: Command };
+
+export interface Course {
+  readonly moves: readonly Move[];
+  /** They are sent once the app has settled and its databases have been read. */
+  readonly last: readonly Sending[];
+}
+
+/**
+ * How long the app is left alone after each request. "usual": half a second, and after a 202 the time to settle. "hasty": not at all.
+ * "patient": the time to settle, and at the end as long as a cache may be stale.
+ */
+export type Pace = "usual" | "hasty" | "patient";
+
+export interface Manner extends Pick<Variation, "random"> {
+  readonly pace?: Pace;
+  /** Above 0: the clocks are set ahead, sequences have gaps, steps take longer, and each final read is made twice. */
+  readonly variation?: number;
+  /** Sequences have gaps, so that the id of one kind of thing does not pass for that of another. */
+  readonly hasGaps?: true;
+  /** The seed of a start of its own. Otherwise the running app is rewound, if it can be. */
+  readonly bootSeed?: number;
+  /** The set-up is sent again, even if the state after it was saved. */
+  readonly repeatsSetUp?: true;
+  /** With `repeatsSetUp`: this many requests at the beginning are not. */
+  readonly keeps?: number;
+  /** It ends with the first request that fails, and neither settles nor reads the databases. */
+  readonly isTrial?: true;
+}
+
+/** Operations are named by their id in the plan. */
+export interface Execution {
+  /** The last time that each operation was sent. One that could not be sent is missing. */
+  readonly attempts: ReadonlyMap<string, RecordedOperation>;
+  readonly activities: ReadonlyMap<string, Activity>;
+  /** In a variation: what each final read got the first time. */
+  readonly firstReads?: ReadonlyMap<string, Answer | undefined>;
+  /** The databases before the final reads, and after them. */
+  readonly state?: Snapshot | undefined;
+  readonly stateAfterReads?: Snapshot | undefined;
+  /** How long it lasted up to the second of those, in ms. */
+  readonly tookMs: number;
+  readonly restarts: readonly { readonly node: NodeId; readonly atUs: number }[];
+  /** When a fault first had an effect; Infinity if none had. */
+  readonly firstFaultUs: number;
+  /** Whether the app has called `Math.random` since its start. */
+  readonly usesRandom?: boolean;
+  /** Why the run ended early. `isCrash`: the app is to blame. */
+  readonly stop?: { readonly sentence: string; readonly isCrash: boolean };
+}
+
+export const answerOf = (operation: RecordedOperation | undefined): Answer | undefined =>
+  operation?.outcome === "ok" ? (operation.output as Answer) : undefined;
+
+export const responseTo = ({ attempts }: Execution, id: string): Answer | undefined => answerOf(attempts.get(id));
+
+export function callOf({ op }: PlannedOperation): Call {
+  const { preempt: _, ...call } = op as Call;
+  return call as Call;
+}
+
+export const preemptionsOf = ({ op }: PlannedOperation): readonly Preemption[] | undefined => (op as Call).preempt;
+
+/** Whether the plan says how its requests interleave. Otherwise their times and the network decide. */
+export const isScheduled = (operations: readonly PlannedOperation[]): boolean =>
+  operations.some((one) => preemptionsOf(one) !== undefined);
+
+export const sendingOf = (one: PlannedOperation): Sending => ({ id: one.id, client: one.client, call: callOf(one) });
+
+/** Each request by itself, and those of a group together at the place of the first. Final requests are left out. */
+export function batchesOf(operations: readonly PlannedOperation[]): PlannedOperation[][] {
+  const batches = new Map<unknown, PlannedOperation[]>();
+  for (const one of operations) {
+    const { group, last } = callOf(one);
+    if (last !== true) batches.set(group ?? one, [...(batches.get(group ?? one) ?? []), one]);
+  }
+  return [...batches.values()];
+}
+
+/** The course of a scheduled plan. */
+export function courseOf(operations: readonly PlannedOperation[]): Course {
+  const moves = batchesOf(operations).map(
+    (batch): Move =>
+      isScheduled(batch)
+        ? { group: batch.map(sendingOf), preemptions: batch.map((one) => preemptionsOf(one) ?? []) }
+        : sendingOf(batch[0]!),
+  );
+  return { moves, last: operations.filter((one) => callOf(one).last === true).map(sendingOf) };
+}
+
+/** A log-in that is sent again among the final requests counts the first time. */
+export function attemptsIn(history: readonly RecordedOperation[]): Map<string, RecordedOperation> {
+  const attempts = new Map<string, RecordedOperation>();
+  let isLate = false;
+  for (const operation of history) {
+    const id = plannedId(operation.id);
+    const isFinal = operation.input["last"] === true;
+    if (!attempts.has(id) || isFinal || !isLate) attempts.set(id, operation);
+    isLate ||= isFinal;
+  }
+  return attempts;
+}
+
+/** What a whole run showed. `firstFaultUs`: of the plan's faults; those at a step are found in the recording. */
+export function executionOf({ history, observations, restarts = [], endUs }: Recording, firstFaultUs: number): Execution {
+  const attempts = attemptsIn(history);
+  const [state, stateAfterReads] = observations?.snapshots.slice(-2) ?? [];
+  const activities = [...attempts].flatMap(([id, { id: sentId }]) => {
+    const activity = observations?.activities.get(sentId);
+    return activity === undefined ? [] : [[id, activity] as const];
+  });
+  return {
+    attempts,
+    activities: new Map(activities),
+    state,
+    stateAfterReads,
+    tookMs: endUs / 1_000,
+    restarts,
+    firstFaultUs: Math.min(firstFaultUs, observations?.firstInterruptionUs ?? Number.POSITIVE_INFINITY),
+  };
+}

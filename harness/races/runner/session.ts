@@ -1,0 +1,170 @@
+/** The clients' side of one run: it fills in what requests take from earlier answers, and keeps each user's cookies and log-in. */
+
+import type { Preemption } from "../../check/checkers/instruments.ts";
+import type { RecordedOperation } from "../../check/checkers/recording.ts";
+import type { PlannedOperation, Stage } from "../../check/checkers/reruns.ts";
+import type { NodeId } from "../../protocol.ts";
+import { type Answer, type Call, filledIn, isSuccess } from "../call.ts";
+import { type Command, withCookies } from "../http.ts";
+import type { Settings } from "../settings.ts";
+
+export interface Sending {
+  /** The id by which later requests refer to its answer. */
+  readonly id: string;
+  readonly call: Call;
+  /** Default: the first client. */
+  readonly client?: NodeId;
+  readonly afterUs?: number;
+  /** Instead of the one that the request's `server` chooses among those that listen. */
+  readonly host?: NodeId;
+  /** Its answer changes no cookie and no log-in. */
+  readonly isUnheard?: boolean;
+}
+
+/** "unsent": an answer that it needs is missing. "silent": it got no answer. */
+export type Outcome = Answer | "unsent" | "silent";
+
+export const answerIn = (outcome: Outcome | undefined): Answer | undefined => (typeof outcome === "object" ? outcome : undefined);
+
+interface User {
+  headers: Readonly<Record<string, string>>;
+  readonly cookies: Map<string, string>;
+  login?: Sending;
+}
+
+/** The id of a repeated request in the history. It begins as those of probes do, which reports do not count as planned. */
+const repeatedId = (id: string, nth: number): string => `probe-${id}-${nth}`;
+
+/** The id in the plan of an operation of the history. */
+export const plannedId = (id: string): string => /^probe-(.*)-\d+$/.exec(id)?.[1] ?? id;
+
+/** What the clients know at one moment. */
+export interface SessionState {
+  readonly answers: ReadonlyMap<string, Answer>;
+  readonly users: ReadonlyMap<string, User>;
+  readonly history: readonly RecordedOperation[];
+}
+
+const copyOf = (users: SessionState["users"]): Map<string, User> =>
+  new Map([...users].map(([name, user]) => [name, { ...user, cookies: new Map(user.cookies) }]));
+
+export class Session {
+  /** The operations that have ended, without those that a `restore` has undone. */
+  history: RecordedOperation[] = [];
+  readonly stage: Stage;
+  private readonly port: number | undefined;
+  private answers = new Map<string, Answer>();
+  private users = new Map<string, User>();
+  private readonly sent = new Map<string, number>();
+  private hasBegun = false;
+
+  constructor(stage: Stage, { port }: Settings) {
+    this.stage = stage;
+    this.port = port;
+  }
+
+  /** Whether any request has had an answer. */
+  get isAnswered(): boolean {
+    return this.answers.size > 0;
+  }
+
+  save(): SessionState {
+    return { answers: new Map(this.answers), users: copyOf(this.users), history: [...this.history] };
+  }
+
+  restore({ answers, users, history }: SessionState): void {
+    this.answers = new Map(answers);
+    this.users = copyOf(users);
+    this.history = [...history];
+  }
+
+  /** Sends the requests and waits for all: at once, each after its delay, or with `preemptions` in the interleaving that those give. */
+  sendAll(all: readonly Sending[], preemptions?: readonly (readonly Preemption[])[]): Outcome[] {
+    const hosts = this.hosts();
+    const operations = all.map(
+      ({ id, call, client = this.stage.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
+        const filled = filledIn(call, (other) => this.answers.get(other));
+        if (filled === undefined) return undefined;
+        const { grants: _, renews: __, server = 0, ...request } = filled;
+        const user = this.userOf(call);
+        const headers = withCookies({ ...user.headers, ...request.headers }, user.cookies);
+        const op = {
+          ...request,
+          ...(Object.keys(headers).length > 0 && { headers }),
+          ...this.address(host ?? hosts[server % hosts.length]),
+        };
+        return { id: this.idInHistory(id), client, atUs: this.stage.nowUs + afterUs, op };
+      },
+    );
+    const sendable = operations.filter((operation) => operation !== undefined);
+    const held = preemptions?.filter((_, i) => operations[i] !== undefined);
+    const ended = [...(held === undefined ? this.stage.perform(sendable) : this.stage.interleave(sendable, held))];
+    this.history.push(...ended.filter((operation) => operation !== undefined));
+    return all.map((sending, i) => {
+      if (operations[i] === undefined) return "unsent";
+      const operation = ended.shift();
+      if (operation?.outcome !== "ok") return "silent";
+      this.hear(sending, operation.output as Answer);
+      return operation.output as Answer;
+    });
+  }
+
+  send(sending: Sending): Outcome {
+    return this.sendAll([sending])[0]!;
+  }
+
+  /** Logs the request's user in again. False if there is no way to, or it failed. */
+  renew(call: Call): boolean {
+    const { login } = this.userOf(call);
+    return login !== undefined && isSuccess(answerIn(this.send(login)));
+  }
+
+  /** Gives the first client a command. Its result is in the history. */
+  command(id: string, command: Command): void {
+    const op = { f: command.kind, command, ...this.address(this.hosts()[0]) };
+    const [ended] = this.stage.perform([
+      { id: this.idInHistory(id), client: this.stage.clients[0]!, atUs: this.stage.nowUs, op },
+    ]);
+    if (ended !== undefined) this.history.push(ended);
+  }
+
+  private idInHistory(id: string): string {
+    const nth = (this.sent.get(id) ?? 0) + 1;
+    this.sent.set(id, nth);
+    return nth === 1 ? id : repeatedId(id, nth);
+  }
+
+  private hosts(): readonly NodeId[] {
+    const hosts = this.stage.awaitServers(this.hasBegun ? "one" : "all");
+    this.hasBegun = true;
+    return hosts;
+  }
+
+  private address(host: NodeId | undefined): object {
+    return { host: host ?? "the app", ...(this.port !== undefined && { port: this.port }) };
+  }
+
+  private userOf({ user = "" }: Call): User {
+    const known = this.users.get(user) ?? { headers: {}, cookies: new Map<string, string>() };
+    this.users.set(user, known);
+    return known;
+  }
+
+  /** Cookies from a group are dropped, or one of its requests would carry those of another when they are sent in turn. */
+  private hear(sending: Sending, answer: Answer): void {
+    const { id, call, isUnheard } = sending;
+    if (!this.answers.has(id) || !isSuccess(this.answers.get(id))) this.answers.set(id, answer);
+    if (isUnheard === true || call.group !== undefined) return;
+    const user = this.userOf(call);
+    for (const line of answer.cookies ?? []) {
+      const pair = line.split(";")[0]!;
+      const name = pair.split("=")[0]!;
+      if (pair === `${name}=`) user.cookies.delete(name);
+      else user.cookies.set(name, pair);
+    }
+    if (!isSuccess(answer)) return;
+    const granted = filledIn({ headers: call.grants ?? {} }, (other) => (other === "o0" ? answer : this.answers.get(other)));
+    user.headers = { ...user.headers, ...granted?.headers };
+    if (call.renews === true) user.login = { id, call };
+  }
+}

@@ -1,0 +1,173 @@
+/** Judges the tries of a search, and confirms what they show from a fresh start, with only the requests that it takes. */
+
+import type { Violation } from "../../check/checkers/checker.ts";
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import { describeAnswer, describeCall, isServerError, referencesIn } from "../call.ts";
+import { describeTolerated, explanationOf } from "../checks/explanation.ts";
+import { observe, withoutExempt } from "../checks/observed.ts";
+import { Judge } from "../checks/serial-checker.ts";
+import { describeVerdict, violationOf } from "../checks/verdicts.ts";
+import type { Evidence } from "../compare/generated-values.ts";
+import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import { callOf, courseOf, type Execution, preemptionsOf, responseTo } from "../runner/sequence.ts";
+import type { Plan } from "./candidates.ts";
+
+/** From the most serious. */
+export const kinds = ["wrong-data", "no-response", "server-error", "serial-error"] as const;
+
+export interface Finding {
+  readonly kind: (typeof kinds)[number];
+  /** The operation that is to blame. There is one finding of each kind for it. */
+  readonly f: string;
+  readonly sentence: string;
+  readonly plan: Plan;
+}
+
+/** "unknown" has a reason. "void": the requests were not all sent, so the try shows nothing. */
+export type Result =
+  | { readonly status: "held" | "failed" | "server-error" | "void" }
+  | { readonly status: "unknown"; readonly reason: string };
+
+type Suspicion = Omit<Finding, "plan"> & { readonly violation?: Violation; readonly witness?: string | undefined };
+
+export class Findings {
+  readonly all: Finding[] = [];
+  readonly warnings = new Set<string>();
+  /** The places in databases that final reads have changed. */
+  readonly writtenByReads = new Set<string>();
+  /** The operations that never succeed, by their response and steps. Only the first of each list has a finding. */
+  readonly alwaysFailing = new Map<string, string[]>();
+  private readonly lab: Lab;
+  private readonly evidence: Evidence;
+  private readonly reruns: Reruns;
+
+  constructor(lab: Lab, evidence: Evidence, reruns: Reruns) {
+    this.lab = lab;
+    this.evidence = evidence;
+    this.reruns = reruns;
+  }
+
+  newJudge(): Judge {
+    return new Judge(this.lab, this.evidence, { isThorough: false });
+  }
+
+  /** Executes a scheduled plan. `judge` keeps the serial executions of its requests. */
+  *attempt(plan: Plan, judge: Judge): Experiment<Result> {
+    const execution = yield* execute(courseOf(plan));
+    if (execution.stop?.isCrash === false) return { status: "unknown", reason: execution.stop.sentence };
+    const members = plan.filter((one) => preemptionsOf(one) !== undefined);
+    if (execution.stop === undefined && members.some(({ id }) => !execution.attempts.has(id))) return { status: "void" };
+    const found = yield* this.examine(plan, execution, judge);
+    if (found === undefined || typeof found === "string")
+      return found === undefined ? { status: "held" } : { status: "unknown", reason: found };
+    const status = found.kind === "server-error" ? "server-error" : "failed";
+    if (this.has(found)) return { status };
+    if (found.violation !== undefined) this.reruns.announce(found.violation, plan);
+    let doubt: string | undefined;
+    for (const one of new Map([withoutBystanders(plan, found.witness), plan].map((some) => [some.length, some])).values()) {
+      const again = yield* this.examine(one, yield* execute(courseOf(one), { bootSeed: 3 }), judge.thorough());
+      if (typeof again === "string") doubt = again;
+      if (typeof again !== "object" || again.kind !== found.kind) continue;
+      this.all.push({ kind: again.kind, f: found.f, sentence: again.sentence, plan: one });
+      return { status };
+    }
+    if (doubt !== undefined) return { status: "unknown", reason: doubt };
+    // On real processes the schedule may have gone differently the second time, so that is no pass.
+    if (execution.state?.hasRealClock === true)
+      return { status: "unknown", reason: `a try failed once, and not again: ${found.sentence}` };
+    this.warnings.add(`a try of ${found.f} that failed after a rewind passed after a fresh start, and is not reported`);
+    return { status: "held" };
+  }
+
+  /** Notes a 5xx or a crash that needs no overlap. The plan's requests are sent one at a time. */
+  addSerialError(plan: Plan, execution: Execution, neverSucceeds = false): void {
+    const failed = plan.find(({ id }) => isServerError(responseTo(execution, id)));
+    const isCrash = execution.stop?.isCrash === true;
+    if (!isCrash && (failed === undefined || this.lab.settings.allow?.includes("server-errors") === true)) return;
+    const requests = plan.slice(0, failed === undefined ? undefined : plan.indexOf(failed) + 1);
+    const call = callOf(failed ?? requests.findLast((one) => callOf(one).last !== true)!);
+    const finding = {
+      kind: "serial-error",
+      f: call.f,
+      sentence:
+        failed === undefined
+          ? execution.stop!.sentence
+          : `${describeCall(call, 60)} got ${describeAnswer(responseTo(execution, failed.id)!, 80)} without any overlap`,
+      plan: requests.map((one, i) => {
+        const { group: _, last: __, ...own } = callOf(one);
+        return { ...one, op: i < requests.length - 1 ? own : { ...own, group: 1, preempt: [] } };
+      }),
+    } as const;
+    if (this.has(finding)) return;
+    const steps = failed && execution.activities.get(failed.id)?.steps.map(({ verb, reads, writes }) => [verb, reads, writes]);
+    const { status, body } = (failed && responseTo(execution, failed.id)) ?? {};
+    const symptom = JSON.stringify([status, body, steps]);
+    // One cause, such as a broken middleware, makes many operations fail alike.
+    const alike = neverSucceeds && steps !== undefined ? this.alwaysFailing.get(symptom) : undefined;
+    if (alike !== undefined) alike.push(call.f);
+    else this.all.push(finding);
+    if (alike === undefined && neverSucceeds) this.alwaysFailing.set(symptom, [call.f]);
+  }
+
+  private has({ kind, f }: Pick<Finding, "kind" | "f">): boolean {
+    return this.all.some((one) => one.kind === kind && one.f === f);
+  }
+
+  /** Undefined if the execution is as it should be. A text says why there is no verdict. */
+  private *examine(plan: Plan, execution: Execution, judge: Judge): Experiment<Suspicion | string | undefined> {
+    const { settings } = this.lab;
+    const members = plan.filter((one) => preemptionsOf(one) !== undefined);
+    const { f } = callOf(members[0]!);
+    const hasFault = Number.isFinite(execution.firstFaultUs);
+    if (execution.stop !== undefined)
+      return execution.stop.isCrash ? { kind: "no-response", f, sentence: execution.stop.sentence } : execution.stop.sentence;
+    const hung = plan.find(
+      (one) => execution.attempts.get(one.id)?.timedOut === true && (callOf(one).last === true || !hasFault),
+    );
+    if (hung !== undefined)
+      return { kind: "no-response", f, sentence: `${describeCall(callOf(hung), 60)} never got a response`, witness: hung.id };
+    const observed = withoutExempt(observe(plan, execution), settings);
+    const verdict = yield* judge.judge(observed, function* () {
+      return withoutExempt(observe(plan, yield* execute(courseOf(plan), { pace: "patient" })), settings);
+    });
+    const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
+    if (explanation !== undefined)
+      return {
+        kind: "wrong-data",
+        f,
+        sentence: explanation.sentence,
+        violation: violationOf(observed, explanation),
+        witness: explanation.witness?.id,
+      };
+    if (verdict.kind !== "explained") return describeVerdict(verdict);
+    for (const difference of verdict.by.tolerated) this.warnings.add(describeTolerated(observed, difference));
+    for (const place of judge.comparer.writtenByReads) this.writtenByReads.add(place);
+    const failed =
+      hasFault || settings.allow?.includes("server-errors") === true
+        ? undefined
+        : members.find(({ id }) => isServerError(responseTo(execution, id)));
+    // One that the serial ordering has too is reported as that.
+    if (
+      failed === undefined ||
+      isServerError(responseTo(verdict.by.serial, failed.id)) ||
+      this.has({ kind: "serial-error", f: callOf(failed).f })
+    )
+      return undefined;
+    const sentence = `${describeCall(callOf(failed), 60)} got ${describeAnswer(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
+    const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
+    // A search on real processes takes minutes, so there it is announced like wrong data.
+    const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
+    return { kind: "server-error", f: callOf(failed).f, sentence, ...(this.lab.isLive && { violation }) };
+  }
+}
+
+/** The plan without the final reads other than `witness`, and without the users who take no part. */
+function withoutBystanders(plan: Plan, witness: string | undefined): Plan {
+  const kept = plan.filter((one) => callOf(one).last !== true || one.id === witness);
+  const used = new Set(kept.flatMap((one) => referencesIn(callOf(one)).map(([id]) => id)));
+  const takesPart = (user: string | undefined): boolean =>
+    kept.some(
+      (one) => callOf(one).user === user && (callOf(one).group !== undefined || callOf(one).last === true || used.has(one.id)),
+    );
+  return kept.filter((one) => callOf(one).user === undefined || takesPart(callOf(one).user));
+}

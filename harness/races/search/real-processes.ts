@@ -1,0 +1,76 @@
+/** What a search on real processes could not test: it sees requests only at their statements, and the app may take one at a time. */
+
+import type { Snapshot } from "../../check/checkers/instruments.ts";
+import type { PairCoverage } from "../../check/coverage.ts";
+import type { NodeId } from "../../protocol.ts";
+import { isRead } from "../call.ts";
+import type { Known, Survey } from "../requests/discovery.ts";
+import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import { courseOf, preemptionsOf } from "../runner/sequence.ts";
+import type { Candidates } from "./candidates.ts";
+import { conflict, footprintOf } from "./conflicts.ts";
+import type { Races } from "./races.ts";
+
+const maxOtherOperations = 4;
+const reasons = {
+  noStatement: "neither sends a statement at which it could be held; the app must reach its database at node.address()",
+  neverOverlapped:
+    "requests never overlapped: while one was held, no other reached the database; give the app more than one worker or thread, and a pool of at least two connections",
+};
+
+export function notesOnRealProcesses(state: Snapshot | undefined): string[] {
+  return [
+    "on real processes clocks cannot be shifted, so times within about a minute count as equal; outgoing calls are not compared",
+    ...(state?.background?.statements ?? []).map(
+      (text) => `not held, because the app also sends it while it is idle: ${text.slice(0, 120)}`,
+    ),
+  ];
+}
+
+/** Takes back the pass of each pair whose requests were in fact executed one after the other. */
+export function* withoutEmptyPasses(races: Races, lab: Lab, { known }: Survey, candidates: Candidates): Experiment<Races> {
+  const probed = new Set<string>();
+
+  /** A lock in the app keeps the requests of a pair apart too, but it lets other operations through. */
+  function* canBeOverlapped(own: Known, database: NodeId): Experiment<boolean> {
+    const key = `${own.recipe.f} ${database}`;
+    const others = known
+      .filter(({ recipe, activity }) => recipe.f !== own.recipe.f && activity.steps.some(({ to }) => to === database))
+      .sort((a, b) => Number(isRead(b.recipe)) - Number(isRead(a.recipe)));
+    const preempt = [{ after: 1 + own.activity.steps.findIndex(({ to }) => to === database) }];
+    for (const other of probed.has(key) ? [] : others.slice(0, maxOtherOperations)) {
+      if (lab.overlaps.has(key)) break;
+      const plan = candidates.ofPair([own], [other], false).next();
+      if (plan.done === true) continue;
+      const first = plan.value.find((one) => preemptionsOf(one) !== undefined);
+      yield* execute(courseOf(plan.value.map((one) => (one === first ? { ...one, op: { ...one.op, preempt } } : one))));
+    }
+    probed.add(key);
+    return lab.overlaps.has(key);
+  }
+
+  function* checked(pair: PairCoverage): Experiment<PairCoverage> {
+    const [first, second] = [pair.first, pair.second].map((f) => known.find(({ recipe }) => recipe.f === f)!) as [Known, Known];
+    if (first.activity.steps.length + second.activity.steps.length === 0)
+      return { ...pair, status: "not-tried", interleavings: 0, reason: reasons.noStatement };
+    for (const [own, other] of [
+      [first, second],
+      [second, first],
+    ] as const)
+      for (const database of databasesOfRaces(own, other))
+        if (!(yield* canBeOverlapped(own, database)))
+          return { ...pair, status: "unknown", interleavings: 0, reason: reasons.neverOverlapped };
+    return pair;
+  }
+
+  const pairs: PairCoverage[] = [];
+  for (const pair of races.pairs) pairs.push(pair.status === "held" ? yield* checked(pair) : pair);
+  return { ...races, pairs };
+}
+
+/** The databases in which two steps of `own` conflict with `other`, so that it matters whether a request can come between them. */
+function databasesOfRaces(own: Known, other: Known): Set<NodeId> {
+  const footprint = footprintOf(other.activity);
+  const databases = own.activity.steps.filter((step) => conflict(step, footprint)).map(({ to }) => to);
+  return new Set(databases.filter((database, i) => databases.indexOf(database) < i));
+}

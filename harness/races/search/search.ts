@@ -1,0 +1,197 @@
+/** The race finder as a whole. It runs once for a scenario, before the first seed, and its result depends on the scenario alone. */
+
+import type { Reruns } from "../../check/checkers/reruns.ts";
+import type { Coverage, OperationCoverage, PairCoverage } from "../../check/coverage.ts";
+import { countOf } from "../../text/count.ts";
+import { isRead } from "../call.ts";
+import { checkRewinding } from "../checks/rewinding.ts";
+import { Evidence, listPlaces, placeOf } from "../compare/generated-values.ts";
+import type { Rule } from "../compare/rules.ts";
+import { type Survey, surveyApp } from "../requests/discovery.ts";
+import { hasEffect } from "../requests/trials.ts";
+import { type Experiment, execute, Lab } from "../runner/scripted-runner.ts";
+import { courseOf } from "../runner/sequence.ts";
+import { isListed, type Settings } from "../settings.ts";
+import { Candidates, type Plan, planOf } from "./candidates.ts";
+import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
+import { type Finding, Findings, kinds } from "./findings.ts";
+import { type Races, searchRaces } from "./races.ts";
+import { notesOnRealProcesses, withoutEmptyPasses } from "./real-processes.ts";
+import { searchTornReads } from "./torn-reads.ts";
+
+/** Plain data. */
+export interface SearchResult {
+  /** The most serious first. */
+  readonly findings: readonly Finding[];
+  readonly coverage: Coverage;
+  /** What was not tested or not compared, and why. */
+  readonly notes: readonly string[];
+  /** For runs with random timing: plans whose requests succeed, by pair, and each write and read alone. */
+  readonly plans: readonly (readonly Plan[])[];
+  readonly singles: readonly Single[];
+  readonly rules: readonly (readonly [place: string, Rule])[];
+  readonly rewinds: boolean;
+}
+
+/** In tries of a small app. A start of the app, and a try with many steps, count as several. */
+function budgetOf({ budget }: Settings, writes: number): number {
+  return budget ?? 800 + 20 * writes;
+}
+
+export function searchOf(reruns: Reruns): SearchResult {
+  const races = reruns.keepOnDisk("races", () => {
+    const lab = new Lab(reruns);
+    return lab.run(search(lab, reruns));
+  });
+  const points = races.singles.map((single) => faultPointsOf(single, reruns));
+  return points.flat().length === 0
+    ? races
+    : reruns.keepOnDisk(`faults ${JSON.stringify(points)}`, () => withFaults(races, reruns));
+}
+
+function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
+  const { settings } = lab;
+  const survey = yield* surveyApp(lab, reruns);
+  const candidates = new Candidates(survey, settings, reruns.clients);
+  const evidence = new Evidence();
+  const findings = new Findings(lab, evidence, reruns);
+  const notes: string[] = [];
+  const writes = survey.known.filter(({ recipe }) => !isRead(recipe));
+  const { isLive } = lab;
+  if (writes.length > 0) {
+    const tour = courseOf(candidates.tour());
+    const afterStart = yield* execute(tour, { bootSeed: 1 });
+    if (isLive) notes.push(...notesOnRealProcesses(afterStart.state));
+    const logIn = survey.trials.newDraft();
+    logIn.logIn(survey.trials.user);
+    const kept = yield* checkRewinding(lab, tour, afterStart, logIn.all.length);
+    if (kept !== undefined)
+      notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);
+    for (const [table, why] of Object.entries(afterStart.stateAfterReads?.omitted ?? {}))
+      notes.push(`${table} is not compared: ${why}`);
+    if (afterStart.state?.hasDatabase === false && writes.length === survey.known.length)
+      notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
+  }
+  const searched = yield* searchRaces(
+    lab,
+    survey,
+    candidates,
+    findings,
+    budgetOf(settings, writes.length),
+    reruns.clients.length,
+  );
+  const races = isLive ? yield* withoutEmptyPasses(searched, lab, survey, candidates) : searched;
+  for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution, true);
+  if (reruns.clients.length > 1 && findings.all.length === 0)
+    notes.push(...(yield* searchTornReads(lab, survey, candidates, budgetOf(settings, writes.length) / 5)));
+  const idle = lab.rewinds && !isLive ? idleWritesOf(survey) : [];
+  if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
+  // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
+  const operations = operationsOf(survey, races.pairs, settings).map(
+    (one): OperationCoverage =>
+      one.status === "exercised" && idle.includes(one.name)
+        ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
+        : one,
+  );
+  const unreached = [...survey.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
+  return {
+    findings: bySeriousness(findings.all),
+    coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
+    notes: [
+      ...unreached.map(([f, why]) => `${f} never succeeded: ${why}`),
+      ...[...findings.alwaysFailing.values()]
+        .filter((names) => names.length > 1)
+        .map(
+          ([first, ...others]) =>
+            `reported with ${first}, because they fail with the same response after the same steps: ${others.join(", ")}`,
+        ),
+      ...survey.notes,
+      ...notesOnPairs(races),
+      ...notes,
+      ...notesOf(findings),
+    ],
+    plans: races.plans,
+    singles: survey.known
+      .filter(({ recipe }) => recipe.base === undefined)
+      .map((known) => ({
+        plan: candidates.alone(known),
+        steps: isRead(known.recipe) || isListed(settings.exempt, known.recipe.f) ? [] : known.activity.steps,
+      })),
+    rules: [...evidence.rules],
+    rewinds: lab.rewinds,
+  };
+}
+
+/** The write operations, other than those of the log-in, of which no request stored anything. */
+function idleWritesOf({ known, authentication }: Survey): string[] {
+  const names = new Set(known.map(({ recipe }) => recipe.f).filter((f) => !isRead({ f }) && !authentication.has(f)));
+  for (const { recipe, activity } of known) if (hasEffect(activity)) names.delete(recipe.f);
+  return [...names];
+}
+
+function withFaults(races: SearchResult, reruns: Reruns): SearchResult {
+  const lab = new Lab(reruns, races.rewinds);
+  const evidence = new Evidence(races.rules);
+  const findings = new Findings(lab, evidence, reruns);
+  const { tried, notes } = lab.run(
+    searchFaults(lab, races.singles, findings, reruns, budgetOf(lab.settings, races.singles.length)),
+  );
+  const all = bySeriousness([...findings.all, ...races.findings]);
+  return {
+    ...races,
+    findings: all,
+    coverage: { ...races.coverage, faultPoints: tried, findings: all.length },
+    notes: [...races.notes, ...notes, ...findings.warnings],
+    rules: [...evidence.rules],
+  };
+}
+
+const bySeriousness = (findings: readonly Finding[]): Finding[] =>
+  findings.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
+
+function notesOf({ warnings, writtenByReads }: Findings): string[] {
+  return [
+    ...warnings,
+    ...(writtenByReads.size === 0
+      ? []
+      : [
+          `not compared in the databases, because reads write them too, so a lost update there may be missed: ${listPlaces(writtenByReads)}`,
+        ]),
+  ];
+}
+
+function notesOnPairs({ pairs, cutShortBy }: Races): string[] {
+  const byReason = new Map<string, string[]>();
+  for (const { first, second, status, reason } of pairs) {
+    if (status !== "not-tried" && status !== "unknown") continue;
+    const key = `${status === "unknown" ? "not judged" : "not tried"}, because ${reason}`;
+    byReason.set(key, [...(byReason.get(key) ?? []), `${first} with ${first === second ? "itself" : second}`]);
+  }
+  const listed = (names: readonly string[]): string =>
+    names.length <= 3 ? names.join("; ") : `${names.slice(0, 3).join("; ")}; and ${countOf(names.length - 3, "more pair")}`;
+  const ends = {
+    budget: "the budget ended before every state and every schedule with one preemption was tried; raise `budget` to try more",
+    findings: "the search ended early because of its findings; it goes deeper once they are fixed",
+  };
+  return [
+    ...[...byReason].map(([why, names]) => `${listed(names)}: ${why}`),
+    ...(cutShortBy === undefined ? [] : [ends[cutShortBy]]),
+  ];
+}
+
+function operationsOf(
+  { known, unreached, skipped, authentication }: Survey,
+  pairs: readonly PairCoverage[],
+  { exempt }: Settings,
+): OperationCoverage[] {
+  const names = new Set([...known.map(({ recipe }) => recipe.f), ...unreached.keys(), ...skipped]);
+  return [...names]
+    .filter((f) => !isRead({ f }))
+    .map((name): OperationCoverage => {
+      const own = pairs.filter(({ first, second }) => first === name || second === name);
+      const about = { name, ...(authentication.has(name) && ({ isAuthentication: true } as const)) };
+      if (skipped.has(name) || (isListed(exempt, name) && !unreached.has(name))) return { ...about, status: "skipped" };
+      if (own.some(({ status }) => status === "held" || status === "failed")) return { ...about, status: "exercised" };
+      return { ...about, status: "not-reached", reason: unreached.get(name) ?? own[0]?.reason };
+    });
+}
