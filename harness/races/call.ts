@@ -3,14 +3,14 @@
 import type { Preemption } from "../check/checkers/instruments.ts";
 import type { Op } from "../check/checkers/recording.ts";
 import { cut, formatData, visible } from "../text/data.ts";
-import type { Answer, Sent } from "./http.ts";
+import type { ApiResponse, HttpRequest } from "./http.ts";
 import { inSteadyOrder, wordsOfPage } from "./names.ts";
 
 /**
  * A text in `url`, `headers` or the body may refer to an earlier answer: "{{o3.order.id}}" is a field of the body that o3 got, "{{o3:etag}}" a
  * header, and "{{o3:location}}" the last part of that path.
  */
-export interface Call extends Sent, Op {
+export interface Call extends HttpRequest, Op {
   /** Whose cookies and log-in it carries. */
   readonly user?: string;
   /** Requests of one group overlap. Any other waits for all before it. */
@@ -27,17 +27,17 @@ export interface Call extends Sent, Op {
   readonly renews?: true;
 }
 
-export type { Answer };
+export type { ApiResponse };
 
 export type Scalar = string | number | boolean;
 
-export const isSuccess = (answer: Answer | undefined): boolean =>
+export const isSuccess = (answer: ApiResponse | undefined): boolean =>
   answer !== undefined && answer.status < 400 && answer.hasErrors !== true;
 /** 501 and 503 are no mistakes, and neither is what fails for want of something that the simulation lacks. */
-export const isServerError = (answer: Answer | undefined): boolean =>
+export const isServerError = (answer: ApiResponse | undefined): boolean =>
   answer !== undefined && answer.status >= 500 && ![501, 503].includes(answer.status) && answer.lacked === undefined;
 /** An app may refuse for one reason when it checks and for another when it writes, and say "created" of what it found. 0: no response. */
-export function outcomeClassOf(answer: Answer | undefined): number {
+export function outcomeClassOf(answer: ApiResponse | undefined): number {
   if (answer === undefined) return 0;
   return answer.status >= 500 ? 500 : !isSuccess(answer) ? 400 : answer.status === 201 ? 200 : answer.status;
 }
@@ -69,7 +69,7 @@ export function redirected(call: Call, to: (id: string) => string): Call {
 }
 
 /** The value at a place. A number in it counts the items of a list in an order that does not depend on the app's. */
-export function valueAt({ body, headers }: Answer, place: string): Scalar | undefined {
+export function valueAt({ body, headers }: ApiResponse, place: string): Scalar | undefined {
   if (place === ":location") return /([^/?]+)\/?(?:\?.*)?$/.exec(headers?.["location"] ?? "")?.[1];
   if (place.startsWith(":")) return headers?.[place.slice(1)];
   let value = body;
@@ -81,10 +81,10 @@ export function valueAt({ body, headers }: Answer, place: string): Scalar | unde
 }
 
 /** The data with the values that it refers to. Undefined if one of them is missing. */
-export function filledIn<T>(data: T, answerOf: (id: string) => Answer | undefined): T | undefined {
+export function filledIn<T>(data: T, responseOf: (id: string) => ApiResponse | undefined): T | undefined {
   let isWhole = true;
   const find = (id: string, place = ""): Scalar => {
-    const answer = answerOf(id);
+    const answer = responseOf(id);
     const value = isSuccess(answer) ? valueAt(answer!, place) : undefined;
     if (value === undefined) isWhole = false;
     return value ?? "";
@@ -135,7 +135,7 @@ export function describeCall(call: Call, width = 90): string {
 }
 
 /** "201 {id: 7}". */
-export function describeAnswer({ status, body, lacked }: Answer, width = 120): string {
+export function describeResponse({ status, body, lacked }: ApiResponse, width = 120): string {
   if (lacked !== undefined) return `${status}, as ${lacked}`;
   return body === undefined
     ? String(status)

@@ -2,7 +2,7 @@
 
 import { isRead, isRecord } from "./call.ts";
 import { graphqlNameOf } from "./graphql.ts";
-import type { Sent } from "./http.ts";
+import type { HttpRequest } from "./http.ts";
 import { wordsOf } from "./names.ts";
 import { isLogin } from "./requests/login.ts";
 
@@ -32,7 +32,7 @@ function dataOf(text: string): unknown {
 }
 
 /** Creating is a POST without ids, to a collection such as /notes or to a path such as /signup. */
-export function harmOf({ f, url, body, form, text = "" }: Sent): Harm {
+export function harmOf({ f, url, body, form, text = "" }: HttpRequest): Harm {
   const data = body ?? form ?? dataOf(text);
   const operation = graphqlNameOf(data);
   const name = operation === undefined || f.includes("#") ? f : `${f}#${operation}`;

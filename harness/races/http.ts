@@ -1,7 +1,7 @@
 /** An HTTP request of the workload `api` and its answer, as a history holds them. */
 
 /** A request has at most one of `body` (JSON), `form` and `text`. */
-export interface Sent {
+export interface HttpRequest {
   /** The method, and the path as the schema writes it: "POST /orders/{id}/pay". */
   readonly f: string;
   readonly url: string;
@@ -16,7 +16,7 @@ export type Command =
   | { readonly kind: "list-flows" }
   | { readonly kind: "run-flow"; readonly user: string; readonly flow?: string };
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   /** JSON as data, anything else as text. */
   readonly body?: unknown;

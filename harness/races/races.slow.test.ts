@@ -83,12 +83,12 @@ it("finds a kill between two statements that do not pause, and nothing inside a 
 
 it("follows a chain of six requests to two different operations that exclude each other", async () => {
   const stages = ["draft", "filed", "checked", "priced", "signed"];
-  const moves = [...stages.slice(1).map((to, i) => [to, stages[i]]), ["closed", "signed"], ["voided", "signed"]].reverse();
+  const actions = [...stages.slice(1).map((to, i) => [to, stages[i]]), ["closed", "signed"], ["voided", "signed"]].reverse();
   const sentences = await findings({
-    operations: { "POST /cases": null, ...Object.fromEntries(moves.map(([to]) => [`POST /cases/{id}/${to}`, null])) },
+    operations: { "POST /cases": null, ...Object.fromEntries(actions.map(([to]) => [`POST /cases/{id}/${to}`, null])) },
     server: `${sqlite("CREATE TABLE cases (id INTEGER PRIMARY KEY, stage TEXT DEFAULT 'draft')")}
       route("POST /cases", async () => [201, await get("INSERT INTO cases DEFAULT VALUES RETURNING id")]);
-      for (const [to, from] of ${JSON.stringify(moves)})
+      for (const [to, from] of ${JSON.stringify(actions)})
         route("POST /cases/{id}/" + to, async ({ id }) => {
           const isReady = (await get("SELECT stage FROM cases WHERE id = ?", id))?.stage === from;
           return [isReady && (await run("UPDATE cases SET stage = ? WHERE id = ? AND stage <> ?", to, id, to)).changes ? 200 : 422, {}];

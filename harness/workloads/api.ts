@@ -3,13 +3,13 @@
 import * as fc from "fast-check";
 import type { Reruns } from "../check/checkers/reruns.ts";
 import type { NodeId } from "../protocol.ts";
-import { type Answer, type Call, describeAnswer, describeCall, isRecord } from "../races/call.ts";
+import { type ApiResponse, type Call, describeCall, describeResponse, isRecord } from "../races/call.ts";
 import { asIfSerial } from "../races/checks/as-if-serial.ts";
 import { matchesSchema } from "../races/checks/matches-schema.ts";
 import { idempotent, noServerErrors } from "../races/checks/side-checks.ts";
 import { scriptOf } from "../races/runner/script.ts";
 import { isScheduled } from "../races/runner/sequence.ts";
-import { aimAtFaults, drawRequests } from "../races/search/random-timing.ts";
+import { aimAtFaults, generateRequests } from "../races/search/random-timing.ts";
 import { searchOf } from "../races/search/search.ts";
 import { type Settings, settingsSchema, withinUs } from "../races/settings.ts";
 import { checkTimed } from "./timed.ts";
@@ -46,7 +46,7 @@ export const api: Workload<Settings> = {
   simpler: () => [],
   history: (op, result) => ({ f: op.f, value: result ?? describeCall(op as Call), ok: true }),
   describe: (op, result) =>
-    `${describeCall(op as Call)}${isRecord(result) ? ` -> ${describeAnswer(result as unknown as Answer)}` : ""}`,
+    `${describeCall(op as Call)}${isRecord(result) ? ` -> ${describeResponse(result as unknown as ApiResponse)}` : ""}`,
 };
 
 /** The search is made when the first plan is drawn, since only then may it run. Without an app there are no requests. */
@@ -55,7 +55,7 @@ class Requests extends fc.Arbitrary<readonly PlannedOperation[]> {
 
   constructor(settings: Settings, clients: readonly NodeId[], reruns: Reruns | undefined) {
     super();
-    this.#draw = (random) => (reruns === undefined ? [] : drawRequests(searchOf(reruns), settings, clients, random));
+    this.#draw = (random) => (reruns === undefined ? [] : generateRequests(searchOf(reruns), settings, clients, random));
   }
 
   override generate(random: fc.Random): fc.Value<readonly PlannedOperation[]> {

@@ -2,7 +2,7 @@
 
 import type { Instruments, Step } from "../check/checkers/instruments.ts";
 import type { RecordedOperation, Settled } from "../check/checkers/recording.ts";
-import type { Interruption, Script, Stage } from "../check/checkers/reruns.ts";
+import type { Interruption, RunDriver, Script } from "../check/checkers/reruns.ts";
 import type { NodeId } from "../protocol.ts";
 import type { ClientOperation, Cluster } from "../sim/index.ts";
 import { type HoldState, Schedule } from "./schedule.ts";
@@ -72,7 +72,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     interruptions.push({ node: from, atUs, ...(kind === "kill" && { restartedAtUs: cluster.nowUs }) });
   };
   const isRealTime = instruments?.awaitQuiet !== undefined;
-  const stage: Stage = {
+  const driver: RunDriver = {
     instruments,
     isRealTime,
     interruptions,
@@ -129,7 +129,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     wait: (forUs) => runUntil(cluster.nowUs + Math.max(0, forUs)),
     pause(forUs) {
       instruments?.awaitQuiet?.(forUs);
-      stage.wait(isRealTime ? 0 : forUs);
+      driver.wait(isRealTime ? 0 : forUs);
     },
     awaitHeal() {
       runUntil(Math.max(cluster.nowUs, healAtUs));
@@ -145,7 +145,7 @@ export function playScript({ scenario }: Setup, cluster: Cluster, script: Script
     },
   };
   try {
-    const unanswered = script(stage);
+    const unanswered = script(driver);
     return unanswered.length > 0 ? { unanswered } : { tookUs: Math.max(0, cluster.nowUs - healAtUs), unanswered };
   } catch (error) {
     if (error !== stopped) throw error;

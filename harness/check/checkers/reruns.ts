@@ -23,7 +23,7 @@ export interface Interruption {
 }
 
 /** A run as its script sees it. Each call lets virtual time pass until it is done. If the run ends early, the call does not return. */
-export interface Stage {
+export interface RunDriver {
   readonly nowUs: number;
   /** How many events the run has had. */
   readonly events: number;
@@ -57,7 +57,7 @@ export interface Stage {
 }
 
 /** Directs the clients of a run, where an operation depends on earlier answers. Returns those that got no answer after the heal. */
-export type Script = (stage: Stage) => Settled["unanswered"];
+export type Script = (driver: RunDriver) => Settled["unanswered"];
 
 /** What comes of a rerun depends on its arguments and the scenario alone, so a checker that makes them is still pure. */
 export interface Reruns {

@@ -6,15 +6,15 @@
 import type { Checker, Finding } from "../../check/checkers/checker.ts";
 import type { Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
-import { Evidence } from "../compare/generated-values.ts";
+import { GeneratedValues } from "../compare/generated-values.ts";
 import { scriptOf } from "../runner/script.ts";
-import { Lab } from "../runner/scripted-runner.ts";
+import { ScriptedRunner } from "../runner/scripted-runner.ts";
 import { executionOf, isScheduled } from "../runner/sequence.ts";
 import { type SearchResult, searchOf } from "../search/search.ts";
 import type { Settings } from "../settings.ts";
 import { describeTolerated, explanationOf } from "./explanation.ts";
 import { type Observed, observe, withoutExempt } from "./observed.ts";
-import { Judge } from "./serial-checker.ts";
+import { SerialChecker } from "./serial-checker.ts";
 import { asIfSerialName, describeVerdict, violationOf } from "./verdicts.ts";
 
 export const asIfSerial: Checker = {
@@ -67,11 +67,11 @@ function judgeRun(
   const { operations } = reruns;
   // A finding is judged without what the search has learned, as its replay will be.
   const learned = isScheduled(operations) ? undefined : search;
-  const lab = new Lab(reruns, search?.rewinds);
-  const evidence = new Evidence(learned?.rules);
-  const judge = new Judge(lab, evidence, { isThorough: true, checksRewinding: search === undefined });
+  const runner = new ScriptedRunner(reruns, search?.rewinds);
+  const evidence = new GeneratedValues(learned?.rules);
+  const judge = new SerialChecker(runner, evidence, { isThorough: true, checksRewinding: search === undefined });
   const observed = withoutExempt(observedIn(recording, reruns), settings);
-  const verdict = lab.run(
+  const verdict = runner.run(
     judge.judge(observed, function* () {
       const execution = yield () => observedIn(reruns.again(scriptOf(settings, operations, true)), reruns).execution;
       return withoutExempt(observe(operations, execution), settings);
@@ -79,8 +79,8 @@ function judgeRun(
   );
   const known = new Set(search?.rules.map(([place]) => place));
   const notes = [
-    ...new Evidence(search?.rules).notes(),
-    ...new Evidence([...evidence.rules].filter(([place]) => !known.has(place))).notes(),
+    ...new GeneratedValues(search?.rules).notes(),
+    ...new GeneratedValues([...evidence.rules].filter(([place]) => !known.has(place))).notes(),
   ];
   if (verdict.kind === "explained")
     return {

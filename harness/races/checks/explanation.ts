@@ -4,7 +4,7 @@ import { countOf } from "../../text/count.ts";
 import { cut, formatData } from "../../text/data.ts";
 import { type Call, describeCall, isRecord, isSuccess, nameOf } from "../call.ts";
 import { type Difference, placeOf } from "../compare/generated-values.ts";
-import { type Asked, hasFault, type Observed, overlaps } from "./observed.ts";
+import { hasFault, type Observed, type ObservedRequest, overlaps } from "./observed.ts";
 import { type Pattern, patternOf, remedies, remedyForRedis } from "./patterns.ts";
 import type { Attempt } from "./serial-checker.ts";
 
@@ -13,8 +13,8 @@ export interface Explanation {
   /** Equal for violations of one operation. */
   readonly code: string;
   /** The requests that are to blame, and the one whose response shows it, if any does. */
-  readonly culprits: readonly Asked[];
-  readonly witness: Asked | undefined;
+  readonly culprits: readonly ObservedRequest[];
+  readonly witness: ObservedRequest | undefined;
   readonly pattern: Pattern | undefined;
   /** The rows that differ from the closest serial ordering, one line each. */
   readonly rows: readonly string[];
@@ -25,9 +25,9 @@ const maxValues = 3;
 const maxRows = 5;
 
 /** A sentence names several requests, so their UUIDs are shortened. The story has them whole. */
-const said = ({ operation }: Asked): string =>
+const said = ({ operation }: ObservedRequest): string =>
   describeCall(operation.input as Call, 60).replace(/\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/gi, "$1~$2");
-const got = ({ answer }: Asked): string =>
+const got = ({ answer }: ObservedRequest): string =>
   answer === undefined ? "no response" : answer.hasErrors === true ? "errors" : String(answer.status);
 const shown = (value: unknown, width = 60): string => (value === undefined ? "nothing" : cut(formatData(value), width));
 const listed = (texts: readonly string[], word = "and"): string =>
@@ -51,8 +51,8 @@ function valueText(difference: Difference, side: "found" | "expected", isNamed =
 }
 
 /** "both requests POST /users {name: ann} got 201", "PUT /a got 200 and DELETE /a got 204 at the same time". */
-function together(group: readonly Asked[]): string {
-  const [first] = group as [Asked];
+function together(group: readonly ObservedRequest[]): string {
+  const [first] = group as [ObservedRequest];
   if (group.length === 1) return `${said(first)} got ${got(first)}`;
   if (!group.every((one) => got(one) === got(first)))
     return `${listed(group.map((one) => `${said(one)} got ${got(one)}`))} at the same time`;
@@ -79,12 +79,16 @@ function rowLines({ execution }: Observed, difference: Difference): string[] {
 }
 
 /** The requests that are to blame: a group that overlapped, or else one that a fault met. Among several, those that touched what differs. */
-function culpritsOf(observed: Observed, differences: readonly Difference[], witness: Asked | undefined): Asked[] {
+function culpritsOf(
+  observed: Observed,
+  differences: readonly Difference[],
+  witness: ObservedRequest | undefined,
+): ObservedRequest[] {
   const { requests, execution } = observed;
-  const groupOf = (one: Asked): Asked[] => requests.filter((other) => other === one || overlaps(one, other));
+  const groupOf = (one: ObservedRequest): ObservedRequest[] => requests.filter((other) => other === one || overlaps(one, other));
   if (witness !== undefined && witness.fate !== "last" && groupOf(witness).length > 1) return groupOf(witness);
-  const partsOf = ({ operation }: Asked): string[] => String(operation.input["url"]).split("/");
-  const nearness = (one: Asked): number =>
+  const partsOf = ({ operation }: ObservedRequest): string[] => String(operation.input["url"]).split("/");
+  const nearness = (one: ObservedRequest): number =>
     10 *
       Number(
         execution.activities
@@ -92,8 +96,9 @@ function culpritsOf(observed: Observed, differences: readonly Difference[], witn
           ?.steps.some(({ writes }) => differences.some(({ source }) => writes.includes(source))) === true,
       ) +
     (witness === undefined ? 0 : partsOf(one).filter((part, i) => i > 0 && part === partsOf(witness)[i]).length);
-  const nearest = (all: readonly Asked[]): Asked | undefined => all.toSorted((a, b) => nearness(a) - nearness(b)).at(-1);
-  const isWrite = (one: Asked): boolean =>
+  const nearest = (all: readonly ObservedRequest[]): ObservedRequest | undefined =>
+    all.toSorted((a, b) => nearness(a) - nearness(b)).at(-1);
+  const isWrite = (one: ObservedRequest): boolean =>
     one.fate !== "read" ||
     (groupOf(one).length > 1 &&
       groupOf(one).every(
@@ -115,7 +120,7 @@ function culpritsOf(observed: Observed, differences: readonly Difference[], witn
 export function explanationOf(observed: Observed, attempts: readonly Attempt[]): Explanation | undefined {
   const { differences } = attempts[0]!;
   const difference = differences[0]!;
-  const requestOf = (one: Difference): Asked | undefined =>
+  const requestOf = (one: Difference): ObservedRequest | undefined =>
     one.store === undefined ? [...observed.requests, ...observed.last].find(({ id }) => id === one.id) : undefined;
   const witness = requestOf(difference);
   const culprits = culpritsOf(observed, differences, witness);

@@ -1,13 +1,13 @@
 /** Whether a serial execution explains the observed one: the outcomes of its writes, its final responses, and what it left behind. */
 
 import type { Activity } from "../../check/checkers/instruments.ts";
-import { type Answer, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
+import { type ApiResponse, isRecord, isSuccess, outcomeClassOf } from "../call.ts";
 import type { Comparer } from "../compare/comparer.ts";
 import type { Difference } from "../compare/generated-values.ts";
 import { scalarsOf } from "../compare/values.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
-import { type Asked, hasFault, isAsked, type Observed, overlaps, type Step } from "./observed.ts";
+import { hasFault, isRequest, type Observed, type ObservedRequest, overlaps, type Step } from "./observed.ts";
 
 export interface Mismatch {
   /** Those in the outcome of a write come first. Empty if the serial execution explains the observed one. */
@@ -26,7 +26,7 @@ export function mismatchOf(
   settings: Settings,
 ): Mismatch {
   const outcomes = order.map((step) =>
-    isAsked(step) ? differencesOfOutcome(observed, step, serial).filter((one) => !comparer.isListedAsIgnored(one)) : [],
+    isRequest(step) ? differencesOfOutcome(observed, step, serial).filter((one) => !comparer.isListedAsIgnored(one)) : [],
   );
   const first = outcomes.findIndex(({ length }) => length > 0);
   const calls = new Map([...observed.requests, ...observed.last].map(({ id, call }) => [id, call]));
@@ -41,7 +41,7 @@ export function mismatchOf(
 }
 
 /** Before settling only the outcome of a write counts, since the rest of its response may have been read after another request went on. */
-function differencesOfOutcome(observed: Observed, asked: Asked, serial: Execution): Difference[] {
+function differencesOfOutcome(observed: Observed, asked: ObservedRequest, serial: Execution): Difference[] {
   const { id, call, fate, answer: found } = asked;
   const expected = responseTo(serial, id);
   const status: Difference[] = [
@@ -66,7 +66,7 @@ function differencesOfOutcome(observed: Observed, asked: Asked, serial: Executio
     });
 }
 
-function flagsThatDiffer({ body: found }: Answer, { body: expected }: Answer): string[] {
+function flagsThatDiffer({ body: found }: ApiResponse, { body: expected }: ApiResponse): string[] {
   if (!isRecord(found) || !isRecord(expected)) return [];
   return Object.keys(found).filter(
     (name) => typeof found[name] === "boolean" && found[name] === !expected[name] && typeof expected[name] === "boolean",
@@ -77,7 +77,7 @@ function flagsThatDiffer({ body: found }: Answer, { body: expected }: Answer): s
  * Whether a boolean in a response says what came of the request, as in `{ ok: false }`, and does not just show the state. The evidence is
  * that the request changed a database in one execution and not in the other, or, without a database, that no final read has the field.
  */
-function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: Asked, serial: Execution): boolean {
+function isOutcomeFlag(field: string, { execution, last }: Observed, { id }: ObservedRequest, serial: Execution): boolean {
   const commits = (activity: Activity | undefined): boolean => activity?.steps.some((step) => step.commits) === true;
   if (serial.state?.hasDatabase === true) return commits(execution.activities.get(id)) !== commits(serial.activities.get(id));
   return !last.some(

@@ -3,7 +3,7 @@
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { apiOf } from "../requests/document.ts";
-import { answerOf } from "../runner/sequence.ts";
+import { responseOf } from "../runner/sequence.ts";
 import { responseValidator, type Validation } from "./response-schema.ts";
 import { said, sideCheck } from "./side-checks.ts";
 
@@ -15,7 +15,7 @@ function* validations(
   const api = apiOf(reruns);
   if (typeof api !== "object") return;
   for (const operation of history) {
-    const answer = answerOf(operation);
+    const answer = responseOf(operation);
     if (answer?.body === undefined || answer.status >= 300) continue;
     const { status, body } = answer;
     const schemas = api.endpoints.find(({ f }) => f === operation.input.f)?.answers;

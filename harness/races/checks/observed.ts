@@ -3,17 +3,17 @@
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
-import { type Answer, type Call, isRead, isRecord, isSuccess, referencesIn } from "../call.ts";
-import { answerOf, type Course, callOf, type Execution, type Move } from "../runner/sequence.ts";
+import { type ApiResponse, type Call, isRead, isRecord, isSuccess, referencesIn } from "../call.ts";
+import { type Action, callOf, type Execution, type RequestSequence, responseOf } from "../runner/sequence.ts";
 import { isListed, type Settings } from "../settings.ts";
 import type { Event } from "./orderings.ts";
 
-export interface Asked extends Event {
+export interface ObservedRequest extends Event {
   /** In the plan, with the references that the plan has. */
   readonly id: string;
   readonly call: Call;
   readonly operation: RecordedOperation;
-  readonly answer: Answer | undefined;
+  readonly answer: ApiResponse | undefined;
   /**
    * "answered": it happened, with this outcome. "read": its response is not judged. "refused": it did not happen, but may have used
    * something up. "lost": it was applied completely, at any later time, or not at all. "last": it was sent after settling.
@@ -25,23 +25,23 @@ export interface Restart extends Event {
   readonly node: NodeId;
 }
 
-export type Step = Asked | Restart;
+export type Step = ObservedRequest | Restart;
 
 export interface Observed {
   readonly execution: Execution;
-  readonly requests: readonly Asked[];
+  readonly requests: readonly ObservedRequest[];
   readonly restarts: readonly Restart[];
-  readonly last: readonly Asked[];
+  readonly last: readonly ObservedRequest[];
 }
 
-export const isAsked = (step: Step): step is Asked => "call" in step;
+export const isRequest = (step: Step): step is ObservedRequest => "call" in step;
 export const hasFault = ({ execution }: Observed): boolean => Number.isFinite(execution.firstFaultUs);
 
 /** The statuses by which an app says "not now". */
 const isRefusal = (status: number): boolean => [408, 409, 412, 423, 425, 429, 503].includes(status);
 
 /** Whether a response can be the way in which an app says that it has failed. A form is sent back with a redirect, and some apps answer 200 with a flag. */
-function mayBeFailure(answer: Answer, hasCommitted: boolean): boolean {
+function mayBeFailure(answer: ApiResponse, hasCommitted: boolean): boolean {
   const hasFlag = isRecord(answer.body) && Object.values(answer.body).includes(false);
   return (
     answer.status >= 300 || !isSuccess(answer) || (hasFlag && !hasCommitted && Object.keys(answer.body as object).length <= 3)
@@ -49,7 +49,12 @@ function mayBeFailure(answer: Answer, hasCommitted: boolean): boolean {
 }
 
 /** After a fault, a 400 or a 503 may stand for a commit whose response was lost, and a failed look-up may show as 401 or 404. */
-function fateOf(call: Call, answer: Answer | undefined, isAfterFault: boolean, hasCommitted: boolean): Asked["fate"] {
+function fateOf(
+  call: Call,
+  answer: ApiResponse | undefined,
+  isAfterFault: boolean,
+  hasCommitted: boolean,
+): ObservedRequest["fate"] {
   if (call.last === true) return "last";
   if (isRead(call)) return "read";
   if (answer === undefined) return "lost";
@@ -61,7 +66,7 @@ function fateOf(call: Call, answer: Answer | undefined, isAfterFault: boolean, h
 export const endOf = ({ returnedAtUs, infoAtUs }: RecordedOperation): number => infoAtUs ?? returnedAtUs;
 
 /** The requests of a schedule always do, since one may be held in work that follows its response. */
-export function overlaps(a: Asked, b: Asked): boolean {
+export function overlaps(a: ObservedRequest, b: ObservedRequest): boolean {
   if (a === b) return false;
   if (a.call.preempt !== undefined && b.call.preempt !== undefined) return true;
   return a.operation.invokedAtUs <= endOf(b.operation) && b.operation.invokedAtUs <= endOf(a.operation);
@@ -70,11 +75,11 @@ export function overlaps(a: Asked, b: Asked): boolean {
 export function observe(operations: readonly PlannedOperation[], execution: Execution): Observed {
   const { attempts, activities, firstFaultUs } = execution;
   const needed = new Set(operations.flatMap((one) => referencesIn(callOf(one)).map(([id]) => id)));
-  const sent = operations.flatMap((one): Asked[] => {
+  const sent = operations.flatMap((one): ObservedRequest[] => {
     const operation = attempts.get(one.id);
     if (operation === undefined || operation.outcome === "fail") return [];
     const call = callOf(one);
-    const answer = answerOf(operation);
+    const answer = responseOf(operation);
     const status = answer?.status ?? 500;
     const fate = fateOf(
       call,
@@ -105,7 +110,7 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
     ];
   });
   const early = sent.filter(({ fate }) => fate !== "last");
-  const requests = early.map((asked): Asked => {
+  const requests = early.map((asked): ObservedRequest => {
     if (asked.fate !== "read" || asked.isOptional || needed.has(asked.id)) return asked;
     if (early.some((other) => other.fate !== "read" && overlaps(asked, other)))
       return { ...asked, isOptional: true, isLikely: true };
@@ -126,7 +131,7 @@ export function observe(operations: readonly PlannedOperation[], execution: Exec
 /** Nothing is known of the state once an operation that need not be atomic has been interrupted. */
 export function withoutExempt(observed: Observed, { exempt }: Settings): Observed {
   const { execution, requests, restarts } = observed;
-  const isBroken = (one: Asked): boolean =>
+  const isBroken = (one: ObservedRequest): boolean =>
     one.fate === "lost" || one.answer?.status === 503 || requests.some((other) => overlaps(one, other));
   const first = requests.find((one) => isListed(exempt, one.call.f) && isBroken(one));
   if (first === undefined) return observed;
@@ -140,16 +145,16 @@ export function withoutExempt(observed: Observed, { exempt }: Settings): Observe
 }
 
 /** The course in which the app takes these requests one at a time. */
-export function serialCourse(order: readonly Step[], last: readonly Asked[]): Course {
-  const sendingOf = ({ id, call, operation, fate }: Asked) => ({
+export function serialSequence(order: readonly Step[], last: readonly ObservedRequest[]): RequestSequence {
+  const plannedRequestOf = ({ id, call, operation, fate }: ObservedRequest) => ({
     id,
     call,
     host: String(operation.input["host"]),
-    ...(fate === "lost" && { isUnheard: true }),
+    ...(fate === "lost" && { ignoresCookies: true }),
     ...(fate === "refused" && { mayBeRefused: true }),
   });
   return {
-    moves: order.map((step): Move => (isAsked(step) ? sendingOf(step) : { restart: step.node })),
-    last: last.map(sendingOf),
+    actions: order.map((step): Action => (isRequest(step) ? plannedRequestOf(step) : { restart: step.node })),
+    last: last.map(plannedRequestOf),
   };
 }

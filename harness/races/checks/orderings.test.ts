@@ -2,7 +2,7 @@
 
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { type Event, ordersOf } from "./orderings.ts";
+import { type Event, orderingsOfEvents } from "./orderings.ts";
 
 type Named = Event & { readonly name: number };
 
@@ -30,7 +30,9 @@ it("lists each order that real time allows once, and none that begins as a dead 
         order.every((one, i) => order.slice(i).every((later) => later.untilUs >= one.fromUs)) &&
         !text(order).startsWith(dead),
     );
-    expect([...ordersOf(events, (begin) => text(begin).startsWith(dead))].map(text).sort()).toEqual(allowed.map(text).sort());
+    expect([...orderingsOfEvents(events, (begin) => text(begin).startsWith(dead))].map(text).sort()).toEqual(
+      allowed.map(text).sort(),
+    );
   });
   fc.assert(property, { seed: 1, numRuns: 80 });
 });

@@ -16,7 +16,7 @@ export interface Event {
  * comes after all that depart less often from the likeliest (limited discrepancy search, Harvey and Ginsberg 1995). No order is listed that
  * begins as one which `isDead` rejects; that is asked again at each step, so it may learn from the orders listed so far.
  */
-export function* ordersOf<T extends Event>(
+export function* orderingsOfEvents<T extends Event>(
   events: readonly T[],
   isDead: (begin: readonly T[]) => boolean,
 ): Generator<readonly T[]> {

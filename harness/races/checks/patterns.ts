@@ -3,7 +3,7 @@
 import type { Step } from "../../check/checkers/instruments.ts";
 import { isRead } from "../call.ts";
 import type { Difference } from "../compare/generated-values.ts";
-import type { Asked, Observed } from "./observed.ts";
+import type { Observed, ObservedRequest } from "./observed.ts";
 
 export const remedies = {
   "lost update":
@@ -24,10 +24,10 @@ export const remedyForRedis = "use one atomic command, a Lua script, or WATCH wi
 /** `culprits`: the requests that overlapped, or the one that was interrupted. Undefined where the steps show no pattern. */
 export function patternOf(
   { execution }: Observed,
-  culprits: readonly Asked[],
+  culprits: readonly ObservedRequest[],
   differences: readonly Difference[],
 ): Pattern | undefined {
-  const stepsOf = ({ id }: Asked): readonly Step[] => execution.activities.get(id)?.steps ?? [];
+  const stepsOf = ({ id }: ObservedRequest): readonly Step[] => execution.activities.get(id)?.steps ?? [];
   const inTables = differences.filter(({ store }) => store === "sql" || store === "command");
   const hasExtra = (one: Difference): boolean => one.kind === "length" && one.found > one.expected;
   if (differences.some((one) => one.store === "call" && hasExtra(one))) return "repeated side effect";

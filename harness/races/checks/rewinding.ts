@@ -3,8 +3,8 @@
 import { type Difference, mayBeGenerated, placeOf, rawDifferences } from "../compare/generated-values.ts";
 import { areEqualBy, timeOf } from "../compare/rules.ts";
 import type { Scalar } from "../compare/values.ts";
-import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
-import type { Course, Execution } from "../runner/sequence.ts";
+import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import type { Execution, RequestSequence } from "../runner/sequence.ts";
 
 /** Whether a difference may come from state in memory. Times, tokens and other ids that are texts do not show any. */
 function maySignifyState(difference: Difference): boolean {
@@ -21,20 +21,20 @@ function maySignifyState(difference: Difference): boolean {
  * `logInLength`: how many requests at its beginning log in. The rest is then repeated in the same session too, as a search does.
  */
 export function* checkRewinding(
-  lab: Lab,
-  course: Course,
+  runner: ScriptedRunner,
+  sequence: RequestSequence,
   afterStart?: Execution,
   logInLength = 0,
 ): Experiment<Difference | undefined> {
-  const first = afterStart ?? (yield* execute(course, { bootSeed: 1 }));
-  if (first.state?.hasDatabase === false) lab.rewinds = false;
-  if (!lab.rewinds || first.stop !== undefined) return undefined;
-  const repeats = [yield* execute(course, { repeatsSetUp: true })];
-  if (logInLength > 0) repeats.push(yield* execute(course, { repeatsSetUp: true, keeps: logInLength }));
+  const first = afterStart ?? (yield* execute(sequence, { bootSeed: 1 }));
+  if (first.state?.hasDatabase === false) runner.rewinds = false;
+  if (!runner.rewinds || first.stop !== undefined) return undefined;
+  const repeats = [yield* execute(sequence, { repeatsSetUp: true })];
+  if (logInLength > 0) repeats.push(yield* execute(sequence, { repeatsSetUp: true, keeps: logInLength }));
   const suspects = repeats.flatMap((again) => rawDifferences(first, again, true)).filter(maySignifyState);
   if (suspects.length === 0) return undefined;
-  const random = new Set(rawDifferences(first, yield* execute(course, { bootSeed: 2 }), true).map(placeOf));
+  const random = new Set(rawDifferences(first, yield* execute(sequence, { bootSeed: 2 }), true).map(placeOf));
   const kept = suspects.find((one) => !random.has(placeOf(one)));
-  if (kept !== undefined) lab.rewinds = false;
+  if (kept !== undefined) runner.rewinds = false;
   return kept;
 }

@@ -5,13 +5,13 @@
 
 import { isRead } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
-import { type Difference, type Evidence, placeOf, rawDifferences } from "../compare/generated-values.ts";
-import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
-import { type Course, type Execution, type Manner, type Pace, responseTo } from "../runner/sequence.ts";
+import { type Difference, type GeneratedValues, placeOf, rawDifferences } from "../compare/generated-values.ts";
+import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type Execution, type ExecutionOptions, type Pace, type RequestSequence, responseTo } from "../runner/sequence.ts";
 import { staleForUs } from "../settings.ts";
 import { type Mismatch, mismatchOf } from "./match.ts";
-import { isAsked, type Observed, overlaps, type Step, serialCourse } from "./observed.ts";
-import { ordersOf } from "./orderings.ts";
+import { isRequest, type Observed, overlaps, type Step, serialSequence } from "./observed.ts";
+import { orderingsOfEvents } from "./orderings.ts";
 import { whyNoVerdict } from "./real-processes.ts";
 import { checkRewinding } from "./rewinding.ts";
 
@@ -43,9 +43,9 @@ interface Search {
 }
 
 const keyOf = (steps: readonly Step[]): string =>
-  steps.map((step) => (isAsked(step) ? step.id : `${step.node}@${step.fromUs}`)).join();
+  steps.map((step) => (isRequest(step) ? step.id : `${step.node}@${step.fromUs}`)).join();
 
-export interface JudgeOptions {
+export interface SerialCheckerOptions {
   /** Whether it is still unknown if rewinding works for this app. The judge then finds out before it trusts a rewind. */
   readonly checksRewinding?: boolean;
   /** Whether rare chance is ruled out before a violation is stated. That takes several executions. */
@@ -53,11 +53,11 @@ export interface JudgeOptions {
 }
 
 /** Judges executions of the same requests. It keeps the serial executions that it has made. */
-export class Judge {
+export class SerialChecker {
   readonly comparer: Comparer;
-  private readonly lab: Lab;
-  private readonly evidence: Evidence;
-  private readonly options: JudgeOptions;
+  private readonly runner: ScriptedRunner;
+  private readonly evidence: GeneratedValues;
+  private readonly options: SerialCheckerOptions;
   private readonly executions: Map<string, Execution>;
   /** The places whose differences have led to a variation already. */
   private readonly examined = new Set<string>();
@@ -65,26 +65,31 @@ export class Judge {
   private isRewindingKnown: boolean;
   private left = { executions: 0, prefixes: 0 };
 
-  constructor(lab: Lab, evidence: Evidence, options: JudgeOptions, executions = new Map<string, Execution>()) {
+  constructor(
+    runner: ScriptedRunner,
+    evidence: GeneratedValues,
+    options: SerialCheckerOptions,
+    executions = new Map<string, Execution>(),
+  ) {
     this.executions = executions;
-    this.lab = lab;
+    this.runner = runner;
     this.evidence = evidence;
     this.options = options;
-    this.comparer = new Comparer(lab.settings, evidence);
+    this.comparer = new Comparer(runner.settings, evidence);
     this.isRewindingKnown = options.checksRewinding !== true;
   }
 
   /** A thorough judge. Where each execution needs a start, it begins with the serial executions of this one. */
-  thorough(): Judge {
-    return new Judge(this.lab, this.evidence, { isThorough: true }, this.lab.rewinds ? undefined : this.executions);
+  thorough(): SerialChecker {
+    return new SerialChecker(this.runner, this.evidence, { isThorough: true }, this.runner.rewinds ? undefined : this.executions);
   }
 
   /** Each course is executed once in each manner. */
-  *execution(course: Course, manner: Manner = {}): Experiment<Execution> {
-    const key = JSON.stringify([course, { ...manner, pace: manner.pace ?? "usual" }], (name, value) =>
+  *execution(sequence: RequestSequence, executionOptions: ExecutionOptions = {}): Experiment<Execution> {
+    const key = JSON.stringify([sequence, { ...executionOptions, pace: executionOptions.pace ?? "usual" }], (name, value) =>
       name === "client" || name === "host" ? undefined : value,
     );
-    const known = this.executions.get(key) ?? (yield* execute(course, manner));
+    const known = this.executions.get(key) ?? (yield* execute(sequence, executionOptions));
     if (!this.executions.has(key)) this.left.executions--;
     this.executions.set(key, known);
     return known;
@@ -92,7 +97,7 @@ export class Judge {
 
   /** `patiently`: makes the observed execution again, with a long wait before the final requests. */
   *judge(observed: Observed, patiently: () => Experiment<Observed>): Experiment<Verdict> {
-    const { settings } = this.lab;
+    const { settings } = this.runner;
     const early = whyNoVerdict(observed.execution, false, settings);
     if (early !== undefined) return { kind: "disturbed", reason: early };
     const verdict = yield* this.compare(observed, patiently);
@@ -142,15 +147,15 @@ export class Judge {
     const attemptOf = ({ order, serial }: (typeof tried)[number]): Attempt => ({
       order,
       serial,
-      ...mismatchOf(observed, order, serial, this.comparer, this.lab.settings),
+      ...mismatchOf(observed, order, serial, this.comparer, this.runner.settings),
     });
     for (const order of orderingsOf(observed, isDead)) {
-      const course = serialCourse(order, observed.last);
-      const serial = yield* this.execution(course, { pace });
+      const sequence = serialSequence(order, observed.last);
+      const serial = yield* this.execution(sequence, { pace });
       let attempt = attemptOf({ order, serial });
       if (attempt.differences.length > 0 && !this.isRewindingKnown) {
         this.isRewindingKnown = true;
-        yield* checkRewinding(this.lab, course, serial);
+        yield* checkRewinding(this.runner, sequence, serial);
       }
       const places =
         attempt.steps === undefined ? attempt.differences.map(placeOf).filter((place) => !this.examined.has(place)) : [];
@@ -177,7 +182,7 @@ export class Judge {
     pace: Pace,
     variation = 1,
   ): Experiment<readonly Difference[]> {
-    const varied = yield* this.execution(serialCourse(order, last), { pace, variation });
+    const varied = yield* this.execution(serialSequence(order, last), { pace, variation });
     if (serial.stop !== undefined || varied.stop !== undefined) return [];
     const unsteady =
       this.learned.get(varied) ?? this.evidence.learn(serial, varied, (one) => this.comparer.isListedAsIgnored(one));
@@ -192,14 +197,14 @@ export class Judge {
     const hasQueue = observed.requests.some(({ answer }) => answer?.status === 202);
     const searches: Search[] = [];
     let late = observed;
-    if ((hasQueue || closest.steps === undefined) && staleForUs(this.lab.settings) > 0) {
+    if ((hasQueue || closest.steps === undefined) && staleForUs(this.runner.settings) > 0) {
       const again = yield* patiently();
       if (again.execution.stop === undefined && (hasQueue || differ(again.execution, observed.execution))) late = again;
     }
     if (late !== observed) searches.push(yield* this.search(late, "usual"));
     for (const pace of ["hasty", "patient"] as const) {
       if (searches.some(({ explanation }) => explanation !== undefined)) break;
-      const serial = yield* this.execution(serialCourse(closest.order, observed.last), { pace });
+      const serial = yield* this.execution(serialSequence(closest.order, observed.last), { pace });
       const hasOtherOutcome = rawDifferences(closest.serial, serial).some(({ kind }) => kind === "status");
       const matters = hasOtherOutcome || differ(serial, closest.serial) || (pace === "hasty" ? hasQueue : late !== observed);
       if (matters) searches.push(yield* this.search(pace === "patient" ? late : observed, pace));
@@ -217,8 +222,8 @@ export class Judge {
     const reads = last.filter(({ call }) => isRead(call));
     if (reads.length === 0 || overlapping.some(({ call }) => isRead(call))) return;
     for (const [i, step] of order.entries()) {
-      if (isAsked(step) && overlapping.includes(step))
-        this.comparer.noteWritesOfReads(yield* this.execution(serialCourse(order.slice(0, i), reads)));
+      if (isRequest(step) && overlapping.includes(step))
+        this.comparer.noteWritesOfReads(yield* this.execution(serialSequence(order.slice(0, i), reads)));
     }
   }
 
@@ -233,7 +238,7 @@ export class Judge {
     const blamed = new Set(attempts.flatMap(({ differences }) => differences.map(placeOf)));
     const calls = new Map(observed.last.map(({ id, call }) => [id, call]));
     for (const random of mayBeChance ? (["low", "high"] as const) : []) {
-      const serial = yield* this.execution(serialCourse(closest.order, observed.last), { random });
+      const serial = yield* this.execution(serialSequence(closest.order, observed.last), { random });
       // An app whose ids come from Math.random may fail when they are all alike.
       if (serial.stop !== undefined) continue;
       const statuses = rawDifferences(closest.serial, serial).filter(
@@ -256,12 +261,12 @@ function* orderingsOf(
   { requests, restarts }: Observed,
   isDead: (prefix: readonly Step[]) => boolean,
 ): Generator<readonly Step[]> {
-  const plain = ordersOf<Step>(requests, isDead);
+  const plain = orderingsOfEvents<Step>(requests, isDead);
   for (let i = 0; i < maxWithoutRestarts && restarts.length > 0; i++) {
     const { value, done } = plain.next();
     if (done !== true) yield value;
   }
-  yield* ordersOf<Step>([...requests, ...restarts], isDead);
+  yield* orderingsOfEvents<Step>([...requests, ...restarts], isDead);
 }
 
 /** An ordering that gives all outcomes is closer than one that does not, and among equals the one with fewer differences is. */

@@ -6,8 +6,8 @@ import type { Reruns } from "../../check/checkers/reruns.ts";
 import { cut, formatData } from "../../text/data.ts";
 import {
   type Call,
-  describeAnswer,
   describeCall,
+  describeResponse,
   idempotencyKeyOf,
   isRead,
   isRepetition,
@@ -16,12 +16,12 @@ import {
   redirected,
 } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
-import { type Difference, Evidence } from "../compare/generated-values.ts";
-import { type Experiment, execute, Lab } from "../runner/scripted-runner.ts";
-import { answerOf, type Course, responseTo } from "../runner/sequence.ts";
+import { type Difference, GeneratedValues } from "../compare/generated-values.ts";
+import { type Experiment, execute, ScriptedRunner } from "../runner/scripted-runner.ts";
+import { type RequestSequence, responseOf, responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
 import { asIfSerial, observedIn } from "./as-if-serial.ts";
-import { type Asked, overlaps, serialCourse } from "./observed.ts";
+import { type ObservedRequest, overlaps, serialSequence } from "./observed.ts";
 
 type Found = { readonly sentence: string; readonly operations: readonly RecordedOperation[] } | undefined;
 
@@ -56,22 +56,22 @@ export const noServerErrors = sideCheck(
   "server-errors",
   (recording, reruns) => {
     const { execution, requests } = observedIn(recording, reruns);
-    const failed = recording.history.find((one) => one.returnedAtUs < execution.firstFaultUs && isServerError(answerOf(one)));
+    const failed = recording.history.find((one) => one.returnedAtUs < execution.firstFaultUs && isServerError(responseOf(one)));
     if (failed === undefined) return undefined;
-    const what = `${said(failed)} got ${describeAnswer(answerOf(failed)!, 80)}`;
+    const what = `${said(failed)} got ${describeResponse(responseOf(failed)!, 80)}`;
     const asked = requests.find(({ operation }) => operation === failed);
     const beside = asked === undefined ? [] : requests.filter((other) => overlaps(asked, other));
     if (beside.length === 0)
       return { sentence: `${what}, although there was no fault and no other request in progress`, operations: [failed] };
     const before = requests.filter((one) => one !== asked && !beside.includes(one) && one.fromUs < asked!.fromUs);
-    const failsAfter = (others: readonly Asked[]): boolean => {
-      const course = serialCourse([...before, ...others, asked!], []);
-      return reruns.keep(JSON.stringify(["5xx", course]), () =>
-        isServerError(responseTo(new Lab(reruns, false).run(execute(course)), asked!.id)),
+    const failsAfter = (others: readonly ObservedRequest[]): boolean => {
+      const sequence = serialSequence([...before, ...others, asked!], []);
+      return reruns.keep(JSON.stringify(["5xx", sequence]), () =>
+        isServerError(responseTo(new ScriptedRunner(reruns, false).run(execute(sequence)), asked!.id)),
       );
     };
     // It has collided with the request that is most like it.
-    const likeness = ({ operation: { input } }: Asked): number =>
+    const likeness = ({ operation: { input } }: ObservedRequest): number =>
       ["f", "url", "body", "form", "text"].filter((field) => JSON.stringify(input[field]) === JSON.stringify(failed.input[field]))
         .length;
     const partner = beside.reduce((best, one) => (likeness(one) > likeness(best) ? one : best));
@@ -97,12 +97,15 @@ export const idempotent = sideCheck(
     if (repeat === undefined || recording.settled === undefined) return undefined;
     // What builds on the response to the repetition takes the first response instead, or it would be missing together with it.
     const first = firstOf(repeat.call);
-    const relinked = (one: Asked): Asked => ({ ...one, call: redirected(one.call, (id) => (id === repeat.id ? first.id : id)) });
+    const relinked = (one: ObservedRequest): ObservedRequest => ({
+      ...one,
+      call: redirected(one.call, (id) => (id === repeat.id ? first.id : id)),
+    });
     const reads = observed.last.filter(({ call }) => isRead(call)).map(relinked);
-    const twice = serialCourse(done.map(relinked), reads);
-    const once = serialCourse(done.filter((one) => one !== repeat).map(relinked), reads);
-    const lab = new Lab(reruns, false);
-    const effect = lab.run(effectOfRepetition(lab, twice, once));
+    const twice = serialSequence(done.map(relinked), reads);
+    const once = serialSequence(done.filter((one) => one !== repeat).map(relinked), reads);
+    const runner = new ScriptedRunner(reruns, false);
+    const effect = runner.run(effectOfRepetition(runner, twice, once));
     if (effect === undefined) return undefined;
     const { field, kind, found, expected } = effect;
     const read = reads.find(({ id }) => effect.store === undefined && id === effect.id)!;
@@ -115,9 +118,13 @@ export const idempotent = sideCheck(
 );
 
 /** What the final reads show of the repetition, apart from values that differ between two executions anyway. */
-function* effectOfRepetition(lab: Lab, twice: Course, once: Course): Experiment<Difference | undefined> {
-  const evidence = new Evidence();
-  const comparer = new Comparer(lab.settings, evidence);
+function* effectOfRepetition(
+  runner: ScriptedRunner,
+  twice: RequestSequence,
+  once: RequestSequence,
+): Experiment<Difference | undefined> {
+  const evidence = new GeneratedValues();
+  const comparer = new Comparer(runner.settings, evidence);
   const calls = new Map(once.last.map(({ id, call }) => [id, call]));
   const repeated = yield* execute(twice);
   const plain = yield* execute(once);

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Execution } from "../runner/sequence.ts";
 import { Comparer } from "./comparer.ts";
-import { Evidence, placeOf } from "./generated-values.ts";
+import { GeneratedValues, placeOf } from "./generated-values.ts";
 import { timeOf } from "./rules.ts";
 import { differencesBetween, strictEquality } from "./values.ts";
 
@@ -29,7 +29,7 @@ function execution(tables: Record<string, object[]>, clockMs = startMs): Executi
 
 /** The places at which `found` differs from `base`, once `varied` has shown what is generated. */
 function differing(base: Execution, varied: Execution, found: Execution, ignore: string[] = []): string[] {
-  const evidence = new Evidence();
+  const evidence = new GeneratedValues();
   evidence.learn(base, varied, () => false);
   return new Comparer({ ignore }, evidence).differences(found, base, new Map(), false).map(placeOf);
 }

@@ -5,7 +5,7 @@ import { type Call, isRead, isRecord, isSuccess, outcomeClassOf } from "../call.
 import { type Execution, responseTo } from "../runner/sequence.ts";
 import { isListed, isNamed, type Settings } from "../settings.ts";
 import { duplicatesInResponses, duplicatesInTables } from "./duplicates.ts";
-import { type Difference, type Evidence, familyOf, placeOf, spanOf } from "./generated-values.ts";
+import { type Difference, familyOf, type GeneratedValues, placeOf, spanOf } from "./generated-values.ts";
 import { renumberingOf } from "./renumbering.ts";
 import { areEqualBy } from "./rules.ts";
 import { differencesOfTables, rowsOf } from "./tables.ts";
@@ -15,10 +15,10 @@ export class Comparer {
   /** The places in databases that the final reads have changed, such as a cache or the time of the last visit. They are not compared. */
   readonly writtenByReads = new Set<string>();
   private readonly settings: Settings;
-  private readonly evidence: Evidence;
+  private readonly evidence: GeneratedValues;
   private readonly seen = new WeakSet<Execution>();
 
-  constructor(settings: Settings, evidence: Evidence) {
+  constructor(settings: Settings, evidence: GeneratedValues) {
     this.settings = settings;
     this.evidence = evidence;
   }

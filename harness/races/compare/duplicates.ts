@@ -2,7 +2,7 @@
 
 import { type Call, isRead, isSuccess } from "../call.ts";
 import { type Execution, responseTo } from "../runner/sequence.ts";
-import { type Difference, type Evidence, placeOf } from "./generated-values.ts";
+import { type Difference, type GeneratedValues, placeOf } from "./generated-values.ts";
 import { rowsOf } from "./tables.ts";
 import { type Scalar, scalarsOf } from "./values.ts";
 
@@ -15,7 +15,7 @@ function duplicateIn(found: readonly Scalar[], expected: readonly Scalar[]): { f
 }
 
 /** In the columns whose values follow a sequence, such as an invoice number that is computed from the largest id. */
-export function duplicatesInTables(found: Execution, expected: Execution, { rules }: Evidence): Difference[] {
+export function duplicatesInTables(found: Execution, expected: Execution, { rules }: GeneratedValues): Difference[] {
   const places = [...rules].filter(([, rule]) => rule.followsSequence === true).map(([place]) => place);
   return Object.entries(found.state?.tables ?? {}).flatMap(([source, table]) => {
     const other = expected.state?.tables[source];

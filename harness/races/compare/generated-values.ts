@@ -69,7 +69,7 @@ export const familyOf = (source: string): string => source.replace(/(?<=[:/])[^:
 
 const strictness: readonly Rule["kind"][] = ["time", "reference", "stamped", "numbered", "any", "ignored"];
 
-export class Evidence {
+export class GeneratedValues {
   /** By place. */
   readonly rules: Map<string, Rule>;
 

@@ -2,17 +2,17 @@
 
 import { type Call, isIdempotencyKey, isRead, pathOf, referenceTo } from "../call.ts";
 import { isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
-import type { Added, Draft, Making, Recipe, Request, Thing } from "./builder.ts";
+import type { Added, BuildContext, Request, RequestTemplate, SequenceBuilder, Thing } from "./builder.ts";
 import type { Endpoint, Slot } from "./openapi.ts";
 import { hasNoun, type Kind, kindOf, type Offer } from "./outputs.ts";
 import { isNumeric, isPassword, listedValues, nearestAllowed, numbersFor, slotType, textFor } from "./values.ts";
 
 /** Where values of one kind can be had. */
 export type Supply = Pick<Offer, "noun" | "field" | "aliases" | "isForeign"> & { readonly type: string } & (
-    | { readonly from: "answer"; readonly recipe: Recipe; readonly place: string; readonly skips?: number }
-    | { readonly from: "request"; readonly recipe: Recipe }
+    | { readonly from: "answer"; readonly template: RequestTemplate; readonly place: string; readonly skips?: number }
+    | { readonly from: "request"; readonly template: RequestTemplate }
     /** The app has these from the start. With a recipe, they differ from run to run, and are the places in that read's answer. */
-    | { readonly from: "start"; readonly values: readonly unknown[]; readonly recipe?: Recipe }
+    | { readonly from: "start"; readonly values: readonly unknown[]; readonly template?: RequestTemplate }
   );
 
 /** "word": a text that differs from request to request. "usual": the example, or a value that stays the same. */
@@ -32,7 +32,7 @@ export interface Knowledge {
 
 const isSupply = (source: Source): source is Supply => "field" in source;
 const mostLinks = 3;
-const mostWays = 10;
+const maxBindingChoices = 10;
 const mostLooks = 6;
 
 const prose =
@@ -52,7 +52,7 @@ function scoreOf(endpoint: Endpoint, slot: Slot, supply: Supply, nouns: Readonly
   const words = wordsOf(slot.name);
   const isKey = usualKeys.test(supply.field);
   if (isNumeric(slot) && supply.type !== "number") return 0;
-  if (supply.type === "boolean" || supply.recipe?.f === endpoint.f) return 0;
+  if (supply.type === "boolean" || supply.template?.f === endpoint.f) return 0;
   if (/^if-match$/i.test(slot.name)) return supply.field === "etag" && hasNoun(supply, noun) ? 9 : 0;
   const own = supply.isForeign ? -3 : supply.from === "request" ? -1 : 0;
   if (supply.field === field && hasNoun(supply, noun)) return 9 + own;
@@ -105,118 +105,124 @@ function sourcesOf(endpoint: Endpoint, slot: Slot, { supplies, nouns }: Knowledg
 }
 
 /** Choices of a source for every slot, in the order in which they are worth a try. */
-export function waysOf(endpoint: Endpoint, knowledge: Knowledge): Source[][] {
+export function bindingChoicesOf(endpoint: Endpoint, knowledge: Knowledge): Source[][] {
   const all = endpoint.slots.map((slot) => sourcesOf(endpoint, slot, knowledge));
   const first = all.map((sources) => sources[0]!);
   const at = (rank: number, which: (i: number) => boolean): Source[] =>
     all.map((sources, i) => (which(i) ? (sources[rank] ?? sources.at(-1)!) : sources[0]!));
-  const bare = (way: readonly Source[]): Source[] =>
-    way.map((source, i) => (endpoint.slots[i]!.isRequired ? source : { from: "nowhere" }));
+  const bare = (bindings: readonly Source[]): Source[] =>
+    bindings.map((source, i) => (endpoint.slots[i]!.isRequired ? source : { from: "nowhere" }));
   const linked = [1, 2, 3].map((rank) => at(rank, (i) => isSupply(first[i]!)));
   const single = [1, 2].flatMap((rank) => all.map((_, changed) => at(rank, (i) => i === changed)));
-  const ways: Source[][] = [];
-  for (const way of [first, linked[0]!, bare(first), at(1, () => true), ...linked, ...single, bare(linked[0]!)]) {
+  const bindingChoices: Source[][] = [];
+  for (const bindings of [first, linked[0]!, bare(first), at(1, () => true), ...linked, ...single, bare(linked[0]!)]) {
     const isSame = (other: readonly Source[]): boolean =>
-      other.every((source, i) => source === way[i] || (!isSupply(source) && source.from === way[i]!.from));
-    if (!ways.some(isSame)) ways.push(way);
+      other.every((source, i) => source === bindings[i] || (!isSupply(source) && source.from === bindings[i]!.from));
+    if (!bindingChoices.some(isSame)) bindingChoices.push(bindings);
   }
-  return ways.slice(0, mostWays);
+  return bindingChoices.slice(0, maxBindingChoices);
 }
 
 /** Which things a way works on: those that the app has from the start, or those that requests create. */
-export const originOf = (way: readonly Source[]): string =>
-  [...new Set(way.filter(isSupply).map(({ from }) => from === "start"))].sort().join();
+export const originOf = (bindings: readonly Source[]): string =>
+  [...new Set(bindings.filter(isSupply).map(({ from }) => from === "start"))].sort().join();
 
 /** Whether the way names a thing by an example, and not by what the app has shown. */
-export function hasLiteralId({ slots }: Endpoint, way: readonly Source[]): boolean {
+export function hasLiteralId({ slots }: Endpoint, bindings: readonly Source[]): boolean {
   return slots.some(
     (slot, i) =>
-      way[i]!.from === "usual" &&
+      bindings[i]!.from === "usual" &&
       listedValues(slot) === undefined &&
       (slot.in === "path" || /^u?u?ids?$/.test(wordsOf(slot.name).at(-1) ?? "")),
   );
 }
 
 /** The way with each other value of the first fields whose values the schema lists. */
-export function valueVariantsOf({ slots }: Endpoint, way: readonly Source[]): Source[][] {
-  const listed = slots.flatMap((slot, i) => (way[i]!.from === "usual" && (listedValues(slot)?.length ?? 0) > 1 ? [i] : []));
+export function valueVariantsOf({ slots }: Endpoint, bindings: readonly Source[]): Source[][] {
+  const listed = slots.flatMap((slot, i) => (bindings[i]!.from === "usual" && (listedValues(slot)?.length ?? 0) > 1 ? [i] : []));
   return listed.slice(0, 2).flatMap((i) =>
     listedValues(slots[i]!)!
       .slice(1, 4)
-      .map((value) => way.with(i, { from: "list", value })),
+      .map((value) => bindings.with(i, { from: "list", value })),
   );
 }
 
 /** The way with the last thing in its path taken from another response, as a team's founder is beside a member who was added. */
-export function otherTargetsOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge): Source[][] {
+export function otherTargetsOf(endpoint: Endpoint, bindings: readonly Source[], knowledge: Knowledge): Source[][] {
   const i = endpoint.slots.findLastIndex((slot) => slot.in === "path");
-  const own = way[i];
+  const own = bindings[i];
   if (own === undefined || !isSupply(own)) return [];
   const { noun } = kindOfSlot(endpoint, endpoint.slots[i]!);
   const others = sourcesOf(endpoint, endpoint.slots[i]!, knowledge).filter(
     (one) =>
       isSupply(one) &&
       one.from === "answer" &&
-      one.recipe !== own.recipe &&
-      !isRead(one.recipe) &&
+      one.template !== own.template &&
+      !isRead(one.template) &&
       one.field === own.field &&
       hasNoun(one, noun) &&
       one.place.includes(".0"),
   );
-  return others.slice(0, 1).map((source) => way.with(i, source));
+  return others.slice(0, 1).map((source) => bindings.with(i, source));
 }
 
-export const isWay = (recipe: Recipe): recipe is Way => "endpoint" in recipe;
+export const hasBindings = (template: RequestTemplate): template is Bindings => "endpoint" in template;
 
-export interface Way extends Recipe {
+export interface Bindings extends RequestTemplate {
   readonly endpoint: Endpoint;
-  readonly way: readonly Source[];
+  readonly bindings: readonly Source[];
   /** What its answer offered. */
   offers: readonly Offer[];
 }
 
-export function recipeOf(endpoint: Endpoint, way: readonly Source[], knowledge: Knowledge, base?: Recipe): Way {
-  const recipe: Way = {
+export function templateOf(
+  endpoint: Endpoint,
+  bindings: readonly Source[],
+  knowledge: Knowledge,
+  base?: RequestTemplate,
+): Bindings {
+  const template: Bindings = {
     ...(base && { base }),
     f: endpoint.f,
     endpoint,
-    way,
-    sources: way.flatMap((source) => (isSupply(source) && source.recipe !== undefined ? [source.recipe] : [])),
+    bindings,
+    sources: bindings.flatMap((source) => (isSupply(source) && source.template !== undefined ? [source.template] : [])),
     after: [],
     offers: [],
-    make: (making) => requestOf(endpoint, valuesOf(endpoint, way, making, knowledge), way),
+    make: (buildContext) => requestOf(endpoint, valuesOf(endpoint, bindings, buildContext, knowledge), bindings),
     shows: (id) =>
-      (isRead(endpoint) ? [] : recipe.offers)
+      (isRead(endpoint) ? [] : template.offers)
         .filter((offer) => isIdName(offer.field) && !offer.isForeign && !/\.[1-9]/.test(offer.place))
         .flatMap(({ noun, aliases, field, place }) =>
           [noun, ...aliases].map((one) => ({ noun: one, field, value: referenceTo(id, place) })),
         ),
-    lookAt: (draft, _user, isEarly) => looksOf(endpoint, way, isEarly ? draft.current : draft.all, draft, knowledge),
+    lookAt: (builder, _user, isEarly) => looksOf(endpoint, bindings, isEarly ? builder.current : builder.all, builder, knowledge),
   };
-  return recipe;
+  return template;
 }
 
-function valuesOf(endpoint: Endpoint, way: readonly Source[], making: Making, knowledge: Knowledge): unknown[] {
-  const { pick, fields, isReversed } = making;
-  const optional = endpoint.slots.filter((slot, i) => slot.in === "body" && !slot.isRequired && way[i]!.from !== "nowhere");
+function valuesOf(endpoint: Endpoint, bindings: readonly Source[], buildContext: BuildContext, knowledge: Knowledge): unknown[] {
+  const { pick, fields, isReversed } = buildContext;
+  const optional = endpoint.slots.filter((slot, i) => slot.in === "body" && !slot.isRequired && bindings[i]!.from !== "nowhere");
   const left = fields === undefined || optional.length < 2 ? [] : fields === "first" ? optional.slice(1) : optional.slice(0, 1);
   return endpoint.slots.map((slot, i) => {
-    const source = way[i]!;
+    const source = bindings[i]!;
     if (source.from === "nowhere" || left.includes(slot)) return undefined;
     if (source.from === "list") return source.value;
-    if (!isSupply(source)) return ownValue(slot, source.from, making, knowledge);
+    if (!isSupply(source)) return ownValue(slot, source.from, buildContext, knowledge);
     const mayBeContent =
       slot.in === "body" && source.type === "string" && !usualKeys.test(source.field) && !isIdName(source.field);
-    if (making.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", making, knowledge);
+    if (buildContext.hasOwnValues === true && mayBeContent) return ownValue(slot, "word", buildContext, knowledge);
     // Two slots with one source, such as "from" and "to", get different things.
-    const nth = way.filter(
+    const nth = bindings.filter(
       (other, j) => (isReversed === true ? j > i : j < i) && other === source && endpoint.slots[j]!.name !== slot.name,
     ).length;
-    if (source.from === "answer") return referenceTo(making.use(source.recipe, nth + (source.skips ?? 0)).id, source.place);
+    if (source.from === "answer")
+      return referenceTo(buildContext.use(source.template, nth + (source.skips ?? 0)).id, source.place);
     if (source.from === "request")
-      return making.use(source.recipe, nth).things.findLast(({ field }) => field === source.field)?.value;
+      return buildContext.use(source.template, nth).things.findLast(({ field }) => field === source.field)?.value;
     const value = source.values[(pick + nth) % source.values.length];
-    return source.recipe === undefined ? value : referenceTo(making.use(source.recipe, 0).id, String(value));
+    return source.template === undefined ? value : referenceTo(buildContext.use(source.template, 0).id, String(value));
   });
 }
 
@@ -231,7 +237,7 @@ export const isAmount = (slot: Slot): boolean =>
 function ownValue(
   slot: Slot,
   from: Source["from"],
-  { word, amount, hasOwnValues }: Pick<Making, "word" | "amount" | "hasOwnValues">,
+  { word, amount, hasOwnValues }: Pick<BuildContext, "word" | "amount" | "hasOwnValues">,
   { amounts }: Knowledge,
 ): unknown {
   const listed = listedValues(slot);
@@ -245,14 +251,14 @@ function ownValue(
   return isAmount(slot) && amount !== undefined ? nearestAllowed(slot, amount) : numbers[0];
 }
 
-function requestOf(endpoint: Endpoint, values: readonly unknown[], way: readonly Source[]): Request {
+function requestOf(endpoint: Endpoint, values: readonly unknown[], bindings: readonly Source[]): Request {
   const inUrl = (value: unknown): string => (/^\{\{o\d/.test(String(value)) ? String(value) : encodeURIComponent(String(value)));
   let url = pathOf(endpoint).replace(/#.*/, "");
   const [query, things]: [string[], Thing[]] = [[], []];
   const headers: Record<string, string> = {};
   const holder: { body?: unknown } = {};
   for (const [i, slot] of endpoint.slots.entries()) {
-    const [value, source] = [values[i], way[i]!];
+    const [value, source] = [values[i], bindings[i]!];
     if (value === undefined) continue;
     if (slot.in === "path") url = url.replace(`{${slot.name}}`, () => inUrl(value));
     else if (slot.in === "query") query.push(`${encodeURIComponent(slot.name)}=${inUrl(value)}`);
@@ -286,20 +292,27 @@ function setAt(holder: object, [step, ...rest]: Slot["path"], value: unknown): v
 }
 
 /** The read for each thing of its slots' kinds that the draft has touched, the latest first. */
-function looksOf(endpoint: Endpoint, way: readonly Source[], made: readonly Added[], draft: Draft, knowledge: Knowledge): Call[] {
-  const things = [...draft.coming, ...made.flatMap((added) => (isRead(added.call) ? [] : added.things.toReversed())).reverse()];
+function looksOf(
+  endpoint: Endpoint,
+  bindings: readonly Source[],
+  made: readonly Added[],
+  builder: SequenceBuilder,
+  knowledge: Knowledge,
+): Call[] {
+  const things = [...builder.coming, ...made.flatMap((added) => (isRead(added.call) ? [] : added.things.toReversed())).reverse()];
   let rows: unknown[][] = [[]];
   for (const [i, slot] of endpoint.slots.entries()) {
-    const source = way[i]!;
+    const source = bindings[i]!;
     const kinds = [kindOfSlot(endpoint, slot), ...(isSupply(source) ? [source] : [])];
     const named = things.filter((thing) =>
       kinds.some(({ noun, field }) => thing.field === field && (thing.noun === noun || !isIdName(field))),
     );
-    const own = source.from === "start" && source.recipe === undefined ? [source.values[draft.pick % source.values.length]] : [];
+    const own =
+      source.from === "start" && source.template === undefined ? [source.values[builder.pick % source.values.length]] : [];
     const fallback = isSupply(source) ? own : [ownValue(slot, "usual", { word: 0 }, knowledge)];
     const values =
       source.from === "nowhere" ? [undefined] : named.length > 0 ? [...new Set(named.map(({ value }) => value))] : fallback;
     rows = rows.flatMap((row) => values.map((value) => [...row, value])).slice(0, mostLooks);
   }
-  return rows.map((row) => requestOf(endpoint, row, way).call);
+  return rows.map((row) => requestOf(endpoint, row, bindings).call);
 }

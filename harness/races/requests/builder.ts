@@ -4,23 +4,23 @@ import type { Call } from "../call.ts";
 import { wordOf } from "./values.ts";
 
 /** A way to send an operation. */
-export interface Recipe {
+export interface RequestTemplate {
   readonly f: string;
   /** The requests whose responses or values it uses. */
-  readonly sources: readonly Recipe[];
+  readonly sources: readonly RequestTemplate[];
   /** The writes that must come first. One that is listed twice in a row is sent twice. */
-  after: readonly Recipe[];
+  after: readonly RequestTemplate[];
   /** Its sources and those writes belong to another user, as with a purchase or an approval. */
   buildsOnOthers?: boolean;
   /** It was recorded, and so has the same values every time. `context`: the writes that came before it then. */
-  readonly recorded?: { readonly context: readonly Recipe[] };
+  readonly recorded?: { readonly context: readonly RequestTemplate[] };
   /** The recipe from which it differs only in a value. What it creates serves wherever that one's would. */
-  readonly base?: Recipe;
-  make(making: Making): Request;
+  readonly base?: RequestTemplate;
+  make(buildContext: BuildContext): Request;
   /** The things that a successful request creates or names in its response. `id` is the request's. */
   shows?(id: string): readonly Thing[];
   /** For a read: the requests that look at what the draft has touched, the latest first. `isEarly`: they do not follow its groups. */
-  lookAt(draft: Draft, user: string | undefined, isEarly: boolean): readonly Call[];
+  lookAt(builder: SequenceBuilder, user: string | undefined, isEarly: boolean): readonly Call[];
 }
 
 export interface Request {
@@ -50,33 +50,34 @@ export interface Style {
   readonly isReversed?: boolean | undefined;
 }
 
-export interface Making extends Style {
+export interface BuildContext extends Style {
   readonly user: string | undefined;
   /** Chooses among the things that the app has from the start. */
   readonly pick: number;
   /** The nth request of this recipe, which is added if there is none. */
-  use(recipe: Recipe, nth: number): Added;
+  use(template: RequestTemplate, nth: number): Added;
 }
 
 export interface Added extends Request {
   readonly id: string;
-  readonly recipe: Recipe;
+  readonly template: RequestTemplate;
   readonly user: string | undefined;
 }
 
 /** Adds the requests by which the nth user signs up and logs in. */
-export type LogIn = (draft: Draft, nth: number) => void;
+export type LogIn = (builder: SequenceBuilder, nth: number) => void;
 
 export const users = [0, 1, 2].map(wordOf);
 
 /** Whether `recipe` is `other`, or needs it first. */
-export function dependsOn(recipe: Recipe, other: Recipe): boolean {
+export function dependsOn(template: RequestTemplate, other: RequestTemplate): boolean {
   return (
-    (recipe.base ?? recipe) === (other.base ?? other) || [...recipe.sources, ...recipe.after].some((one) => dependsOn(one, other))
+    (template.base ?? template) === (other.base ?? other) ||
+    [...template.sources, ...template.after].some((one) => dependsOn(one, other))
   );
 }
 
-export class Draft {
+export class SequenceBuilder {
   readonly all: Added[] = [];
   /** What later requests may build on. */
   current: Added[] = [];
@@ -88,12 +89,12 @@ export class Draft {
   /** The style of the requests that are added because another needs them. */
   style: Omit<Style, "word"> = {};
   /** Whether a user builds on what another user has made with this recipe. */
-  shares: (recipe: Recipe) => boolean = () => false;
+  shares: (template: RequestTemplate) => boolean = () => false;
   /**
    * When a request needs one thing of this recipe, this many are made at once, before later writes can make that impossible. Of three,
    * the middle one is used first.
    */
-  several: { readonly recipe: Recipe; readonly count: 2 | 3 } | undefined;
+  several: { readonly template: RequestTemplate; readonly count: 2 | 3 } | undefined;
   private readonly logIns = new Set<Added>();
   private readonly known = new Set<string>();
   private readonly addLogIn: LogIn | undefined;
@@ -110,8 +111,8 @@ export class Draft {
   }
 
   /** Later requests make their own things in the place of those that `isUsedUp`. Log-ins stay. */
-  forget(isUsedUp: (recipe: Recipe) => boolean = () => true): void {
-    this.current = this.current.filter((added) => this.logIns.has(added) || !isUsedUp(added.recipe));
+  forget(isUsedUp: (template: RequestTemplate) => boolean = () => true): void {
+    this.current = this.current.filter((added) => this.logIns.has(added) || !isUsedUp(added.template));
   }
 
   isLogIn(added: Added): boolean {
@@ -131,29 +132,29 @@ export class Draft {
   }
 
   /** Adds the writes that must come before the recipe. Returns the user who owns the things that it works on. */
-  prepare(recipe: Recipe, user: string | undefined): string | undefined {
+  prepare(template: RequestTemplate, user: string | undefined): string | undefined {
     this.logIn(user);
-    const owner = recipe.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
-    for (const [i, first] of recipe.after.entries()) this.use(first, owner, i - recipe.after.indexOf(first), true);
+    const owner = template.buildsOnOthers === true && user !== undefined ? (user === users[2] ? users[0] : users[2]) : user;
+    for (const [i, first] of template.after.entries()) this.use(first, owner, i - template.after.indexOf(first), true);
     return owner;
   }
 
   /** The request itself is not added. */
-  make(recipe: Recipe, user: string | undefined, style: Style): Request {
-    const owner = this.prepare(recipe, user);
-    return recipe.make({ ...style, user, pick: this.pick, use: (source, nth) => this.use(source, owner, nth, false) });
+  make(template: RequestTemplate, user: string | undefined, style: Style): Request {
+    const owner = this.prepare(template, user);
+    return template.make({ ...style, user, pick: this.pick, use: (source, nth) => this.use(source, owner, nth, false) });
   }
 
-  add(recipe: Recipe, user: string | undefined, { call, things }: Request): Added {
+  add(template: RequestTemplate, user: string | undefined, { call, things }: Request): Added {
     this.logIn(user);
     const id = `o${this.all.length + 1}`;
     const headers = { ...this.grants.get(user), ...call.headers };
     const added = {
       id,
-      recipe,
+      template,
       user,
       call: { ...call, ...(Object.keys(headers).length > 0 && { headers }), ...(user !== undefined && { user }) },
-      things: [...(recipe.shows?.(id) ?? []), ...things],
+      things: [...(template.shows?.(id) ?? []), ...things],
     };
     this.all.push(added);
     if (call.group === undefined) this.current.push(added);
@@ -161,28 +162,28 @@ export class Draft {
   }
 
   /** Makes a request with a new word, and adds it. */
-  send(recipe: Recipe, user: string | undefined, style = this.style): Added {
-    return this.add(recipe, user, this.make(recipe, user, { ...style, word: this.word() }));
+  send(template: RequestTemplate, user: string | undefined, style = this.style): Added {
+    return this.add(template, user, this.make(template, user, { ...style, word: this.word() }));
   }
 
-  private use(recipe: Recipe, user: string | undefined, nth: number, isExact: boolean): Added {
+  private use(template: RequestTemplate, user: string | undefined, nth: number, isExact: boolean): Added {
     this.logIn(user);
     for (;;) {
-      const made = this.current.filter((one) => one.recipe === recipe || (!isExact && one.recipe.base === recipe));
+      const made = this.current.filter((one) => one.template === template || (!isExact && one.template.base === template));
       const own = made.filter((one) => one.user === user);
       const others = made.filter((one) => one.user !== user && this.logIns.has(one));
-      const found = (this.shares(recipe) && others.length === 0 ? made : [...own, ...others])[nth];
+      const found = (this.shares(template) && others.length === 0 ? made : [...own, ...others])[nth];
       if (found !== undefined) return found;
       // Where a request names other users, they are those of the draft.
       const next = own.some((one) => this.logIns.has(one)) ? users.find((one) => !this.known.has(one)) : undefined;
       if (next !== undefined) this.logIn(next);
-      else if (recipe === this.several?.recipe && own.length === 0) this.sendSeveral(recipe, user, this.several.count);
-      else this.send(recipe, user);
+      else if (template === this.several?.template && own.length === 0) this.sendSeveral(template, user, this.several.count);
+      else this.send(template, user);
     }
   }
 
-  private sendSeveral(recipe: Recipe, user: string | undefined, count: number): void {
-    const [first, second] = Array.from({ length: count }, () => this.send(recipe, user)) as [Added, Added];
+  private sendSeveral(template: RequestTemplate, user: string | undefined, count: number): void {
+    const [first, second] = Array.from({ length: count }, () => this.send(template, user)) as [Added, Added];
     if (count > 2) this.current = this.current.map((one) => (one === first ? second : one === second ? first : one));
   }
 }

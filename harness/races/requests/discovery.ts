@@ -2,10 +2,10 @@
 
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
-import { describeAnswer, describeCall, isRead, isServerError, isSuccess } from "../call.ts";
-import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import { describeCall, describeResponse, isRead, isServerError, isSuccess } from "../call.ts";
+import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
 import { isListed } from "../settings.ts";
-import { type LogIn, type Recipe, users } from "./builder.ts";
+import { type LogIn, type RequestTemplate, users } from "./builder.ts";
 import { readApi } from "./document.ts";
 import { explore } from "./explore.ts";
 import { reachDatabase } from "./first-contact.ts";
@@ -14,18 +14,18 @@ import { describeRecording, omittedWritesOf, type Recording, withBasePath } from
 import { type Limit, limitOf } from "./limits.ts";
 import { findLogin, isLogin } from "./login.ts";
 import { knowledgeOf } from "./producers.ts";
-import { recipesOf, type Takes, withAuthorization } from "./recorded.ts";
+import { type Takes, templatesOf, withAuthorization } from "./recorded.ts";
 import { activityOf, describeFailure, type Trial, Trials } from "./trials.ts";
 
 /** A recipe that has succeeded. */
-export interface Known {
-  readonly recipe: Recipe;
+export interface WorkingRequest {
+  readonly template: RequestTemplate;
   readonly activity: Activity;
   readonly limit: Limit | undefined;
 }
 
-export interface Survey {
-  readonly known: readonly Known[];
+export interface Discovery {
+  readonly known: readonly WorkingRequest[];
   /** By operation: why it never succeeded. */
   readonly unreached: ReadonlyMap<string, string>;
   /** The operations that the scenario lists under `skip`. */
@@ -45,9 +45,9 @@ const aboutTheServer =
 /** The work that exploring may take, in the lab's unit: in all, and for each operation. */
 const allowance = { base: 600, perOperation: 25 } as const;
 
-export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
-  const { settings } = lab;
-  const trials = new Trials(lab);
+export function* discoverRequests(runner: ScriptedRunner, reruns: Reruns): Experiment<Discovery> {
+  const { settings } = runner;
+  const trials = new Trials(runner);
   const notes: string[] = [];
   const successes: Trial[] = [];
   const failures = new Map<string, Trial | string>();
@@ -60,7 +60,10 @@ export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
     return !skipped.has(f) && !aboutServer.has(f);
   };
 
-  const listed = yield* execute({ moves: [{ id: "list-flows", command: { kind: "list-flows" } }], last: [] }, { isTrial: true });
+  const listed = yield* execute(
+    { actions: [{ id: "list-flows", command: { kind: "list-flows" } }], last: [] },
+    { isTrial: true },
+  );
   // The run of each seed says why an app does not start.
   if (listed.stop !== undefined) return { known: [], unreached: new Map(), skipped, authentication, broken: [], trials, notes };
   const own = (listed.attempts.get("list-flows")?.output ?? { flows: [], hasLogin: false }) as {
@@ -71,7 +74,7 @@ export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
   if (typeof read === "string") notes.push(read);
   const api = typeof read === "object" ? { ...read, endpoints: read.endpoints.filter(isWanted) } : undefined;
   const knowledge = knowledgeOf(api?.endpoints ?? []);
-  if (lab.isLive) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
+  if (runner.isLive) yield* reachDatabase(trials, api?.endpoints ?? [], knowledge);
 
   const recordings: Takes[] = [];
   let logIns: Takes = new Map();
@@ -81,29 +84,29 @@ export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
     if (flow !== undefined) recordings.push(recorded.takes);
     notes.push(...recorded.notes, ...(i > 0 || flow === undefined ? [] : errorsOf(logIns)));
   }
-  const loginSteps = recipesOf(logIns).map((recipe, i) =>
-    isSuccess(logIns.get(users[0])!.exchanges[i]!.answer) ? recipe : undefined,
+  const loginSteps = templatesOf(logIns).map((template, i) =>
+    isSuccess(logIns.get(users[0])!.exchanges[i]!.answer) ? template : undefined,
   );
   const login = own.hasLogin || api === undefined ? undefined : yield* findLogin(api, trials, knowledge);
   trials.logIn = login?.logIn ?? recordedLogIn(loginSteps, logIns);
   trials.user = own.hasLogin || own.flows.length > 0 || login !== undefined ? users[0] : undefined;
-  for (const recipe of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.recipe)])
-    if (recipe !== undefined) authentication.add(recipe.f);
+  for (const template of [...loginSteps, ...(login?.steps ?? []).map(({ added }) => added.template)])
+    if (template !== undefined) authentication.add(template.f);
 
   function* addRecorded(takes: Takes, known: typeof loginSteps): Experiment<void> {
     const [first] = takes.values();
-    const failed = new Set<Recipe>();
-    for (const [i, recipe] of recipesOf(takes, known, isWanted).entries()) {
+    const failed = new Set<RequestTemplate>();
+    for (const [i, template] of templatesOf(takes, known, isWanted).entries()) {
       const { request, answer } = first!.exchanges[i]!;
-      if (i < known.length || !isWanted(recipe ?? request)) continue;
-      const trial = recipe && (yield* findState(trials, recipe, failed));
+      if (i < known.length || !isWanted(template ?? request)) continue;
+      const trial = template && (yield* findState(trials, template, failed));
       if (trial?.succeeded === true) successes.push(trial);
       else
         failures.set(
-          (recipe ?? request).f,
-          trial ?? `${describeCall(request)} got ${describeAnswer(answer)}, and builds on a request that is not sent`,
+          (template ?? request).f,
+          trial ?? `${describeCall(request)} got ${describeResponse(answer)}, and builds on a request that is not sent`,
         );
-      if (trial?.succeeded === false) failed.add(recipe!);
+      if (trial?.succeeded === false) failed.add(template!);
     }
   }
   for (const takes of recordings) yield* addRecorded(takes, loginSteps);
@@ -143,25 +146,25 @@ export function* surveyApp(lab: Lab, reruns: Reruns): Experiment<Survey> {
     notes.push("the workload api has no requests to send; give it `openapi` or `har`, or write `flows` in the app's file");
 
   trials.allow(allowance.base + allowance.perOperation * successes.length);
-  const known: Known[] = [];
+  const known: WorkingRequest[] = [];
   for (const trial of successes) {
-    const { recipe } = trial.added;
+    const { template } = trial.added;
     const mayHaveLimit =
-      !isRead(recipe) &&
-      !recipe.f.startsWith("DELETE ") &&
-      recipe.base === undefined &&
-      !authentication.has(recipe.f) &&
+      !isRead(template) &&
+      !template.f.startsWith("DELETE ") &&
+      template.base === undefined &&
+      !authentication.has(template.f) &&
       !trials.isExhausted;
     known.push({
-      recipe,
+      template,
       activity: activityOf(trial),
-      limit: mayHaveLimit ? yield* limitOf(trials, recipe, knowledge.amounts) : undefined,
+      limit: mayHaveLimit ? yield* limitOf(trials, template, knowledge.amounts) : undefined,
     });
-    failures.delete(recipe.f);
+    failures.delete(template.f);
   }
   if (aboutServer.size > 0)
     notes.push(`not sent, because they describe the server and not its data: ${[...aboutServer].join(", ")}`);
-  const operations = [...known.map(({ recipe }) => recipe.f), ...failures.keys(), ...skipped];
+  const operations = [...known.map(({ template }) => template.f), ...failures.keys(), ...skipped];
   for (const setting of ["exempt", "skip"] as const)
     for (const pattern of settings[setting] ?? [])
       if (!operations.some((f) => isListed([pattern], f))) notes.push(`"${pattern}" under \`${setting}\` names no operation`);
@@ -183,17 +186,17 @@ function errorsOf(logIns: Takes): string[] {
 }
 
 /** A recorded request may name another user by a literal, so the second user is always there. */
-function recordedLogIn(steps: readonly (Recipe | undefined)[], logIns: Takes): LogIn {
+function recordedLogIn(steps: readonly (RequestTemplate | undefined)[], logIns: Takes): LogIn {
   // A step may succeed only for the first user, as the creation of an account that all of them share does.
   const shared = steps.slice(0, -1).filter((_, i) => (logIns.get(users[1])?.exchanges[i]?.answer.status ?? 0) >= 400);
   for (const step of steps) if (step !== undefined) step.after = step.after.filter((one) => !shared.includes(one));
-  return (draft, nth) => {
+  return (builder, nth) => {
     const user = users[nth]!;
-    if (shared.some((step) => step !== undefined)) draft.logIn(users[0]);
+    if (shared.some((step) => step !== undefined)) builder.logIn(users[0]);
     for (const step of steps)
       if (step !== undefined && (nth === 0 || !shared.includes(step)))
-        draft.add(step, user, draft.make(step, user, { word: nth }));
-    if (steps.length === 0) draft.grants.set(user, logIns.get(user)?.grants ?? {});
-    draft.logIn(users[1]);
+        builder.add(step, user, builder.make(step, user, { word: nth }));
+    if (steps.length === 0) builder.grants.set(user, logIns.get(user)?.grants ?? {});
+    builder.logIn(users[1]);
   };
 }

@@ -2,15 +2,15 @@
 
 import { parse } from "yaml";
 import type { Reruns } from "../../check/checkers/reruns.ts";
-import { describeAnswer, isSuccess } from "../call.ts";
-import { type Experiment, execute, Lab } from "../runner/scripted-runner.ts";
+import { describeResponse, isSuccess } from "../call.ts";
+import { type Experiment, execute, ScriptedRunner } from "../runner/scripted-runner.ts";
 import { responseTo } from "../runner/sequence.ts";
 import type { Settings } from "../settings.ts";
 import { type Api, readOpenApi, whyNoOpenApi } from "./openapi.ts";
 
 /** Returns undefined if the scenario has no document, and an error message if it cannot be loaded. */
 export function apiOf(reruns: Reruns): Api | string | undefined {
-  return reruns.keep("api", () => new Lab(reruns, false).run(readApi(reruns)));
+  return reruns.keep("api", () => new ScriptedRunner(reruns, false).run(readApi(reruns)));
 }
 
 /** Like `apiOf`, but uncached, for use inside another experiment. */
@@ -19,13 +19,13 @@ export function* readApi(reruns: Reruns): Experiment<Api | string | undefined> {
   if (openapi === undefined) return undefined;
   if (!openapi.startsWith("/")) return readOpenApi(reruns.document(openapi), base);
   const execution = yield* execute(
-    { moves: [{ id: "o1", call: { f: `GET ${openapi}`, url: openapi } }], last: [] },
+    { actions: [{ id: "o1", call: { f: `GET ${openapi}`, url: openapi } }], last: [] },
     { isTrial: true },
   );
   const response = responseTo(execution, "o1");
   if (response === undefined)
     return `GET ${openapi}, which \`openapi\` names, got no response${execution.stop ? `: ${execution.stop.sentence}` : ""}`;
-  if (!isSuccess(response)) return `GET ${openapi}, which \`openapi\` names, got ${describeAnswer(response)}`;
+  if (!isSuccess(response)) return `GET ${openapi}, which \`openapi\` names, got ${describeResponse(response)}`;
   const data =
     typeof response.body === "string" && /^(?:openapi|swagger):/m.test(response.body) ? parseYaml(response.body) : response.body;
   const problem = whyNoOpenApi(data);

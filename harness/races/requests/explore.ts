@@ -3,17 +3,17 @@
 import { isRead, isServerError, pathOf } from "../call.ts";
 import type { Experiment } from "../runner/scripted-runner.ts";
 import {
+  type Bindings,
+  bindingChoicesOf,
   hasLiteralId,
   kindOfSlot,
   originOf,
   otherTargetsOf,
-  recipeOf,
   type Source,
+  templateOf,
   valueVariantsOf,
-  type Way,
-  waysOf,
 } from "./bindings.ts";
-import { Draft, dependsOn, type Recipe } from "./builder.ts";
+import { dependsOn, type RequestTemplate, SequenceBuilder } from "./builder.ts";
 import type { Endpoint } from "./openapi.ts";
 import { offersOf } from "./outputs.ts";
 import { noteStart, type OpenKnowledge, suppliesOf } from "./producers.ts";
@@ -31,21 +31,21 @@ const maxPasses = 8;
 const maxRelated = 8;
 
 /** The writes that may have to come before this one, the likeliest first. */
-export function relatedTo(recipe: Recipe, all: readonly Recipe[]): Recipe[] {
-  const parts = pathOf(recipe).split("/");
-  const sharedParts = (other: Recipe): number => {
+export function relatedTo(template: RequestTemplate, all: readonly RequestTemplate[]): RequestTemplate[] {
+  const parts = pathOf(template).split("/");
+  const sharedParts = (other: RequestTemplate): number => {
     const at = pathOf(other)
       .split("/")
       .findIndex((part, i) => part !== parts[i]);
     return at < 0 ? parts.length + 1 : at;
   };
-  const sharesSource = (other: Recipe): boolean =>
-    recipe.sources.some((source) => [source, ...source.sources].some((one) => dependsOn(other, one)));
-  const score = (other: Recipe): number => (sharesSource(other) ? 5 : 0) + sharedParts(other);
-  const needs = (one: Recipe): boolean => one === recipe || [...one.sources, ...one.after].some(needs);
+  const sharesSource = (other: RequestTemplate): boolean =>
+    template.sources.some((source) => [source, ...source.sources].some((one) => dependsOn(other, one)));
+  const score = (other: RequestTemplate): number => (sharesSource(other) ? 5 : 0) + sharedParts(other);
+  const needs = (one: RequestTemplate): boolean => one === template || [...one.sources, ...one.after].some(needs);
   // Among equals, the latest has come furthest in a chain.
   return all
-    .filter((other) => !isRead(other) && !other.f.startsWith("DELETE ") && !recipe.sources.includes(other) && !needs(other))
+    .filter((other) => !isRead(other) && !other.f.startsWith("DELETE ") && !template.sources.includes(other) && !needs(other))
     .reverse()
     .sort((a, b) => score(b) - score(a))
     .slice(0, maxRelated);
@@ -60,31 +60,31 @@ export function* explore(
 ): Experiment<Explored> {
   const successes: Trial[] = [];
   const failures = new Map<string, Trial>();
-  const recipes = (): Way[] => successes.map(({ added }) => added.recipe as Way);
-  const recipesFor = ({ f }: Endpoint): Way[] => recipes().filter((one) => one.f === f);
+  const templates = (): Bindings[] => successes.map(({ added }) => added.template as Bindings);
+  const templatesFor = ({ f }: Endpoint): Bindings[] => templates().filter((one) => one.f === f);
   const keep = (trial: Trial): void => {
-    const recipe = trial.added.recipe as Way;
-    recipe.offers = offersOf(recipe.f, trial.answer!, recipe.endpoint.title);
-    if (recipesFor(recipe.endpoint).length === 0) knowledge.supplies.push(...suppliesOf(recipe));
+    const template = trial.added.template as Bindings;
+    template.offers = offersOf(template.f, trial.answer!, template.endpoint.title);
+    if (templatesFor(template.endpoint).length === 0) knowledge.supplies.push(...suppliesOf(template));
     successes.push(trial);
   };
 
   /** Tries the recipe in the states that other writes lead to: after each of them, after all of them, and on another user's things. */
-  function* attemptInOtherStates(recipe: Way, needsEffect = false): Experiment<Trial | undefined> {
-    const related = relatedTo(recipe, recipes());
-    const together = recipes().filter((one) => related.includes(one) && one.base === undefined && one.f !== recipe.f);
+  function* attemptInOtherStates(template: Bindings, needsEffect = false): Experiment<Trial | undefined> {
+    const related = relatedTo(template, templates());
+    const together = templates().filter((one) => related.includes(one) && one.base === undefined && one.f !== template.f);
     // The last member of a team cannot leave, so there must be a second.
-    const twice = recipe.sources.filter((one) => !isRead(one) && one.sources.length > 0).map((one) => [one, one]);
+    const twice = template.sources.filter((one) => !isRead(one) && one.sources.length > 0).map((one) => [one, one]);
     const states = [[], ...related.map((one) => [one]), ...(together.length > 1 ? [together] : []), ...twice];
-    const hasOwner = trials.user !== undefined && recipe.sources.length > 0;
+    const hasOwner = trials.user !== undefined && template.sources.length > 0;
     for (const after of states) {
       for (const buildsOnOthers of hasOwner ? [false, true] : [false]) {
         if (trials.isExhausted) return undefined;
-        Object.assign(recipe, { after, buildsOnOthers });
-        const trial = yield* trials.attempt(recipe);
+        Object.assign(template, { after, buildsOnOthers });
+        const trial = yield* trials.attempt(template);
         if (needsEffect) {
           if (trial.succeeded && hasEffect(activityOf(trial))) return trial;
-        } else if (trial.succeeded) return after.length > 1 ? yield* trials.minimize(recipe, trial) : trial;
+        } else if (trial.succeeded) return after.length > 1 ? yield* trials.minimize(template, trial) : trial;
       }
     }
     return undefined;
@@ -93,26 +93,26 @@ export function* explore(
   /** Keeps the first of the ways that succeeds. */
   function* learn(
     endpoint: Endpoint,
-    ways: readonly (readonly Source[])[],
+    bindingChoices: readonly (readonly Source[])[],
     triesStates: boolean,
-    base?: Way,
+    base?: Bindings,
   ): Experiment<boolean> {
-    for (const [i, way] of ways.entries()) {
+    for (const [i, bindings] of bindingChoices.entries()) {
       if (trials.isExhausted) return false;
-      const trial = yield* trials.attempt(recipeOf(endpoint, way, knowledge, base));
+      const trial = yield* trials.attempt(templateOf(endpoint, bindings, knowledge, base));
       if (trial.succeeded) {
         keep(trial);
         return true;
       }
       const earlier = failures.get(endpoint.f);
-      if (i === 0 && (earlier === undefined || !hasLiteralId(endpoint, way))) failures.set(endpoint.f, trial);
+      if (i === 0 && (earlier === undefined || !hasLiteralId(endpoint, bindings))) failures.set(endpoint.f, trial);
       const isHopeless = trial.execution.stop !== undefined || trial.answer?.status === 405 || trial.answer?.status === 501;
       if (isHopeless) return false;
       if (trial.answer?.status === 401 && i >= 2) break;
     }
     // After another write, a literal id may name what that write created.
-    for (const way of triesStates ? ways.filter((one) => !hasLiteralId(endpoint, one)).slice(0, 2) : []) {
-      const trial = yield* attemptInOtherStates(recipeOf(endpoint, way, knowledge, base));
+    for (const bindings of triesStates ? bindingChoices.filter((one) => !hasLiteralId(endpoint, one)).slice(0, 2) : []) {
+      const trial = yield* attemptInOtherStates(templateOf(endpoint, bindings, knowledge, base));
       if (trial === undefined) continue;
       keep(trial);
       return true;
@@ -121,33 +121,33 @@ export function* explore(
   }
 
   /** Further ways of a write that has succeeded: with each value that its schema lists, and on things of another origin. */
-  function* vary(first: Way): Experiment<void> {
-    const { endpoint, way } = first;
-    for (const other of valueVariantsOf(endpoint, way)) {
-      const recipe = Object.assign(recipeOf(endpoint, other, knowledge, first), {
+  function* vary(first: Bindings): Experiment<void> {
+    const { endpoint, bindings } = first;
+    for (const other of valueVariantsOf(endpoint, bindings)) {
+      const template = Object.assign(templateOf(endpoint, other, knowledge, first), {
         after: first.after,
         buildsOnOthers: first.buildsOnOthers === true,
       });
-      const trial = yield* trials.attempt(recipe);
+      const trial = yield* trials.attempt(template);
       if (trial.succeeded) keep(trial);
       else if (!isServerError(trial.answer)) yield* learn(endpoint, [other], true, first);
     }
   }
 
-  function* retarget({ endpoint, way }: Way): Experiment<void> {
-    const others = waysOf(endpoint, knowledge).filter(
-      (one) => !hasLiteralId(endpoint, one) && originOf(one) !== "" && originOf(one) !== originOf(way),
+  function* retarget({ endpoint, bindings }: Bindings): Experiment<void> {
+    const others = bindingChoicesOf(endpoint, knowledge).filter(
+      (one) => !hasLiteralId(endpoint, one) && originOf(one) !== "" && originOf(one) !== originOf(bindings),
     );
     yield* learn(endpoint, others.slice(0, 1), false);
-    for (const other of otherTargetsOf(endpoint, way, knowledge)) yield* learn(endpoint, [other], true);
+    for (const other of otherTargetsOf(endpoint, bindings, knowledge)) yield* learn(endpoint, [other], true);
   }
 
   /** A write such as "unfollow" succeeds in any state, and changes something only in some. */
   function* findEffect(trial: Trial): Experiment<void> {
-    const recipe = trial.added.recipe as Way;
-    const { after, buildsOnOthers } = recipe;
-    const better = yield* attemptInOtherStates(recipe, true);
-    if (better === undefined) Object.assign(recipe, { after, buildsOnOthers });
+    const template = trial.added.template as Bindings;
+    const { after, buildsOnOthers } = template;
+    const better = yield* attemptInOtherStates(template, true);
+    if (better === undefined) Object.assign(template, { after, buildsOnOthers });
     else successes[successes.indexOf(trial)] = better;
   }
 
@@ -155,14 +155,14 @@ export function* explore(
   const hasNoParameters = ({ slots }: Endpoint): boolean => slots.every((slot) => slot.in !== "path");
   const reads = endpoints.filter(isRead);
   for (const endpoint of reads.filter(hasNoParameters)) {
-    const [way] = waysOf(endpoint, knowledge);
+    const [bindings] = bindingChoicesOf(endpoint, knowledge);
     // What is there before any user has signed up has the same ids in every run.
-    const draft = new Draft();
-    draft.send(recipeOf(endpoint, way!, knowledge), undefined);
-    const open = yield* trials.send(draft);
-    if (open.succeeded) noteStart(knowledge, offersOf(endpoint.f, open.answer!, endpoint.title), open.added.recipe, true);
-    if ((yield* learn(endpoint, [way!], false)) && !open.succeeded)
-      noteStart(knowledge, recipes().at(-1)!.offers, recipes().at(-1)!, false);
+    const builder = new SequenceBuilder();
+    builder.send(templateOf(endpoint, bindings!, knowledge), undefined);
+    const open = yield* trials.send(builder);
+    if (open.succeeded) noteStart(knowledge, offersOf(endpoint.f, open.answer!, endpoint.title), open.added.template, true);
+    if ((yield* learn(endpoint, [bindings!], false)) && !open.succeeded)
+      noteStart(knowledge, templates().at(-1)!.offers, templates().at(-1)!, false);
   }
   const writes = endpoints.filter((one) => !isRead(one)).sort((a, b) => rankOf(a) - rankOf(b));
   const isDeletion = ({ f }: Endpoint): boolean => f.startsWith("DELETE ");
@@ -171,25 +171,28 @@ export function* explore(
   for (const allowsLiterals of [false, true]) {
     for (let pass = 0, count = -1; pass < maxPasses && successes.length > count; pass++) {
       count = successes.length;
-      for (const endpoint of inOrder.filter((one) => recipesFor(one).length === 0)) {
-        const ways = waysOf(endpoint, knowledge).filter((way) => allowsLiterals || !hasLiteralId(endpoint, way));
-        if ((yield* learn(endpoint, ways, pass > 0 || allowsLiterals)) && !isRead(endpoint)) yield* vary(recipes().at(-1)!);
+      for (const endpoint of inOrder.filter((one) => templatesFor(one).length === 0)) {
+        const bindingChoices = bindingChoicesOf(endpoint, knowledge).filter(
+          (bindings) => allowsLiterals || !hasLiteralId(endpoint, bindings),
+        );
+        if ((yield* learn(endpoint, bindingChoices, pass > 0 || allowsLiterals)) && !isRead(endpoint))
+          yield* vary(templates().at(-1)!);
       }
       // The first pass tries no other states, so a second follows in any case.
       if (pass === 0 && !allowsLiterals) count = -1;
     }
   }
   for (const endpoint of writes) {
-    const [first] = recipesFor(endpoint);
-    if (first !== undefined && !known.some(({ added }) => added.recipe === first)) yield* retarget(first);
+    const [first] = templatesFor(endpoint);
+    if (first !== undefined && !known.some(({ added }) => added.template === first)) yield* retarget(first);
   }
-  const effective = new Set(successes.filter((one) => hasEffect(activityOf(one))).map(({ added }) => added.recipe.f));
+  const effective = new Set(successes.filter((one) => hasEffect(activityOf(one))).map(({ added }) => added.template.f));
   for (const trial of effective.size === 0 ? [] : successes.filter((one) => !known.includes(one))) {
-    const { recipe } = trial.added;
-    const isNeeded = recipes().some(({ sources, after }) => sources.includes(recipe) || after.includes(recipe));
-    if (!isRead(recipe) && !effective.has(recipe.f) && recipe.base === undefined && !isNeeded) yield* findEffect(trial);
+    const { template } = trial.added;
+    const isNeeded = templates().some(({ sources, after }) => sources.includes(template) || after.includes(template));
+    if (!isRead(template) && !effective.has(template.f) && template.base === undefined && !isNeeded) yield* findEffect(trial);
   }
-  for (const { f } of recipes()) failures.delete(f);
+  for (const { f } of templates()) failures.delete(f);
   return { successes, failures };
 }
 

@@ -3,8 +3,8 @@
 import { isRead } from "../call.ts";
 import { harmOf } from "../harm.ts";
 import type { Experiment } from "../runner/scripted-runner.ts";
-import { type Knowledge, recipeOf, waysOf } from "./bindings.ts";
-import { Draft } from "./builder.ts";
+import { bindingChoicesOf, type Knowledge, templateOf } from "./bindings.ts";
+import { SequenceBuilder } from "./builder.ts";
 import type { Endpoint } from "./openapi.ts";
 import { activityOf, type Trials } from "./trials.ts";
 
@@ -15,14 +15,14 @@ export function* reachDatabase(trials: Trials, endpoints: readonly Endpoint[], k
   const drafts = endpoints
     .filter(({ body }) => typeof body !== "object")
     .flatMap((endpoint) => {
-      const [way] = waysOf(endpoint, knowledge);
-      if (way === undefined) return [];
-      const draft = new Draft();
-      return [{ draft, call: draft.send(recipeOf(endpoint, way, knowledge), undefined).call }];
+      const [bindings] = bindingChoicesOf(endpoint, knowledge);
+      if (bindings === undefined) return [];
+      const builder = new SequenceBuilder();
+      return [{ builder, call: builder.send(templateOf(endpoint, bindings, knowledge), undefined).call }];
     });
   const reads = drafts.filter(({ call }) => isRead(call)).slice(0, maxReads);
-  for (const { draft } of [...reads, ...drafts.filter(({ call }) => harmOf(call) === "create").slice(0, 1)]) {
-    const trial = yield* trials.send(draft);
+  for (const { builder } of [...reads, ...drafts.filter(({ call }) => harmOf(call) === "create").slice(0, 1)]) {
+    const trial = yield* trials.send(builder);
     if (trial.execution.stop !== undefined || activityOf(trial).steps.length > 0) return;
   }
 }

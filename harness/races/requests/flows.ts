@@ -2,7 +2,7 @@
 
 import type { Command } from "../http.ts";
 import { type Experiment, execute } from "../runner/scripted-runner.ts";
-import { type Recipe, users } from "./builder.ts";
+import { type RequestTemplate, users } from "./builder.ts";
 import type { Exchange } from "./har.ts";
 import type { Takes } from "./recorded.ts";
 import type { Trial, Trials } from "./trials.ts";
@@ -25,8 +25,8 @@ export function* record(hasLogin: boolean, flow: string | undefined): Experiment
   const commands = new Map<string, Command>([["list-flows", { kind: "list-flows" }]]);
   for (const user of hasLogin ? users : []) commands.set(`login-${user}`, { kind: "run-flow", user });
   for (const user of flow === undefined ? [] : users) commands.set(`flow-${user}`, { kind: "run-flow", user, flow: flow! });
-  const moves = [...commands].map(([id, command]) => ({ id, command }));
-  const { attempts, stop } = yield* execute({ moves, last: [] }, { isTrial: true, hasGaps: true });
+  const actions = [...commands].map(([id, command]) => ({ id, command }));
+  const { attempts, stop } = yield* execute({ actions, last: [] }, { isTrial: true, hasGaps: true });
   const outputOf = (id: string): FlowOutput | undefined => (attempts.get(id)?.output ?? undefined) as FlowOutput | undefined;
   const name = flow === undefined ? "the log-in" : `the flow ${flow}`;
   const first = outputOf(`${flow === undefined ? "login" : "flow"}-${users[0]}`);
@@ -48,13 +48,13 @@ export function* record(hasLogin: boolean, flow: string | undefined): Experiment
  * Finds a minimal set of earlier writes after which a recorded request succeeds. A request that was rejected in the recording, such as
  * cancelling a shipped order, may succeed after fewer writes. Returns the successful trial, or the first one if all fail.
  */
-export function* findState(trials: Trials, recipe: Recipe, failed: ReadonlySet<Recipe>): Experiment<Trial> {
-  const earlier = recipe.after.filter((one) => !failed.has(one));
+export function* findState(trials: Trials, template: RequestTemplate, failed: ReadonlySet<RequestTemplate>): Experiment<Trial> {
+  const earlier = template.after.filter((one) => !failed.has(one));
   let first: Trial | undefined;
   for (let count = earlier.length; count >= 0; count--) {
-    recipe.after = earlier.slice(0, count);
-    const trial = yield* trials.attempt(recipe);
-    if (trial.succeeded) return yield* trials.minimize(recipe, trial);
+    template.after = earlier.slice(0, count);
+    const trial = yield* trials.attempt(template);
+    if (trial.succeeded) return yield* trials.minimize(template, trial);
     first ??= trial;
   }
   return first!;

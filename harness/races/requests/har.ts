@@ -1,6 +1,6 @@
 /** Reads an app's requests from a HAR file or a Postman collection, and lists those that are left out. */
 
-import { type Answer, type Call, isRecord } from "../call.ts";
+import { type ApiResponse, type Call, isRecord } from "../call.ts";
 import { hiddenFieldsOf } from "../http.ts";
 import { convertCollection, isPostman } from "./postman.ts";
 import { appHost } from "./postman-request.ts";
@@ -9,7 +9,7 @@ import { placeholderPattern } from "./postman-variables.ts";
 /** A recorded request and its response. The request body is not parsed yet. */
 export interface Exchange {
   readonly request: Call;
-  readonly answer: Answer;
+  readonly answer: ApiResponse;
   /** The URL started with a Postman variable without a value, which may include a base path. */
   readonly isRelative?: true;
 }

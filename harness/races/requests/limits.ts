@@ -3,8 +3,8 @@
 import { isSuccess } from "../call.ts";
 import type { Experiment } from "../runner/scripted-runner.ts";
 import { responseTo } from "../runner/sequence.ts";
-import { isAmount, isWay } from "./bindings.ts";
-import type { Recipe } from "./builder.ts";
+import { hasBindings, isAmount } from "./bindings.ts";
+import type { RequestTemplate } from "./builder.ts";
 import type { Trials } from "./trials.ts";
 
 /** With this amount, and on the nth of the things that the app has from the start, a request succeeds `times` times and is then refused. */
@@ -17,19 +17,19 @@ export interface Limit {
 const maxTimes = 10;
 
 /** `seen`: amounts in the app's responses and examples. A larger amount reaches a limit sooner, so it grows until one is reached. */
-export function* limitOf(trials: Trials, recipe: Recipe, seen: readonly number[]): Experiment<Limit | undefined> {
-  const hasAmount = isWay(recipe) && recipe.endpoint.slots.some(isAmount);
+export function* limitOf(trials: Trials, template: RequestTemplate, seen: readonly number[]): Experiment<Limit | undefined> {
+  const hasAmount = hasBindings(template) && template.endpoint.slots.some(isAmount);
   const amounts = hasAmount ? [undefined, ...new Set([...seen, 10, 100, 1_000, 10_000].sort((a, b) => a - b))] : [undefined];
-  const usesStart = (one: Recipe): boolean =>
-    (isWay(one) && one.way.some(({ from }) => from === "start")) || [...one.sources, ...one.after].some(usesStart);
+  const usesStart = (one: RequestTemplate): boolean =>
+    (hasBindings(one) && one.bindings.some(({ from }) => from === "start")) || [...one.sources, ...one.after].some(usesStart);
   function* timesWith(amount: number | undefined, pick: number, most: number): Experiment<number> {
-    const draft = trials.newDraft();
-    draft.pick = pick;
-    const sent = Array.from({ length: most }, () => draft.send(recipe, trials.user, { amount }));
-    const { execution } = yield* trials.send(draft);
+    const builder = trials.newBuilder();
+    builder.pick = pick;
+    const sent = Array.from({ length: most }, () => builder.send(template, trials.user, { amount }));
+    const { execution } = yield* trials.send(builder);
     return sent.filter(({ id }) => isSuccess(responseTo(execution, id))).length;
   }
-  for (const pick of usesStart(recipe) ? [0, 1, 2] : [0]) {
+  for (const pick of usesStart(template) ? [0, 1, 2] : [0]) {
     const usual = yield* timesWith(undefined, pick, maxTimes + 1);
     if (usual > 0 && usual <= maxTimes) return { amount: undefined, pick, times: usual };
     let largest: number | undefined;

@@ -2,8 +2,8 @@
 
 import { type Call, isRead, referenceTo } from "../call.ts";
 import type { Experiment } from "../runner/scripted-runner.ts";
-import { type Knowledge, kindOfSlot, recipeOf, type Source, type Way, waysOf } from "./bindings.ts";
-import { Draft, type LogIn } from "./builder.ts";
+import { type Bindings, bindingChoicesOf, type Knowledge, kindOfSlot, type Source, templateOf } from "./bindings.ts";
+import { type LogIn, SequenceBuilder } from "./builder.ts";
 import type { Api, Endpoint } from "./openapi.ts";
 import { offersOf } from "./outputs.ts";
 import type { Trial, Trials } from "./trials.ts";
@@ -30,11 +30,11 @@ export interface Login {
 /** The user of the trials, who has no log-in of their own. */
 const visitor = "visitor";
 
-function* firstSuccess(trials: Trials, ways: readonly Way[]): Experiment<Trial | undefined> {
-  for (const way of ways) {
-    const draft = new Draft();
-    draft.send(way, visitor);
-    const trial = yield* trials.send(draft);
+function* firstSuccess(trials: Trials, bindingChoices: readonly Bindings[]): Experiment<Trial | undefined> {
+  for (const bindings of bindingChoices) {
+    const builder = new SequenceBuilder();
+    builder.send(bindings, visitor);
+    const trial = yield* trials.send(builder);
     if (trial.succeeded) return trial;
   }
   return undefined;
@@ -59,7 +59,7 @@ function asSignedUp(endpoint: Endpoint, { added }: Trial, nameAs?: string): Sour
     if (sent === undefined) return { from: slot.isRequired || isPassword(slot) ? "usual" : "nowhere" };
     return {
       from: "request",
-      recipe: added.recipe,
+      template: added.template,
       noun: sent.noun,
       field: sent.field,
       aliases: [],
@@ -72,43 +72,43 @@ function asSignedUp(endpoint: Endpoint, { added }: Trial, nameAs?: string): Sour
 /** Undefined if the schema shows no way that gives a token or a cookie. */
 export function* findLogin(api: Api, trials: Trials, knowledge: Knowledge): Experiment<Login | undefined> {
   const { endpoints } = api;
-  const likeliest = (endpoint: Endpoint, count: number): Way[] =>
-    waysOf(endpoint, knowledge)
+  const likeliest = (endpoint: Endpoint, count: number): Bindings[] =>
+    bindingChoicesOf(endpoint, knowledge)
       .slice(0, count)
-      .map((way) => recipeOf(endpoint, way, knowledge));
+      .map((bindings) => templateOf(endpoint, bindings, knowledge));
   const withoutPassword = (endpoint: Endpoint): number => (endpoint.slots.some(isPassword) ? 0 : 1);
   const signUps = endpoints.filter(isSignUp).sort((a, b) => withoutPassword(a) - withoutPassword(b));
   const signedUp = yield* firstSuccess(
     trials,
     signUps.slice(0, 2).flatMap((one) => likeliest(one, 3)),
   );
-  const waysToLogIn = (endpoint: Endpoint): Way[] => [
+  const loginCandidates = (endpoint: Endpoint): Bindings[] => [
     ...(signedUp === undefined
       ? []
-      : [undefined, "email"].map((nameAs) => recipeOf(endpoint, asSignedUp(endpoint, signedUp, nameAs), knowledge))),
+      : [undefined, "email"].map((nameAs) => templateOf(endpoint, asSignedUp(endpoint, signedUp, nameAs), knowledge))),
     ...likeliest(endpoint, 1),
     asExample(endpoint, knowledge),
   ];
-  const loggedIn = yield* firstSuccess(trials, endpoints.filter(isLogin).slice(0, 2).flatMap(waysToLogIn));
+  const loggedIn = yield* firstSuccess(trials, endpoints.filter(isLogin).slice(0, 2).flatMap(loginCandidates));
   const granting = [loggedIn, signedUp].find(
     (trial) => trial !== undefined && (tokenOf(trial) !== undefined || trial.answer!.cookies !== undefined),
   );
   if (granting === undefined) return undefined;
   const grants = yield* findGrants(api, trials, knowledge, granting);
   const steps = [signedUp, granting === loggedIn ? loggedIn : undefined].filter((trial) => trial !== undefined);
-  const logIn: LogIn = (draft, nth) => {
+  const logIn: LogIn = (builder, nth) => {
     for (const step of steps) {
-      const { recipe } = step.added;
-      const { call, things } = draft.make(recipe, wordOf(nth), { word: nth });
+      const { template } = step.added;
+      const { call, things } = builder.make(template, wordOf(nth), { word: nth });
       const more = { ...(step === granting && { grants }), ...(step === loggedIn && ({ renews: true } as const)) };
-      draft.add(recipe, wordOf(nth), { call: { ...call, ...more }, things });
+      builder.add(template, wordOf(nth), { call: { ...call, ...more }, things });
     }
   };
   return { logIn, steps };
 }
 
-const asExample = (endpoint: Endpoint, knowledge: Knowledge): Way =>
-  recipeOf(
+const asExample = (endpoint: Endpoint, knowledge: Knowledge): Bindings =>
+  templateOf(
     endpoint,
     endpoint.slots.map(() => ({ from: "usual" })),
     knowledge,
@@ -128,13 +128,13 @@ function* findGrants(
     ...["Bearer ", "Token ", ""].map((scheme) => ({ authorization: scheme + referenceTo(id, place) })),
   ];
   function* isRefused(call: Call, form?: number): Experiment<boolean> {
-    const draft = new Draft();
-    const { id, recipe } = draft.send(granting.added.recipe, visitor);
-    draft.add(recipe, undefined, {
+    const builder = new SequenceBuilder();
+    const { id, template } = builder.send(granting.added.template, visitor);
+    builder.add(template, undefined, {
       call: { ...call, headers: { ...call.headers, ...(form !== undefined && forms(id)[form]) } },
       things: [],
     });
-    const status = (yield* trials.send(draft)).answer?.status;
+    const status = (yield* trials.send(builder)).answer?.status;
     return status === 401 || status === 403;
   }
   const probes = endpoints
@@ -143,7 +143,7 @@ function* findGrants(
     .slice(0, 12);
   let protectedCount = 0;
   for (const endpoint of probes) {
-    const { call } = new Draft().make(asExample(endpoint, knowledge), undefined, { word: 0 });
+    const { call } = new SequenceBuilder().make(asExample(endpoint, knowledge), undefined, { word: 0 });
     if (!(yield* isRefused(call))) continue;
     for (const [form, headers] of forms("o0").entries()) if (!(yield* isRefused(call, form))) return headers;
     if (++protectedCount === 3) break;

@@ -1,6 +1,6 @@
 /** The values in an answer that later requests can use, each with the kind of thing that it may name. */
 
-import { type Answer, isRecord, pathOf, type Scalar, valueAt } from "../call.ts";
+import { type ApiResponse, isRecord, pathOf, type Scalar, valueAt } from "../call.ts";
 import { inSteadyOrder, isIdName, nounOf, nounOfPath, wordsOf } from "../names.ts";
 
 /** The kind of a value: "orderId" is the field "id" of the noun "order", wherever it stands. */
@@ -29,7 +29,7 @@ export function kindOf(name: string, within: string): Kind {
   return { noun: within, field: words.join("") };
 }
 
-export function offersOf(f: string, answer: Answer, title = ""): Offer[] {
+export function offersOf(f: string, answer: ApiResponse, title = ""): Offer[] {
   const noun = nounOfPath(pathOf({ f }));
   const offers: Offer[] = [];
   const walk = (value: unknown, place: string, name: string, within: string, aliases: readonly string[], depth: number): void => {

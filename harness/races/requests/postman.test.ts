@@ -2,9 +2,9 @@
 
 import { expect, it } from "vitest";
 import type { Call } from "../call.ts";
-import { Draft } from "./builder.ts";
+import { SequenceBuilder } from "./builder.ts";
 import { describeRecording, omittedWritesOf, type Recording, readRecording, withBasePath } from "./har.ts";
-import { recipesOf } from "./recorded.ts";
+import { templatesOf } from "./recorded.ts";
 
 const item = (method: string, url: unknown, more: object = {}, script = "") => ({
   name: `${method} it`,
@@ -17,9 +17,9 @@ const raw = (text: string) => ({ body: { mode: "raw", raw: text } });
 function callsOf(collection: object): Call[] {
   const { exchanges } = readRecording(collection) as Recording;
   expect(exchanges).toBeInstanceOf(Array);
-  const draft = new Draft(undefined);
-  draft.send(recipesOf(new Map([[undefined, { exchanges }]])).at(-1)!, undefined, {});
-  return draft.all.map(({ call }) => call);
+  const builder = new SequenceBuilder(undefined);
+  builder.send(templatesOf(new Map([[undefined, { exchanges }]])).at(-1)!, undefined, {});
+  return builder.all.map(({ call }) => call);
 }
 
 it("follows the tokens and ids that scripts store in variables", () => {

@@ -2,8 +2,8 @@
 
 import { isRead, pathOf } from "../call.ts";
 import { isIdName, looksVolatile } from "../names.ts";
-import { isAmount, type Knowledge, kindOfSlot, type Supply, type Way } from "./bindings.ts";
-import type { Recipe } from "./builder.ts";
+import { type Bindings, isAmount, type Knowledge, kindOfSlot, type Supply } from "./bindings.ts";
+import type { RequestTemplate } from "./builder.ts";
 import type { Endpoint } from "./openapi.ts";
 import { nounsOf, type Offer } from "./outputs.ts";
 import { isNumeric } from "./values.ts";
@@ -20,28 +20,30 @@ export function knowledgeOf(endpoints: readonly Endpoint[]): OpenKnowledge {
 
 const typeOfOffer = ({ value }: Offer): string => (/^\d+$/.test(String(value)) ? "number" : typeof value);
 
-export function suppliesOf(recipe: Way): Supply[] {
-  const { endpoint, way, offers } = recipe;
-  if (recipe.f.startsWith("DELETE ")) return [];
+export function suppliesOf(template: Bindings): Supply[] {
+  const { endpoint, bindings, offers } = template;
+  if (template.f.startsWith("DELETE ")) return [];
   const firsts = offers.filter(({ place }) => !/\.[1-9]/.test(place));
-  const answers = (one: Offer, skips = 0): Supply => ({ ...one, type: typeOfOffer(one), from: "answer", recipe, skips });
+  const answers = (one: Offer, skips = 0): Supply => ({ ...one, type: typeOfOffer(one), from: "answer", template, skips });
   // A read supplies what belongs to one thing, such as its version or the ids of its parts.
-  if (isRead(recipe)) {
+  if (isRead(template)) {
     const parts = firsts.filter(
       ({ field, place }) => /^(?:version|etag)$/.test(field) || (isIdName(field) && place.includes(".0")),
     );
-    return recipe.sources.length + recipe.after.length === 0 && !recipe.f.includes("{")
+    return template.sources.length + template.after.length === 0 && !template.f.includes("{")
       ? []
       : parts.map((one) => ({ ...answers(one), isForeign: true }));
   }
   const sent = endpoint.slots.flatMap((slot, i): Supply[] => {
     const kind = kindOfSlot(endpoint, slot);
-    if (way[i]!.from !== "word" || firsts.some(({ field }) => field === kind.field)) return [];
-    return [{ ...kind, aliases: [], isForeign: false, type: isNumeric(slot) ? "number" : "string", from: "request", recipe }];
+    if (bindings[i]!.from !== "word" || firsts.some(({ field }) => field === kind.field)) return [];
+    return [{ ...kind, aliases: [], isForeign: false, type: isNumeric(slot) ? "number" : "string", from: "request", template }];
   });
-  const sentFields = endpoint.slots.filter((_, i) => way[i]!.from === "word").map((slot) => kindOfSlot(endpoint, slot).field);
+  const sentFields = endpoint.slots
+    .filter((_, i) => bindings[i]!.from === "word")
+    .map((slot) => kindOfSlot(endpoint, slot).field);
   // The second user's name is needed where nobody may name himself, as in following.
-  const isSignUp = /user|regist|sign-?up/i.test(recipe.f);
+  const isSignUp = /user|regist|sign-?up/i.test(template.f);
   const others = isSignUp
     ? firsts.filter(({ field }) => field === "id" || sentFields.includes(field)).map((one) => answers(one, 1))
     : [];
@@ -52,7 +54,7 @@ export function suppliesOf(recipe: Way): Supply[] {
 export function noteStart(
   { supplies, amounts }: OpenKnowledge,
   offers: readonly Offer[],
-  recipe: Recipe,
+  template: RequestTemplate,
   isSteady: boolean,
 ): void {
   const kinds = new Map<string, Offer[]>();
@@ -69,14 +71,14 @@ export function noteStart(
     const key = place.replace(/\.\d+/g, "");
     if (!place.startsWith(":")) kinds.set(key, [...(kinds.get(key) ?? []), offer]);
   }
-  if (recipe.f.includes("{")) return;
+  if (template.f.includes("{")) return;
   for (const all of kinds.values()) {
     const own = all.filter((offer, i) => all.findIndex(({ value }) => value === offer.value) === i);
     const { noun, field, aliases, isForeign } = own[0]!;
     const where =
       isSteady && !own.some(({ value }) => looksVolatile(value))
         ? { values: own.map(({ value }) => value) }
-        : { values: own.map(({ place }) => place), recipe };
+        : { values: own.map(({ place }) => place), template };
     supplies.push({ noun, field, aliases, isForeign, type: typeOfOffer(own[0]!), from: "start", ...where });
   }
 }

@@ -14,7 +14,7 @@ import {
 } from "../call.ts";
 import { graphqlNameOf } from "../graphql.ts";
 import { isIdName, looksVolatile, nounOf, nounOfPath, wordsOf } from "../names.ts";
-import type { Added, Recipe } from "./builder.ts";
+import type { Added, RequestTemplate } from "./builder.ts";
 import type { Exchange } from "./har.ts";
 import { hasNoun, kindOf, type Offer, offersOf } from "./outputs.ts";
 import { placeholderPattern } from "./postman-variables.ts";
@@ -35,29 +35,29 @@ const minUniqueLength = 12;
  * Returns a template for each exchange, or undefined if it is excluded or depends on an excluded one.
  * `known` has the templates of the first exchanges, which belong to the login.
  */
-export function recipesOf(
+export function templatesOf(
   takes: Takes,
-  known: readonly (Recipe | undefined)[] = [],
+  known: readonly (RequestTemplate | undefined)[] = [],
   isWanted: (call: Call) => boolean = () => true,
-): (Recipe | undefined)[] {
+): (RequestTemplate | undefined)[] {
   const all = [...takes.values()].map(({ exchanges }) => exchanges);
   const calls = new Map([...takes].map(([user, { exchanges, grants }]) => [user, linkExchanges(exchanges, all, grants)]));
   const [first = []] = calls.values();
-  const recipes = [...known];
+  const templates = [...known];
   for (const [i, defaultCall] of first.entries()) {
     if (i < known.length) continue;
-    const sourceOf = (id: string): Recipe | undefined => recipes[Number(id.slice(1)) - 1];
+    const sourceOf = (id: string): RequestTemplate | undefined => templates[Number(id.slice(1)) - 1];
     const isUsable = (call: Call | undefined): boolean =>
       call?.f === defaultCall.f && referencesIn(call).every(([id]) => sourceOf(id) !== undefined);
     if (!isUsable(defaultCall) || !isWanted(defaultCall)) {
-      recipes.push(undefined);
+      templates.push(undefined);
       continue;
     }
     const callOf = (user: string | undefined): Call => (isUsable(calls.get(user)?.[i]) ? calls.get(user)![i]! : defaultCall);
-    const earlier = recipes.slice(known.length).filter((one) => one !== undefined);
+    const earlier = templates.slice(known.length).filter((one) => one !== undefined);
     const writes = isRead(defaultCall) ? [] : earlier.filter((one) => !isRead(one)).slice(-maxSetupWrites);
-    const setsCookie = (one: Recipe): boolean => all[0]![recipes.indexOf(one)]!.answer.cookies !== undefined;
-    recipes.push({
+    const setsCookie = (one: RequestTemplate): boolean => all[0]![templates.indexOf(one)]!.answer.cookies !== undefined;
+    templates.push({
       f: defaultCall.f,
       sources: referencesIn(defaultCall).map(([id]) => sourceOf(id)!),
       after: earlier.filter((one) => writes.includes(one) || earlier.filter(setsCookie).slice(0, 2).includes(one)),
@@ -68,11 +68,11 @@ export function recipesOf(
         ),
         things: [],
       }),
-      recorded: { context: writes.filter((one) => isSuccess(all[0]![recipes.indexOf(one)]!.answer)) },
-      lookAt: (draft, user, isEarly) => readsFor(callOf(user), sourceOf, isEarly ? draft.current : draft.all),
+      recorded: { context: writes.filter((one) => isSuccess(all[0]![templates.indexOf(one)]!.answer)) },
+      lookAt: (builder, user, isEarly) => readsFor(callOf(user), sourceOf, isEarly ? builder.current : builder.all),
     });
   }
-  return recipes;
+  return templates;
 }
 
 /**
@@ -103,9 +103,9 @@ function withUniqueIdempotencyKey(call: Call, word: number): Call {
 }
 
 /** Returns one copy of a read for each request in the sequence that its last path or query reference can point to. */
-function readsFor(call: Call, sourceOf: (id: string) => Recipe | undefined, all: readonly Added[]): Call[] {
+function readsFor(call: Call, sourceOf: (id: string) => RequestTemplate | undefined, all: readonly Added[]): Call[] {
   const ids = referencesIn({ f: call.f, url: call.url }).map(([id]) => id);
-  const requestsFrom = (id: string) => all.filter(({ recipe }) => recipe === sourceOf(id));
+  const requestsFrom = (id: string) => all.filter(({ template }) => template === sourceOf(id));
   if (referencesIn(call).some(([id]) => requestsFrom(id).length === 0)) return [];
   const last = ids.at(-1);
   return (last === undefined ? [all.at(-1)] : requestsFrom(last).reverse()).map((source) =>
@@ -221,10 +221,10 @@ function withReferences(
   const found = parts.map((part, i) =>
     i > 1 ? find(part.replace(/(?:%[\da-f]{2})+/gi, percentDecode), "id", nounOf(parts[i - 1]!), true) : undefined,
   );
-  const template = parts
+  const pathPattern = parts
     .map((part, i) => (found[i] !== undefined || /^\d+$/.test(part) || looksVolatile(part) ? "{id}" : part))
     .join("/");
-  const noun = nounOfPath(template);
+  const noun = nounOfPath(pathPattern);
   const pairs = query?.replace(/([^&=]+)=([^&]+)/g, (pair, name: string, value: string) =>
     find(value, name, noun) === undefined ? pair : `${name}=${find(value, name, noun)}`,
   );
@@ -242,7 +242,7 @@ function withReferences(
   ]);
   const graphqlName = graphqlNameOf(data?.value);
   return {
-    f: `${f.split(" ")[0]} ${template}${graphqlName === undefined ? "" : `#${graphqlName}`}`,
+    f: `${f.split(" ")[0]} ${pathPattern}${graphqlName === undefined ? "" : `#${graphqlName}`}`,
     url: parts.map((part, i) => found[i] ?? part).join("/") + (pairs === undefined ? "" : `?${pairs}`),
     ...(kept.length > 0 && { headers: Object.fromEntries(kept) }),
     ...(data === undefined ? text !== undefined && { text: linkSubstrings(text) } : { [data.as]: link(data.value, "") }),

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import type { Lab } from "../runner/scripted-runner.ts";
+import type { ScriptedRunner } from "../runner/scripted-runner.ts";
 import type { Execution } from "../runner/sequence.ts";
-import type { Recipe } from "./builder.ts";
+import type { RequestTemplate } from "./builder.ts";
 import { findState } from "./flows.ts";
 import { Trials } from "./trials.ts";
 
-const post = (url: string, ...after: Recipe[]): Recipe => ({
+const post = (url: string, ...after: RequestTemplate[]): RequestTemplate => ({
   f: `POST ${url}`,
   sources: [],
   after,
@@ -16,11 +16,11 @@ const post = (url: string, ...after: Recipe[]): Recipe => ({
 it("keeps an earlier write without which a form redirects to another page", () => {
   const [basket, newsletter] = [post("/basket"), post("/newsletter")];
   const order = post("/order", basket, newsletter);
-  const experiment = findState(new Trials({} as Lab), order, new Set());
+  const experiment = findState(new Trials({} as ScriptedRunner), order, new Set());
   for (let next = experiment.next(); next.done !== true; ) {
-    const { moves } = Object(next.value).course as { readonly moves: readonly { id: string; call: { url: string } }[] };
-    const location = moves.some(({ call }) => call.url === "/basket") ? `/orders/${moves.length}` : "/basket";
-    const attempts = new Map(moves.map(({ id }) => [id, { outcome: "ok", output: { status: 302, headers: { location } } }]));
+    const { actions } = Object(next.value).sequence as { readonly actions: readonly { id: string; call: { url: string } }[] };
+    const location = actions.some(({ call }) => call.url === "/basket") ? `/orders/${actions.length}` : "/basket";
+    const attempts = new Map(actions.map(({ id }) => [id, { outcome: "ok", output: { status: 302, headers: { location } } }]));
     next = experiment.next({ attempts } as unknown as Execution);
   }
   expect(order.after).toEqual([basket]);

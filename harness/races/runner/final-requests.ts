@@ -1,9 +1,9 @@
 /** The end of every run and try: the app settles, its databases are read, and the final requests show its state. */
 
-import type { Stage } from "../../check/checkers/reruns.ts";
-import { type Answer, isRead } from "../call.ts";
+import type { RunDriver } from "../../check/checkers/reruns.ts";
+import { type ApiResponse, isRead } from "../call.ts";
 import type { Execution } from "./sequence.ts";
-import { answerIn, type Outcome, type Sending, type Session } from "./session.ts";
+import { type Outcome, type PlannedRequest, responseIn, type Session } from "./session.ts";
 
 /** An app that polls makes a long wait costly, so the wait ends after this many events. */
 const maxEventsOfWait = 30_000;
@@ -21,29 +21,29 @@ export interface Ending {
 const maxRealWaitUs = 2_000_000;
 
 /** Leaves out the waits that would take too long in real time. */
-export function affordable(stage: Stage, allUs: readonly number[]): number[] {
-  return allUs.filter((waitUs) => !stage.isRealTime || waitUs <= maxRealWaitUs);
+export function affordable(driver: RunDriver, allUs: readonly number[]): number[] {
+  return allUs.filter((waitUs) => !driver.isRealTime || waitUs <= maxRealWaitUs);
 }
 
-export function settle(stage: Stage, longerUs: number): void {
-  stage.pause(stage.settleUs);
-  const untilUs = stage.nowUs + longerUs;
-  const lastEvent = stage.events + maxEventsOfWait;
-  while (stage.nowUs < untilUs && stage.events < lastEvent) stage.wait(Math.min(1_000_000, untilUs - stage.nowUs));
+export function settle(driver: RunDriver, longerUs: number): void {
+  driver.pause(driver.settleUs);
+  const untilUs = driver.nowUs + longerUs;
+  const lastEvent = driver.events + maxEventsOfWait;
+  while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1_000_000, untilUs - driver.nowUs));
 }
 
 /** `unanswered`: the request that got no response, after which no other was sent. */
 export function finish(
   session: Session,
-  last: readonly Sending[],
+  last: readonly PlannedRequest[],
   { longerUs, mayExpire, readsTwice = false }: Ending,
-): Pick<Execution, "state" | "stateAfterReads" | "firstReads"> & { readonly unanswered: Sending | undefined } {
-  const { instruments } = session.stage;
-  settle(session.stage, longerUs);
-  const firstReads = new Map<string, Answer | undefined>();
-  const isSilent = (sending: Sending): boolean => {
-    if (readsTwice && isRead(sending.call)) firstReads.set(sending.id, answerIn(sendFinal(session, sending, mayExpire)));
-    return sendFinal(session, sending, mayExpire) === "silent";
+): Pick<Execution, "state" | "stateAfterReads" | "firstReads"> & { readonly unanswered: PlannedRequest | undefined } {
+  const { instruments } = session.driver;
+  settle(session.driver, longerUs);
+  const firstReads = new Map<string, ApiResponse | undefined>();
+  const isSilent = (planned: PlannedRequest): boolean => {
+    if (readsTwice && isRead(planned.call)) firstReads.set(planned.id, responseIn(sendFinal(session, planned, mayExpire)));
+    return sendFinal(session, planned, mayExpire) === "silent";
   };
   const state = instruments?.snapshot();
   const silentRead = last.filter(({ call }) => isRead(call)).find(isSilent);
@@ -57,23 +57,23 @@ export function finish(
 }
 
 /** Retries a request once its user has logged in again, after a 429, and if it is a read that fails. */
-export function sendFinal(session: Session, sending: Sending, mayExpire: boolean): Outcome {
-  const { stage } = session;
-  const left = { limited: affordable(stage, waitsUs.limited), failed: [...waitsUs.failed] };
-  const untilUs = stage.nowUs + stage.settleUs;
+export function sendFinal(session: Session, planned: PlannedRequest, mayExpire: boolean): Outcome {
+  const { driver } = session;
+  const left = { limited: affordable(driver, waitsUs.limited), failed: [...waitsUs.failed] };
+  const untilUs = driver.nowUs + driver.settleUs;
   let mayRenew = mayExpire;
   for (;;) {
-    const outcome = session.send(sending);
-    const status = answerIn(outcome)?.status ?? 0;
+    const outcome = session.send(planned);
+    const status = responseIn(outcome)?.status ?? 0;
     let waitUs: number | undefined;
     if ((status === 401 || status === 403) && mayRenew) {
       mayRenew = false;
-      if (session.renew(sending.call)) waitUs = 0;
+      if (session.renew(planned.call)) waitUs = 0;
     } else if (status === 429) waitUs = left.limited.shift();
-    else if (!isRead(sending.call)) return outcome;
+    else if (!isRead(planned.call)) return outcome;
     else if (status >= 500) waitUs = left.failed.shift();
-    else if (outcome === "silent" && stage.nowUs < untilUs) waitUs = waitsUs.failed[0];
+    else if (outcome === "silent" && driver.nowUs < untilUs) waitUs = waitsUs.failed[0];
     if (waitUs === undefined) return outcome;
-    stage.wait(waitUs);
+    driver.wait(waitUs);
   }
 }

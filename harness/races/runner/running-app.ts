@@ -2,12 +2,12 @@
 
 import type { Activity, Snapshot } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
-import type { Stage } from "../../check/checkers/reruns.ts";
-import { type Answer, isSuccess } from "../call.ts";
+import type { RunDriver } from "../../check/checkers/reruns.ts";
+import { type ApiResponse, isSuccess } from "../call.ts";
 import { type Settings, staleForUs } from "../settings.ts";
 import { affordable, finish } from "./final-requests.ts";
-import { attemptsIn, type Course, type Execution, type Manner, type Move } from "./sequence.ts";
-import { answerIn, type Sending, Session, type SessionState } from "./session.ts";
+import { type Action, attemptsIn, type Execution, type ExecutionOptions, type RequestSequence } from "./sequence.ts";
+import { type PlannedRequest, responseIn, Session, type SessionState } from "./session.ts";
 
 const pauseUs = 500_000;
 /** How long a client waits before each retry of a request that got 429 or 503. */
@@ -15,34 +15,34 @@ const retryWaitsUs = [2_000_000, 61_000_000];
 const longerWaitUs = 3_300_000;
 const clockShiftUs = 187_013_000;
 /** An older state is not used again, since its tokens and reservations may have expired. */
-const maxMarkAgeUs = 40_000_000;
+const maxCheckpointAgeUs = 40_000_000;
 
 /** A state that can be restored, with all that led to it. */
-interface Mark {
+interface Checkpoint {
   readonly snapshot: Snapshot;
   readonly session: SessionState;
   readonly activities: ReadonlyMap<string, Activity>;
   readonly beganUs: number;
 }
 
-export class Bench {
-  private readonly stage: Stage;
+export class RunningApp {
+  private readonly driver: RunDriver;
   private readonly settings: Settings;
   private readonly session: Session;
   /** The state after the start; undefined if this bench never rewinds. */
-  private start: Mark | undefined;
+  private start: Checkpoint | undefined;
   /** By the moves that lead to them. */
-  private readonly marks = new Map<string, Mark>();
+  private readonly checkpoints = new Map<string, Checkpoint>();
   private isUsed = false;
 
-  constructor(stage: Stage, settings: Settings, rewinds: boolean) {
-    this.stage = stage;
+  constructor(driver: RunDriver, settings: Settings, rewinds: boolean) {
+    this.driver = driver;
     this.settings = settings;
-    this.session = new Session(stage, settings);
-    stage.awaitServers("all");
+    this.session = new Session(driver, settings);
+    driver.awaitServers("all");
     // Many apps create their tables while they already listen.
-    stage.pause(pauseUs);
-    if (rewinds) this.start = this.mark(stage.nowUs);
+    driver.pause(pauseUs);
+    if (rewinds) this.start = this.checkpoint(driver.nowUs);
     if (this.start?.snapshot.hasDatabase !== true) this.start = undefined;
   }
 
@@ -52,59 +52,60 @@ export class Bench {
   }
 
   /** Undefined if the state of the start could not be restored. */
-  execute({ moves, last }: Course, manner: Manner): Execution | undefined {
-    const { stage, session } = this;
-    const { pace = "usual", variation = 0 } = manner;
-    const keys = this.canRewind && variation === 0 && manner.random === undefined ? keysOf(moves, manner) : [];
-    for (const [key, { beganUs }] of manner.keeps === undefined ? this.marks : [])
-      if (stage.nowUs - beganUs > maxMarkAgeUs) this.marks.delete(key);
-    const usable = manner.repeatsSetUp === true ? keys.slice(0, manner.keeps ?? 0) : keys;
-    const skipped = usable.findLastIndex((key) => this.marks.has(key)) + 1;
-    const from = this.marks.get(keys[skipped - 1] ?? "") ?? this.start;
+  execute({ actions, last }: RequestSequence, executionOptions: ExecutionOptions): Execution | undefined {
+    const { driver, session } = this;
+    const { pace = "usual", variation = 0 } = executionOptions;
+    const keys =
+      this.canRewind && variation === 0 && executionOptions.random === undefined ? keysOf(actions, executionOptions) : [];
+    for (const [key, { beganUs }] of executionOptions.keeps === undefined ? this.checkpoints : [])
+      if (driver.nowUs - beganUs > maxCheckpointAgeUs) this.checkpoints.delete(key);
+    const usable = executionOptions.repeatsSetUp === true ? keys.slice(0, executionOptions.keeps ?? 0) : keys;
+    const skipped = usable.findLastIndex((key) => this.checkpoints.has(key)) + 1;
+    const from = this.checkpoints.get(keys[skipped - 1] ?? "") ?? this.start;
     if (this.isUsed) {
-      if (from === undefined || stage.instruments?.restore(from.snapshot) !== true) return undefined;
+      if (from === undefined || driver.instruments?.restore(from.snapshot) !== true) return undefined;
       session.restore(from.session);
     }
     this.isUsed = true;
-    const beganUs = skipped > 0 ? from!.beganUs : stage.nowUs;
+    const beganUs = skipped > 0 ? from!.beganUs : driver.nowUs;
     const known = from?.activities ?? new Map<string, Activity>();
-    const interruptionsBefore = stage.interruptions.length;
-    if (skipped === 0 && (variation > 0 || manner.hasGaps === true)) stage.instruments?.shiftSequences(1 + variation);
+    const interruptionsBefore = driver.interruptions.length;
+    if (skipped === 0 && (variation > 0 || executionOptions.hasGaps === true)) driver.instruments?.shiftSequences(1 + variation);
     if (variation > 0) {
-      stage.jumpClocks(variation * clockShiftUs);
-      this.marks.clear();
+      driver.jumpClocks(variation * clockShiftUs);
+      this.checkpoints.clear();
     }
-    stage.instruments?.vary({ random: manner.random, ...(variation > 0 && { delayMs: 2 + variation }) });
+    driver.instruments?.vary({ random: executionOptions.random, ...(variation > 0 && { delayMs: 2 + variation }) });
 
-    for (const [i, move] of moves.entries()) {
+    for (const [i, action] of actions.entries()) {
       if (i < skipped) continue;
-      const answers = this.make(move);
+      const answers = this.make(action);
       if (pace !== "hasty")
-        stage.pause(pace === "patient" || answers.some((one) => one?.status === 202) ? stage.settleUs : pauseUs);
+        driver.pause(pace === "patient" || answers.some((one) => one?.status === 202) ? driver.settleUs : pauseUs);
       // A session in the app's memory may have ended since the state was saved.
-      if (skipped > 0 && !("group" in move) && answers[0]?.status === 401) {
-        this.marks.clear();
-        return this.execute({ moves, last }, manner);
+      if (skipped > 0 && !("group" in action) && answers[0]?.status === 401) {
+        this.checkpoints.clear();
+        return this.execute({ actions, last }, executionOptions);
       }
       const hasFailed = !answers.every(isSuccess);
-      if (hasFailed && manner.isTrial === true) break;
+      if (hasFailed && executionOptions.isTrial === true) break;
       if (hasFailed) keys.length = 0;
-      if (i < keys.length) this.marks.set(keys[i]!, this.mark(beganUs, known));
+      if (i < keys.length) this.checkpoints.set(keys[i]!, this.checkpoint(beganUs, known));
     }
     // Durations such as the age of a thing must vary too.
-    if (!stage.isRealTime) stage.wait(variation * longerWaitUs);
-    const interruptions = stage.interruptions.slice(interruptionsBefore);
-    const longerUs = pace === "patient" ? staleForUs(this.settings, stage.isRealTime) : 0;
-    const mayExpire = longerUs > 0 || interruptions.length > 0 || moves.some((move) => "restart" in move);
+    if (!driver.isRealTime) driver.wait(variation * longerWaitUs);
+    const interruptions = driver.interruptions.slice(interruptionsBefore);
+    const longerUs = pace === "patient" ? staleForUs(this.settings, driver.isRealTime) : 0;
+    const mayExpire = longerUs > 0 || interruptions.length > 0 || actions.some((action) => "restart" in action);
     const ending =
-      manner.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
+      executionOptions.isTrial === true ? undefined : finish(session, last, { longerUs, mayExpire, readsTwice: variation > 0 });
     const attempts = attemptsIn(session.history);
     return {
       ...ending,
       attempts,
       activities: this.activitiesOf(attempts, known),
-      usesRandom: stage.instruments?.randomCalls !== 0,
-      tookMs: (stage.nowUs - beganUs) / 1_000,
+      usesRandom: driver.instruments?.randomCalls !== 0,
+      tookMs: (driver.nowUs - beganUs) / 1_000,
       restarts: interruptions.flatMap(({ node, restartedAtUs }) =>
         restartedAtUs === undefined ? [] : [{ node, atUs: restartedAtUs }],
       ),
@@ -113,31 +114,31 @@ export class Bench {
   }
 
   /** Returns the responses to its requests. */
-  private make(move: Move): (Answer | undefined)[] {
-    const { stage, session } = this;
-    if ("group" in move) return session.sendAll(move.group, move.preemptions).map(answerIn);
-    if ("command" in move) session.command(move.id, move.command);
-    else if ("restart" in move) {
+  private make(action: Action): (ApiResponse | undefined)[] {
+    const { driver, session } = this;
+    if ("group" in action) return session.sendAll(action.group, action.preemptions).map(responseIn);
+    if ("command" in action) session.command(action.id, action.command);
+    else if ("restart" in action) {
       // The app gets the time to finish, or work that it acknowledges and only then stores would be lost here too.
-      stage.pause(stage.settleUs);
-      stage.restart(move.restart);
-      if (stage.isRealTime) stage.awaitServers("all");
-      stage.pause(stage.settleUs);
+      driver.pause(driver.settleUs);
+      driver.restart(action.restart);
+      if (driver.isRealTime) driver.awaitServers("all");
+      driver.pause(driver.settleUs);
     } else {
-      let answer = answerIn(session.send(move));
-      for (const waitUs of move.mayBeRefused === true ? [] : affordable(stage, retryWaitsUs)) {
+      let answer = responseIn(session.send(action));
+      for (const waitUs of action.mayBeRefused === true ? [] : affordable(driver, retryWaitsUs)) {
         if (answer?.status !== 429 && answer?.status !== 503) break;
-        stage.wait(waitUs);
-        answer = answerIn(session.send(move));
+        driver.wait(waitUs);
+        answer = responseIn(session.send(action));
       }
       return [answer];
     }
     return [];
   }
 
-  private mark(beganUs: number, known: ReadonlyMap<string, Activity> = new Map()): Mark {
+  private checkpoint(beganUs: number, known: ReadonlyMap<string, Activity> = new Map()): Checkpoint {
     const { session } = this;
-    const snapshot = this.stage.instruments?.snapshot() ?? { clockMs: 0, tables: {}, omitted: {}, hasDatabase: false };
+    const snapshot = this.driver.instruments?.snapshot() ?? { clockMs: 0, tables: {}, omitted: {}, hasDatabase: false };
     return { snapshot, session: session.save(), activities: this.activitiesOf(attemptsIn(session.history), known), beganUs };
   }
 
@@ -146,7 +147,7 @@ export class Bench {
     attempts: ReadonlyMap<string, RecordedOperation>,
     known: ReadonlyMap<string, Activity>,
   ): Map<string, Activity> {
-    const { instruments } = this.stage;
+    const { instruments } = this.driver;
     return new Map(
       instruments === undefined ? [] : [...attempts].map(([id, sent]) => [id, known.get(id) ?? instruments.activityOf(sent.id)]),
     );
@@ -154,14 +155,14 @@ export class Bench {
 }
 
 /** A key for the state after each of the leading moves that are plain requests of the set-up. */
-function keysOf(moves: readonly Move[], { pace = "usual", hasGaps, isTrial }: Manner): string[] {
+function keysOf(actions: readonly Action[], { pace = "usual", hasGaps, isTrial }: ExecutionOptions): string[] {
   const keys: string[] = [];
   // A trial's own request is always sent, since its steps are wanted.
-  for (const move of isTrial === true ? moves.slice(0, -1) : moves) {
-    if (!isSetUp(move)) break;
-    keys.push(`${keys.at(-1) ?? `${pace} ${hasGaps}`}\n${move.id} ${JSON.stringify(move.call)}`);
+  for (const action of isTrial === true ? actions.slice(0, -1) : actions) {
+    if (!isSetUp(action)) break;
+    keys.push(`${keys.at(-1) ?? `${pace} ${hasGaps}`}\n${action.id} ${JSON.stringify(action.call)}`);
   }
   return keys;
 }
 
-const isSetUp = (move: Move): move is Sending => "call" in move && move.call.group === undefined;
+const isSetUp = (action: Action): action is PlannedRequest => "call" in action && action.call.group === undefined;

@@ -5,16 +5,16 @@
 
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import type { Settings } from "../settings.ts";
-import { Bench } from "./running-app.ts";
-import { answerOf, type Course, type Execution, type Manner } from "./sequence.ts";
+import { RunningApp } from "./running-app.ts";
+import { type Execution, type ExecutionOptions, type RequestSequence, responseOf } from "./sequence.ts";
 
 /** A course to execute, or a function that makes a run of its own. */
-type Job = { readonly course: Course; readonly manner: Manner } | (() => Execution);
+type Job = { readonly sequence: RequestSequence; readonly executionOptions: ExecutionOptions } | (() => Execution);
 
 export type Experiment<Result> = Generator<Job, Result, Execution>;
 
-export function* execute(course: Course, manner: Manner = {}): Experiment<Execution> {
-  return yield { course, manner };
+export function* execute(sequence: RequestSequence, executionOptions: ExecutionOptions = {}): Experiment<Execution> {
+  return yield { sequence, executionOptions };
 }
 
 /** A run keeps its history and its disks in memory, so the app is started again after this many events. */
@@ -24,7 +24,7 @@ const eventsPerTry = 150;
 /** On real processes this much work of the app counts as one try, and a start counts as this many. */
 const realTime = { workMsPerTry: 50, startCost: 50 } as const;
 
-export class Lab {
+export class ScriptedRunner {
   /** False once it is known that the app keeps state which a rewind does not reach. */
   rewinds: boolean;
   /** The work so far, counted in tries of a small app. */
@@ -56,19 +56,19 @@ export class Lab {
       this.starts++;
       let isExecuting = true;
       const { stop } = this.reruns.calm(
-        (stage) => {
-          this.isLive = stage.isRealTime;
-          const bench = new Bench(stage, this.settings, this.rewinds);
-          this.cost += stage.isRealTime ? realTime.startCost : (stage.instruments?.startCost ?? 1);
+        (driver) => {
+          this.isLive = driver.isRealTime;
+          const app = new RunningApp(driver, this.settings, this.rewinds);
+          this.cost += driver.isRealTime ? realTime.startCost : (driver.instruments?.startCost ?? 1);
           for (let job = first; ; ) {
-            const { events, instruments } = stage;
+            const { events, instruments } = driver;
             const workMs = instruments?.workMs ?? 0;
             isExecuting = true;
-            const execution = bench.execute(job.course, job.manner);
+            const execution = app.execute(job.sequence, job.executionOptions);
             isExecuting = false;
-            this.cost += stage.isRealTime
+            this.cost += driver.isRealTime
               ? Math.max(1, ((instruments?.workMs ?? 0) - workMs) / realTime.workMsPerTry)
-              : 0.5 + (stage.events - events) / (2 * eventsPerTry);
+              : 0.5 + (driver.events - events) / (2 * eventsPerTry);
             for (const [id, { overlappedIn = [] }] of execution?.activities ?? [])
               for (const database of overlappedIn) this.overlaps.add(`${execution!.attempts.get(id)!.input.f} ${database}`);
             if (execution === undefined || this.isRateLimited(execution, job === first)) return [];
@@ -76,11 +76,11 @@ export class Lab {
             if (next.done === true || typeof next.value === "function") return [];
             job = next.value;
             const needsStart =
-              !this.rewinds || !bench.canRewind || job.manner.bootSeed !== undefined || stage.events > maxEventsPerStart;
+              !this.rewinds || !app.canRewind || job.executionOptions.bootSeed !== undefined || driver.events > maxEventsPerStart;
             if (needsStart || this.reruns.isInterrupted()) return [];
           }
         },
-        { seed: first.manner.bootSeed ?? 1 + (first.manner.variation ?? 0) },
+        { seed: first.executionOptions.bootSeed ?? 1 + (first.executionOptions.variation ?? 0) },
       );
       if (!isExecuting) continue;
       const ended = {
@@ -101,7 +101,7 @@ export class Lab {
 
   /** Whether the execution must be made again after a start, because earlier ones may have used up a rate limit. */
   private isRateLimited({ attempts }: Execution, isAfterStart: boolean): boolean {
-    const refused = [...attempts.values()].filter((one) => answerOf(one)?.status === 429).map(({ input }) => input.f);
+    const refused = [...attempts.values()].filter((one) => responseOf(one)?.status === 429).map(({ input }) => input.f);
     if (isAfterStart) for (const f of refused) this.limited.add(f);
     return refused.some((f) => !this.limited.has(f));
   }

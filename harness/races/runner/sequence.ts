@@ -4,21 +4,21 @@ import type { Activity, Preemption, Snapshot, Variation } from "../../check/chec
 import type { RecordedOperation, Recording } from "../../check/checkers/recording.ts";
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
-import type { Answer, Call } from "../call.ts";
+import type { ApiResponse, Call } from "../call.ts";
 import type { Command } from "../http.ts";
-import { plannedId, type Sending } from "./session.ts";
+import { type PlannedRequest, plannedId } from "./session.ts";
 
 /** One request, several that are interleaved by their preemptions, the restart of a node, or a command to the client. */
-export type Move =
-  | (Sending & { readonly mayBeRefused?: boolean })
-  | { readonly group: readonly Sending[]; readonly preemptions: readonly (readonly Preemption[])[] }
+export type Action =
+  | (PlannedRequest & { readonly mayBeRefused?: boolean })
+  | { readonly group: readonly PlannedRequest[]; readonly preemptions: readonly (readonly Preemption[])[] }
   | { readonly restart: NodeId }
   | { readonly id: string; readonly command: Command };
 
-export interface Course {
-  readonly moves: readonly Move[];
+export interface RequestSequence {
+  readonly actions: readonly Action[];
   /** They are sent once the app has settled and its databases have been read. */
-  readonly last: readonly Sending[];
+  readonly last: readonly PlannedRequest[];
 }
 
 /**
@@ -27,7 +27,7 @@ export interface Course {
  */
 export type Pace = "usual" | "hasty" | "patient";
 
-export interface Manner extends Pick<Variation, "random"> {
+export interface ExecutionOptions extends Pick<Variation, "random"> {
   readonly pace?: Pace;
   /** Above 0: the clocks are set ahead, sequences have gaps, steps take longer, and each final read is made twice. */
   readonly variation?: number;
@@ -49,7 +49,7 @@ export interface Execution {
   readonly attempts: ReadonlyMap<string, RecordedOperation>;
   readonly activities: ReadonlyMap<string, Activity>;
   /** In a variation: what each final read got the first time. */
-  readonly firstReads?: ReadonlyMap<string, Answer | undefined>;
+  readonly firstReads?: ReadonlyMap<string, ApiResponse | undefined>;
   /** The databases before the final reads, and after them. */
   readonly state?: Snapshot | undefined;
   readonly stateAfterReads?: Snapshot | undefined;
@@ -64,10 +64,10 @@ export interface Execution {
   readonly stop?: { readonly sentence: string; readonly isCrash: boolean };
 }
 
-export const answerOf = (operation: RecordedOperation | undefined): Answer | undefined =>
-  operation?.outcome === "ok" ? (operation.output as Answer) : undefined;
+export const responseOf = (operation: RecordedOperation | undefined): ApiResponse | undefined =>
+  operation?.outcome === "ok" ? (operation.output as ApiResponse) : undefined;
 
-export const responseTo = ({ attempts }: Execution, id: string): Answer | undefined => answerOf(attempts.get(id));
+export const responseTo = ({ attempts }: Execution, id: string): ApiResponse | undefined => responseOf(attempts.get(id));
 
 export function callOf({ op }: PlannedOperation): Call {
   const { preempt: _, ...call } = op as Call;
@@ -80,7 +80,11 @@ export const preemptionsOf = ({ op }: PlannedOperation): readonly Preemption[] |
 export const isScheduled = (operations: readonly PlannedOperation[]): boolean =>
   operations.some((one) => preemptionsOf(one) !== undefined);
 
-export const sendingOf = (one: PlannedOperation): Sending => ({ id: one.id, client: one.client, call: callOf(one) });
+export const plannedRequestOf = (one: PlannedOperation): PlannedRequest => ({
+  id: one.id,
+  client: one.client,
+  call: callOf(one),
+});
 
 /** Each request by itself, and those of a group together at the place of the first. Final requests are left out. */
 export function batchesOf(operations: readonly PlannedOperation[]): PlannedOperation[][] {
@@ -93,14 +97,14 @@ export function batchesOf(operations: readonly PlannedOperation[]): PlannedOpera
 }
 
 /** The course of a scheduled plan. */
-export function courseOf(operations: readonly PlannedOperation[]): Course {
-  const moves = batchesOf(operations).map(
-    (batch): Move =>
+export function sequenceOf(operations: readonly PlannedOperation[]): RequestSequence {
+  const actions = batchesOf(operations).map(
+    (batch): Action =>
       isScheduled(batch)
-        ? { group: batch.map(sendingOf), preemptions: batch.map((one) => preemptionsOf(one) ?? []) }
-        : sendingOf(batch[0]!),
+        ? { group: batch.map(plannedRequestOf), preemptions: batch.map((one) => preemptionsOf(one) ?? []) }
+        : plannedRequestOf(batch[0]!),
   );
-  return { moves, last: operations.filter((one) => callOf(one).last === true).map(sendingOf) };
+  return { actions, last: operations.filter((one) => callOf(one).last === true).map(plannedRequestOf) };
 }
 
 /** A log-in that is sent again among the final requests counts the first time. */

@@ -2,13 +2,13 @@
 
 import type { Preemption } from "../../check/checkers/instruments.ts";
 import type { RecordedOperation } from "../../check/checkers/recording.ts";
-import type { PlannedOperation, Stage } from "../../check/checkers/reruns.ts";
+import type { PlannedOperation, RunDriver } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
-import { type Answer, type Call, filledIn, isSuccess } from "../call.ts";
+import { type ApiResponse, type Call, filledIn, isSuccess } from "../call.ts";
 import { type Command, withCookies } from "../http.ts";
 import type { Settings } from "../settings.ts";
 
-export interface Sending {
+export interface PlannedRequest {
   /** The id by which later requests refer to its answer. */
   readonly id: string;
   readonly call: Call;
@@ -18,18 +18,19 @@ export interface Sending {
   /** Instead of the one that the request's `server` chooses among those that listen. */
   readonly host?: NodeId;
   /** Its answer changes no cookie and no log-in. */
-  readonly isUnheard?: boolean;
+  readonly ignoresCookies?: boolean;
 }
 
 /** "unsent": an answer that it needs is missing. "silent": it got no answer. */
-export type Outcome = Answer | "unsent" | "silent";
+export type Outcome = ApiResponse | "unsent" | "silent";
 
-export const answerIn = (outcome: Outcome | undefined): Answer | undefined => (typeof outcome === "object" ? outcome : undefined);
+export const responseIn = (outcome: Outcome | undefined): ApiResponse | undefined =>
+  typeof outcome === "object" ? outcome : undefined;
 
 interface User {
   headers: Readonly<Record<string, string>>;
   readonly cookies: Map<string, string>;
-  login?: Sending;
+  login?: PlannedRequest;
 }
 
 /** The id of a repeated request in the history. It begins as those of probes do, which reports do not count as planned. */
@@ -40,7 +41,7 @@ export const plannedId = (id: string): string => /^probe-(.*)-\d+$/.exec(id)?.[1
 
 /** What the clients know at one moment. */
 export interface SessionState {
-  readonly answers: ReadonlyMap<string, Answer>;
+  readonly answers: ReadonlyMap<string, ApiResponse>;
   readonly users: ReadonlyMap<string, User>;
   readonly history: readonly RecordedOperation[];
 }
@@ -51,20 +52,20 @@ const copyOf = (users: SessionState["users"]): Map<string, User> =>
 export class Session {
   /** The operations that have ended, without those that a `restore` has undone. */
   history: RecordedOperation[] = [];
-  readonly stage: Stage;
+  readonly driver: RunDriver;
   private readonly port: number | undefined;
-  private answers = new Map<string, Answer>();
+  private answers = new Map<string, ApiResponse>();
   private users = new Map<string, User>();
   private readonly sent = new Map<string, number>();
   private hasBegun = false;
 
-  constructor(stage: Stage, { port }: Settings) {
-    this.stage = stage;
+  constructor(driver: RunDriver, { port }: Settings) {
+    this.driver = driver;
     this.port = port;
   }
 
   /** Whether any request has had an answer. */
-  get isAnswered(): boolean {
+  get hasAnyResponse(): boolean {
     return this.answers.size > 0;
   }
 
@@ -79,10 +80,10 @@ export class Session {
   }
 
   /** Sends the requests and waits for all: at once, each after its delay, or with `preemptions` in the interleaving that those give. */
-  sendAll(all: readonly Sending[], preemptions?: readonly (readonly Preemption[])[]): Outcome[] {
+  sendAll(all: readonly PlannedRequest[], preemptions?: readonly (readonly Preemption[])[]): Outcome[] {
     const hosts = this.hosts();
     const operations = all.map(
-      ({ id, call, client = this.stage.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
+      ({ id, call, client = this.driver.clients[0]!, afterUs = 0, host }): PlannedOperation | undefined => {
         const filled = filledIn(call, (other) => this.answers.get(other));
         if (filled === undefined) return undefined;
         const { grants: _, renews: __, server = 0, ...request } = filled;
@@ -93,37 +94,37 @@ export class Session {
           ...(Object.keys(headers).length > 0 && { headers }),
           ...this.address(host ?? hosts[server % hosts.length]),
         };
-        return { id: this.idInHistory(id), client, atUs: this.stage.nowUs + afterUs, op };
+        return { id: this.idInHistory(id), client, atUs: this.driver.nowUs + afterUs, op };
       },
     );
     const sendable = operations.filter((operation) => operation !== undefined);
     const held = preemptions?.filter((_, i) => operations[i] !== undefined);
-    const ended = [...(held === undefined ? this.stage.perform(sendable) : this.stage.interleave(sendable, held))];
+    const ended = [...(held === undefined ? this.driver.perform(sendable) : this.driver.interleave(sendable, held))];
     this.history.push(...ended.filter((operation) => operation !== undefined));
-    return all.map((sending, i) => {
+    return all.map((planned, i) => {
       if (operations[i] === undefined) return "unsent";
       const operation = ended.shift();
       if (operation?.outcome !== "ok") return "silent";
-      this.hear(sending, operation.output as Answer);
-      return operation.output as Answer;
+      this.recordResponse(planned, operation.output as ApiResponse);
+      return operation.output as ApiResponse;
     });
   }
 
-  send(sending: Sending): Outcome {
-    return this.sendAll([sending])[0]!;
+  send(planned: PlannedRequest): Outcome {
+    return this.sendAll([planned])[0]!;
   }
 
   /** Logs the request's user in again. False if there is no way to, or it failed. */
   renew(call: Call): boolean {
     const { login } = this.userOf(call);
-    return login !== undefined && isSuccess(answerIn(this.send(login)));
+    return login !== undefined && isSuccess(responseIn(this.send(login)));
   }
 
   /** Gives the first client a command. Its result is in the history. */
   command(id: string, command: Command): void {
     const op = { f: command.kind, command, ...this.address(this.hosts()[0]) };
-    const [ended] = this.stage.perform([
-      { id: this.idInHistory(id), client: this.stage.clients[0]!, atUs: this.stage.nowUs, op },
+    const [ended] = this.driver.perform([
+      { id: this.idInHistory(id), client: this.driver.clients[0]!, atUs: this.driver.nowUs, op },
     ]);
     if (ended !== undefined) this.history.push(ended);
   }
@@ -135,7 +136,7 @@ export class Session {
   }
 
   private hosts(): readonly NodeId[] {
-    const hosts = this.stage.awaitServers(this.hasBegun ? "one" : "all");
+    const hosts = this.driver.awaitServers(this.hasBegun ? "one" : "all");
     this.hasBegun = true;
     return hosts;
   }
@@ -151,10 +152,10 @@ export class Session {
   }
 
   /** Cookies from a group are dropped, or one of its requests would carry those of another when they are sent in turn. */
-  private hear(sending: Sending, answer: Answer): void {
-    const { id, call, isUnheard } = sending;
+  private recordResponse(planned: PlannedRequest, answer: ApiResponse): void {
+    const { id, call, ignoresCookies } = planned;
     if (!this.answers.has(id) || !isSuccess(this.answers.get(id))) this.answers.set(id, answer);
-    if (isUnheard === true || call.group !== undefined) return;
+    if (ignoresCookies === true || call.group !== undefined) return;
     const user = this.userOf(call);
     for (const line of answer.cookies ?? []) {
       const pair = line.split(";")[0]!;

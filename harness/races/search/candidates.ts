@@ -3,8 +3,8 @@
 import type { PlannedOperation } from "../../check/checkers/reruns.ts";
 import type { NodeId } from "../../protocol.ts";
 import { type Call, isRead } from "../call.ts";
-import { type Draft, dependsOn, type Recipe, type Request, type Style, users } from "../requests/builder.ts";
-import type { Known, Survey } from "../requests/discovery.ts";
+import { dependsOn, type Request, type RequestTemplate, type SequenceBuilder, type Style, users } from "../requests/builder.ts";
+import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { relatedTo } from "../requests/explore.ts";
 import { isAboutSessions } from "../requests/login.ts";
 import type { Settings } from "../settings.ts";
@@ -19,44 +19,44 @@ interface Variant {
   /** It differs also in the values that are taken from examples or from earlier responses. */
   readonly hasOwnValues?: boolean;
   /** It has its own instance of what this recipe makes, and of all that depends on that. */
-  readonly own?: Recipe | undefined;
+  readonly own?: RequestTemplate | undefined;
   /** The set-up makes two things with this recipe, and it works on the other one. */
-  readonly swaps?: Recipe;
+  readonly swaps?: RequestTemplate;
   /** The set-up makes three things with this recipe, so that there are bystanders before and after the one that is worked on. */
-  readonly crowds?: Recipe;
+  readonly crowds?: RequestTemplate;
   /** The request with this recipe has the values of the one in the set-up, so it creates again what the other works on. */
-  readonly repeats?: Recipe;
+  readonly repeats?: RequestTemplate;
   /** "limit": one request short of the limit. "small": all amounts are as small as they can be. */
   readonly state?: "limit" | "small";
   /** Writes that come first, although the requests do not need them. */
-  readonly prior?: readonly Recipe[];
+  readonly prior?: readonly RequestTemplate[];
   /** The two send different fields, or send from each to the other. */
   readonly split?: "fields" | "directions";
   /** A third request like the first overlaps them. */
   readonly hasThird?: boolean;
 }
 
-export type Plan = readonly PlannedOperation[];
+export type RacePlan = readonly PlannedOperation[];
 
 const maxFinalReads = 8;
 
 export class Candidates {
   /** The plans with values that no trial has shown to be valid. An app may refuse them in any way. */
-  readonly guessed = new WeakSet<Plan>();
-  private readonly survey: Survey;
+  readonly guessed = new WeakSet<RacePlan>();
+  private readonly discovery: Discovery;
   private readonly settings: Settings;
   private readonly clients: readonly NodeId[];
-  private readonly reads: readonly Known[];
+  private readonly reads: readonly WorkingRequest[];
 
-  constructor(survey: Survey, settings: Settings, clients: readonly NodeId[]) {
-    this.survey = survey;
+  constructor(discovery: Discovery, settings: Settings, clients: readonly NodeId[]) {
+    this.discovery = discovery;
     this.settings = settings;
     this.clients = clients;
-    this.reads = survey.known.filter(({ recipe }) => isRead(recipe));
+    this.reads = discovery.known.filter(({ template }) => isRead(template));
   }
 
   /** The distinct plans for two operations, each given by its recipes, the likeliest to fail first. They are built on demand. */
-  *ofPair(firsts: readonly Known[], seconds: readonly Known[], withThird: boolean): Generator<Plan> {
+  *ofPair(firsts: readonly WorkingRequest[], seconds: readonly WorkingRequest[], withThird: boolean): Generator<RacePlan> {
     const couples = firsts.flatMap((first, i) =>
       (firsts === seconds ? seconds.slice(i) : seconds).map((second) => [first, second] as const),
     );
@@ -77,77 +77,80 @@ export class Candidates {
   }
 
   /** The plan of one request that overlaps nothing. */
-  alone(known: Known): Plan {
-    const draft = this.survey.trials.newDraft();
-    const { user } = this.survey.trials;
-    const request = draft.make(known.recipe, user, { word: draft.word() });
-    return this.finish(draft, [{ known, user, request }]);
+  alone(known: WorkingRequest): RacePlan {
+    const builder = this.discovery.trials.newBuilder();
+    const { user } = this.discovery.trials;
+    const request = builder.make(known.template, user, { word: builder.word() });
+    return this.finish(builder, [{ known, user, request }]);
   }
 
   /** Every write once, with reads before and after it. */
-  tour(): Plan {
-    const { trials, known, authentication } = this.survey;
-    const draft = trials.newDraft();
-    const endsSession = ({ recipe }: Known): number =>
-      Number(recipe.f.startsWith("DELETE ")) + 2 * Number(isAboutSessions(recipe));
-    const writes = known.filter(({ recipe }) => !isRead(recipe) && recipe.base === undefined && !authentication.has(recipe.f));
+  tour(): RacePlan {
+    const { trials, known, authentication } = this.discovery;
+    const builder = trials.newBuilder();
+    const endsSession = ({ template }: WorkingRequest): number =>
+      Number(template.f.startsWith("DELETE ")) + 2 * Number(isAboutSessions(template));
+    const writes = known.filter(
+      ({ template }) => !isRead(template) && template.base === undefined && !authentication.has(template.f),
+    );
     for (const write of writes.slice(0, 40).sort((a, b) => endsSession(a) - endsSession(b))) {
-      draft.forget((recipe) => recipe.recorded === undefined);
-      const request = draft.make(write.recipe, trials.user, { word: draft.word() });
+      builder.forget((template) => template.recorded === undefined);
+      const request = builder.make(write.template, trials.user, { word: builder.word() });
       const look = (): void => {
-        for (const { known: read, call } of this.looksAt(draft, [write], [trials.user]).slice(0, 2))
-          draft.add(read.recipe, trials.user, { call, things: [] });
+        for (const { known: read, call } of this.looksAt(builder, [write], [trials.user]).slice(0, 2))
+          builder.add(read.template, trials.user, { call, things: [] });
       };
       look();
-      draft.add(write.recipe, trials.user, request);
+      builder.add(write.template, trials.user, request);
       look();
     }
-    return this.planOf(draft);
+    return this.planOf(builder);
   }
 
-  private variantsOf(first: Known, second: Known): Variant[] {
-    const isSame = first.recipe === second.recipe;
-    const { trials, known, authentication } = this.survey;
-    const needed = (recipe: Recipe): Recipe[] => [...recipe.sources, ...recipe.after].flatMap((one) => [one, ...needed(one)]);
-    const common = [...new Set(needed(first.recipe))]
-      .filter((one) => !isRead(one) && !authentication.has(one.f) && dependsOn(second.recipe, one))
+  private variantsOf(first: WorkingRequest, second: WorkingRequest): Variant[] {
+    const isSame = first.template === second.template;
+    const { trials, known, authentication } = this.discovery;
+    const needed = (template: RequestTemplate): RequestTemplate[] =>
+      [...template.sources, ...template.after].flatMap((one) => [one, ...needed(one)]);
+    const common = [...new Set(needed(first.template))]
+      .filter((one) => !isRead(one) && !authentication.has(one.f) && dependsOn(second.template, one))
       .slice(0, 4);
     const others = [undefined, ...common].map((own): Variant => ({ isOtherUser: true, own }));
     const siblings = common.map((own): Variant => ({ own }));
     const hasLimit =
       first.limit !== undefined && (first.limit.times > 1 || first.limit.amount !== undefined || first.limit.pick > 0);
-    const writes = known.map(({ recipe }) => recipe).filter((one) => !authentication.has(one.f) && !isAboutSessions(one));
-    const related = relatedTo(first.recipe, writes).filter((one) =>
-      known.some((other) => other.recipe === one && areRelated(first, other)),
+    const writes = known.map(({ template }) => template).filter((one) => !authentication.has(one.f) && !isAboutSessions(one));
+    const related = relatedTo(first.template, writes).filter((one) =>
+      known.some((other) => other.template === one && areRelated(first, other)),
     );
     const priors = [
-      ...(second.recipe.recorded === undefined ? [] : [second.recipe.recorded.context]),
-      [first.recipe],
+      ...(second.template.recorded === undefined ? [] : [second.template.recorded.context]),
+      [first.template],
       ...related.slice(0, 3).map((one) => [one]),
     ];
     const all: Variant[] = [
       { isIdentical: true },
-      ...second.recipe.after.filter((one, i, after) => after[i - 1] === one).map((swaps): Variant => ({ swaps })),
+      ...second.template.after.filter((one, i, after) => after[i - 1] === one).map((swaps): Variant => ({ swaps })),
       ...(hasLimit ? [{ state: "limit" } as const] : []),
       ...others.slice(0, 1),
       {},
       { hasOwnValues: true },
       ...siblings.slice(0, 1),
-      ...[first.recipe, second.recipe]
-        .filter((one, i) => (i === 0 ? second : first).recipe.sources.includes(one) && !authentication.has(one.f))
+      ...[first.template, second.template]
+        .filter((one, i) => (i === 0 ? second : first).template.sources.includes(one) && !authentication.has(one.f))
         .map((repeats): Variant => ({ repeats })),
       // A write that must come first, such as sending an order, may forbid a further item afterwards.
       ...common
         .filter(
           (one) =>
-            second.recipe.sources.includes(one) &&
-            [...second.recipe.sources, ...second.recipe.after].some((later) => later !== one && dependsOn(later, one)),
+            second.template.sources.includes(one) &&
+            [...second.template.sources, ...second.template.after].some((later) => later !== one && dependsOn(later, one)),
         )
         .map((swaps): Variant => ({ swaps })),
       ...siblings.map((variant): Variant => ({ ...variant, isIdentical: true })),
       ...[{}, ...others].map((variant): Variant => ({ ...variant, state: "small" })),
       ...common
-        .filter((one) => first.recipe.sources.includes(one) && second.recipe.sources.includes(one))
+        .filter((one) => first.template.sources.includes(one) && second.template.sources.includes(one))
         .slice(-1)
         .flatMap((crowds): Variant[] => [{ crowds, swaps: crowds }, { crowds }]),
       ...others.slice(1),
@@ -162,92 +165,96 @@ export class Candidates {
     return wanted === "own" ? all.map((variant) => ({ ...variant, isOtherUser: true })) : all;
   }
 
-  private build(first: Known, second: Known, variant: Variant): Plan | undefined {
-    const { trials } = this.survey;
+  private build(first: WorkingRequest, second: WorkingRequest, variant: Variant): RacePlan | undefined {
+    const { trials } = this.discovery;
     const { user } = trials;
     const otherUser = variant.isOtherUser === true ? users[1] : user;
-    const draft = trials.newDraft();
-    draft.logIn(user);
+    const builder = trials.newBuilder();
+    builder.logIn(user);
     const limit = variant.state === "limit" ? first.limit : undefined;
-    if (variant.state === "small") draft.style = { amount: 1 };
-    draft.pick = limit?.pick ?? 0;
-    if (variant.crowds !== undefined) draft.several = { recipe: variant.crowds, count: 3 };
-    else if (variant.swaps !== undefined) draft.several = { recipe: variant.swaps, count: 2 };
-    const values: Omit<Style, "word"> = { amount: limit?.amount ?? draft.style.amount };
-    for (const recipe of variant.prior ?? []) draft.send(recipe, user);
-    for (let i = 1; i < (limit?.times ?? 0); i++) draft.send(first.recipe, user, values);
+    if (variant.state === "small") builder.style = { amount: 1 };
+    builder.pick = limit?.pick ?? 0;
+    if (variant.crowds !== undefined) builder.several = { template: variant.crowds, count: 3 };
+    else if (variant.swaps !== undefined) builder.several = { template: variant.swaps, count: 2 };
+    const values: Omit<Style, "word"> = { amount: limit?.amount ?? builder.style.amount };
+    for (const template of variant.prior ?? []) builder.send(template, user);
+    for (let i = 1; i < (limit?.times ?? 0); i++) builder.send(first.template, user, values);
     // The first request then works on the things that the second needs, where they will do.
-    if (variant.own === undefined && otherUser === user) draft.prepare(second.recipe, user);
-    const word = draft.word();
-    const request = draft.make(first.recipe, user, { ...values, word, fields: variant.split === "fields" ? "first" : undefined });
+    if (variant.own === undefined && otherUser === user) builder.prepare(second.template, user);
+    const word = builder.word();
+    const request = builder.make(first.template, user, {
+      ...values,
+      word,
+      fields: variant.split === "fields" ? "first" : undefined,
+    });
     const third =
       variant.hasThird === true
-        ? draft.make(first.recipe, user, { ...values, word: variant.isIdentical === true ? word : draft.word() })
+        ? builder.make(first.template, user, { ...values, word: variant.isIdentical === true ? word : builder.word() })
         : undefined;
     const { own } = variant;
     // Each user reads for themselves, since a page holds a token of their own.
-    draft.shares = (recipe) => !isRead(recipe);
-    if (own !== undefined) draft.forget((recipe) => dependsOn(recipe, own));
-    const taken = draft.current.findIndex(({ recipe }) => recipe === variant.swaps);
-    if (taken >= 0) draft.current.push(...draft.current.splice(taken, 1));
-    draft.coming = request.things;
+    builder.shares = (template) => !isRead(template);
+    if (own !== undefined) builder.forget((template) => dependsOn(template, own));
+    const taken = builder.current.findIndex(({ template }) => template === variant.swaps);
+    if (taken >= 0) builder.current.push(...builder.current.splice(taken, 1));
+    builder.coming = request.things;
     const look = (): Request | undefined => {
-      draft.logIn(otherUser);
-      const [call] = second.recipe.lookAt(draft, otherUser, true);
+      builder.logIn(otherUser);
+      const [call] = second.template.lookAt(builder, otherUser, true);
       return call && { call, things: [] };
     };
-    const other = isRead(second.recipe)
+    const other = isRead(second.template)
       ? look()
-      : draft.make(second.recipe, otherUser, {
+      : builder.make(second.template, otherUser, {
           ...values,
-          word: variant.isIdentical === true ? word : draft.word(),
+          word: variant.isIdentical === true ? word : builder.word(),
           fields: variant.split === "fields" ? "others" : undefined,
           isReversed: variant.split === "directions",
           hasOwnValues: variant.hasOwnValues,
         });
-    draft.coming = [];
+    builder.coming = [];
     if (other === undefined) return undefined;
     const members = [
       { known: first, user, request },
       { known: second, user: otherUser, request: other },
       ...(third === undefined ? [] : [{ known: first, user, request: third }]),
     ];
-    const repeated = draft.current.find(({ recipe }) => recipe === variant.repeats);
+    const repeated = builder.current.find(({ template }) => template === variant.repeats);
     return this.finish(
-      draft,
+      builder,
       members.map((one) =>
-        one.known.recipe === repeated?.recipe && one.user === repeated.user ? { ...one, request: repeated } : one,
+        one.known.template === repeated?.template && one.user === repeated.user ? { ...one, request: repeated } : one,
       ),
     );
   }
 
   /** Adds the overlapping requests, each for a node of its own, and the final reads. */
   private finish(
-    draft: Draft,
-    members: readonly { readonly known: Known; readonly user: string | undefined; readonly request: Request }[],
-  ): Plan {
+    builder: SequenceBuilder,
+    members: readonly { readonly known: WorkingRequest; readonly user: string | undefined; readonly request: Request }[],
+  ): RacePlan {
     for (const [server, { known, user, request }] of members.entries())
-      draft.add(known.recipe, user, {
+      builder.add(known.template, user, {
         ...request,
         call: { ...request.call, group: 1, ...(server > 0 && { server }), preempt: [] },
       });
     const looks = this.looksAt(
-      draft,
+      builder,
       members.map(({ known }) => known),
       [...new Set(members.map(({ user }) => user))],
     );
     for (const { known, user, call } of looks.slice(0, maxFinalReads))
-      draft.add(known.recipe, user, { call: { ...call, last: true }, things: [] });
-    return this.planOf(draft);
+      builder.add(known.template, user, { call: { ...call, last: true }, things: [] });
+    return this.planOf(builder);
   }
 
   /** The reads that may show what these writes did, the closest first. */
   private looksAt(
-    draft: Draft,
-    writes: readonly Known[],
+    builder: SequenceBuilder,
+    writes: readonly WorkingRequest[],
     lookers: readonly (string | undefined)[],
-  ): { known: Known; user: string | undefined; call: Call }[] {
-    const distanceOf = (read: Known): number | undefined => {
+  ): { known: WorkingRequest; user: string | undefined; call: Call }[] {
+    const distanceOf = (read: WorkingRequest): number | undefined => {
       const footprint = footprintOf(read.activity);
       const conflicts = writes.some(({ activity }) => conflict(footprintOf(activity), footprint));
       const isRelated = writes.some((write) => areRelated(write, read));
@@ -259,8 +266,8 @@ export class Candidates {
       const distance = distanceOf(known);
       if (distance === undefined) return [];
       return lookers.flatMap((user, nth) =>
-        known.recipe
-          .lookAt(draft, user, false)
+        known.template
+          .lookAt(builder, user, false)
           .slice(0, 3)
           .map((call, i) => ({ known, user, call, rank: distance + i + nth })),
       );
@@ -268,13 +275,13 @@ export class Candidates {
     return [...new Map(looks.sort((a, b) => a.rank - b.rank).map((one) => [JSON.stringify([one.call, one.user]), one])).values()];
   }
 
-  private planOf(draft: Draft): Plan {
-    return planOf(draft, this.clients);
+  private planOf(builder: SequenceBuilder): RacePlan {
+    return planOf(builder, this.clients);
   }
 }
 
 /** The requests of a group each have a client of their own. */
-export function planOf({ all }: Draft, clients: readonly NodeId[]): Plan {
+export function planOf({ all }: SequenceBuilder, clients: readonly NodeId[]): RacePlan {
   let member = 0;
   return all.map(({ id, call }) => ({
     id,

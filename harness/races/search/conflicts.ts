@@ -3,7 +3,7 @@
 import type { Activity, Step } from "../../check/checkers/instruments.ts";
 import { isRead, pathOf } from "../call.ts";
 import { dependsOn } from "../requests/builder.ts";
-import type { Known } from "../requests/discovery.ts";
+import type { WorkingRequest } from "../requests/discovery.ts";
 
 type Footprint = Pick<Step, "reads" | "writes">;
 
@@ -22,7 +22,7 @@ const writesInto = (one: Footprint, other: Footprint): boolean =>
 export const conflict = (one: Footprint, other: Footprint): boolean => writesInto(one, other) || writesInto(other, one);
 
 /** Whether two recipes work on the same kind of thing, by their paths or by what they build on. */
-export function areRelated({ recipe: one }: Known, { recipe: other }: Known): boolean {
+export function areRelated({ template: one }: WorkingRequest, { template: other }: WorkingRequest): boolean {
   const resourceOf = (path: string): string => path.replace(/^(?:\/(?:api|v\d+))*/, "").split("/")[1] ?? "";
   return (
     resourceOf(pathOf(one)) === resourceOf(pathOf(other)) ||
@@ -39,12 +39,12 @@ const fewWrites = 10;
  * How likely the two are to race; 0 if they cannot. `hasHiddenState`: the app keeps state in memory, which no footprint shows.
  * `writeCount`: how many write operations it has.
  */
-export function affinityOf(one: Known, other: Known, hasHiddenState: boolean, writeCount: number): number {
-  if (one.recipe.f === other.recipe.f) return 10;
+export function affinityOf(one: WorkingRequest, other: WorkingRequest, hasHiddenState: boolean, writeCount: number): number {
+  if (one.template.f === other.template.f) return 10;
   const own = footprintOf(one.activity);
   const theirs = footprintOf(other.activity);
   const related = areRelated(one, other) ? 1 : 0;
-  if (isRead(other.recipe)) {
+  if (isRead(other.template)) {
     // A read matters only if it leaves something behind, as one that fills a cache does.
     const mayFillMemory =
       hasHiddenState && other.activity.steps.length + other.activity.waits > 0 && (related > 0 || conflict(own, theirs));

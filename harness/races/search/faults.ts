@@ -3,14 +3,14 @@
 import type { Preemption, Step } from "../../check/checkers/instruments.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
 import { idempotencyKeyOf } from "../call.ts";
-import type { Experiment, Lab } from "../runner/scripted-runner.ts";
+import type { Experiment, ScriptedRunner } from "../runner/scripted-runner.ts";
 import { callOf, preemptionsOf } from "../runner/sequence.ts";
-import type { Plan } from "./candidates.ts";
+import type { RacePlan } from "./candidates.ts";
 import type { Findings } from "./findings.ts";
 
 /** A write that overlaps nothing, with the steps that it makes. */
 export interface Single {
-  readonly plan: Plan;
+  readonly plan: RacePlan;
   readonly steps: readonly Step[];
 }
 
@@ -25,7 +25,7 @@ export function faultPointsOf({ steps }: Single, reruns: Pick<Reruns, "hasFault"
 }
 
 /** A client that has an idempotency key sends its request again, whatever became of the first. */
-function interrupted(plan: Plan, point: Preemption): Plan {
+function interrupted(plan: RacePlan, point: Preemption): RacePlan {
   return plan.flatMap((one) => {
     if (preemptionsOf(one) === undefined) return [one];
     const { group: _, ...call } = callOf(one);
@@ -36,15 +36,19 @@ function interrupted(plan: Plan, point: Preemption): Plan {
 
 /** Tries the first point of each write before the second of any. Returns how many points were tried, and what was left out. */
 export function* searchFaults(
-  lab: Lab,
+  runner: ScriptedRunner,
   singles: readonly Single[],
   findings: Findings,
   reruns: Reruns,
   budget: number,
 ): Experiment<{ readonly tried: number; readonly notes: readonly string[] }> {
-  const maxCost = lab.cost + budget;
+  const maxCost = runner.cost + budget;
   const notes = new Set<string>();
-  let open = singles.map((single) => ({ plan: single.plan, points: faultPointsOf(single, reruns), judge: findings.newJudge() }));
+  let open = singles.map((single) => ({
+    plan: single.plan,
+    points: faultPointsOf(single, reruns),
+    judge: findings.newChecker(),
+  }));
   let tried = 0;
   for (
     open = open.filter(({ points }) => points.length > 0);
@@ -52,7 +56,7 @@ export function* searchFaults(
     open = open.filter(({ points }) => points.length > 0)
   ) {
     for (const { plan, points, judge } of open) {
-      if (lab.cost >= maxCost)
+      if (runner.cost >= maxCost)
         return {
           tried,
           notes: [...notes, "the budget ended before a fault was tried at every step that commits; raise `budget` to try more"],

@@ -2,15 +2,15 @@
 
 import type { Violation } from "../../check/checkers/checker.ts";
 import type { Reruns } from "../../check/checkers/reruns.ts";
-import { describeAnswer, describeCall, isServerError, referencesIn } from "../call.ts";
+import { describeCall, describeResponse, isServerError, referencesIn } from "../call.ts";
 import { describeTolerated, explanationOf } from "../checks/explanation.ts";
 import { observe, withoutExempt } from "../checks/observed.ts";
-import { Judge } from "../checks/serial-checker.ts";
+import { SerialChecker } from "../checks/serial-checker.ts";
 import { describeVerdict, violationOf } from "../checks/verdicts.ts";
-import type { Evidence } from "../compare/generated-values.ts";
-import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
-import { callOf, courseOf, type Execution, preemptionsOf, responseTo } from "../runner/sequence.ts";
-import type { Plan } from "./candidates.ts";
+import type { GeneratedValues } from "../compare/generated-values.ts";
+import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { callOf, type Execution, preemptionsOf, responseTo, sequenceOf } from "../runner/sequence.ts";
+import type { RacePlan } from "./candidates.ts";
 
 /** From the most serious. */
 export const kinds = ["wrong-data", "no-response", "server-error", "serial-error"] as const;
@@ -20,7 +20,7 @@ export interface Finding {
   /** The operation that is to blame. There is one finding of each kind for it. */
   readonly f: string;
   readonly sentence: string;
-  readonly plan: Plan;
+  readonly plan: RacePlan;
 }
 
 /** "unknown" has a reason. "void": the requests were not all sent, so the try shows nothing. */
@@ -37,23 +37,23 @@ export class Findings {
   readonly writtenByReads = new Set<string>();
   /** The operations that never succeed, by their response and steps. Only the first of each list has a finding. */
   readonly alwaysFailing = new Map<string, string[]>();
-  private readonly lab: Lab;
-  private readonly evidence: Evidence;
+  private readonly runner: ScriptedRunner;
+  private readonly evidence: GeneratedValues;
   private readonly reruns: Reruns;
 
-  constructor(lab: Lab, evidence: Evidence, reruns: Reruns) {
-    this.lab = lab;
+  constructor(runner: ScriptedRunner, evidence: GeneratedValues, reruns: Reruns) {
+    this.runner = runner;
     this.evidence = evidence;
     this.reruns = reruns;
   }
 
-  newJudge(): Judge {
-    return new Judge(this.lab, this.evidence, { isThorough: false });
+  newChecker(): SerialChecker {
+    return new SerialChecker(this.runner, this.evidence, { isThorough: false });
   }
 
   /** Executes a scheduled plan. `judge` keeps the serial executions of its requests. */
-  *attempt(plan: Plan, judge: Judge): Experiment<Result> {
-    const execution = yield* execute(courseOf(plan));
+  *attempt(plan: RacePlan, judge: SerialChecker): Experiment<Result> {
+    const execution = yield* execute(sequenceOf(plan));
     if (execution.stop?.isCrash === false) return { status: "unknown", reason: execution.stop.sentence };
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     if (execution.stop === undefined && members.some(({ id }) => !execution.attempts.has(id))) return { status: "void" };
@@ -65,7 +65,7 @@ export class Findings {
     if (found.violation !== undefined) this.reruns.announce(found.violation, plan);
     let doubt: string | undefined;
     for (const one of new Map([withoutBystanders(plan, found.witness), plan].map((some) => [some.length, some])).values()) {
-      const again = yield* this.examine(one, yield* execute(courseOf(one), { bootSeed: 3 }), judge.thorough());
+      const again = yield* this.examine(one, yield* execute(sequenceOf(one), { bootSeed: 3 }), judge.thorough());
       if (typeof again === "string") doubt = again;
       if (typeof again !== "object" || again.kind !== found.kind) continue;
       this.all.push({ kind: again.kind, f: found.f, sentence: again.sentence, plan: one });
@@ -80,10 +80,10 @@ export class Findings {
   }
 
   /** Notes a 5xx or a crash that needs no overlap. The plan's requests are sent one at a time. */
-  addSerialError(plan: Plan, execution: Execution, neverSucceeds = false): void {
+  addSerialError(plan: RacePlan, execution: Execution, neverSucceeds = false): void {
     const failed = plan.find(({ id }) => isServerError(responseTo(execution, id)));
     const isCrash = execution.stop?.isCrash === true;
-    if (!isCrash && (failed === undefined || this.lab.settings.allow?.includes("server-errors") === true)) return;
+    if (!isCrash && (failed === undefined || this.runner.settings.allow?.includes("server-errors") === true)) return;
     const requests = plan.slice(0, failed === undefined ? undefined : plan.indexOf(failed) + 1);
     const call = callOf(failed ?? requests.findLast((one) => callOf(one).last !== true)!);
     const finding = {
@@ -92,7 +92,7 @@ export class Findings {
       sentence:
         failed === undefined
           ? execution.stop!.sentence
-          : `${describeCall(call, 60)} got ${describeAnswer(responseTo(execution, failed.id)!, 80)} without any overlap`,
+          : `${describeCall(call, 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} without any overlap`,
       plan: requests.map((one, i) => {
         const { group: _, last: __, ...own } = callOf(one);
         return { ...one, op: i < requests.length - 1 ? own : { ...own, group: 1, preempt: [] } };
@@ -114,8 +114,8 @@ export class Findings {
   }
 
   /** Undefined if the execution is as it should be. A text says why there is no verdict. */
-  private *examine(plan: Plan, execution: Execution, judge: Judge): Experiment<Suspicion | string | undefined> {
-    const { settings } = this.lab;
+  private *examine(plan: RacePlan, execution: Execution, judge: SerialChecker): Experiment<Suspicion | string | undefined> {
+    const { settings } = this.runner;
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const { f } = callOf(members[0]!);
     const hasFault = Number.isFinite(execution.firstFaultUs);
@@ -128,7 +128,7 @@ export class Findings {
       return { kind: "no-response", f, sentence: `${describeCall(callOf(hung), 60)} never got a response`, witness: hung.id };
     const observed = withoutExempt(observe(plan, execution), settings);
     const verdict = yield* judge.judge(observed, function* () {
-      return withoutExempt(observe(plan, yield* execute(courseOf(plan), { pace: "patient" })), settings);
+      return withoutExempt(observe(plan, yield* execute(sequenceOf(plan), { pace: "patient" })), settings);
     });
     const explanation = verdict.kind === "violated" ? explanationOf(observed, verdict.attempts) : undefined;
     if (explanation !== undefined)
@@ -153,16 +153,16 @@ export class Findings {
       this.has({ kind: "serial-error", f: callOf(failed).f })
     )
       return undefined;
-    const sentence = `${describeCall(callOf(failed), 60)} got ${describeAnswer(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
+    const sentence = `${describeCall(callOf(failed), 60)} got ${describeResponse(responseTo(execution, failed.id)!, 80)} while another request was in progress`;
     const atUs = execution.attempts.get(failed.id)!.returnedAtUs;
     // A search on real processes takes minutes, so there it is announced like wrong data.
     const violation = { family: "checker", check: "no-server-errors", code: callOf(failed).f, sentence, atUs } as const;
-    return { kind: "server-error", f: callOf(failed).f, sentence, ...(this.lab.isLive && { violation }) };
+    return { kind: "server-error", f: callOf(failed).f, sentence, ...(this.runner.isLive && { violation }) };
   }
 }
 
 /** The plan without the final reads other than `witness`, and without the users who take no part. */
-function withoutBystanders(plan: Plan, witness: string | undefined): Plan {
+function withoutBystanders(plan: RacePlan, witness: string | undefined): RacePlan {
   const kept = plan.filter((one) => callOf(one).last !== true || one.id === witness);
   const used = new Set(kept.flatMap((one) => referencesIn(callOf(one)).map(([id]) => id)));
   const takesPart = (user: string | undefined): boolean =>

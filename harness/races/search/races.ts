@@ -3,29 +3,29 @@
 import type { Activity } from "../../check/checkers/instruments.ts";
 import type { PairCoverage } from "../../check/coverage.ts";
 import { isRead, isSuccess } from "../call.ts";
-import type { Judge } from "../checks/serial-checker.ts";
-import type { Known, Survey } from "../requests/discovery.ts";
+import type { SerialChecker } from "../checks/serial-checker.ts";
+import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
 import { noActivity } from "../requests/trials.ts";
-import type { Experiment, Lab } from "../runner/scripted-runner.ts";
-import { callOf, preemptionsOf, responseTo, sendingOf } from "../runner/sequence.ts";
+import type { Experiment, ScriptedRunner } from "../runner/scripted-runner.ts";
+import { callOf, plannedRequestOf, preemptionsOf, responseTo } from "../runner/sequence.ts";
 import { isListed } from "../settings.ts";
-import type { Candidates, Plan } from "./candidates.ts";
+import type { Candidates, RacePlan } from "./candidates.ts";
 import { affinityOf } from "./conflicts.ts";
 import type { Findings } from "./findings.ts";
 import { type Interleaving, interleavingsOf } from "./schedules.ts";
 
 /** A plan whose requests succeed, with the interleavings that are still to be tried. */
 interface Open {
-  readonly plan: Plan;
-  readonly judge: Judge;
+  readonly plan: RacePlan;
+  readonly judge: SerialChecker;
   readonly interleavings: Interleaving[];
 }
 
 interface Pair {
-  readonly firsts: readonly Known[];
-  readonly seconds: readonly Known[];
+  readonly firsts: readonly WorkingRequest[];
+  readonly seconds: readonly WorkingRequest[];
   /** The plans that have not been looked at. */
-  plans: Iterator<Plan> | undefined;
+  plans: Iterator<RacePlan> | undefined;
   /** What is to be tried once those are used up, and what only after all pairs have come that far. */
   likely: Open[];
   readonly further: Open[];
@@ -41,7 +41,7 @@ interface Pair {
 export interface Races {
   readonly pairs: readonly PairCoverage[];
   /** Some plans of each pair whose requests succeed. */
-  readonly plans: readonly (readonly Plan[])[];
+  readonly plans: readonly (readonly RacePlan[])[];
   /** Why the search ended before it had tried every schedule with one preemption. */
   readonly cutShortBy: "budget" | "findings" | undefined;
 }
@@ -52,18 +52,18 @@ const plansPerVisit = 6;
 const costAfterFinding = 150;
 const maxKeptPlans = 6;
 
-function pairsOf({ known }: Survey, lab: Lab): Pair[] {
-  const byOperation = new Map<string, Known[]>();
+function pairsOf({ known }: Discovery, runner: ScriptedRunner): Pair[] {
+  const byOperation = new Map<string, WorkingRequest[]>();
   for (const one of known)
-    if (!isListed(lab.settings.exempt, one.recipe.f))
-      byOperation.set(one.recipe.f, [...(byOperation.get(one.recipe.f) ?? []), one]);
+    if (!isListed(runner.settings.exempt, one.template.f))
+      byOperation.set(one.template.f, [...(byOperation.get(one.template.f) ?? []), one]);
   const all = [...byOperation.values()];
-  const writes = all.filter(([one]) => !isRead(one!.recipe));
-  const reads = all.filter(([one]) => isRead(one!.recipe));
+  const writes = all.filter(([one]) => !isRead(one!.template));
+  const reads = all.filter(([one]) => isRead(one!.template));
   const scored = writes.flatMap((firsts, i) =>
     [...writes.slice(i), ...reads].map((seconds) => {
       const affinity = Math.max(
-        ...firsts.flatMap((first) => seconds.map((second) => affinityOf(first, second, !lab.rewinds, writes.length))),
+        ...firsts.flatMap((first) => seconds.map((second) => affinityOf(first, second, !runner.rewinds, writes.length))),
       );
       return { firsts, seconds, affinity };
     }),
@@ -90,7 +90,7 @@ function pairsOf({ known }: Survey, lab: Lab): Pair[] {
 }
 
 /** The plan with its group in the order of this interleaving, and with its preemptions. */
-function scheduled(plan: Plan, interleaving: Interleaving): Plan {
+function scheduled(plan: RacePlan, interleaving: Interleaving): RacePlan {
   const members = plan.filter((one) => preemptionsOf(one) !== undefined);
   const group = interleaving.map(([member, preempt]) => ({ ...members[member]!, op: { ...members[member]!.op, preempt } }));
   return plan.map((one) => group[members.indexOf(one)] ?? one);
@@ -98,26 +98,29 @@ function scheduled(plan: Plan, interleaving: Interleaving): Plan {
 
 /** `budget`: in the lab's unit. `maxMembers`: how many requests can overlap. */
 export function* searchRaces(
-  lab: Lab,
-  survey: Survey,
+  runner: ScriptedRunner,
+  discovery: Discovery,
   candidates: Candidates,
   findings: Findings,
   budget: number,
   maxMembers: number,
 ): Experiment<Races> {
-  const maxCost = lab.cost + budget;
-  const pairs = pairsOf(survey, lab);
-  const kept = new Map<Pair, Plan[]>();
+  const maxCost = runner.cost + budget;
+  const pairs = pairsOf(discovery, runner);
+  const kept = new Map<Pair, RacePlan[]>();
   let foundAtCost: number | undefined;
 
   /** Sends the requests one at a time, each of them first once. Undefined unless each succeeds in one of these orderings. */
-  function* activitiesOf(pair: Pair, plan: Plan, judge: Judge): Experiment<Activity[] | undefined> {
+  function* activitiesOf(pair: Pair, plan: RacePlan, judge: SerialChecker): Experiment<Activity[] | undefined> {
     const setUp = plan.filter((one) => callOf(one).group === undefined && callOf(one).last !== true);
     const members = plan.filter((one) => preemptionsOf(one) !== undefined);
     const last = plan.filter((one) => callOf(one).last === true);
     const activities: (Activity | undefined)[] = members.map(() => undefined);
     for (const order of [members, [members[1]!, members[0]!, ...members.slice(2)]]) {
-      const serial = yield* judge.execution({ moves: [...setUp, ...order].map(sendingOf), last: last.map(sendingOf) });
+      const serial = yield* judge.execution({
+        actions: [...setUp, ...order].map(plannedRequestOf),
+        last: last.map(plannedRequestOf),
+      });
       if (!candidates.guessed.has(plan)) findings.addSerialError([...setUp, ...order, ...last], serial);
       if (!setUp.every(({ id }) => isSuccess(responseTo(serial, id)))) return undefined;
       for (const [i, { id }] of members.entries()) {
@@ -132,17 +135,17 @@ export function* searchRaces(
 
   /** The next plan of the pair whose requests succeed. */
   function* open(pair: Pair): Experiment<Open | undefined> {
-    for (let tried = 0; tried < plansPerVisit && pair.plans !== undefined && lab.cost < maxCost; tried++) {
+    for (let tried = 0; tried < plansPerVisit && pair.plans !== undefined && runner.cost < maxCost; tried++) {
       const { value: plan, done } = pair.plans.next();
       if (done === true) pair.plans = undefined;
-      const judge = findings.newJudge();
+      const judge = findings.newChecker();
       const activities = done === true ? undefined : yield* activitiesOf(pair, plan, judge);
       if (activities === undefined) continue;
       kept.set(pair, [...(kept.get(pair) ?? []), plan].slice(0, maxKeptPlans));
-      const [one, other] = (plan as Plan)
+      const [one, other] = (plan as RacePlan)
         .filter((member) => preemptionsOf(member) !== undefined)
         .map((member) => JSON.stringify({ ...callOf(member), server: 0 }));
-      const { likely, further } = interleavingsOf(activities, { isSymmetric: one === other, hasHiddenState: !lab.rewinds });
+      const { likely, further } = interleavingsOf(activities, { isSymmetric: one === other, hasHiddenState: !runner.rewinds });
       if (activities.length > 2)
         return { plan, judge, interleavings: [...likely.slice(0, 2), ...further].slice(0, interleavingsPerVisit) };
       if (further.length > 0) pair.further.push({ plan, judge, interleavings: further });
@@ -173,9 +176,9 @@ export function* searchRaces(
     const isOpen = ({ plans, likely, isClosed }: Pair): boolean => !isClosed && (plans !== undefined || likely.length > 0);
     for (let round = 0; pairs.some(isOpen); round++) {
       for (const pair of pairs.filter(isOpen)) {
-        if (lab.cost >= maxCost) return "budget";
-        if (findings.all.some(({ kind }) => kind === "wrong-data")) foundAtCost ??= lab.cost;
-        if (round > 0 && lab.cost >= (foundAtCost ?? Number.POSITIVE_INFINITY) + costAfterFinding) return "findings";
+        if (runner.cost >= maxCost) return "budget";
+        if (findings.all.some(({ kind }) => kind === "wrong-data")) foundAtCost ??= runner.cost;
+        if (round > 0 && runner.cost >= (foundAtCost ?? Number.POSITIVE_INFINITY) + costAfterFinding) return "findings";
         yield* visit(pair);
       }
     }
@@ -207,8 +210,8 @@ export function* searchRaces(
     pairs: possible.map((pair) => {
       const { firsts, seconds, status, interleavings, reason = status === "not-tried" ? whyNotTried(pair) : undefined } = pair;
       return {
-        first: firsts[0]!.recipe.f,
-        second: seconds[0]!.recipe.f,
+        first: firsts[0]!.template.f,
+        second: seconds[0]!.template.f,
         status,
         interleavings,
         ...(reason !== undefined && { reason }),

@@ -6,14 +6,14 @@ import type { NodeId } from "../../protocol.ts";
 import { type Call, idempotencyKeyOf, isRead, redirected } from "../call.ts";
 import { callOf } from "../runner/sequence.ts";
 import { type Settings, withinUs } from "../settings.ts";
-import type { Plan } from "./candidates.ts";
+import type { RacePlan } from "./candidates.ts";
 import type { SearchResult } from "./search.ts";
 
 const maxFinalReads = 16;
 /** Requests that build state follow each other at this distance, if their responses allow it. */
 const stepUs = 10_000;
 
-export function drawRequests(
+export function generateRequests(
   { plans, singles, coverage }: SearchResult,
   settings: Settings,
   clients: readonly NodeId[],
@@ -49,7 +49,7 @@ export function drawRequests(
 }
 
 /** The requests of several plans in one, with new ids. A request of the set-up that an earlier plan has made already, such as a log-in, is not made again. */
-function joined(plans: readonly Plan[], retries: () => boolean): (readonly [id: string, call: Call])[] {
+function joined(plans: readonly RacePlan[], retries: () => boolean): (readonly [id: string, call: Call])[] {
   const early: (readonly [string, Call])[] = [];
   const last = new Map<string, Call>();
   for (const [nth, plan] of plans.entries()) {

@@ -4,9 +4,9 @@ import type { Snapshot } from "../../check/checkers/instruments.ts";
 import type { PairCoverage } from "../../check/coverage.ts";
 import type { NodeId } from "../../protocol.ts";
 import { isRead } from "../call.ts";
-import type { Known, Survey } from "../requests/discovery.ts";
-import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
-import { courseOf, preemptionsOf } from "../runner/sequence.ts";
+import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
+import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
+import { preemptionsOf, sequenceOf } from "../runner/sequence.ts";
 import type { Candidates } from "./candidates.ts";
 import { conflict, footprintOf } from "./conflicts.ts";
 import type { Races } from "./races.ts";
@@ -28,29 +28,37 @@ export function notesOnRealProcesses(state: Snapshot | undefined): string[] {
 }
 
 /** Takes back the pass of each pair whose requests were in fact executed one after the other. */
-export function* withoutEmptyPasses(races: Races, lab: Lab, { known }: Survey, candidates: Candidates): Experiment<Races> {
+export function* withoutEmptyPasses(
+  races: Races,
+  runner: ScriptedRunner,
+  { known }: Discovery,
+  candidates: Candidates,
+): Experiment<Races> {
   const probed = new Set<string>();
 
   /** A lock in the app keeps the requests of a pair apart too, but it lets other operations through. */
-  function* canBeOverlapped(own: Known, database: NodeId): Experiment<boolean> {
-    const key = `${own.recipe.f} ${database}`;
+  function* canBeOverlapped(own: WorkingRequest, database: NodeId): Experiment<boolean> {
+    const key = `${own.template.f} ${database}`;
     const others = known
-      .filter(({ recipe, activity }) => recipe.f !== own.recipe.f && activity.steps.some(({ to }) => to === database))
-      .sort((a, b) => Number(isRead(b.recipe)) - Number(isRead(a.recipe)));
+      .filter(({ template, activity }) => template.f !== own.template.f && activity.steps.some(({ to }) => to === database))
+      .sort((a, b) => Number(isRead(b.template)) - Number(isRead(a.template)));
     const preempt = [{ after: 1 + own.activity.steps.findIndex(({ to }) => to === database) }];
     for (const other of probed.has(key) ? [] : others.slice(0, maxOtherOperations)) {
-      if (lab.overlaps.has(key)) break;
+      if (runner.overlaps.has(key)) break;
       const plan = candidates.ofPair([own], [other], false).next();
       if (plan.done === true) continue;
       const first = plan.value.find((one) => preemptionsOf(one) !== undefined);
-      yield* execute(courseOf(plan.value.map((one) => (one === first ? { ...one, op: { ...one.op, preempt } } : one))));
+      yield* execute(sequenceOf(plan.value.map((one) => (one === first ? { ...one, op: { ...one.op, preempt } } : one))));
     }
     probed.add(key);
-    return lab.overlaps.has(key);
+    return runner.overlaps.has(key);
   }
 
   function* checked(pair: PairCoverage): Experiment<PairCoverage> {
-    const [first, second] = [pair.first, pair.second].map((f) => known.find(({ recipe }) => recipe.f === f)!) as [Known, Known];
+    const [first, second] = [pair.first, pair.second].map((f) => known.find(({ template }) => template.f === f)!) as [
+      WorkingRequest,
+      WorkingRequest,
+    ];
     if (first.activity.steps.length + second.activity.steps.length === 0)
       return { ...pair, status: "not-tried", interleavings: 0, reason: reasons.noStatement };
     for (const [own, other] of [
@@ -69,7 +77,7 @@ export function* withoutEmptyPasses(races: Races, lab: Lab, { known }: Survey, c
 }
 
 /** The databases in which two steps of `own` conflict with `other`, so that it matters whether a request can come between them. */
-function databasesOfRaces(own: Known, other: Known): Set<NodeId> {
+function databasesOfRaces(own: WorkingRequest, other: WorkingRequest): Set<NodeId> {
   const footprint = footprintOf(other.activity);
   const databases = own.activity.steps.filter((step) => conflict(step, footprint)).map(({ to }) => to);
   return new Set(databases.filter((database, i) => databases.indexOf(database) < i));

@@ -5,14 +5,14 @@ import type { Coverage, OperationCoverage, PairCoverage } from "../../check/cove
 import { countOf } from "../../text/count.ts";
 import { isRead } from "../call.ts";
 import { checkRewinding } from "../checks/rewinding.ts";
-import { Evidence, listPlaces, placeOf } from "../compare/generated-values.ts";
+import { GeneratedValues, listPlaces, placeOf } from "../compare/generated-values.ts";
 import type { Rule } from "../compare/rules.ts";
-import { type Survey, surveyApp } from "../requests/discovery.ts";
+import { type Discovery, discoverRequests } from "../requests/discovery.ts";
 import { hasEffect } from "../requests/trials.ts";
-import { type Experiment, execute, Lab } from "../runner/scripted-runner.ts";
-import { courseOf } from "../runner/sequence.ts";
+import { type Experiment, execute, ScriptedRunner } from "../runner/scripted-runner.ts";
+import { sequenceOf } from "../runner/sequence.ts";
 import { isListed, type Settings } from "../settings.ts";
-import { Candidates, type Plan, planOf } from "./candidates.ts";
+import { Candidates, planOf, type RacePlan } from "./candidates.ts";
 import { faultPointsOf, type Single, searchFaults } from "./faults.ts";
 import { type Finding, Findings, kinds } from "./findings.ts";
 import { type Races, searchRaces } from "./races.ts";
@@ -27,7 +27,7 @@ export interface SearchResult {
   /** What was not tested or not compared, and why. */
   readonly notes: readonly string[];
   /** For runs with random timing: plans whose requests succeed, by pair, and each write and read alone. */
-  readonly plans: readonly (readonly Plan[])[];
+  readonly plans: readonly (readonly RacePlan[])[];
   readonly singles: readonly Single[];
   readonly rules: readonly (readonly [place: string, Rule])[];
   readonly rewinds: boolean;
@@ -40,8 +40,8 @@ function budgetOf({ budget }: Settings, writes: number): number {
 
 export function searchOf(reruns: Reruns): SearchResult {
   const races = reruns.keepOnDisk("races", () => {
-    const lab = new Lab(reruns);
-    return lab.run(search(lab, reruns));
+    const runner = new ScriptedRunner(reruns);
+    return runner.run(search(runner, reruns));
   });
   const points = races.singles.map((single) => faultPointsOf(single, reruns));
   return points.flat().length === 0
@@ -49,51 +49,52 @@ export function searchOf(reruns: Reruns): SearchResult {
     : reruns.keepOnDisk(`faults ${JSON.stringify(points)}`, () => withFaults(races, reruns));
 }
 
-function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
-  const { settings } = lab;
-  const survey = yield* surveyApp(lab, reruns);
-  const candidates = new Candidates(survey, settings, reruns.clients);
-  const evidence = new Evidence();
-  const findings = new Findings(lab, evidence, reruns);
+function* search(runner: ScriptedRunner, reruns: Reruns): Experiment<SearchResult> {
+  const { settings } = runner;
+  const discovery = yield* discoverRequests(runner, reruns);
+  const candidates = new Candidates(discovery, settings, reruns.clients);
+  const evidence = new GeneratedValues();
+  const findings = new Findings(runner, evidence, reruns);
   const notes: string[] = [];
-  const writes = survey.known.filter(({ recipe }) => !isRead(recipe));
-  const { isLive } = lab;
+  const writes = discovery.known.filter(({ template }) => !isRead(template));
+  const { isLive } = runner;
   if (writes.length > 0) {
-    const tour = courseOf(candidates.tour());
+    const tour = sequenceOf(candidates.tour());
     const afterStart = yield* execute(tour, { bootSeed: 1 });
     if (isLive) notes.push(...notesOnRealProcesses(afterStart.state));
-    const logIn = survey.trials.newDraft();
-    logIn.logIn(survey.trials.user);
-    const kept = yield* checkRewinding(lab, tour, afterStart, logIn.all.length);
+    const logIn = discovery.trials.newBuilder();
+    logIn.logIn(discovery.trials.user);
+    const kept = yield* checkRewinding(runner, tour, afterStart, logIn.all.length);
     if (kept !== undefined)
       notes.push(`the app is started again for each try, because ${placeOf(kept)} shows state that is not in its databases`);
     for (const [table, why] of Object.entries(afterStart.stateAfterReads?.omitted ?? {}))
       notes.push(`${table} is not compared: ${why}`);
-    if (afterStart.state?.hasDatabase === false && writes.length === survey.known.length)
+    if (afterStart.state?.hasDatabase === false && writes.length === discovery.known.length)
       notes.push("the app has no database and no read shows its state, so only the statuses of writes are judged");
   }
   const searched = yield* searchRaces(
-    lab,
-    survey,
+    runner,
+    discovery,
     candidates,
     findings,
     budgetOf(settings, writes.length),
     reruns.clients.length,
   );
-  const races = isLive ? yield* withoutEmptyPasses(searched, lab, survey, candidates) : searched;
-  for (const { draft, execution } of survey.broken) findings.addSerialError(planOf(draft, reruns.clients), execution, true);
+  const races = isLive ? yield* withoutEmptyPasses(searched, runner, discovery, candidates) : searched;
+  for (const { builder, execution } of discovery.broken)
+    findings.addSerialError(planOf(builder, reruns.clients), execution, true);
   if (reruns.clients.length > 1 && findings.all.length === 0)
-    notes.push(...(yield* searchTornReads(lab, survey, candidates, budgetOf(settings, writes.length) / 5)));
-  const idle = lab.rewinds && !isLive ? idleWritesOf(survey) : [];
+    notes.push(...(yield* searchTornReads(runner, discovery, candidates, budgetOf(settings, writes.length) / 5)));
+  const idle = runner.rewinds && !isLive ? idleWritesOf(discovery) : [];
   if (idle.length > 0) notes.push(`these succeeded without changing a database or a file: ${idle.join(", ")}`);
   // Such a request only reads, or the app has refused it with a status of success. Either way no write was tested.
-  const operations = operationsOf(survey, races.pairs, settings).map(
+  const operations = operationsOf(discovery, races.pairs, settings).map(
     (one): OperationCoverage =>
       one.status === "exercised" && idle.includes(one.name)
         ? { ...one, status: "not-reached", reason: "it succeeded without changing anything" }
         : one,
   );
-  const unreached = [...survey.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
+  const unreached = [...discovery.unreached].sort(([a], [b]) => Number(isRead({ f: a })) - Number(isRead({ f: b })));
   return {
     findings: bySeriousness(findings.all),
     coverage: { operations, pairs: races.pairs, faultPoints: 0, findings: findings.all.length },
@@ -105,36 +106,36 @@ function* search(lab: Lab, reruns: Reruns): Experiment<SearchResult> {
           ([first, ...others]) =>
             `reported with ${first}, because they fail with the same response after the same steps: ${others.join(", ")}`,
         ),
-      ...survey.notes,
+      ...discovery.notes,
       ...notesOnPairs(races),
       ...notes,
       ...notesOf(findings),
     ],
     plans: races.plans,
-    singles: survey.known
-      .filter(({ recipe }) => recipe.base === undefined)
+    singles: discovery.known
+      .filter(({ template }) => template.base === undefined)
       .map((known) => ({
         plan: candidates.alone(known),
-        steps: isRead(known.recipe) || isListed(settings.exempt, known.recipe.f) ? [] : known.activity.steps,
+        steps: isRead(known.template) || isListed(settings.exempt, known.template.f) ? [] : known.activity.steps,
       })),
     rules: [...evidence.rules],
-    rewinds: lab.rewinds,
+    rewinds: runner.rewinds,
   };
 }
 
 /** The write operations, other than those of the log-in, of which no request stored anything. */
-function idleWritesOf({ known, authentication }: Survey): string[] {
-  const names = new Set(known.map(({ recipe }) => recipe.f).filter((f) => !isRead({ f }) && !authentication.has(f)));
-  for (const { recipe, activity } of known) if (hasEffect(activity)) names.delete(recipe.f);
+function idleWritesOf({ known, authentication }: Discovery): string[] {
+  const names = new Set(known.map(({ template }) => template.f).filter((f) => !isRead({ f }) && !authentication.has(f)));
+  for (const { template, activity } of known) if (hasEffect(activity)) names.delete(template.f);
   return [...names];
 }
 
 function withFaults(races: SearchResult, reruns: Reruns): SearchResult {
-  const lab = new Lab(reruns, races.rewinds);
-  const evidence = new Evidence(races.rules);
-  const findings = new Findings(lab, evidence, reruns);
-  const { tried, notes } = lab.run(
-    searchFaults(lab, races.singles, findings, reruns, budgetOf(lab.settings, races.singles.length)),
+  const runner = new ScriptedRunner(reruns, races.rewinds);
+  const evidence = new GeneratedValues(races.rules);
+  const findings = new Findings(runner, evidence, reruns);
+  const { tried, notes } = runner.run(
+    searchFaults(runner, races.singles, findings, reruns, budgetOf(runner.settings, races.singles.length)),
   );
   const all = bySeriousness([...findings.all, ...races.findings]);
   return {
@@ -180,11 +181,11 @@ function notesOnPairs({ pairs, cutShortBy }: Races): string[] {
 }
 
 function operationsOf(
-  { known, unreached, skipped, authentication }: Survey,
+  { known, unreached, skipped, authentication }: Discovery,
   pairs: readonly PairCoverage[],
   { exempt }: Settings,
 ): OperationCoverage[] {
-  const names = new Set([...known.map(({ recipe }) => recipe.f), ...unreached.keys(), ...skipped]);
+  const names = new Set([...known.map(({ template }) => template.f), ...unreached.keys(), ...skipped]);
   return [...names]
     .filter((f) => !isRead({ f }))
     .map((name): OperationCoverage => {

@@ -5,18 +5,18 @@
 
 import { isRead, isSuccess } from "../call.ts";
 import { Comparer } from "../compare/comparer.ts";
-import { type Difference, Evidence } from "../compare/generated-values.ts";
-import type { Known, Survey } from "../requests/discovery.ts";
-import { type Experiment, execute, type Lab } from "../runner/scripted-runner.ts";
+import { type Difference, GeneratedValues } from "../compare/generated-values.ts";
+import type { Discovery, WorkingRequest } from "../requests/discovery.ts";
+import { type Experiment, execute, type ScriptedRunner } from "../runner/scripted-runner.ts";
 import {
-  type Course,
   callOf,
-  courseOf,
   type Execution,
-  type Manner,
+  type ExecutionOptions,
+  plannedRequestOf,
   preemptionsOf,
+  type RequestSequence,
   responseTo,
-  sendingOf,
+  sequenceOf,
 } from "../runner/sequence.ts";
 import { isListed } from "../settings.ts";
 import type { Candidates } from "./candidates.ts";
@@ -25,15 +25,20 @@ import { conflictingPoints } from "./schedules.ts";
 const maxPoints = 3;
 
 /** Returns the warnings. `budget`: in the lab's unit. */
-export function* searchTornReads(lab: Lab, { known }: Survey, candidates: Candidates, budget: number): Experiment<string[]> {
-  const maxCost = lab.cost + budget;
-  const usual = known.filter(({ recipe }) => recipe.base === undefined && !isListed(lab.settings.exempt, recipe.f));
+export function* searchTornReads(
+  runner: ScriptedRunner,
+  { known }: Discovery,
+  candidates: Candidates,
+  budget: number,
+): Experiment<string[]> {
+  const maxCost = runner.cost + budget;
+  const usual = known.filter(({ template }) => template.base === undefined && !isListed(runner.settings.exempt, template.f));
   const torn = new Map<string, string>();
-  for (const write of usual.filter(({ recipe }) => !isRead(recipe))) {
-    for (const read of usual.filter(({ recipe }) => isRead(recipe) && !torn.has(recipe.f))) {
+  for (const write of usual.filter(({ template }) => !isRead(template))) {
+    for (const read of usual.filter(({ template }) => isRead(template) && !torn.has(template.f))) {
       if (conflictingPoints(read.activity, write.activity).length === 0) continue;
-      if (lab.cost >= maxCost) return [...describe(torn), "the budget ended before every read was tried for read skew"];
-      if (yield* isTorn(lab, candidates, write, read)) torn.set(read.recipe.f, write.recipe.f);
+      if (runner.cost >= maxCost) return [...describe(torn), "the budget ended before every read was tried for read skew"];
+      if (yield* isTorn(runner, candidates, write, read)) torn.set(read.template.f, write.template.f);
     }
   }
   return describe(torn);
@@ -48,18 +53,25 @@ function describe(torn: ReadonlyMap<string, string>): string[] {
 }
 
 /** What a rewind does not restore, such as the memory of a stand-in, can look like read skew. So it is confirmed from fresh starts. */
-function* isTorn(lab: Lab, candidates: Candidates, write: Known, read: Known): Experiment<boolean> {
+function* isTorn(
+  runner: ScriptedRunner,
+  candidates: Candidates,
+  write: WorkingRequest,
+  read: WorkingRequest,
+): Experiment<boolean> {
   const [plan] = candidates.ofPair([write], [read], false);
   const [writing, reading] = plan?.filter((one) => preemptionsOf(one) !== undefined) ?? [];
   if (plan === undefined || writing === undefined || reading === undefined) return false;
   const setUp = plan.slice(0, plan.indexOf(writing));
   const { group: _, ...call } = callOf(reading);
   const last = { ...reading, op: { ...call, last: true } } as const;
-  const serials = [setUp, [...setUp, writing]].map((moves): Course => ({ moves: moves.map(sendingOf), last: [sendingOf(last)] }));
-  const evidence = new Evidence();
-  const comparer = new Comparer(lab.settings, evidence);
-  function* executeSerials(manner: Manner): Experiment<Execution[]> {
-    return [yield* execute(serials[0]!, manner), yield* execute(serials[1]!, manner)];
+  const serials = [setUp, [...setUp, writing]].map(
+    (actions): RequestSequence => ({ actions: actions.map(plannedRequestOf), last: [plannedRequestOf(last)] }),
+  );
+  const evidence = new GeneratedValues();
+  const comparer = new Comparer(runner.settings, evidence);
+  function* executeSerials(executionOptions: ExecutionOptions): Experiment<Execution[]> {
+    return [yield* execute(serials[0]!, executionOptions), yield* execute(serials[1]!, executionOptions)];
   }
   const isUnexplained = (found: Execution, expected: readonly Execution[]): boolean =>
     [writing, reading].every(({ id }) => isSuccess(responseTo(found, id))) &&
@@ -70,8 +82,8 @@ function* isTorn(lab: Lab, candidates: Candidates, write: Known, read: Known): E
   const expected = yield* executeSerials({});
   let varied: Execution[] | undefined;
   for (const point of conflictingPoints(read.activity, write.activity).slice(0, maxPoints)) {
-    const course = courseOf([...setUp, { ...reading, op: { ...reading.op, preempt: [point] } }, writing]);
-    const found = yield* execute(course);
+    const sequence = sequenceOf([...setUp, { ...reading, op: { ...reading.op, preempt: [point] } }, writing]);
+    const found = yield* execute(sequence);
     if (!isUnexplained(found, expected)) continue;
     varied ??= yield* executeSerials({ variation: 1 });
     const isIgnored = (one: Difference): boolean => comparer.isListedAsIgnored(one);
@@ -80,10 +92,10 @@ function* isTorn(lab: Lab, candidates: Candidates, write: Known, read: Known): E
     const fresh = { bootSeed: 3 };
     // Work in the background may not be done yet when the read follows at once.
     const atOnce = [
-      yield* execute(courseOf([...setUp, writing, reading]), fresh),
-      yield* execute(courseOf([...setUp, reading, writing]), fresh),
+      yield* execute(sequenceOf([...setUp, writing, reading]), fresh),
+      yield* execute(sequenceOf([...setUp, reading, writing]), fresh),
     ];
-    return isUnexplained(yield* execute(course, fresh), atOnce);
+    return isUnexplained(yield* execute(sequence, fresh), atOnce);
   }
   return false;
 }

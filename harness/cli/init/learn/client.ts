@@ -2,9 +2,9 @@
 
 import { stripVTControlCharacters } from "node:util";
 import { runInNewContext } from "node:vm";
-import type { Stage } from "../../../check/checkers/reruns.ts";
+import type { RunDriver } from "../../../check/checkers/reruns.ts";
 import { isRecord } from "../../../races/call.ts";
-import { type Answer, type Command, type Sent, withCookies } from "../../../races/http.ts";
+import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../../../races/http.ts";
 import { wordOf } from "../../../races/requests/values.ts";
 import type { Prepared } from "../../../run/prepared.ts";
 import { rerunsOf } from "../../../run/reruns.ts";
@@ -26,8 +26,8 @@ export interface Session {
 export const newSession = (): Session => ({ headers: {}, cookies: new Map() });
 
 export interface Exchange {
-  readonly request: Sent;
-  readonly response: Answer | undefined;
+  readonly request: HttpRequest;
+  readonly response: ApiResponse | undefined;
   /** 0 without a response. For GraphQL and for a refusal with 200, the status that a usual API would have given. */
   readonly status: number;
   readonly observation: Observation;
@@ -76,8 +76,8 @@ export class Host {
         },
       }),
     );
-    const script = (stage: Stage): [] => {
-      work(new Client(this, stage, () => trace));
+    const script = (driver: RunDriver): [] => {
+      work(new Client(this, driver, () => trace));
       return [];
     };
     const run = () => this.observer.during(() => reruns.calm(script, { seed: 1, trace: true }).stop?.sentence);
@@ -97,17 +97,17 @@ function interruptibly<T>(work: () => T): T {
 
 export class Client {
   readonly host: Host;
-  private readonly stage: Stage;
+  private readonly driver: RunDriver;
   private readonly trace: () => readonly TraceRecord[];
   private position = 0;
 
   /** Waits until the app listens and its start-up statements have ended. */
-  constructor(host: Host, stage: Stage, trace: () => readonly TraceRecord[]) {
+  constructor(host: Host, driver: RunDriver, trace: () => readonly TraceRecord[]) {
     this.host = host;
-    this.stage = stage;
+    this.driver = driver;
     this.trace = trace;
-    stage.awaitServers("all");
-    for (let waits = 0; waits < 10 && (waits === 0 || statementsIn(this.newRecords()).length > 0); waits++) stage.wait(quietUs);
+    driver.awaitServers("all");
+    for (let waits = 0; waits < 10 && (waits === 0 || statementsIn(this.newRecords()).length > 0); waits++) driver.wait(quietUs);
   }
 
   routes(): RawRoute[] {
@@ -115,7 +115,7 @@ export class Client {
   }
 
   /** Waits out rate limits. `isTracked`: whether the app gets proxies, which show what it reads but may disturb it. */
-  send(request: Sent, session: Session = newSession(), isTracked = false): Exchange {
+  send(request: HttpRequest, session: Session = newSession(), isTracked = false): Exchange {
     let exchange = this.sendOnce(request, session, isTracked);
     for (const waitUs of rateLimitWaitsUs) {
       if (exchange.status !== 429) break;
@@ -133,7 +133,7 @@ export class Client {
   /** Runs the app file's `login` for the nth user. */
   runOwnLogin(nth: number): { readonly session: Session; readonly exchanges: readonly Exchange[] } {
     const { exchanges = [], grants = {} } = Object(this.command({ kind: "run-flow", user: wordOf(nth) })) as {
-      readonly exchanges?: readonly { readonly request: Sent; readonly answer: Answer }[];
+      readonly exchanges?: readonly { readonly request: HttpRequest; readonly answer: ApiResponse }[];
       readonly grants?: Session["headers"];
     };
     const session = { ...newSession(), headers: grants };
@@ -151,18 +151,18 @@ export class Client {
 
   /** Undefined if the operation failed. */
   private perform(op: { readonly f: string; readonly [field: string]: unknown }): unknown {
-    const { stage } = this;
-    const [host = "api"] = stage.awaitServers("one");
-    const [done] = stage.perform([
-      { id: `probe-learn-${++this.host.requests}`, client: stage.clients[0]!, atUs: stage.nowUs, op: { ...op, host } },
+    const { driver } = this;
+    const [host = "api"] = driver.awaitServers("one");
+    const [done] = driver.perform([
+      { id: `probe-learn-${++this.host.requests}`, client: driver.clients[0]!, atUs: driver.nowUs, op: { ...op, host } },
     ]);
     return done?.outcome === "ok" ? done.output : undefined;
   }
 
   wait(forUs: number): void {
-    const { stage } = this;
-    const [untilUs, lastEvent] = [stage.nowUs + forUs, stage.events + mostEventsOfWait];
-    while (stage.nowUs < untilUs && stage.events < lastEvent) stage.wait(Math.min(1e6, untilUs - stage.nowUs));
+    const { driver } = this;
+    const [untilUs, lastEvent] = [driver.nowUs + forUs, driver.events + mostEventsOfWait];
+    while (driver.nowUs < untilUs && driver.events < lastEvent) driver.wait(Math.min(1e6, untilUs - driver.nowUs));
   }
 
   /** Marks what a read, or a request for no route, changed as no sign of a write's effect. */
@@ -170,14 +170,14 @@ export class Client {
     for (const statement of committedWrites(statements)) this.host.incidental.add(shapeOf(statement));
   }
 
-  private sendOnce(request: Sent, session: Session, isTracked: boolean): Exchange {
-    const { stage, host } = this;
+  private sendOnce(request: HttpRequest, session: Session, isTracked: boolean): Exchange {
+    const { driver, host } = this;
     const headers = withCookies({ ...session.headers, ...request.headers }, session.cookies);
     this.newRecords();
     const json = request.body === undefined ? undefined : JSON.stringify(request.body);
     const [response, observation] = host.observer.request(json, isTracked, () => {
-      const answer = this.perform({ ...request, headers }) as Answer | undefined;
-      stage.wait(answer?.status === 202 ? 2 * quietUs : pauseUs);
+      const answer = this.perform({ ...request, headers }) as ApiResponse | undefined;
+      driver.wait(answer?.status === 202 ? 2 * quietUs : pauseUs);
       return answer;
     });
     keepCookies(session, response);
@@ -203,7 +203,7 @@ export class Client {
   }
 }
 
-function keepCookies(session: Session, response: Answer | undefined): void {
+function keepCookies(session: Session, response: ApiResponse | undefined): void {
   for (const [pair = ""] of (response?.cookies ?? []).map((line) => line.split(";"))) {
     const name = pair.split("=")[0]!;
     if (pair === `${name}=`) session.cookies.delete(name);
@@ -249,7 +249,7 @@ export function committedWrites(statements: readonly Statement[]): Statement[] {
 }
 
 /** Some apps respond with 200 to everything. Undefined unless the response is a short complaint about the credentials or the fields. */
-function statusOfRefusal(response: Answer | undefined): number | undefined {
+function statusOfRefusal(response: ApiResponse | undefined): number | undefined {
   if (response?.status !== 200 || !isRecord(response.body) || Object.keys(response.body).length > 3) return undefined;
   const messages = messagesOf({ response, errors: [] });
   const isAboutCredentials = (message: string): boolean =>
@@ -260,7 +260,7 @@ function statusOfRefusal(response: Answer | undefined): number | undefined {
   return messages.some((message) => fieldsNamedIn(message).length > 0) ? 400 : undefined;
 }
 
-function graphqlStatus(response: Answer | undefined): number {
+function graphqlStatus(response: ApiResponse | undefined): number {
   if (response === undefined || !isRecord(response.body)) return response?.status ?? 0;
   const { errors, data } = response.body;
   if (Array.isArray(errors) && errors.length > 0) {

@@ -1,6 +1,6 @@
 /** Reads error messages: which fields they name, and what they ask for. This is the last resort, as messages also mislead. */
 
-import { type Answer, isRecord } from "../../../races/call.ts";
+import { type ApiResponse, isRecord } from "../../../races/call.ts";
 import { wordsOf, wordsOfPage } from "../../../races/names.ts";
 import { array, type Choice, constant, generated, hostName, object, omit } from "./fields.ts";
 
@@ -49,7 +49,7 @@ export function messagesOf({
   response,
   errors,
 }: {
-  readonly response: Answer | undefined;
+  readonly response: ApiResponse | undefined;
   readonly errors: readonly string[];
 }): string[] {
   return [...new Set([...linesOf(response?.body), ...errors.flatMap((error) => linesOf(error))])];

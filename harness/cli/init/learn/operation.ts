@@ -1,7 +1,7 @@
 /** An operation while it is learned: where it comes from, and how its present choices become a request. */
 
 import { isRead as isReadByName } from "../../../races/call.ts";
-import type { Sent } from "../../../races/http.ts";
+import type { HttpRequest } from "../../../races/http.ts";
 import { nounOf, nounOfPath, wordsOf } from "../../../races/names.ts";
 import type { Endpoint, Schema, Slot } from "../../../races/requests/openapi.ts";
 import type { Exchange } from "./client.ts";
@@ -166,7 +166,7 @@ export function linkOf(operation: Operation, field: Field, choice: Choice, pool:
 }
 
 export interface Built {
-  readonly request: Sent;
+  readonly request: HttpRequest;
   /** The value of each field that has no fields of its own. */
   readonly values: ReadonlyMap<Field, unknown>;
   readonly linked: ReadonlyMap<Field, Known<Operation>>;

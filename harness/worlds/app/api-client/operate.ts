@@ -1,7 +1,7 @@
 /** What a client does for an operation of the workload `api`: it sends a request, or runs a flow and records what that sends. */
 
 import { hasGraphqlErrors } from "../../../races/graphql.ts";
-import { type Answer, type Command, type Sent, withCookies } from "../../../races/http.ts";
+import { type ApiResponse, type Command, type HttpRequest, withCookies } from "../../../races/http.ts";
 import { type App, NotDone, type Operation, type Visit } from "../define.ts";
 import { explain } from "../diagnostics/errors.ts";
 import { lastNotice } from "../diagnostics/notices.ts";
@@ -18,7 +18,7 @@ export interface Surroundings {
   readonly around?: Around | undefined;
 }
 
-export type Around = (request: Sent, send: () => Promise<Exchange>) => Promise<Exchange>;
+export type Around = (request: HttpRequest, send: () => Promise<Exchange>) => Promise<Exchange>;
 type Target = Address & Pick<Surroundings, "around">;
 
 /** How long a command, or a request that is held, may take, in ms. */
@@ -35,10 +35,14 @@ export async function operateApi(op: Operation, { proc, app, signal, portOf, aro
   const port = (op["port"] as number | undefined) ?? portOf(host);
   if (port === undefined) throw new NotDone(`${host} listens on no port`);
   if (command !== undefined) return record(proc, app, command, { host, port, signal, around });
-  return withoutRaw(await ask(proc, op as unknown as Sent, { host, port, signal, around }));
+  return withoutRaw(await ask(proc, op as unknown as HttpRequest, { host, port, signal, around }));
 }
 
-async function ask(proc: ClientProcess, request: Sent, { around = (_, send) => send(), ...address }: Target): Promise<Exchange> {
+async function ask(
+  proc: ClientProcess,
+  request: HttpRequest,
+  { around = (_, send) => send(), ...address }: Target,
+): Promise<Exchange> {
   const [before, inventedBefore] = [lastNotice(), lastInvented()];
   const received = await around(request, () => exchange(proc, request, address));
   const answer: Exchange = hasGraphqlErrors(request.body ?? dataOf(request.text ?? ""), received.body)
@@ -68,7 +72,7 @@ async function record(
   const all = visitors.get(proc) ?? new Map<string, Visitor>();
   const visitor = all.get(user) ?? { headers: {}, cookies: new Map<string, string>() };
   visitors.set(proc, all.set(user, visitor));
-  const exchanges: { readonly request: Sent; readonly answer: Answer }[] = [];
+  const exchanges: { readonly request: HttpRequest; readonly answer: ApiResponse }[] = [];
   const fetch: Visit["fetch"] = async (path, init) => {
     if (init?.body instanceof FormData) throw new Error("a flow cannot send FormData; send JSON, text or URLSearchParams");
     const request = await sentOf(new Request(new URL(path, "http://app"), init));
@@ -88,7 +92,7 @@ async function record(
   }
 }
 
-async function sentOf(request: Request): Promise<Sent> {
+async function sentOf(request: Request): Promise<HttpRequest> {
   const { pathname, search } = new URL(request.url);
   const headers = Object.fromEntries(request.headers);
   const text = await request.text();

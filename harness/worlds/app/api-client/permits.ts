@@ -1,7 +1,7 @@
 /** In a live run without isolation, a request that can change data waits for a permit from live/supervisor/database-use.ts. */
 
 import { type Harm, harmOf } from "../../../races/harm.ts";
-import type { Sent } from "../../../races/http.ts";
+import type { HttpRequest } from "../../../races/http.ts";
 
 /** A client is about to send this request, which can change data. With `status`, it has sent it; 0 means no response. */
 export interface WriteNews {
@@ -30,7 +30,10 @@ export class Permits {
   }
 
   /** Calls `send` if and when the request is permitted. */
-  async send<Response extends { readonly status: number }>(request: Sent, send: () => Promise<Response>): Promise<Response> {
+  async send<Response extends { readonly status: number }>(
+    request: HttpRequest,
+    send: () => Promise<Response>,
+  ): Promise<Response> {
     const harm = harmOf(request);
     // These go to a role of seedquake's, and not to the app.
     if (harm === "read" || request.url.startsWith("/.seedquake/")) return send();

@@ -3,7 +3,7 @@
  * As requests, they are recorded and repeated like all others.
  */
 
-import type { Answer, Sent } from "../../../races/http.ts";
+import type { ApiResponse, HttpRequest } from "../../../races/http.ts";
 import { letterOf, message, problemOf, query, split, startup, valuesAt } from "../databases/postgres/wire.ts";
 import { builtinOf, recordPort } from "../stubs/record.ts";
 import type { ClientProcess } from "./client-process.ts";
@@ -11,7 +11,7 @@ import type { ClientProcess } from "./client-process.ts";
 type Get = (host: string, port: number, url: string) => Promise<unknown>;
 
 /** Undefined for a request that goes to the app's server, as SQL for its own SQLite database does. */
-export function answerForRole(proc: ClientProcess, { url, body, text }: Sent, get: Get): Promise<Answer> | undefined {
+export function answerForRole(proc: ClientProcess, { url, body, text }: HttpRequest, get: Get): Promise<ApiResponse> | undefined {
   const [, role, action, search] = /^\/\.seedquake\/([\w-]+)\/(sql|mail)(?:\?(.*))?$/.exec(url) ?? [];
   if (role === undefined) return undefined;
   if (action === "mail") return latestMail(proc, role, new URLSearchParams(search).get("to") ?? "", get);
@@ -21,7 +21,7 @@ export function answerForRole(proc: ClientProcess, { url, body, text }: Sent, ge
 /** How often, and how many ms apart, a client looks for a mail that is sent in the background. */
 const mailPolling = { times: 15, everyMs: 100 };
 
-async function latestMail(proc: ClientProcess, role: string, to: string, get: Get): Promise<Answer> {
+async function latestMail(proc: ClientProcess, role: string, to: string, get: Get): Promise<ApiResponse> {
   for (let times = 0; times < mailPolling.times; times++) {
     // An SMTP sink has messages. An HTTP stub has requests, some of which went to a mail service.
     const lists = [await get(role, recordPort, "/messages"), await get(role, recordPort, "/requests")];
@@ -65,7 +65,7 @@ export function secretsIn(mail: string): { readonly path?: string; readonly toke
 }
 
 /** Answers with `{ rows }`, in which each value is a text or null. */
-function askPostgres(proc: ClientProcess, host: string, sql: string): Promise<Answer> {
+function askPostgres(proc: ClientProcess, host: string, sql: string): Promise<ApiResponse> {
   return new Promise((resolve, reject) => {
     const socket = builtinOf(proc, "net").connect(5432, host, () =>
       socket.write(startup({ user: "postgres", database: "postgres" })),

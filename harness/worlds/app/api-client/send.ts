@@ -1,7 +1,7 @@
 /** Sends one HTTP request of the workload `api` from a client's process, and gives its answer as plain data. */
 
 import type * as Http from "node:http";
-import { type Answer, hiddenFieldsOf, type Sent } from "../../../races/http.ts";
+import { type ApiResponse, type HttpRequest, hiddenFieldsOf } from "../../../races/http.ts";
 import type { ClientProcess } from "./client-process.ts";
 import { answerForRole } from "./role-requests.ts";
 
@@ -15,13 +15,13 @@ const keptHeaders = /^(?:location|etag|authorization)$|token|(?:^|-)(?:session|k
 const longestText = 200_000;
 
 /** The whole answer, for a flow. */
-export interface Exchange extends Answer {
+export interface Exchange extends ApiResponse {
   readonly raw: Buffer;
   readonly rawHeaders: readonly string[];
 }
 
 /** Each request has a connection of its own, so that none fails for a connection that broke before it. */
-export function exchange(proc: ClientProcess, request: Sent, address: Address): Promise<Exchange> {
+export function exchange(proc: ClientProcess, request: HttpRequest, address: Address): Promise<Exchange> {
   const get = async (host: string, port: number, url: string): Promise<unknown> =>
     (await overHttp(proc, { f: `GET ${url}`, url }, { ...address, host, port })).body;
   const rawHeaders = ["content-type", "application/json"];
@@ -34,7 +34,7 @@ export function exchange(proc: ClientProcess, request: Sent, address: Address): 
   );
 }
 
-function overHttp(proc: ClientProcess, request: Sent, { host, port, signal }: Address): Promise<Exchange> {
+function overHttp(proc: ClientProcess, request: HttpRequest, { host, port, signal }: Address): Promise<Exchange> {
   const { getBuiltinModule } = proc.globals!["process"] as { getBuiltinModule(name: "http"): typeof Http };
   const [type, payload] = payloadOf(request);
   const headers = {
@@ -57,11 +57,11 @@ function overHttp(proc: ClientProcess, request: Sent, { host, port, signal }: Ad
   });
 }
 
-export function withoutRaw({ raw: _, rawHeaders: __, ...received }: Exchange): Answer {
+export function withoutRaw({ raw: _, rawHeaders: __, ...received }: Exchange): ApiResponse {
   return received;
 }
 
-function payloadOf({ body, form, text }: Sent): [type?: string | undefined, payload?: string | undefined] {
+function payloadOf({ body, form, text }: HttpRequest): [type?: string | undefined, payload?: string | undefined] {
   if (body !== undefined) return ["application/json", JSON.stringify(body)];
   if (form === undefined) return [undefined, text];
   const pairs = Object.entries(form).flatMap(([name, value]) =>

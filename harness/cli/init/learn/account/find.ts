@@ -1,6 +1,6 @@
 /** Gets the test users an account: by signing up, with verification if need be, or from the accounts that the app starts with. */
 
-import type { Sent } from "../../../../races/http.ts";
+import type { HttpRequest } from "../../../../races/http.ts";
 import { type Client, type Host, isDenied, isOk, newSession } from "../client.ts";
 import { childOf, descendants, type Field, isEmail, isIdentity, isLeaf, isPassword, omit } from "../fields.ts";
 import { build, fieldAt, fieldsOf, hasParameters, isDeletion, isGraphql, isRead, type Operation } from "../operation.ts";
@@ -224,7 +224,7 @@ export class AccountFinder {
   private verifications(client: Client, signUp: Step): Step[][] {
     const addresses = signUp.requests.map(({ body, form }) => /[\w.+-]+@[\w.-]+/.exec(JSON.stringify(body ?? form))?.[0]);
     for (const role of addresses[0] === undefined ? [] : this.resources.mailRoles) {
-      const get = (url: string): Sent => ({ f: `GET ${url.replace(/\?.*/, "")}`, url });
+      const get = (url: string): HttpRequest => ({ f: `GET ${url.replace(/\?.*/, "")}`, url });
       const mail: Step = { purpose: "mail", requests: addresses.map((to) => get(`/.seedquake/${role}/mail?to=${to}`)) };
       const found = client.send(mail.requests[0]!);
       if (!isOk(found)) continue;

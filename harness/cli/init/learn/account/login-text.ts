@@ -1,7 +1,7 @@
 /** Writes the function `login` of an app file. */
 
 import { isRecord } from "../../../../races/call.ts";
-import type { Sent } from "../../../../races/http.ts";
+import type { HttpRequest } from "../../../../races/http.ts";
 import { wordOf } from "../../../../races/requests/values.ts";
 import { leavesOf } from "../pool.ts";
 import { grantingIndex, type Login, type Step, users } from "./login.ts";
@@ -63,8 +63,8 @@ function expression(values: readonly unknown[]): string {
   return templates[0] === templates[1] ? templates[0]! : `user === "ann" ? ${templates[0]} : ${templates[1]}`;
 }
 
-function fetchText(requests: readonly Sent[]): string {
-  const of = (key: keyof Sent): string => expression(requests.map((request) => request[key]));
+function fetchText(requests: readonly HttpRequest[]): string {
+  const of = (key: keyof HttpRequest): string => expression(requests.map((request) => request[key]));
   const { f, body, form, text, headers = {} } = requests[0]!;
   const method = f.split(" ")[0]!;
   const own = requests.map((request) => ({

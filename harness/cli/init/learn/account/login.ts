@@ -1,6 +1,6 @@
 /** The steps by which the test users get a session, and how they are performed while requests are learned. */
 
-import type { Sent } from "../../../../races/http.ts";
+import type { HttpRequest } from "../../../../races/http.ts";
 import { type Client, type Exchange, newSession, type Session } from "../client.ts";
 import type { Operation } from "../operation.ts";
 
@@ -11,7 +11,7 @@ export interface Step {
   /** "mail" reads the user's latest mail. The requests after it may have {{path}}, {{token}} and {{code}} from that. */
   readonly purpose: "sign-up" | "mail" | "verify" | "sql" | "log-in";
   /** One for each user. */
-  readonly requests: readonly Sent[];
+  readonly requests: readonly HttpRequest[];
   readonly operation?: Operation;
   /** A sentence for the comment in the app file, if the step is unusual. */
   readonly comment?: string;
@@ -31,7 +31,7 @@ export interface Login {
   /** In the response to the last step that signs up, verifies or logs in. Without it, cookies hold the session. */
   readonly token?: Token | undefined;
   /** A request that is refused without a session, and its status then. */
-  readonly gate: { readonly request: Sent; readonly status: number; readonly isRead: boolean };
+  readonly gate: { readonly request: HttpRequest; readonly status: number; readonly isRead: boolean };
 }
 
 export interface SignedIn {
@@ -59,7 +59,7 @@ export function signIn(client: Client, { steps, token }: Pick<Login, "steps" | "
       /\{\{(path|token|code)\}\}|%7B%7B(token|code)%7D%7D/g,
       (_, plain, encoded) => mail[plain ?? encoded] ?? "/",
     );
-    const exchange = client.send(JSON.parse(filled) as Sent, session);
+    const exchange = client.send(JSON.parse(filled) as HttpRequest, session);
     if (purpose === "mail") mail = Object(exchange.response?.body);
     return exchange;
   });

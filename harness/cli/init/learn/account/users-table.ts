@@ -1,6 +1,6 @@
 /** Proposes SQL that marks the test users as verified, or the first of them as an administrator. */
 
-import type { Sent } from "../../../../races/http.ts";
+import type { HttpRequest } from "../../../../races/http.ts";
 import { nounOf, wordsOf } from "../../../../races/names.ts";
 import type { Client, Exchange } from "../client.ts";
 import { Database, identifier, literal } from "../database.ts";
@@ -99,7 +99,7 @@ export class UsersTable {
     });
   }
 
-  private request(text: string): Sent {
+  private request(text: string): HttpRequest {
     return { f: `POST ${this.database.url}`, url: this.database.url, text };
   }
 
